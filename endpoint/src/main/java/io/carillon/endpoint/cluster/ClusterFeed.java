@@ -148,7 +148,7 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<WriteSetFates> fates(final UUID session, final long after) {
+    public CompletableFuture<WriteSetFates> fates(final UUID session, final long connection, final long after) {
         final CompletableFuture<WriteSetFates> told = new CompletableFuture<>();
         if (after < 0) {
             told.completeExceptionally(new FateUnknownException("the seqno after which to look is not known"));

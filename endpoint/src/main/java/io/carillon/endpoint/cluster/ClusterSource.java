@@ -32,8 +32,8 @@ public interface ClusterSource {
     CompletableFuture<Boolean> released(long seqno, long timeoutMs);
 
     /**
-     * What became of the write sets beyond {@code after} of the server that is known by {@code session}, once that server has left the
-     * primary view and nothing of it can be ordered any more. Fails when that cannot be told.
+     * Gives up {@code connection} (its id, without a sign) of the server that is known by {@code session}, and tells what became of its
+     * write sets beyond {@code after}. Nothing more of it commits then, so it must be closed. Fails when that cannot be told.
      */
-    CompletableFuture<WriteSetFates> fates(UUID session, long after);
+    CompletableFuture<WriteSetFates> fates(UUID session, long connection, long after);
 }

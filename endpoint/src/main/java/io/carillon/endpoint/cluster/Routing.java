@@ -7,6 +7,7 @@ import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.NodeState;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Which member's server is for what. Functions of the view alone: endpoints that have the same one agree without talking. */
@@ -47,6 +48,11 @@ public final class Routing {
         }
         final List<ClusterMember> readers = view.members().stream().filter(Routing::isReader).toList();
         return readers.isEmpty() ? writer(view) : readers.get((int) Math.floorMod(client, (long) readers.size()));
+    }
+
+    /** Whether the group goes on without the server that is known by {@code session}: its sessions need not wait for its answers. */
+    public static boolean isLost(final ClusterView view, final UUID session) {
+        return view.isPrimary() && view.members().stream().noneMatch(member -> member.session().equals(session));
     }
 
     private static boolean isReader(final ClusterMember member) {

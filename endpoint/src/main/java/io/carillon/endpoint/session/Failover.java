@@ -90,7 +90,8 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
             return;
         }
         session.sessions().count(SessionFigure.COMMITS_LOOKED_UP);
-        session.sessions().cluster().fates(gone.member.session(), uncertain.sentAfter).whenComplete((fates, failure) ->
+        final long connection = Integer.toUnsignedLong(gone.id);
+        session.sessions().cluster().fates(gone.member.session(), connection, uncertain.sentAfter).whenComplete((fates, failure) ->
             session.loop().execute(() -> {
                 if (session.isEnded()) {
                     return;

@@ -165,10 +165,10 @@ final class ClusterFeedTest {
                 second = b.server.certify(3);
                 b.server.leave(); // one of two that dies would leave no majority
             }
-            final WriteSetFates all = feed.fates(session(2), first - 1).get();
+            final WriteSetFates all = feed.fates(session(2), 1, first - 1).get();
             assertEquals(List.of(new WriteSetFate(1, first, false, true), new WriteSetFate(1, second, false, true)), all.all());
-            assertEquals(List.of(new WriteSetFate(1, second, false, true)), feed.fates(session(2), first).get().all());
-            assertThrows(ExecutionException.class, () -> feed.fates(session(2), -1).get());
+            assertEquals(List.of(new WriteSetFate(1, second, false, true)), feed.fates(session(2), 1, first).get().all());
+            assertThrows(ExecutionException.class, () -> feed.fates(session(2), 1, -1).get());
         }
     }
 }

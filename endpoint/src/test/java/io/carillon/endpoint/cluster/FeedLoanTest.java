@@ -216,7 +216,7 @@ final class FeedLoanTest {
     /** Who asked one that fails hears from the next. */
     @Test
     void theLenderTellsWhatBecameOfWriteSets() throws Exception {
-        final CompletableFuture<WriteSetFates> fates = feed.fates(new UUID(0, 1), 3);
+        final CompletableFuture<WriteSetFates> fates = feed.fates(new UUID(0, 1), 1, 3);
         assertEquals(3, own.asked.take().path("beyond").asInt());
         own.close();
         second.asked.take();

@@ -43,7 +43,7 @@ final class ScriptedCluster implements ClusterSource {
     }
 
     @Override
-    public CompletableFuture<WriteSetFates> fates(final UUID session, final long after) {
+    public CompletableFuture<WriteSetFates> fates(final UUID session, final long connection, final long after) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("links do not ask for fates"));
     }
 }

@@ -71,7 +71,7 @@ final class RunningEndpointTest {
         }
 
         @Override
-        public CompletableFuture<WriteSetFates> fates(final UUID session, final long after) {
+        public CompletableFuture<WriteSetFates> fates(final UUID session, final long connection, final long after) {
             return CompletableFuture.failedFuture(new IllegalStateException("nobody asks"));
         }
     }

@@ -72,7 +72,7 @@ final class MockCluster implements ClusterSource {
 
     /** Fails unless the test has said something. */
     @Override
-    public CompletableFuture<WriteSetFates> fates(final UUID session, final long after) {
+    public CompletableFuture<WriteSetFates> fates(final UUID session, final long connection, final long after) {
         asked.add(session);
         return fates.getOrDefault(session, CompletableFuture.failedFuture(new IOException("nobody knows")));
     }
