@@ -9,8 +9,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** What each option means here: {@code carillon options}, and the table in {@code docs/options.md}. */
 public final class OptionGuide {
@@ -85,17 +87,38 @@ public final class OptionGuide {
         return notes;
     }
 
-    /** As a table in Markdown. */
+    /** As tables in Markdown, one for each kind of option. */
     public static String table() {
-        final StringBuilder out = new StringBuilder("""
-            | option | default | unit, or values | at run time | here | |
-            |---|---|---|---|---|---|
-            """);
-        for (final Entry entry : all()) {
-            out.append("| `").append(entry.name).append("` | ").append(entry.standard.isEmpty() ? "" : "`" + entry.standard + "`")
-                .append(" | ").append(entry.unit).append(" | ").append(entry.dynamic ? "yes" : "no").append(" | ").append(entry.here)
-                .append(" | ").append(entry.note).append(" |\n");
+        final Map<Here, List<Entry>> kinds = all().stream().collect(Collectors.groupingBy(Entry::here));
+        return String.join("\n",
+            effective("Carillon's own", kinds.get(Here.OURS)),
+            effective("As with Galera", kinds.get(Here.SAME)),
+            effective("Different from Galera", kinds.get(Here.DIFFERS)),
+            idle(kinds.get(Here.IDLE)));
+    }
+
+    private static String effective(final String title, final List<Entry> entries) {
+        final StringBuilder out = new StringBuilder("### " + title + "\n\n| option and default | values | meaning |\n|---|---|---|\n");
+        for (final Entry entry : entries) {
+            final String setting = entry.standard.isEmpty() ? entry.name : entry.name + "=" + entry.standard;
+            out.append("| ").append(code(setting, entry.dynamic)).append(" | ").append(entry.unit).append(" | ").append(entry.note)
+                .append(" |\n");
         }
         return out.toString();
+    }
+
+    /** Options that have no effect for the same reason share a row. */
+    private static String idle(final List<Entry> entries) {
+        final Map<String, String> namesByReason = new LinkedHashMap<>();
+        for (final Entry entry : entries) {
+            namesByReason.merge(entry.note, code(entry.name, entry.dynamic), (names, name) -> names + ", " + name);
+        }
+        final StringBuilder out = new StringBuilder("### Accepted without effect\n\n| options | why |\n|---|---|\n");
+        namesByReason.forEach((reason, names) -> out.append("| ").append(names).append(" | ").append(reason).append(" |\n"));
+        return out.toString();
+    }
+
+    private static String code(final String text, final boolean bold) {
+        return bold ? "**`" + text + "`**" : "`" + text + "`";
     }
 }
