@@ -37,9 +37,16 @@ public final class LocalServer {
     private final Path feed;
     private final ClusterSource cluster;
     private final long releaseMs;
+    private final long connectNs;
 
     /** {@code feed}: the sidecar's socket for endpoints; {@code releaseMs} bounds {@link ServerLink#awaitReleased}. */
     public LocalServer(final Path socket, final Path feed, final ClusterSource cluster, final long releaseMs) {
+        this(socket, feed, cluster, releaseMs, CONNECT_NS);
+    }
+
+    /** {@code connectNs}: how long a socket whose queue is full is tried. */
+    LocalServer(final Path socket, final Path feed, final ClusterSource cluster, final long releaseMs, final long connectNs) {
+        this.connectNs = connectNs;
         this.socket = socket;
         this.feed = feed;
         this.cluster = cluster;
@@ -48,12 +55,12 @@ public final class LocalServer {
 
     /** As {@link ServerLinks#open}. */
     void connect(final EventLoop loop, final ChannelInboundHandler handler, final Promise<? super LocalLink> opened) {
-        connect(socket, loop, handler, opened, System.nanoTime() + CONNECT_NS);
+        connect(socket, loop, handler, opened, System.nanoTime() + connectNs);
     }
 
     /** The same to the sidecar. */
     void connectFeed(final EventLoop loop, final ChannelInboundHandler handler, final Promise<? super LocalLink> opened) {
-        connect(feed, loop, handler, opened, System.nanoTime() + CONNECT_NS);
+        connect(feed, loop, handler, opened, System.nanoTime() + connectNs);
     }
 
     private void connect(final Path to, final EventLoop loop, final ChannelInboundHandler handler,

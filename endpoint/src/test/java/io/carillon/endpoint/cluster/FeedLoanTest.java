@@ -88,7 +88,8 @@ final class FeedLoanTest {
         third = new ScriptedSidecar(directory.resolve("3"));
         own.say(ScriptedSidecar.view(5, true, "1", "1", "1", "2", "3"));
         second.say(ScriptedSidecar.view(5, true, "2", "1", "1", "2", "3"));
-        third.say(ScriptedSidecar.view(5, true, "3", "1", "1", "2", "3"));
+        // Until a test says otherwise the second one lends, even where it is so slow that the third one is asked in between.
+        third.say(ScriptedSidecar.view(5, false, "3", "", "1", "2", "3"));
         feed = new ClusterFeed(directory.resolve("1"));
         feed.borrowsFrom(this::open);
         awaitView(view -> isOwn(view) && view.number() == 5);
@@ -138,9 +139,8 @@ final class FeedLoanTest {
 
         own = new ScriptedSidecar(directory.resolve("1"));
         own.say(ScriptedSidecar.view(7, true, "1", "2", "1", "2", "3"));
-        assertTrue(isOwn(awaitView(view -> view.number() == 7)));
+        assertTrue(isOwn(awaitView(view -> view.number() == 7 && feed.trouble() == null)));
         second.awaitEndpoints(0);
-        assertNull(feed.trouble());
     }
 
     /** One that starts has no view at first, and one that stood still has an old one. */
@@ -220,6 +220,7 @@ final class FeedLoanTest {
         assertEquals(3, own.asked.take().path("beyond").asInt());
         own.close();
         second.asked.take();
+        third.say(ScriptedSidecar.view(5, true, "3", "1", "1", "2", "3"));
         second.close();
         final String question = third.asked.take().path("ask").asText();
         third.answer("{\"answer\":" + question + ",\"beyond\":3,\"settled\":9,\"fates\":[]}");

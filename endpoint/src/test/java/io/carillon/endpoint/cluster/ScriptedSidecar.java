@@ -56,6 +56,10 @@ final class ScriptedSidecar implements AutoCloseable {
             while (true) {
                 final SocketChannel endpoint = listener.accept();
                 synchronized (this) {
+                    if (!listener.isOpen()) { // it was accepted as the sidecar ended
+                        endpoint.close();
+                        return;
+                    }
                     endpoints.add(endpoint);
                     write(endpoint, view);
                     notifyAll();

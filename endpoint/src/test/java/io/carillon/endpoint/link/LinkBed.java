@@ -47,7 +47,8 @@ final class LinkBed implements AutoCloseable {
     }
 
     final ScriptedCluster cluster = new ScriptedCluster();
-    final MultiThreadIoEventLoopGroup loops = new MultiThreadIoEventLoopGroup(2, EpollIoHandler.newFactory());
+    /** One thread for both ends: neither can stand still while the other counts its silence, nor close while the other writes. */
+    final MultiThreadIoEventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     final Path socket;
     final Path feed;
     final LocalServer server;
@@ -58,7 +59,7 @@ final class LinkBed implements AutoCloseable {
         this.directory = directory;
         socket = directory.resolve("server.sock");
         feed = directory.resolve("endpoint.sock");
-        server = new LocalServer(socket, feed, cluster, LocalServer.RELEASE_MS);
+        server = new LocalServer(socket, feed, cluster, LocalServer.RELEASE_MS, TimeUnit.MINUTES.toNanos(1));
         listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket), 1);
     }
 

@@ -5,7 +5,6 @@ package io.carillon.endpoint.link;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,12 +14,14 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.pkitesting.X509Bundle;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -77,7 +78,13 @@ class PeerServerTest {
     private static byte[] answer(final PeerServer peers, final byte[] bytes) throws IOException {
         try (Socket socket = new Socket(peers.address().getAddress(), peers.address().getPort())) {
             socket.getOutputStream().write(bytes);
-            return socket.getInputStream().readAllBytes();
+            final ByteArrayOutputStream answer = new ByteArrayOutputStream();
+            try {
+                socket.getInputStream().transferTo(answer);
+            } catch (final SocketException e) {
+                assertEquals("Connection reset", e.getMessage(), "how a port closes that has left bytes unread");
+            }
+            return answer.toByteArray();
         }
     }
 
@@ -244,12 +251,12 @@ class PeerServerTest {
 
     /** An endpoint that is not answered soon connects again. */
     private static void greetAll(final ServerSocketChannel sidecar, final String line) {
-        try {
-            while (true) {
+        while (sidecar.isOpen()) {
+            try {
                 LinkBed.write(sidecar.accept(), line);
+            } catch (final IOException ended) {
+                assertTrue(!sidecar.isOpen() || "Broken pipe".equals(ended.getMessage()), ended::toString);
             }
-        } catch (final IOException ended) {
-            assertFalse(sidecar.isOpen(), ended::toString);
         }
     }
 

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executors;
@@ -60,8 +61,9 @@ class TlsFilesTest {
         return new CertificateBuilder().subject("CN=" + name).ecp256().setIsCertificateAuthority(true).buildSelfSigned();
     }
 
+    /** In one step: the files are looked at all the time. */
     private Path write(final String name, final String text) throws IOException {
-        return Files.writeString(directory.resolve(name), text);
+        return Files.move(Files.writeString(directory.resolve("next"), text), directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private void collectWarnings() {

@@ -153,13 +153,14 @@ final class RunningEndpointTest {
 
     @Test
     void metricsComeByHttp() throws IOException {
+        final InetAddress host = InetAddress.ofLiteral("127.0.0.2"); // the endpoint's other ports cannot take the free one there
         final int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket free = new ServerSocket(0, 1, host)) {
             port = free.getLocalPort();
         }
-        try (RunningEndpoint endpoint = endpoint(Map.of(EndpointOption.METRICS, "127.0.0.1:" + port))) {
+        try (RunningEndpoint endpoint = endpoint(Map.of(EndpointOption.METRICS, "127.0.0.2:" + port))) {
             endpoint.open();
-            try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            try (Socket client = new Socket(host, port)) {
                 client.getOutputStream().write("GET /metrics HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
                 final String page = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
                 assertTrue(page.startsWith("HTTP/1.1 200 OK\r\n") && page.contains("\ncarillon_endpoint_primary 1\n"), page);

@@ -35,7 +35,7 @@ final class MockCluster implements ClusterSource {
     }
 
     /** The next view: {@code members}, of whom the first is the writer. None: it is not primary. */
-    void shows(final int... members) {
+    synchronized void shows(final int... members) {
         final List<ClusterMember> all = new ArrayList<>();
         for (final int member : members) {
             all.add(new ClusterMember("id" + member, session(member), "node" + member, "", 0, 1, NodeState.SYNCED, "Synced", false, "mock",

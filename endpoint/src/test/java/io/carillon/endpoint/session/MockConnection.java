@@ -106,9 +106,12 @@ final class MockConnection {
         in.transferTo(OutputStream.nullOutputStream());
     }
 
-    void close() {
-        try {
-            channel.close();
+    /** The other side can read the end when this returns. A mere close takes effect only once the thread that reads here has woken. */
+    synchronized void close() {
+        try (channel) {
+            if (channel.isOpen()) {
+                channel.shutdownOutput();
+            }
         } catch (final IOException e) {
             throw new AssertionError(e);
         }

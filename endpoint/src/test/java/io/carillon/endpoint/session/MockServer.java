@@ -113,7 +113,9 @@ final class MockServer implements AutoCloseable {
             open.add(connection);
         }
         try {
-            connection.serve();
+            if (listener.isOpen()) { // else it was accepted as the server stopped, and nobody would end it
+                connection.serve();
+            }
         } catch (final IOException e) {
             return; // the other side left
         } catch (final RuntimeException | AssertionError e) {

@@ -91,11 +91,17 @@ final class SessionBed implements AutoCloseable {
         return new SessionClient(socket);
     }
 
-    /** A client that has logged in. */
+    /** A client that has logged in, and whose server has read what the endpoint sends behind a login. */
     SessionClient client() throws IOException, InterruptedException {
+        final long before = tracked();
         final SessionClient client = connect();
         assertEquals("ok", client.login(USER, PASSWORD, ""));
+        await("the server is asked to track the session", () -> tracked() > before);
         return client;
+    }
+
+    private long tracked() {
+        return servers.stream().flatMap(server -> server.received().stream()).filter("track"::equals).count();
     }
 
     /** A server ends, and then the cluster knows it. */
