@@ -4,6 +4,7 @@
 package io.carillon.replicator;
 
 import io.carillon.group.MemberId;
+import io.carillon.replicator.delivery.Fences;
 import io.carillon.replicator.members.MemberInfo;
 import io.carillon.replicator.members.MemberState;
 import io.carillon.replicator.members.RoutingFacts;
@@ -19,7 +20,10 @@ import org.slf4j.LoggerFactory;
 final class LocalMember {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
 
+    final ServerReach reach = new ServerReach();
     private final ReplicatorContext node;
+    /** The group forgets a fence after some seconds of load, and a statement may wait for a lock for hours. */
+    private final Fences fences = new Fences(Long.MAX_VALUE);
     @SuppressWarnings("NullAway.Init") // before the first application attaches nobody asks
     NodeSession session;
     ServerFacts server = ServerFacts.UNKNOWN;
@@ -34,12 +38,8 @@ final class LocalMember {
     boolean isSlow;
     /** By an operator's word its server is to get no more clients. */
     boolean isDraining;
-    /** Where other members' endpoints reach the server; empty: they do not. */
-    String endpoint = "";
     /** Clients of endpoints at the server. */
     int clients;
-    /** The server's process is gone, and this one goes on. */
-    boolean hasEnded;
     /** Own write sets ordered a second, lately. */
     int writeRate;
     private NodeState shown = NodeState.UNDEFINED;
@@ -79,7 +79,7 @@ final class LocalMember {
     /** What this member says about itself in the next view. */
     byte[] info() {
         final MemberState self = node.isActive() ? node.state.member(node.self()) : null;
-        final RoutingFacts routing = new RoutingFacts(endpoint, isDraining, hasEnded, self == null ? -1 : self.inSyncSince(),
+        final RoutingFacts routing = new RoutingFacts(reach.endpoint(), isDraining, reach.isLost(), self == null ? -1 : self.inSyncSince(),
             self == null ? MemberId.NONE : node.state.writer());
         return new MemberInfo(session.session(), session.name(), session.incoming(), state, desyncCount, node.config.segment(),
             node.progress.released, writeRate, node.progress.stateCursor, server, routing).encode();
@@ -87,7 +87,19 @@ final class LocalMember {
 
     /** What endpoints need to know of the server. */
     Control.Serves serves() {
-        return new Control.Serves(endpoint, isDraining ? clients : -1, hasEnded);
+        return new Control.Serves(reach.endpoint(), isDraining ? clients : -1, reach.isLost());
+    }
+
+    /** Keeps {@code fence} if it is about this node's server. */
+    void fence(final Control.Fence fence) {
+        if (session != null && session.session().equals(fence.session())) {
+            fences.add(fence, 0);
+        }
+    }
+
+    /** Tells whether an endpoint has given up that connection of the server. */
+    boolean isFenced(final long connection) {
+        return fences.refuse(session.session().getMostSignificantBits(), session.session().getLeastSignificantBits(), connection, 0);
     }
 
     /** Shows the application what this node is. */

@@ -255,7 +255,7 @@ final class LocalStateAnnouncer {
             return;
         }
         final Control.Serves now = node.local.serves();
-        final boolean isOther = !now.endpoint().equals(self.endpoint()) || now.hasEnded() != self.endedAt() >= 0;
+        final boolean isOther = !now.endpoint().equals(self.endpoint()) || now.isLost() != self.isLost();
         final boolean isDue = now.clients() <= 0 || self.clients() < 0 || node.now() - servesSaidNs >= CLIENTS_NS;
         if (self.isDraining() != node.local.isDraining) {
             servesUnderWay = true;

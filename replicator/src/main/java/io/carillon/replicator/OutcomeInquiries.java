@@ -9,20 +9,18 @@ import io.carillon.certification.WriteSetFlyweight;
 import io.carillon.group.EntryKind;
 import io.carillon.group.LogEntry;
 import io.carillon.replicator.delivery.Delivery;
-import io.carillon.replicator.members.MemberState;
 import io.carillon.replicator.message.Control;
 import io.carillon.replicator.submission.SubmissionQueue;
 import io.carillon.wsrep.WriteSetFlags;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 
 /**
  * Who lost a server in the middle of a COMMIT asks what became of it. The log has each write set with its server and connection, and the
- * certifier's window has the verdicts. The answer waits until nothing more of that server can be ordered, and is read a step at a time.
+ * certifier's window has the verdicts. The answer waits until a fence for the connections is certified here, and is read in steps.
  */
 final class OutcomeInquiries {
     /** Entries read in one pass of the engine: a tenth of a millisecond. */
@@ -30,20 +28,24 @@ final class OutcomeInquiries {
     private static final int OPEN_MAX = 256;
 
     private static final class Inquiry {
-        final UUID session;
+        final Control.Fence fence;
+        final Set<Long> connections;
         long after;
         final long deadlineNs;
         final OutcomeAnswer answer;
         final List<WriteSetOutcomes.Outcome> found = new ArrayList<>();
-        /** The server is gone: from here on the log is read. */
+        /** Index of the view in which the fence was sent; it may be lost with that. */
+        long sentIn = -1;
+        /** The fence holds: from here on the log is read. */
         boolean isReading;
         /** Index read last. */
         long cursor;
         long end;
         long settled;
 
-        Inquiry(final UUID session, final long after, final long deadlineNs, final OutcomeAnswer answer) {
-            this.session = session;
+        Inquiry(final Control.Fence fence, final long after, final long deadlineNs, final OutcomeAnswer answer) {
+            this.fence = fence;
+            connections = Set.copyOf(fence.connections());
             this.after = after;
             this.deadlineNs = deadlineNs;
             this.answer = answer;
@@ -54,8 +56,6 @@ final class OutcomeInquiries {
     private final DeliveryControl feed;
     private final Delivery delivery;
     private final List<Inquiry> open = new ArrayList<>();
-    /** Index as of which a server was gone when this node last had it fenced. */
-    private final Map<UUID, Long> fenced = new HashMap<>();
     private final LogEntry entry = new LogEntry();
     private final Origin origin = new Origin();
     private final WriteSetFlyweight writeSet = new WriteSetFlyweight();
@@ -68,18 +68,20 @@ final class OutcomeInquiries {
         delivery = feed.delivery();
     }
 
-    /** Asks for the write sets beyond {@code after} of the server that had {@code session}; waits {@code limitNs} for its end. */
-    void ask(final UUID session, final long after, final long limitNs, final OutcomeAnswer answer) {
+    /** Asks for the write sets beyond {@code after} of the connections of {@code fence}, for {@code limitNs} at most. */
+    void ask(final Control.Fence fence, final long after, final long limitNs, final OutcomeAnswer answer) {
         if (after < 0) {
             answer.unknown("the seqno after which to look is not known");
+        } else if (fence.connections().isEmpty() || fence.connections().size() > Control.Fence.CONNECTIONS_MAX) {
+            answer.unknown("a question names 1 to " + Control.Fence.CONNECTIONS_MAX + " connections, not " + fence.connections().size());
         } else if (open.size() >= OPEN_MAX) {
             answer.unknown("more than " + OPEN_MAX + " such questions are open");
         } else {
-            open.add(new Inquiry(session, after, node.now() + limitNs, answer));
+            open.add(new Inquiry(fence, after, node.now() + limitNs, answer));
         }
     }
 
-    /** Tells whether the last {@link #step} left something to read. */
+    /** Tells whether the last {@link #step} left something to do. */
     boolean canGoOn() {
         return !open.isEmpty() && left == 0;
     }
@@ -87,28 +89,28 @@ final class OutcomeInquiries {
     /** A pass of the engine ends. */
     void step() {
         if (open.isEmpty()) {
-            fenced.clear();
             return;
         }
-        if (!node.isActive()) {
-            fenced.clear(); // what was sent may be lost
-        }
-        if (node.application == null && node.local.hasEnded && node.isActive()) {
+        if (node.application == null && node.local.reach.hasEnded() && node.isActive()) {
             feed.passAlone();
         }
         left = STEP;
         for (final Iterator<Inquiry> all = open.iterator(); all.hasNext() && left > 0;) {
             final Inquiry inquiry = all.next();
-            if (inquiry.isReading || isSettled(inquiry)) {
+            inquiry.isReading &= delivery.cursor() >= inquiry.end; // delivery began anew, and has not all verdicts yet
+            if (node.now() - inquiry.deadlineNs >= 0) {
+                all.remove();
+                inquiry.answer.unknown(node.isActive() ? "this node is too far behind the group" : "this node is in no primary view");
+            } else if (node.isActive() && node.state.protocol() < inquiry.fence.since()) {
+                all.remove();
+                inquiry.answer.unknown("members with an earlier version cannot keep it from committing later: upgrade "
+                    + String.join(", ", node.state.view().protocolHeldBy()));
+            } else if (inquiry.isReading || isSettled(inquiry)) {
                 read(inquiry);
                 if (inquiry.cursor == inquiry.end) {
                     all.remove();
                     answer(inquiry);
                 }
-            } else if (node.now() - inquiry.deadlineNs >= 0) {
-                all.remove();
-                inquiry.answer.unknown(node.isActive() ? "that server may still send write sets: the group has not seen it leave"
-                    : "this node is in no primary view");
             }
         }
     }
@@ -121,33 +123,20 @@ final class OutcomeInquiries {
         }
     }
 
-    /**
-     * Whether nothing more of that server can take effect, and everything before that was certified here. A server that is gone for the
-     * others may only have stood still, and sends when it goes on what it has begun: so the group is told to refuse that.
-     */
+    /** Whether nothing more of these connections can commit, and everything before that was certified here. Sends the fence if not. */
     private boolean isSettled(final Inquiry inquiry) {
-        final long goneAt = node.isActive() && delivery.isStarted() ? goneAt(inquiry.session) : -1;
-        if (goneAt < 0 || node.state.protocol() < Control.Drain.SINCE) {
-            return goneAt >= 0 && delivery.cursor() >= goneAt;
+        if (!node.isActive() || !delivery.isStarted()) {
+            return false;
         }
-        if (delivery.fencedAt(inquiry.session) > goneAt) {
+        if (delivery.isFenced(inquiry.fence)) {
             return true;
         }
-        if (fenced.getOrDefault(inquiry.session, -1L) < goneAt) {
-            fenced.put(inquiry.session, goneAt);
-            node.send(new Control.Fence(inquiry.session), SubmissionQueue.NOBODY);
+        if (inquiry.sentIn != node.state.viewIndex()) {
+            inquiry.sentIn = node.state.viewIndex();
+            node.send(inquiry.fence, SubmissionQueue.NOBODY);
+            left = 0; // the packets of this pass have left: the next one is due at once
         }
         return false;
-    }
-
-    /** Index as of which the group goes on without the server that had {@code session}; -1: it does not. */
-    private long goneAt(final UUID session) {
-        for (final MemberState member : node.state.members()) {
-            if (member.session().equals(session)) {
-                return member.endedAt();
-            }
-        }
-        return node.state.viewIndex();
     }
 
     /** Goes on as far as this pass may. */
@@ -164,15 +153,15 @@ final class OutcomeInquiries {
                 continue;
             }
             inquiry.cursor++;
-            if (isOf(inquiry.session)) {
+            if (isOf(inquiry.fence.session()) && inquiry.connections.contains(writeSet.connectionId())) {
                 add(inquiry);
             }
         }
     }
 
-    /** Places the cursor before the first entry of which everything is kept. */
+    /** Places the cursor before the first entry that the log holds. To tell that a connection wrote nothing takes no verdicts. */
     private void begin(final Inquiry inquiry) {
-        final long first = Math.max(inquiry.after + 1, Math.max(delivery.verdicts().first(), node.log().baseSeqno() + 1));
+        final long first = Math.max(inquiry.after + 1, node.log().baseSeqno() + 1);
         inquiry.after = first - 1;
         inquiry.found.clear();
         final long index = first > inquiry.settled ? -1 : node.log().indexOfSeqno(first);
@@ -182,7 +171,7 @@ final class OutcomeInquiries {
     private void add(final Inquiry inquiry) {
         final VerdictWindow verdicts = delivery.verdicts();
         if (entry.seqno < verdicts.first()) {
-            inquiry.after = entry.seqno; // the order went on faster than this reads
+            inquiry.after = entry.seqno; // its verdict is forgotten
             inquiry.found.clear();
             return;
         }

@@ -14,6 +14,7 @@ import io.carillon.group.ViewReader;
 import io.carillon.group.ring.RingResult;
 import io.carillon.replicator.members.MemberState;
 import io.carillon.replicator.members.ServerFacts;
+import io.carillon.replicator.message.Control;
 import io.carillon.replicator.submission.RepeatableCalls;
 import io.carillon.replicator.submission.SubmissionQueue;
 import io.carillon.sst.DonorChoice;
@@ -144,7 +145,7 @@ public final class Replicator implements ReplicationEngine {
         }
         if (!sameSession) {
             node.local.server = ServerFacts.UNKNOWN;
-            node.local.hasEnded = false;
+            node.local.reach.begin();
             node.repeatable.clear();
             ownState.forgetWishes();
             node.openCalls.reset();
@@ -189,14 +190,14 @@ public final class Replicator implements ReplicationEngine {
     }
 
     /**
-     * The application was detached, and its process is gone, while this one goes on: the group hears that nothing more of it comes, so that
-     * it can be told what became of its last write sets.
+     * The application was detached, and its process is gone, while this one goes on: the group hears that it is lost, and this node can
+     * still tell what became of its last write sets.
      */
     public void ended() {
-        if (node.application == null && !node.local.hasEnded) {
+        if (node.application == null && !node.local.reach.hasEnded()) {
             node.offers.rejectWaitingWriteSets(RingResult.NOT_PRIMARY);
             feed.ended();
-            node.local.hasEnded = true;
+            node.local.reach.ended();
             tellOthers();
         }
     }
@@ -206,9 +207,16 @@ public final class Replicator implements ReplicationEngine {
      * has so many clients of endpoints.
      */
     public void serves(final String address, final int clients) {
-        node.local.endpoint = address;
+        node.local.reach.listens(address, node.now());
         node.local.clients = clients;
         tellOthers();
+    }
+
+    /** The application stands still, or does not. Endpoints do without one that did until it has committed what it missed. */
+    public void standsStill(final boolean on) {
+        if (node.local.reach.silent(on, node.progress.stableSeqno)) {
+            tellOthers();
+        }
     }
 
     private void tellOthers() {
@@ -374,6 +382,9 @@ public final class Replicator implements ReplicationEngine {
         transfer.tick(nowNs);
         commitCut.tick(nowNs);
         ownState.tick(nowNs);
+        if (node.local.reach.tick(nowNs, node.progress)) {
+            tellOthers();
+        }
         groupSide.onBatchEnd();
     }
 
@@ -416,11 +427,11 @@ public final class Replicator implements ReplicationEngine {
     }
 
     /**
-     * Finds out what became of the write sets beyond {@code after} of the server that had {@code session}, as soon as nothing more of it
-     * can be ordered. {@code answer} hears it, or why it cannot be told, on the engine's thread.
+     * Has the group give up the connections of {@code fence}, and finds out what became of their write sets beyond {@code after}.
+     * {@code answer} hears it, or why it cannot be told, on the engine's thread.
      */
-    public void outcomes(final UUID session, final long after, final long limitNs, final OutcomeAnswer answer) {
-        outcomes.ask(session, after, limitNs, answer);
+    public void outcomes(final Control.Fence fence, final long after, final long limitNs, final OutcomeAnswer answer) {
+        outcomes.ask(fence, after, limitNs, answer);
     }
 
     /**

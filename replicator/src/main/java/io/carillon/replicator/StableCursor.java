@@ -167,8 +167,7 @@ final class StableCursor {
             }
             case Control.Withdraw c -> {
             }
-            case Control.Fence c -> {
-            }
+            case Control.Fence c -> node.local.fence(c);
             case Control.Flow c -> flow.flow(from, c, node.now());
         }
         if (own && node.state.member(from) != null) {

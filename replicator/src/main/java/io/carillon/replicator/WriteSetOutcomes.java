@@ -6,10 +6,10 @@ package io.carillon.replicator;
 import java.util.List;
 
 /**
- * What became of the write sets of one server that is gone.
+ * What became of the write sets of connections that were given up.
  *
  * @param after none at or below it is listed: as asked, or more, since what is needed to tell is not kept for ever.
- * @param settled last seqno that was looked at: nothing more of that server can come.
+ * @param settled last seqno that was looked at: nothing more of them can commit.
  * @param all in their order.
  */
 public record WriteSetOutcomes(long after, long settled, List<Outcome> all) {

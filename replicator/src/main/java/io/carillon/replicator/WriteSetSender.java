@@ -42,10 +42,23 @@ final class WriteSetSender {
             refuse(call, counted);
             return;
         }
+        if (isFenced(writeSet, offset, length)) {
+            withdraw(call);
+            if (node.openCalls.take(call)) {
+                node.application.onRejected(call, RejectReason.FENCED, "an endpoint has given up its connection");
+            }
+            return;
+        }
         scratch.putBytes(0, writeSet, offset, length);
         Origin.put(scratch, length, node.local.session.session().getMostSignificantBits(),
             node.local.session.session().getLeastSignificantBits(), call);
         offer(new SubmissionQueue.Tag.WriteSet(call), EntryKind.WRITE_SET, length + Origin.LENGTH);
+    }
+
+    private boolean isFenced(final DirectBuffer writeSet, final int offset, final int length) {
+        return length >= WriteSetLayout.HEADER_LENGTH
+            && node.local.isFenced(writeSet.getLong(offset + WriteSetLayout.CONNECTION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN))
+            && (writeSet.getInt(offset + WriteSetLayout.FLAGS_OFFSET, ByteOrder.LITTLE_ENDIAN) & WriteSetFlags.ROLLBACK) == 0;
     }
 
     private void open(final long call, final DirectBuffer writeSet, final int offset, final int length) {

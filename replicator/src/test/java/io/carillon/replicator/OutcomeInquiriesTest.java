@@ -6,16 +6,26 @@ package io.carillon.replicator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.certification.Origin;
+import io.carillon.certification.WriteSetBuilder;
+import io.carillon.group.EntryKind;
+import io.carillon.group.ProtocolRange;
 import io.carillon.replicator.WriteSetOutcomes.Outcome;
+import io.carillon.replicator.message.Control;
+import io.carillon.wsrep.WriteSetFlags;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What became of the write sets of a server that is gone. */
+/** What became of the write sets of connections that an endpoint has given up. */
 final class OutcomeInquiriesTest {
     /** More than the longest log here takes. */
     private static final int PASSES = 16;
     private static final long LIMIT_NS = 10_000_000_000L;
+    private static final int WHOLE = WriteSetFlags.TRX_START | WriteSetFlags.TRX_END;
 
     private final ToyCluster cluster = new ToyCluster();
     private final ToyServer a = cluster.seed();
@@ -24,7 +34,12 @@ final class OutcomeInquiriesTest {
     private final List<String> unknown = new ArrayList<>();
 
     private void ask(final ToyServer at, final ToyServer about, final long after) {
-        at.replicator.outcomes(about.session, after, LIMIT_NS, new OutcomeAnswer() {
+        begin(at, about, after);
+        passes(at);
+    }
+
+    private void begin(final ToyServer at, final ToyServer about, final long after) {
+        at.replicator.outcomes(new Control.Fence(about.session, List.of(7L, 1L)), after, LIMIT_NS, new OutcomeAnswer() {
             @Override
             public void told(final WriteSetOutcomes outcomes) {
                 told.add(outcomes);
@@ -35,7 +50,30 @@ final class OutcomeInquiriesTest {
                 unknown.add(why);
             }
         });
-        passes(at);
+    }
+
+    private String result(final ToyServer of, final long call) {
+        cluster.settle();
+        return of.results.get(call);
+    }
+
+    private void writeAtA(final int count) {
+        for (int i = 0; i < count; i++) {
+            assertEquals("commit", result(a, a.write("other", Integer.toString(i))));
+        }
+    }
+
+    /** A write set of b's connection 1 that was on its way when b heard of the fence. */
+    private void comesLate(final int flags, final long lastSeen) {
+        final byte[] data = "x=late".getBytes(StandardCharsets.UTF_8);
+        final WriteSetBuilder builder = new WriteSetBuilder();
+        builder.begin(flags).ids(++b.call, 1).lastSeen(lastSeen).data(new UnsafeBuffer(data), 0, data.length);
+        final int length = builder.build();
+        final UnsafeBuffer entry = new UnsafeBuffer(new byte[length + Origin.LENGTH]);
+        entry.putBytes(0, builder.buffer(), 0, length);
+        Origin.put(entry, length, b.session.getMostSignificantBits(), b.session.getLeastSignificantBits(), b.call);
+        assertTrue(b.group.offer(EntryKind.WRITE_SET, entry, 0, entry.capacity()) >= 0);
+        cluster.settle();
     }
 
     private void passes(final ToyServer at) {
@@ -46,7 +84,7 @@ final class OutcomeInquiriesTest {
     }
 
     @Test
-    void whatItWroteIsToldOnceItIsGone() {
+    void whatAConnectionWroteIsToldWhileItsServerLives() {
         final long before = b.position.seqno();
         b.write("x", "1");
         b.write("x", "2", before); // has not seen the one before, but is of the same server
@@ -54,11 +92,9 @@ final class OutcomeInquiriesTest {
         b.write("y", "2", before);
         cluster.settle();
         final long last = a.position.seqno();
+        b.connection = 2;
+        assertEquals("commit", result(b, b.write("z", "1")));
         ask(a, b, before);
-        assertEquals(List.of(), told, "it may still write");
-        cluster.crash(b.group);
-        cluster.settle();
-        passes(a);
         assertEquals(List.of(new Outcome(1, before + 1, true, true), new Outcome(1, before + 2, true, true),
             new Outcome(1, last, false, true)), told.getFirst().all());
         assertEquals(before, told.getFirst().after());
@@ -96,11 +132,93 @@ final class OutcomeInquiriesTest {
     }
 
     @Test
-    void aServerThatLivesIsNotWaitedForForEver() {
+    void thatNothingWasWrittenIsToldAsFarAsTheLogReaches() {
+        final long before = b.position.seqno();
+        writeAtA(3 * ToyCluster.WINDOW);
+        ask(a, b, before);
+        assertEquals(List.of(new WriteSetOutcomes(before, a.position.seqno(), List.of())), told);
+    }
+
+    @Test
+    void aNodeThatIsCutOffAnswersWhenItIsBackOrGivesUp() {
+        cluster.isolate(b.group);
+        cluster.settle();
+        ask(b, a, b.position.seqno());
+        b.tick(LIMIT_NS);
+        passes(b);
+        assertEquals(List.of("this node is in no primary view"), unknown);
+        ask(b, a, b.position.seqno());
+        writeAtA(1);
+        assertEquals(List.of(), told);
+        cluster.heal(b.group);
+        passes(b);
+        assertEquals(1, told.getFirst().all().size());
+    }
+
+    @Test
+    void aFenceDoesNotWaitForTheNextTick() {
+        a.tick(1);
+        begin(a, b, b.position.seqno());
+        a.replicator.onPassEnd();
+        assertEquals(a.clockNs, a.replicator.nextDeadlineNs());
+    }
+
+    @Test
+    void whatWasOnItsWayIsRefusedByAllAlsoByWhoJoinsLater() {
+        writeAtA(3 * ToyCluster.WINDOW);
+        final long before = b.position.seqno();
+        ask(a, b, before);
+        comesLate(WHOLE, before);
+        comesLate(WriteSetFlags.TRX_START, before);
+        writeAtA(ToyCluster.WINDOW);
+        final ToyServer c = cluster.joined("c");
+        comesLate(WHOLE | WriteSetFlags.ISOLATION, before);
+        writeAtA(ToyCluster.WINDOW);
+        comesLate(WHOLE, before);
+        List.of(a, b, c).forEach(one -> assertEquals(Set.of("other"), one.rows.keySet(), one.name));
+    }
+
+    /** It has waited for a lock, or in a socket, so its server has seen everything when it is sent. */
+    @Test
+    void whatComesLongAfterTheFenceIsNotSent() {
         ask(a, b, b.position.seqno());
-        a.tick(LIMIT_NS);
-        passes(a);
-        assertTrue(unknown.getFirst().contains("may still send"), unknown.toString());
+        writeAtA(3 * ToyCluster.WINDOW);
+        assertEquals("FENCED", result(b, b.write("x", "1")));
+        assertEquals("FENCED", result(b, b.isolated("x", "1")));
+        assertEquals("FENCED", result(b, b.stream("x", -1)));
+        assertEquals("FENCED", result(b, b.writeLarge("x", "1".repeat(100), 32)));
+        assertEquals(Set.of("other"), a.rows.keySet());
+    }
+
+    @Test
+    void aSidecarLearnsOfFencesFromBeforeItsTime() {
+        cluster.killSidecar(b);
+        ask(a, b, b.position.seqno());
+        writeAtA(2 * ToyCluster.WINDOW);
+        cluster.replaceSidecar(b);
+        cluster.settle();
+        assertEquals("FENCED", result(b, b.write("x", "1")));
+    }
+
+    @Test
+    void aStreamingTransactionIsStillRolledBack() {
+        assertEquals("commit", result(b, b.stream("x", -1)));
+        final long fragment = b.position.seqno();
+        ask(a, b, fragment);
+        assertEquals("commit", result(b, b.rollBack("x", fragment)));
+    }
+
+    @Test
+    void besideAnEarlierVersionNoVerdictDependsOnAFence() {
+        ask(a, b, b.position.seqno());
+        final ToyServer old = cluster.server("old");
+        old.group.speaks = new ProtocolRange(1, 2);
+        old.attach(null).connect("gcomm://a");
+        cluster.settle();
+        comesLate(WHOLE, b.position.seqno());
+        assertEquals("late", a.rows.get("x"));
+        ask(a, b, b.position.seqno());
+        assertTrue(unknown.getFirst().endsWith("upgrade old"), unknown.toString());
     }
 
     @Test
@@ -125,7 +243,8 @@ final class OutcomeInquiriesTest {
         cluster.settle();
         final long late = b.write("x", "late", before);
         cluster.settle();
-        assertEquals("conflict", b.results.get(late));
+        assertEquals("FENCED", b.results.get(late));
+        b.connection = 2;
         final long later = b.write("x", "later");
         cluster.settle();
         assertEquals("commit", b.results.get(later));
@@ -144,7 +263,7 @@ final class OutcomeInquiriesTest {
         cluster.settle();
         ask(a, b, before);
         ask(b, b, before);
-        assertEquals(List.of(), told, "its connection may come back");
+        assertEquals(1, told.size(), "its own sidecar waits whether its connection comes back");
         b.replicator.ended();
         cluster.settle();
         passes(a);
@@ -165,7 +284,7 @@ final class OutcomeInquiriesTest {
             a.write("x" + i, "1");
             cluster.settle();
         }
-        ask(b, a, before);
+        ask(b, b, before);
         b.tick(LIMIT_NS);
         passes(b);
         final ToyServer next = cluster.next(b);

@@ -68,6 +68,8 @@ public final class ToyServer implements ReplicatedApplication {
     boolean awaits;
     Executor engine = Runnable::run;
     public long call;
+    /** Of the client that writes. */
+    long connection = 1;
     long clockNs = NOW;
     long purgeable;
     /** Of the disk with its log. */
@@ -141,7 +143,7 @@ public final class ToyServer implements ReplicatedApplication {
     /** A statement that every node executes alone. */
     long isolated(final String row, final String value) {
         final byte[] data = (row + "=" + value).getBytes(StandardCharsets.UTF_8);
-        builder.begin(WriteSetFlags.TRX_START | WriteSetFlags.TRX_END | WriteSetFlags.ISOLATION).ids(++call, 1)
+        builder.begin(WriteSetFlags.TRX_START | WriteSetFlags.TRX_END | WriteSetFlags.ISOLATION).ids(++call, connection)
             .lastSeen(position.seqno()).data(new UnsafeBuffer(data), 0, data.length);
         return certify(row + "=" + value);
     }
@@ -152,9 +154,15 @@ public final class ToyServer implements ReplicatedApplication {
         return certify(row + "=s");
     }
 
+    /** Ends the streaming transaction that has got {@code previous}, without a commit. */
+    long rollBack(final String row, final long previous) {
+        begin(WriteSetFlags.ROLLBACK, position.seqno(), row, "r").previousSeqno(previous);
+        return certify(row + "=r");
+    }
+
     private WriteSetBuilder begin(final int flags, final long lastSeen, final String row, final String value) {
         final byte[] data = (row + "=" + value).getBytes(StandardCharsets.UTF_8);
-        return builder.begin(flags).ids(++call, 1).lastSeen(lastSeen).key(KeyType.EXCLUSIVE, "db".getBytes(StandardCharsets.UTF_8),
+        return builder.begin(flags).ids(++call, connection).lastSeen(lastSeen).key(KeyType.EXCLUSIVE, "db".getBytes(StandardCharsets.UTF_8),
             "t".getBytes(StandardCharsets.UTF_8), row.getBytes(StandardCharsets.UTF_8)).data(new UnsafeBuffer(data), 0, data.length);
     }
 

@@ -186,4 +186,59 @@ final class WriterTest {
         assertWriter(b, b, c);
         assertEquals("b:4567", member(c, b).endpoint());
     }
+
+    @Test
+    void aServerThatStandsStillIsLostUntilItHasCaughtUpAndComesLast() {
+        a.starting = true;
+        a.replicator.standsStill(true);
+        tick(a, 1);
+        assertWriter(b, a, b, c);
+        b.write("x", "1");
+        cluster.settle();
+        a.replicator.standsStill(false);
+        tick(a, 1);
+        assertTrue(member(c, a).isLost());
+        a.starting = false;
+        a.replicator.progress(a.position.seqno(), 0);
+        tick(a, 1);
+        assertFalse(member(c, a).isLost());
+        assertWriter(b, a, b, c);
+        drain(a, b, true);
+        assertWriter(c, a, b, c);
+    }
+
+    @Test
+    void whoJoinsKnowsWhoIsLostUnlessThatCouldNeverEnd() {
+        b.replicator.standsStill(true);
+        tick(b, 1);
+        assertTrue(member(cluster.joined("d"), b).isLost());
+        final ToyServer old = cluster.server("old");
+        old.group.speaks = new ProtocolRange(1, 2);
+        old.attach(null).connect("gcomm://a");
+        cluster.settle();
+        assertFalse(member(a, b).isLost());
+    }
+
+    @Test
+    void theWriterHasAnEndpointWhichMayBeRestarted() {
+        a.replicator.serves("a:4569", 0);
+        cluster.settle();
+        c.replicator.serves("c:4569", 0);
+        a.replicator.serves("", 0);
+        tick(a, ServerReach.ENDPOINT_GRACE_NS - 1);
+        a.replicator.serves("a:4569", 0);
+        tick(a, ServerReach.ENDPOINT_GRACE_NS);
+        assertWriter(a, a, b, c);
+        a.replicator.serves("", 0);
+        tick(a, ServerReach.ENDPOINT_GRACE_NS);
+        assertWriter(c, a, b, c);
+        a.replicator.serves("a:4569", 0);
+        cluster.settle();
+        assertWriter(c, a, b, c, cluster.joined("d"));
+    }
+
+    private void tick(final ToyServer server, final long laterNs) {
+        server.tick(laterNs);
+        cluster.settle();
+    }
 }

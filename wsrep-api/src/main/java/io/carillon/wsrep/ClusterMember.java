@@ -17,7 +17,13 @@ import java.util.UUID;
  * @param isSelf whether it is the one that says so.
  * @param endpoint address at which other members' endpoints reach its server, {@code host:port}; empty: it has none.
  * @param isDraining whether it is to get no more clients, by an operator's word.
+ * @param isLost whether its server has ended, or stands still, or has not caught up since.
  */
 public record ClusterMember(String id, UUID session, String name, String incoming, int segment, int weight, NodeState state, String comment,
-    boolean isSelf, String endpoint, boolean isDraining) {
+    boolean isSelf, String endpoint, boolean isDraining, boolean isLost) {
+    /** One whose server runs. */
+    public ClusterMember(final String id, final UUID session, final String name, final String incoming, final int segment, final int weight,
+        final NodeState state, final String comment, final boolean isSelf, final String endpoint, final boolean isDraining) {
+        this(id, session, name, incoming, segment, weight, state, comment, isSelf, endpoint, isDraining, false);
+    }
 }

@@ -18,7 +18,9 @@ public enum RejectReason {
     /** It was not ordered: larger than {@code repl.max_ws_size}. */
     TOO_LARGE(WsrepStatus.SIZE_EXCEEDED),
     /** It was sent, the primary view was lost, and nothing is known of it. */
-    FATE_UNKNOWN(WsrepStatus.WARNING);
+    FATE_UNKNOWN(WsrepStatus.WARNING),
+    /** It was not ordered and never will be: an endpoint has given up its connection. */
+    FENCED(WsrepStatus.CONN_FAIL);
 
     private final WsrepStatus status;
 

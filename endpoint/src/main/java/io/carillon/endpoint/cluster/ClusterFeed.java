@@ -4,6 +4,7 @@
 package io.carillon.endpoint.cluster;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.SharedPositions;
@@ -44,7 +45,7 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
     private static final long CONNECT_AGAIN_MS = 100;
     /** An outage that is shorter is nobody's concern: a sidecar that is replaced is away for half a second. */
     private static final long OUTAGE_MS = 2_000;
-    /** A server that the group suspects is out of it by then. */
+    /** A group that has a majority orders again by then. */
     private static final long FATES_WITHIN_MS = 20_000;
     /** The sidecar's word comes first, so that there is a reason. */
     private static final long MARGIN_MS = 1_000;
@@ -155,7 +156,7 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
             return told;
         }
         execute(() -> {
-            fates.add(session, after, told);
+            fates.add(session, connection, after, told);
             loop.schedule(() -> told.completeExceptionally(new FateUnknownException("the sidecar has not answered for "
                 + (FATES_WITHIN_MS + MARGIN_MS) / 1000 + " seconds")), FATES_WITHIN_MS + MARGIN_MS, TimeUnit.MILLISECONDS);
         }, () -> told.completeExceptionally(new FateUnknownException("this endpoint ends")));
@@ -266,16 +267,21 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
 
     /**
      * The own sidecar, as long as it is a member. Unless another one is ahead of it: what stood still, or comes back, does not know yet how
-     * the view is.
+     * the view is. Or unless only another one can tell what became of a COMMIT.
      */
     private @Nullable SidecarFeed choose() {
         final ClusterView its = own == null ? null : own.view();
         final SidecarFeed lent = loan.feed();
         final ClusterView others = lent == null ? null : lent.view();
-        if (its != null && its.isPrimary() && its.self() != null
+        if (own != null && its != null && its.isPrimary() && its.self() != null
             && (others == null || its.number() >= others.number() || !its.history().equals(others.history()))) {
-            loan.end();
-            return own;
+            if (own.keepsUp()) {
+                loan.end();
+                return own;
+            }
+            loan.begin();
+            return lent != null && lent.keepsUp() && others != null && others.number() == its.number()
+                && others.history().equals(its.history()) ? lent : own;
         }
         loan.begin();
         return others != null ? lent : its != null ? own : null;
@@ -290,7 +296,7 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
         return teller == own ? told : new ClusterView(told.history(), told.number(), told.isPrimary(), told.members().stream()
             .map(member -> new ClusterMember(member.id(), member.session(), member.name(), member.incoming(), member.segment(),
                 member.weight(), member.state(), member.comment(), member.id().equals(known.node()), member.endpoint(),
-                member.isDraining()))
+                member.isDraining(), member.isLost()))
             .toList(), told.writer());
     }
 
@@ -351,20 +357,22 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
         loop.schedule(() -> askReleasedUntil(seqno, deadlineNs, released), CONNECT_AGAIN_MS, TimeUnit.MILLISECONDS);
     }
 
-    private void askFates(final UUID session, final long after) {
+    private void askFates(final FateQuestions.Question question) {
         final SidecarFeed asked = teller;
         if (asked == null) {
             return; // with the next one
         }
-        asked.ask(MAPPER.createObjectNode().put("fates", session.toString()).put("beyond", after).put("withinMs", FATES_WITHIN_MS),
-            answer -> {
-                if (asked != teller) {
-                    LOG.debug("another sidecar was asked as well");
-                } else if (answer.has("settled")) {
-                    fates.answered(session, FeedReader.fates(answer));
-                } else {
-                    fates.failed(session, answer.path("error").asText());
-                }
-            });
+        final ObjectNode line = MAPPER.createObjectNode().put("fates", question.session().toString()).put("beyond", question.after())
+            .put("withinMs", FATES_WITHIN_MS);
+        question.connections().forEach(line.putArray("connections")::add);
+        asked.ask(line, answer -> {
+            if (answer.has("settled")) {
+                fates.answered(question, FeedReader.fates(answer));
+            } else if (asked == teller) {
+                fates.failed(question, answer.path("error").asText());
+            } else {
+                LOG.debug("another sidecar was asked as well");
+            }
+        });
     }
 }

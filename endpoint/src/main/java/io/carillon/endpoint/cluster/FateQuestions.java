@@ -5,49 +5,56 @@ package io.carillon.endpoint.cluster;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
- * When a server dies, each of its sessions asks what became of its write sets. The sidecar is asked once for all, and once more for those
- * who come while it answers.
+ * When a server dies, each of its sessions asks what became of its write sets. One question about a server is open at a time; the next one
+ * is for all who came meanwhile.
  *
  * <p><b>Threading:</b> the feed's thread.
  */
 final class FateQuestions {
-    private record Waiting(long after, CompletableFuture<WriteSetFates> future) {
+    /** So many ids fit into a line that the sidecar takes. */
+    static final int CONNECTIONS_MAX = 256;
+
+    /** For the sidecar: the write sets beyond {@code after} of these {@code connections} of the server with {@code session}. */
+    record Question(UUID session, List<Long> connections, long after) {
     }
 
-    private final Map<UUID, List<Waiting>> open = new HashMap<>();
-    /** What the sidecar was asked about a session: the least seqno after which somebody wants to know. */
-    private final Map<UUID, Long> asked = new HashMap<>();
-    private final BiConsumer<UUID, Long> ask;
+    private record Waiting(long connection, long after, CompletableFuture<WriteSetFates> future) {
+    }
 
-    /** {@code ask} sends a question: a session, and the seqno beyond which to look. */
-    FateQuestions(final BiConsumer<UUID, Long> ask) {
+    /** In the order of their coming: the open question is for the first ones. */
+    private final Map<UUID, List<Waiting>> open = new HashMap<>();
+    private final Map<UUID, Question> asked = new HashMap<>();
+    private final Consumer<Question> ask;
+
+    FateQuestions(final Consumer<Question> ask) {
         this.ask = ask;
     }
 
-    void add(final UUID session, final long after, final CompletableFuture<WriteSetFates> future) {
-        open.computeIfAbsent(session, any -> new ArrayList<>()).add(new Waiting(after, future));
+    void add(final UUID session, final long connection, final long after, final CompletableFuture<WriteSetFates> future) {
+        open.computeIfAbsent(session, any -> new ArrayList<>()).add(new Waiting(connection, after, future));
         if (!asked.containsKey(session)) {
             ask(session);
         }
     }
 
     private void ask(final UUID session) {
-        final List<Waiting> waiting = open.get(session);
-        if (waiting == null) {
+        final List<Waiting> first = open.getOrDefault(session, List.of()).stream().limit(CONNECTIONS_MAX).toList();
+        if (first.isEmpty()) {
+            open.remove(session);
             asked.remove(session);
             return;
         }
-        final long after = waiting.stream().mapToLong(Waiting::after).min().orElseThrow();
-        asked.put(session, after);
-        ask.accept(session, after);
+        final Question question = new Question(session, first.stream().map(Waiting::connection).toList(),
+            first.stream().mapToLong(Waiting::after).min().orElseThrow());
+        asked.put(session, question);
+        ask.accept(question);
     }
 
     /** There is another sidecar, which was asked nothing yet. */
@@ -55,39 +62,30 @@ final class FateQuestions {
         List.copyOf(open.keySet()).forEach(this::ask);
     }
 
-    void answered(final UUID session, final WriteSetFates fates) {
-        for (final Waiting one : takeAnswered(session)) {
+    void answered(final Question question, final WriteSetFates fates) {
+        close(question, one -> {
             if (one.after < fates.after()) {
                 one.future.completeExceptionally(new FateUnknownException("the write set after seqno " + one.after
                     + " is too long ago: the sidecar can tell from " + (fates.after() + 1) + " on"));
             } else {
                 one.future.complete(new WriteSetFates(one.after, fates.settled(),
-                    fates.all().stream().filter(fate -> fate.seqno() > one.after).toList()));
+                    fates.all().stream().filter(fate -> fate.connection() == one.connection && fate.seqno() > one.after).toList()));
             }
-        }
-        ask(session);
+        });
     }
 
-    void failed(final UUID session, final String why) {
-        takeAnswered(session).forEach(one -> one.future.completeExceptionally(new FateUnknownException(why)));
-        ask(session);
+    void failed(final Question question, final String why) {
+        close(question, one -> one.future.completeExceptionally(new FateUnknownException(why)));
     }
 
-    /** Takes out whom the question that was sent was for. */
-    private List<Waiting> takeAnswered(final UUID session) {
-        final long after = asked.getOrDefault(session, Long.MAX_VALUE);
-        final List<Waiting> answered = new ArrayList<>();
-        final List<Waiting> waiting = open.getOrDefault(session, List.of());
-        for (final Iterator<Waiting> all = waiting.iterator(); all.hasNext();) {
-            final Waiting one = all.next();
-            if (one.after >= after) {
-                all.remove();
-                answered.add(one);
-            }
+    /** The answer to a question that another one has replaced says nothing of the connections that were added. */
+    private void close(final Question question, final Consumer<Waiting> tell) {
+        final List<Waiting> waiting = open.get(question.session);
+        if (waiting != null && question.equals(asked.get(question.session))) {
+            final List<Waiting> answered = waiting.subList(0, question.connections.size());
+            answered.forEach(tell);
+            answered.clear();
+            ask(question.session);
         }
-        if (waiting.isEmpty()) {
-            open.remove(session);
-        }
-        return answered;
     }
 }

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Another member's feed, as long as this node has none. Members are asked one after the other until one is in a primary view, and again
+ * Another member's feed, as long as this node has none. Members are asked one after the other until one is in sync, and again
  * when it fails; there is one stream at a time.
  *
  * <p><b>Threading:</b> the feed's thread.
@@ -143,7 +143,7 @@ final class FeedLoan {
             giveUp();
             return;
         }
-        if (isPrimary(from)) {
+        if (from.keepsUp()) {
             stopLimit();
             asked = 0;
             rounds = 0;

@@ -23,7 +23,8 @@ final class FeedReader {
         for (final JsonNode member : view.path("members")) {
             members.add(new ClusterMember(text(member, "id"), uuid(member, "session"), text(member, "name"), text(member, "incoming"),
                 member.path("segment").asInt(), member.path("weight").asInt(), state(text(member, "state")), text(member, "comment"),
-                member.path("self").asBoolean(), text(member, "endpoint"), member.path("draining").asBoolean()));
+                member.path("self").asBoolean(), text(member, "endpoint"), member.path("draining").asBoolean(),
+                member.path("lost").asBoolean()));
         }
         return new ClusterView(uuid(view, "history"), view.path("number").asLong(-1), view.path("primary").asBoolean(), members,
             text(view, "writer"));

@@ -50,13 +50,21 @@ public final class Routing {
         return readers.isEmpty() ? writer(view) : readers.get((int) Math.floorMod(client, (long) readers.size()));
     }
 
-    /** Whether the group goes on without the server that is known by {@code session}: its sessions need not wait for its answers. */
+    /**
+     * Whether the group goes on without the server that is known by {@code session}, so that its sessions need not wait for its answers: it
+     * has left, ended or stands still, or the endpoint beside it does. A member is waited for as long as nobody could take its place.
+     */
     public static boolean isLost(final ClusterView view, final UUID session) {
-        return view.isPrimary() && view.members().stream().noneMatch(member -> member.session().equals(session));
+        for (final ClusterMember member : view.members()) {
+            if (member.session().equals(session)) {
+                return (member.isLost() || !isReached(member)) && writer(view) != null;
+            }
+        }
+        return view.isPrimary();
     }
 
     private static boolean isReader(final ClusterMember member) {
-        return member.state() == NodeState.SYNCED && !member.isDraining() && isReached(member);
+        return member.state() == NodeState.SYNCED && !member.isDraining() && !member.isLost() && isReached(member);
     }
 
     private static boolean isReached(final ClusterMember member) {

@@ -7,7 +7,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
+import io.carillon.wsrep.NodeState;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -85,6 +87,13 @@ final class SidecarFeed extends SimpleChannelInboundHandler<ByteBuf> {
     /** Why its server takes no clients; null: it does. */
     @Nullable String trouble() {
         return trouble;
+    }
+
+    /** Whether it certifies what is ordered now. A sidecar does that only as fast as its server takes the write sets. */
+    boolean keepsUp() {
+        final ClusterView latest = view();
+        final ClusterMember self = latest == null || !latest.isPrimary() ? null : latest.self();
+        return self != null && !self.isLost() && (self.state() == NodeState.SYNCED || self.state() == NodeState.DONOR);
     }
 
     boolean isSilent() {

@@ -6,10 +6,10 @@ package io.carillon.endpoint.cluster;
 import java.util.List;
 
 /**
- * All write sets of one server beyond a seqno, in their order.
+ * All write sets of connections that were given up, beyond a seqno, in their order.
  *
  * @param after none at or below it is listed.
- * @param settled seqno at which nothing more of that server could come.
+ * @param settled seqno at which nothing more of them could commit.
  */
 public record WriteSetFates(long after, long settled, List<WriteSetFate> all) {
     /**

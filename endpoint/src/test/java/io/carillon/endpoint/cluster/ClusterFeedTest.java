@@ -29,6 +29,7 @@ import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -169,6 +170,33 @@ final class ClusterFeedTest {
             assertEquals(List.of(new WriteSetFate(1, first, false, true), new WriteSetFate(1, second, false, true)), all.all());
             assertEquals(List.of(new WriteSetFate(1, second, false, true)), feed.fates(session(2), 1, first).get().all());
             assertThrows(ExecutionException.class, () -> feed.fates(session(2), 1, -1).get());
+        }
+    }
+
+    @Test
+    void manySessionsAskAtOnceAboutAServerThatLives() throws Exception {
+        try (Node a = new Node("a", 1, null); ClusterFeed feed = new ClusterFeed(a.state)) {
+            a.server.found();
+            final long seqno = a.server.certify(2);
+            final var others = LongStream.range(0, 600).mapToObj(id -> feed.fates(session(1), 0xFFFF_FFFFL - id, seqno - 1)).toList();
+            assertEquals(seqno, feed.fates(session(1), 1, seqno - 1).get().all().getFirst().seqno());
+            others.forEach(other -> assertEquals(List.of(), other.join().all()));
+        }
+    }
+
+    /** A process that stands still keeps its connections. */
+    @Test
+    void anEndpointThatAsksNoMoreLosesItsAddress() throws Exception {
+        try (Node a = new Node("a", 1, null);
+            ClusterFeed feed = new ClusterFeed(a.state);
+            SocketChannel socket = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+            a.server.found();
+            await(feed, () -> feed.view().isPrimary() && feed.view().self() != null);
+            socket.connect(UnixDomainSocketAddress.of(ClusterFeed.socket(a.state)));
+            socket.write(StandardCharsets.UTF_8.encode("{\"endpoint\":\"a:4569\"}\n"));
+            await(feed, () -> feed.view().self().endpoint().equals("a:4569"));
+            socket.write(StandardCharsets.UTF_8.encode("{\"ask\":1,\"alive\":true}\n"));
+            await(feed, () -> feed.view().self().endpoint().isEmpty());
         }
     }
 }

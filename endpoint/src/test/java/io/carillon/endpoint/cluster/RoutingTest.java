@@ -4,7 +4,9 @@
 package io.carillon.endpoint.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
@@ -63,5 +65,17 @@ final class RoutingTest {
         final ClusterMember donor = member("own", NodeState.DONOR, true, "", false);
         assertEquals(donor, Routing.reader(view("own", donor, member("b", NodeState.JOINER, false, "b:4", false))));
         assertNull(Routing.reader(view("", member("own", NodeState.JOINER, true, "", false))));
+    }
+
+    @Test
+    void sessionsLeaveALostServerWhereAnotherOneTakesThem() {
+        final ClusterMember still = new ClusterMember("own", OWN.session(), "own", "", 0, 1, NodeState.SYNCED, "", true, "", false, true);
+        assertEquals(B, Routing.reader(view("b", still, B)));
+        assertTrue(Routing.isLost(view("b", still, B), OWN.session()));
+        assertTrue(Routing.isLost(view("b", B), OWN.session()));
+        assertTrue(Routing.isLost(view("own", OWN, member("b", NodeState.SYNCED, false, "", false)), B.session()), "nobody reaches it");
+        assertFalse(Routing.isLost(view("b", OWN, B), OWN.session()));
+        assertFalse(Routing.isLost(view("", still), OWN.session()), "it is the only one");
+        assertFalse(Routing.isLost(ClusterView.NONE, OWN.session()));
     }
 }

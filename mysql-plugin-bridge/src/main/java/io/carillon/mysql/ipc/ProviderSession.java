@@ -88,6 +88,9 @@ public final class ProviderSession {
             throw new FrameFormatException(type == Frames.HELLO ? "a second HELLO in one session"
                 : "frame of type " + type + " before HELLO");
         }
+        if (attachment != null) {
+            attachment.spoke();
+        }
         switch (type) {
             case Frames.HELLO -> onHello(frame);
             case Frames.CERTIFY -> onWriteSet(frame);

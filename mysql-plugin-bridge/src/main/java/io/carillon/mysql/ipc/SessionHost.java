@@ -50,6 +50,10 @@ public interface SessionHost {
         /** The server lives, and is so. */
         void health(ServerHealth health);
 
+        /** A frame has come, of whichever type. */
+        default void spoke() {
+        }
+
         /** The session is over; nothing is called on its application any more. */
         void detach();
     }

@@ -205,7 +205,8 @@ public final class Delivery implements CertifiedOrder {
                 if (control instanceof Control.Withdraw w) {
                     entries.withdraw(new MemberId(e.originMsb, e.originLsb), w.call());
                 } else if (control instanceof Control.Fence fence) {
-                    entries.fence(fence.session(), e.seqno, e.index);
+                    entries.fences().add(fence, e.seqno);
+                    listener.controlDelivered(e.index, e.seqno, new MemberId(e.originMsb, e.originLsb), fence);
                 } else if (control != null) {
                     listener.controlDelivered(e.index, e.seqno, new MemberId(e.originMsb, e.originLsb), control);
                 }
@@ -294,9 +295,9 @@ public final class Delivery implements CertifiedOrder {
         return true;
     }
 
-    /** Index of the last {@link Control.Fence} for {@code session}; -1: there was none lately. */
-    public long fencedAt(final UUID session) {
-        return entries.fencedAt(session);
+    /** Tells whether all connections of {@code fence} are given up as of {@link #cursor}. */
+    public boolean isFenced(final Control.Fence fence) {
+        return entries.fences().cover(fence);
     }
 
     /** Index of the last entry taken. */

@@ -17,6 +17,8 @@ import io.carillon.group.RingLog;
 import io.carillon.group.RingMember;
 import io.carillon.group.RingView;
 import io.carillon.replicator.members.MemberInfo;
+import io.carillon.replicator.message.Control;
+import io.carillon.wsrep.WriteSetFlags;
 import io.carillon.wsrep.WriteSetLayout;
 import java.util.Map;
 import java.util.UUID;
@@ -51,7 +53,9 @@ final class EntryCertifier {
     EntryCertifier(final CertifierConfig config, final EarlyData ahead) {
         window = config.window();
         fragments = new Fragments(window, ahead);
-        fences = new Fences(window);
+        // Whoever joins has read two windows of the log before it certifies. Behind a fence's end, a transaction is refused for its age if
+        // its origin had not heard of the fence, and else was not sent.
+        fences = new Fences(window + window / 2L);
         certifier = new Certifier(config);
     }
 
@@ -95,20 +99,17 @@ final class EntryCertifier {
         fragments.withdraw(member, call);
     }
 
-    /** The server with {@code session} was given up, as of the entry {@code index}. */
-    void fence(final UUID session, final long seqno, final long index) {
-        fences.add(session, seqno, index);
-    }
-
-    /** Index of the entry that gave it up last; -1: none did lately. */
-    long fencedAt(final UUID session) {
-        return fences.indexOf(session);
+    Fences fences() {
+        return fences;
     }
 
     void view(final long seqno, final RingView view) {
         certifier.skip(seqno);
         fragments.view(view);
         presence.view(view);
+        if (view.protocol() < Control.Drain.SINCE) {
+            fences.clear(); // a member that knows none must come to the same verdicts
+        }
         for (final RingMember member : view.members()) {
             final MemberInfo info = MemberInfo.of(member);
             conflicts.member(info.session(), info.name());
@@ -155,8 +156,10 @@ final class EntryCertifier {
         return writeSet.previousSeqno() >= 0 && presence.wasAbsentSince(new MemberId(e.originMsb, e.originLsb), writeSet.previousSeqno());
     }
 
+    /** A rollback passes: the servers hold the fragments of a streaming transaction, and their locks, until it comes. */
     private boolean isFenced(final long seqno) {
-        return fences.refuse(origin.sessionMsb, origin.sessionLsb, writeSet.lastSeen(), seqno);
+        return fences.refuse(origin.sessionMsb, origin.sessionLsb, writeSet.connectionId(), seqno)
+            && (writeSet.flags() & WriteSetFlags.ROLLBACK) == 0;
     }
 
     /**

@@ -3,49 +3,57 @@
 
 package io.carillon.replicator.delivery;
 
+import io.carillon.replicator.message.Control;
 import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.UUID;
 
 /**
- * Servers that the group has given up, so that others could conclude what became of their transactions. One may only have stood still, like
- * a virtual machine that is moved: what it began before, and sends when it goes on, must not commit, since its clients have done it again
- * elsewhere. A function of the ordered stream.
+ * Connections of servers that endpoints have given up. A statement of one may still wait in a socket, for a lock, or in a server that
+ * stands still. It must not commit, since its client has done it again elsewhere. A function of the ordered stream.
  */
-final class Fences {
-    private record Fence(long seqno, long index) {
+public final class Fences {
+    /** The latest ones are kept: these are the same for a member that has read only the end of the log. */
+    private static final int CONNECTIONS_MAX = 1 << 16;
+
+    private record Connection(long sessionMsb, long sessionLsb, long id) {
     }
 
-    /** What began before an older fence is refused for its age. Whoever joins has read two windows of the log before it certifies. */
     private final long lifetime;
-    private final Map<UUID, Fence> bySession = new LinkedHashMap<>();
+    /** Seqno of each one's fence, the oldest first. */
+    private final LinkedHashMap<Connection, Long> since = new LinkedHashMap<>();
+    private long latest;
 
-    Fences(final int window) {
-        lifetime = window + window / 2L;
+    /** A fence holds for {@code lifetime} seqnos. */
+    public Fences(final long lifetime) {
+        this.lifetime = lifetime;
     }
 
-    /** Nothing commits any more that the server with {@code session} began before the entry {@code index}, at {@code seqno}. */
-    void add(final UUID session, final long seqno, final long index) {
-        bySession.values().removeIf(fence -> seqno - fence.seqno > lifetime);
-        bySession.put(session, new Fence(seqno, index));
+    /** {@code fence} is ordered behind {@code seqno}. */
+    public void add(final Control.Fence fence, final long seqno) {
+        latest = seqno;
+        for (final long id : fence.connections()) {
+            since.putLast(new Connection(fence.session().getMostSignificantBits(), fence.session().getLeastSignificantBits(), id), seqno);
+        }
+        while (!since.isEmpty() && (since.size() > CONNECTIONS_MAX || seqno - since.firstEntry().getValue() > lifetime)) {
+            since.pollFirstEntry();
+        }
     }
 
-    /** Tells whether the write set {@code seqno}, whose server had committed up to {@code lastSeen} when it sent it, comes too late. */
-    boolean refuse(final long sessionMsb, final long sessionLsb, final long lastSeen, final long seqno) {
-        if (bySession.isEmpty()) {
+    /** Tells whether a write set of {@code connection} comes too late at {@code seqno}. */
+    public boolean refuse(final long sessionMsb, final long sessionLsb, final long connection, final long seqno) {
+        if (since.isEmpty() || seqno - latest > lifetime) {
             return false; // no garbage for each entry
         }
-        final Fence fence = bySession.get(new UUID(sessionMsb, sessionLsb));
-        return fence != null && lastSeen < fence.seqno && seqno - fence.seqno <= lifetime;
+        final Long fenced = since.get(new Connection(sessionMsb, sessionLsb, connection));
+        return fenced != null && seqno - fenced <= lifetime;
     }
 
-    /** Index of the last one for {@code session}; -1: there is none. */
-    long indexOf(final UUID session) {
-        final Fence fence = bySession.get(session);
-        return fence == null ? -1 : fence.index;
+    /** Tells whether all connections of {@code fence} were given up lately. */
+    boolean cover(final Control.Fence fence) {
+        return fence.connections().stream().allMatch(id ->
+            since.containsKey(new Connection(fence.session().getMostSignificantBits(), fence.session().getLeastSignificantBits(), id)));
     }
 
     void clear() {
-        bySession.clear();
+        since.clear();
     }
 }

@@ -52,6 +52,7 @@ public final class GroupState implements TransferMembers {
         final List<MemberState> next = new ArrayList<>(newView.members().size());
         for (final RingMember member : newView.members()) {
             next.add(new MemberState(member, index));
+            next.getLast().isLost &= newView.protocol() >= Control.Drain.SINCE; // else it could not say that it is back
         }
         // A transfer under way outlives the view when both sides do; everything else is said anew by each member.
         for (final MemberState before : members) {
@@ -92,7 +93,7 @@ public final class GroupState implements TransferMembers {
                 after.isDraining = before.isDraining;
                 after.endpoint = before.endpoint;
                 after.clients = before.clients;
-                after.endedAt = before.endedAt;
+                after.isLost = before.isLost;
             }
             next.add(after);
         }
@@ -244,7 +245,10 @@ public final class GroupState implements TransferMembers {
         if (state != null) {
             state.endpoint = serves.endpoint();
             state.clients = serves.clients();
-            state.endedAt = !serves.hasEnded() ? -1 : state.endedAt >= 0 ? state.endedAt : index;
+            if (state.isLost && !serves.isLost() && state.inSyncSince >= 0) {
+                state.inSyncSince = index; // whoever comes back comes last
+            }
+            state.isLost = serves.isLost();
             changed();
         }
     }
@@ -282,7 +286,7 @@ public final class GroupState implements TransferMembers {
         for (final MemberState member : members) {
             seen.add(new ClusterMember(member.id.toString(), member.session(), member.name(), member.incoming(), member.segment(),
                 member.weight, member.state, member.comment(), member.id.equals(self), member.endpoint,
-                member.isDraining));
+                member.isDraining, member.isLost));
         }
         return new ClusterView(history, view == null ? -1 : view.number(), isPrimary, seen,
             isPrimary && !writer.equals(MemberId.NONE) ? writer.toString() : "");

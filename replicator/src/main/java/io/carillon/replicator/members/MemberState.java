@@ -27,8 +27,7 @@ public final class MemberState implements TransferMember {
     String endpoint;
     /** Clients of endpoints at its server, said while it drains; -1: it has not said. */
     int clients = -1;
-    /** Index as of which its server's process is gone; -1: it is there. */
-    long endedAt;
+    boolean isLost;
     /** Whom it gives a snapshot, or {@link MemberId#NONE}. */
     MemberId donatesTo = MemberId.NONE;
     /** Who gives it one, or {@link MemberId#NONE}. */
@@ -48,7 +47,7 @@ public final class MemberState implements TransferMember {
         inSyncSince = hasData() && routing.inSyncSince() >= 0 ? routing.inSyncSince() : state == NodeState.SYNCED ? index : -1;
         isDraining = routing.isDraining();
         endpoint = routing.endpoint();
-        endedAt = routing.hasEnded() ? index : -1;
+        isLost = routing.isLost();
     }
 
     /** A member as it says of itself in a view. */
@@ -101,9 +100,9 @@ public final class MemberState implements TransferMember {
         return clients;
     }
 
-    /** Index as of which nothing more of its server comes, whose process is gone; -1: it is there. */
-    public long endedAt() {
-        return endedAt;
+    /** Whether its server's process is gone, or stands still, or has not caught up since. */
+    public boolean isLost() {
+        return isLost;
     }
 
     /** It is {@code next} from the entry {@code index} on. */

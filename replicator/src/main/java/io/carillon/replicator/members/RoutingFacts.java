@@ -14,19 +14,19 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * @param endpoint address at which other members' endpoints reach its server; empty: they do not.
  * @param isDraining whether its server is to get no more clients, by an operator's word.
- * @param hasEnded whether its server's process is gone, and nothing more of that comes.
+ * @param isLost whether its server's process is gone, or stands still, or has not caught up since.
  * @param inSyncSince index of the order since which it has been in sync, donations included; -1: it is not.
  * @param writer by its knowledge; {@link MemberId#NONE}: nobody, or it does not know.
  */
-public record RoutingFacts(String endpoint, boolean isDraining, boolean hasEnded, long inSyncSince, MemberId writer) {
+public record RoutingFacts(String endpoint, boolean isDraining, boolean isLost, long inSyncSince, MemberId writer) {
     /** Of a member that says nothing. */
     public static final RoutingFacts UNKNOWN = new RoutingFacts("", false, false, -1, MemberId.NONE);
 
     private static final int DRAINING = 1;
-    private static final int ENDED = 2;
+    private static final int LOST = 2;
 
     byte[] encode() {
-        return new FlatWriter().str(endpoint).u8((isDraining ? DRAINING : 0) | (hasEnded ? ENDED : 0)).i64(inSyncSince).i64(writer.msb())
+        return new FlatWriter().str(endpoint).u8((isDraining ? DRAINING : 0) | (isLost ? LOST : 0)).i64(inSyncSince).i64(writer.msb())
             .i64(writer.lsb()).copy();
     }
 
@@ -36,7 +36,7 @@ public record RoutingFacts(String endpoint, boolean isDraining, boolean hasEnded
             final FlatReader in = new FlatReader().wrap(new UnsafeBuffer(bytes), offset, bytes.length - offset);
             final String endpoint = in.str(ControlCodec.ENDPOINT_MAX);
             final int flags = in.u8();
-            return new RoutingFacts(endpoint, (flags & DRAINING) != 0, (flags & ENDED) != 0, in.i64(), new MemberId(in.i64(), in.i64()));
+            return new RoutingFacts(endpoint, (flags & DRAINING) != 0, (flags & LOST) != 0, in.i64(), new MemberId(in.i64(), in.i64()));
         } catch (final FlatReader.Malformed absent) {
             return UNKNOWN;
         }

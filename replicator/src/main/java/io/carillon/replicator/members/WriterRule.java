@@ -22,16 +22,18 @@ final class WriterRule {
 
     /** The writer after {@code before}; {@link MemberId#NONE}: there is none. */
     static MemberId writer(final MemberId before, final List<MemberState> members) {
-        for (final MemberState member : members) {
-            if (member.id.equals(before) && isFit(member)) {
-                return before;
-            }
+        final List<MemberState> fit = members.stream().filter(WriterRule::isFit).toList();
+        // Other endpoints reach a server only through the one beside it.
+        final List<MemberState> reached = fit.stream().filter(member -> !member.endpoint.isEmpty()).toList();
+        final List<MemberState> candidates = reached.isEmpty() ? fit : reached;
+        if (candidates.stream().anyMatch(member -> member.id.equals(before))) {
+            return before;
         }
-        return members.stream().filter(WriterRule::isFit).min(BEST).map(MemberState::id).orElse(MemberId.NONE);
+        return candidates.stream().min(BEST).map(MemberState::id).orElse(MemberId.NONE);
     }
 
     private static boolean isFit(final MemberState member) {
-        return member.inSyncSince >= 0 && !member.isDraining;
+        return member.inSyncSince >= 0 && !member.isDraining && !member.isLost;
     }
 
     /** Whom those name who take part in a view: the one who has heard most of the order knows best. */

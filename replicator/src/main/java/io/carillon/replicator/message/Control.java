@@ -5,10 +5,8 @@ package io.carillon.replicator.message;
 
 import io.carillon.group.MemberId;
 import io.carillon.sst.TransferMessage;
-import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.NodeState;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 
 /** An ordered message among replicators, the payload of a CONTROL entry. Its sender is the entry's origin. */
@@ -53,17 +51,23 @@ public sealed interface Control {
      *
      * @param endpoint address at which other members' endpoints reach it; empty: they do not.
      * @param clients of endpoints there, said while it drains; else -1.
-     * @param hasEnded whether its process is gone: nothing more of it comes behind this.
+     * @param isLost whether its process is gone, or stands still, or has not caught up since.
      */
-    record Serves(String endpoint, int clients, boolean hasEnded) implements Control {
+    record Serves(String endpoint, int clients, boolean isLost) implements Control {
         @Override
         public int since() {
             return Drain.SINCE;
         }
     }
 
-    /** The server with {@code session} is given up: what it began before, and sends later, does not commit. */
-    record Fence(UUID session) implements Control {
+    /** These {@code connections} of the server with {@code session} are given up: nothing of them commits behind this. */
+    record Fence(UUID session, List<Long> connections) implements Control {
+        public static final int CONNECTIONS_MAX = 1024;
+
+        public Fence {
+            connections = List.copyOf(connections);
+        }
+
         @Override
         public int since() {
             return Drain.SINCE;

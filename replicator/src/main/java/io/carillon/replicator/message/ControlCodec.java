@@ -63,8 +63,8 @@ public final class ControlCodec {
             case Control.Slow c -> out.u8(SLOW).u8(c.on() ? 1 : 0);
             case Control.Evict c -> member(out.u8(EVICT), c.member()).i64(c.life());
             case Control.Drain c -> member(out.u8(DRAIN), c.member()).u8(c.on() ? 1 : 0);
-            case Control.Serves c -> out.u8(SERVES).str(c.endpoint()).i32(c.clients()).u8(c.hasEnded() ? 1 : 0);
-            case Control.Fence c -> out.u8(FENCE).uuid(c.session());
+            case Control.Serves c -> out.u8(SERVES).str(c.endpoint()).i32(c.clients()).u8(c.isLost() ? 1 : 0);
+            case Control.Fence c -> connections(out.u8(FENCE).uuid(c.session()), c.connections());
             case Control.Desync c -> out.u8(DESYNC).u8(c.on() ? 1 : 0);
             case Control.Vote c -> out.u8(VOTE).i64(c.seqno()).i64(c.hash());
             case Control.Position c -> out.u8(POSITION).i64(c.released());
@@ -109,7 +109,7 @@ public final class ControlCodec {
             case EVICT_ANY -> new Control.Evict(member(), Control.Evict.ANY_LIFE);
             case DRAIN -> new Control.Drain(member(), in.u8() != 0);
             case SERVES -> new Control.Serves(in.str(ENDPOINT_MAX), in.i32(), in.u8() != 0);
-            case FENCE -> new Control.Fence(in.uuid());
+            case FENCE -> new Control.Fence(in.uuid(), connections());
             case DESYNC -> new Control.Desync(in.u8() != 0);
             case VOTE -> new Control.Vote(in.i64(), in.i64());
             case POSITION -> new Control.Position(in.i64());
@@ -147,6 +147,24 @@ public final class ControlCodec {
         final List<MemberId> ids = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             ids.add(member());
+        }
+        return ids;
+    }
+
+    private static FlatWriter connections(final FlatWriter out, final List<Long> ids) {
+        out.i32(ids.size());
+        ids.forEach(out::i64);
+        return out;
+    }
+
+    private List<Long> connections() {
+        final int count = in.i32();
+        if (count < 0 || count > Control.Fence.CONNECTIONS_MAX) {
+            throw new FlatReader.Malformed(count + " connections");
+        }
+        final List<Long> ids = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            ids.add(in.i64());
         }
         return ids;
     }

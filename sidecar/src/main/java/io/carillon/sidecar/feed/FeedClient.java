@@ -7,12 +7,17 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.carillon.replicator.OutcomeAnswer;
 import io.carillon.replicator.WriteSetOutcomes;
+import io.carillon.replicator.message.Control;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.util.concurrent.Future;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +32,9 @@ final class FeedClient extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int QUESTIONS_MAX = 4096;
     private static final long MS = 1_000_000L;
     private static final long WITHIN_MS_MAX = 600_000;
+    private static final long LOOK_MS = 500;
+    /** An endpoint asks for a sign of life each second. Unlike time, looks do not pass where this process stands still, too. */
+    private static final int SILENT_LOOKS = 5;
 
     private final FeedServer server;
     private @Nullable ChannelHandlerContext context;
@@ -36,6 +44,8 @@ final class FeedClient extends SimpleChannelInboundHandler<ByteBuf> {
     private String address = "";
     private int served;
     private int questions;
+    private @Nullable Future<?> looks;
+    private int silentLooks;
 
     FeedClient(final FeedServer server) {
         this.server = server;
@@ -51,7 +61,20 @@ final class FeedClient extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void channelInactive(final ChannelHandlerContext from) {
+        if (looks != null) {
+            looks.cancel(false);
+        }
         server.closed(this);
+    }
+
+    private void look() {
+        if (!isSilent() && ++silentLooks == SILENT_LOOKS) {
+            server.serves();
+        }
+    }
+
+    private boolean isSilent() {
+        return silentLooks >= SILENT_LOOKS;
     }
 
     /** Closes the connection. */
@@ -61,9 +84,9 @@ final class FeedClient extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    /** Where other members' endpoints reach the server; empty: it has not said. */
+    /** Where other members' endpoints reach the server; empty: it has not said, or stands still. */
     String address() {
-        return address;
+        return isSilent() ? "" : address;
     }
 
     /** Clients that it has at the server. */
@@ -110,7 +133,12 @@ final class FeedClient extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     protected void channelRead0(final ChannelHandlerContext from, final ByteBuf line) throws JsonProcessingException {
         final JsonNode said = FeedLines.read(ByteBufUtil.getBytes(line));
-        if (said.has("endpoint") || said.has("clients")) {
+        final boolean speaksAgain = isSilent();
+        silentLooks = 0;
+        if (looks == null && said.has("alive")) {
+            looks = from.executor().scheduleWithFixedDelay(this::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
+        }
+        if (speaksAgain || said.has("endpoint") || said.has("clients")) {
             address = said.path("endpoint").asText(address);
             served = Math.max(0, said.path("clients").asInt(served));
             server.serves();
@@ -145,8 +173,16 @@ final class FeedClient extends SimpleChannelInboundHandler<ByteBuf> {
             write(FeedLines.failure(number, "no session of a server: " + e.getMessage()));
             return;
         }
+        final List<Long> connections = new ArrayList<>();
+        for (final JsonNode connection : asked.path("connections")) {
+            if (connection.asLong() <= 0) {
+                write(FeedLines.failure(number, "no id of a connection: " + connection));
+                return;
+            }
+            connections.add(connection.asLong());
+        }
         questions++;
-        server.fates(session, asked.path("beyond").asLong(-1), withinNs, new OutcomeAnswer() {
+        server.fates(new Control.Fence(session, connections), asked.path("beyond").asLong(-1), withinNs, new OutcomeAnswer() {
             @Override
             public void told(final WriteSetOutcomes outcomes) {
                 answer(FeedLines.fates(number, outcomes));

@@ -38,7 +38,7 @@ final class FeedLines {
             members.addObject().put("id", member.id()).put("session", member.session().toString()).put("name", member.name())
                 .put("incoming", member.incoming()).put("segment", member.segment()).put("weight", member.weight())
                 .put("state", member.state().name()).put("comment", member.comment()).put("self", member.isSelf())
-                .put("endpoint", member.endpoint()).put("draining", member.isDraining());
+                .put("endpoint", member.endpoint()).put("draining", member.isDraining()).put("lost", member.isLost());
         }
         return line(line);
     }

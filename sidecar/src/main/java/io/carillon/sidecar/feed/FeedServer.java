@@ -9,6 +9,7 @@ import io.carillon.mysql.ipc.UnixSocketFile;
 import io.carillon.mysql.ipc.UnixSocketTransport;
 import io.carillon.replicator.OutcomeAnswer;
 import io.carillon.replicator.WriteSetOutcomes;
+import io.carillon.replicator.message.Control;
 import io.carillon.sidecar.admin.AdminSocket;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.SharedPositions;
@@ -24,7 +25,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -202,8 +202,8 @@ public final class FeedServer implements AutoCloseable {
         source.alive(() -> execute(answer));
     }
 
-    void fates(final UUID session, final long after, final long withinNs, final OutcomeAnswer answer) {
-        source.outcomes(session, after, withinNs, new OutcomeAnswer() {
+    void fates(final Control.Fence fence, final long after, final long withinNs, final OutcomeAnswer answer) {
+        source.outcomes(fence, after, withinNs, new OutcomeAnswer() {
             @Override
             public void told(final WriteSetOutcomes outcomes) {
                 execute(() -> answer.told(outcomes));

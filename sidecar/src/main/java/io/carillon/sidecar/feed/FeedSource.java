@@ -4,8 +4,8 @@
 package io.carillon.sidecar.feed;
 
 import io.carillon.replicator.OutcomeAnswer;
+import io.carillon.replicator.message.Control;
 import io.carillon.wsrep.ClusterView;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +20,7 @@ public interface FeedSource {
     @Nullable String trouble();
 
     /** As {@link io.carillon.replicator.Replicator#outcomes}; {@code answer} hears on whichever thread. */
-    void outcomes(UUID session, long after, long limitNs, OutcomeAnswer answer);
+    void outcomes(Control.Fence fence, long after, long limitNs, OutcomeAnswer answer);
 
     /** {@code then} runs on the engine's thread: never, if that hangs. */
     void alive(Runnable then);

@@ -7,10 +7,10 @@ import io.carillon.group.transport.EngineLoop;
 import io.carillon.mysql.ipc.ProviderServer;
 import io.carillon.replicator.OutcomeAnswer;
 import io.carillon.replicator.Replicator;
+import io.carillon.replicator.message.Control;
 import io.carillon.sidecar.feed.FeedServer;
 import io.carillon.sidecar.feed.FeedSource;
 import io.carillon.wsrep.ClusterView;
-import java.util.UUID;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,12 +49,9 @@ final class NodeFeed implements FeedSource {
     }
 
     @Override
-    public void outcomes(final UUID session, final long after, final long limitNs, final OutcomeAnswer answer) {
-        try {
-            loop.execute(() -> replicator.outcomes(session, after, limitNs, answer));
-        } catch (final RejectedExecutionException e) {
-            answer.unknown("the sidecar ends");
-        }
+    public void outcomes(final Control.Fence fence, final long after, final long limitNs, final OutcomeAnswer answer) {
+        // A sidecar that ends gives no answer: the endpoint asks another one when the connection closes.
+        execute(() -> replicator.outcomes(fence, after, limitNs, answer));
     }
 
     @Override

@@ -77,6 +77,11 @@ final class NodeHealth {
         silentLooks = 0;
     }
 
+    /** The server says anything. One that fills its socket with write sets leaves no room to say how it is. */
+    void spoke() {
+        silentLooks = 0;
+    }
+
     /** How long a server has stood still that is connected, and did say how it is. */
     long standstillNs() {
         return !isConnected || server == null || silentLooks * LOOK_NS < SILENCE_NS ? 0 : silentLooks * LOOK_NS;

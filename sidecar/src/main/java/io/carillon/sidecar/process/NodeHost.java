@@ -92,6 +92,7 @@ final class NodeHost implements SessionHost {
         health.look(node.replicator().isPrimary(), node.replicator().state(), node.settings().options());
         looks.deadline(loop.nowNs() + NodeHealth.LOOK_NS);
         final long standstillNs = health.standstillNs();
+        node.replicator().standsStill(standstillNs > 0);
         if (standstillNs > 0 && standstillNs >= node.settings().options().durationNs("evs.suspect_timeout") && hasOthers()) {
             standstill.run();
         }
@@ -214,6 +215,11 @@ final class NodeHost implements SessionHost {
         public void health(final ServerHealth said) {
             health.heard(said);
             look();
+        }
+
+        @Override
+        public void spoke() {
+            health.spoke();
         }
 
         @Override

@@ -138,4 +138,14 @@ final class NodeHealthTest {
         }
         assertEquals(0, health.standstillNs());
     }
+
+    @Test
+    void aServerThatSendsOnlyWriteSetsDoesNotStandStill() {
+        for (int look = 0; look < NodeHealth.SILENCE_NS / NodeHealth.LOOK_NS; look++) {
+            troubleAs(NodeState.SYNCED);
+        }
+        assertEquals(NodeHealth.SILENCE_NS, health.standstillNs());
+        health.spoke();
+        assertEquals(0, health.standstillNs());
+    }
 }
