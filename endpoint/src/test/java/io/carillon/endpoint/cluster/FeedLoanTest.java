@@ -213,6 +213,19 @@ final class FeedLoanTest {
         assertEquals("1", awaitView(ClusterView::isPrimary).self().id());
     }
 
+    /** A sidecar whose server takes nothing certifies nothing, so it could not tell what became of a COMMIT. */
+    @Test
+    void besideALostServerAMemberInSyncTells() throws Exception {
+        final String self = "\"self\":true";
+        second.say(ScriptedSidecar.view(5, true, "2", "1", "1", "2", "3").replace(self, self + ",\"lost\":true"));
+        third.say(ScriptedSidecar.view(5, true, "3", "3", "1", "2", "3"));
+        own.say(ScriptedSidecar.view(5, true, "1", "1", "1", "2", "3").replace(self, self + ",\"lost\":true"));
+        awaitView(view -> view.writer().equals("3"));
+        own.say(ScriptedSidecar.view(5, true, "1", "2", "1", "2", "3"));
+        assertTrue(isOwn(awaitView(view -> view.writer().equals("2"))));
+        third.awaitEndpoints(0);
+    }
+
     /** Who asked one that fails hears from the next. */
     @Test
     void theLenderTellsWhatBecameOfWriteSets() throws Exception {
