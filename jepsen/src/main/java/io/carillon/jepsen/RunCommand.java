@@ -5,6 +5,7 @@ package io.carillon.jepsen;
 
 import io.carillon.jepsen.checker.Model;
 import io.carillon.jepsen.cluster.Cluster;
+import io.carillon.jepsen.cluster.EndpointCluster;
 import io.carillon.jepsen.cluster.GivenCluster;
 import io.carillon.jepsen.cluster.MariaDbCluster;
 import io.carillon.jepsen.environment.ContainerEnvironment;
@@ -25,6 +26,7 @@ import io.carillon.jepsen.run.TestRun;
 import io.carillon.jepsen.store.StoreCluster;
 import io.carillon.jepsen.workload.Finding;
 import io.carillon.jepsen.workload.Load;
+import io.carillon.jepsen.workload.TransactionStyle;
 import io.carillon.jepsen.workload.Workload;
 import io.carillon.wsrep.text.SavedText;
 import java.io.File;
@@ -61,6 +63,7 @@ final class RunCommand implements Callable<Integer> {
 
     private static final Path GALERA = Path.of("libgalera_smm.so");
     private static final long CLOSE_WITHIN_S = 30;
+    private static final int KEYS_MAX = 100_000;
 
     enum Where { PROCESSES, NAMESPACES, CONTAINERS }
 
@@ -82,6 +85,10 @@ final class RunCommand implements Callable<Integer> {
         @Option(names = "--embedded", description = "Carillon's embedded store, without servers.")
         private boolean embedded;
     }
+
+    @Option(names = "--endpoints", paramLabel = "WRITERS", description = "Clients connect through a Carillon endpoint beside each server,"
+        + " with these writers: ${COMPLETION-CANDIDATES}. Sidecars outlive their servers, and faults leave endpoints running.")
+    private EndpointCluster.Writers endpoints;
 
     @Option(names = "--login", defaultValue = "user=root", paramLabel = "OPTIONS", description = "For --hosts: options of the JDBC"
         + " address, such as 'user=me'. With a password, write the whole option into a file and give '@FILE': others can see what a command"
@@ -111,6 +118,14 @@ final class RunCommand implements Callable<Integer> {
     @Option(names = "--workload", defaultValue = "append", description = "What clients do: ${COMPLETION-CANDIDATES}.")
     private Load load;
 
+    @Option(names = "--keys", paramLabel = "N", description = "Clients spread over so many keys, and seldom conflict. Without it they"
+        + " contend for ten.")
+    private Integer keys;
+
+    @Option(names = "--declare-read-only", description = "Transactions without writes begin with START TRANSACTION READ ONLY. That a"
+        + " session sees its own writes is part of --promise strong-session-snapshot-isolation.")
+    private boolean declaresReadOnly;
+
     @Option(names = "--promise", split = ",", paramLabel = "MODEL", defaultValue = "snapshot-isolation", description = "Consistency"
         + " models that must hold.")
     private List<String> promises;
@@ -120,6 +135,10 @@ final class RunCommand implements Callable<Integer> {
 
     @Option(names = "--together", description = "Faults of different kinds may overlap.")
     private boolean together;
+
+    @Option(names = "--minority", description = "Each fault hits less than half of the nodes, and waits until all are back from the last"
+        + " one. Without it a fault hits up to all of them.")
+    private boolean minority;
 
     @Option(names = "--schedule", paramLabel = "FILE", description = "Faults as an earlier run wrote them, instead of --faults.")
     private Path schedule;
@@ -133,6 +152,9 @@ final class RunCommand implements Callable<Integer> {
 
     @Option(names = "--clients", defaultValue = "15", description = "Number of clients, on all nodes together.")
     private int clients;
+
+    @Option(names = "--rate", paramLabel = "N", description = "Transactions a second at most, of all clients together.")
+    private Integer rate;
 
     @Option(names = "--pause", paramLabel = "MS", defaultValue = "10", description = "Longest pause of a client within a transaction.")
     private int pauseMs;
@@ -152,13 +174,19 @@ final class RunCommand implements Callable<Integer> {
         if (nodes < 1) {
             throw new IllegalStateException("a cluster of " + nodes + " nodes has nothing to test");
         }
-        final Schedule events = schedule != null ? Schedule.parse(SavedText.read(schedule).text())
+        final Schedule given = schedule != null ? Schedule.parse(SavedText.read(schedule).text())
             : Schedule.compose(new Random(seed), kinds(), nodes, TimeUnit.SECONDS.toMillis(seconds), together);
+        final Schedule events = minority ? given.onMinority(new Random(seed), nodes) : given;
+        requirePossibleLoad();
+        if (endpoints != null) {
+            requirePossibleEndpoints(events);
+        }
         requirePossible(events);
         Directories.empty(directory);
         directory = directory.toRealPath(); // the one that mounts are known by
         Files.writeString(directory.resolve("schedule"), events.toString());
-        final Workload workload = load.workload(TimeUnit.MILLISECONDS.toNanos(pauseMs));
+        final Workload workload = load.workload(new TransactionStyle(TimeUnit.MILLISECONDS.toNanos(pauseMs),
+            Objects.requireNonNullElse(keys, TransactionStyle.HOT_KEYS), declaresReadOnly));
         final CountDownLatch closed = closedBeforeExit();
         try (Environment environment = environment();
             NodeDisks disks = events.includes(Fault::isOfDisk) ? new NodeDisks(directory, environment.places()) : null;
@@ -169,6 +197,12 @@ final class RunCommand implements Callable<Integer> {
             cluster.start();
             final TestRun run = new TestRun(cluster, workload, events, clients, seed, TimeUnit.SECONDS.toNanos(seconds),
                 TimeUnit.SECONDS.toNanos(healSeconds));
+            if (minority) {
+                run.healBetweenFaults();
+            }
+            if (rate != null) {
+                run.limitRate(rate);
+            }
             try {
                 run.run();
             } finally {
@@ -209,8 +243,42 @@ final class RunCommand implements Callable<Integer> {
         return kinds;
     }
 
+    private void requirePossibleLoad() {
+        if (rate != null && rate < 1) {
+            throw new IllegalStateException("--rate " + rate + " lets clients do nothing: give 1 or more");
+        }
+        if (keys != null && (keys < 2 || keys > KEYS_MAX)) {
+            throw new IllegalStateException("--keys " + keys + " is out of range: give 2 to " + KEYS_MAX);
+        }
+        if ((keys != null || declaresReadOnly) && !load.hasStyle()) {
+            throw new IllegalStateException("the workload " + load.name().toLowerCase(Locale.ROOT) + " has keys and transactions of its own"
+                + " kind: leave out --keys and --declare-read-only");
+        }
+    }
+
+    private void requirePossibleEndpoints(final Schedule events) {
+        if (tested.provider == null) {
+            throw new IllegalStateException("--endpoints needs servers that the suite starts: give --provider");
+        }
+        if (where == Where.CONTAINERS) {
+            throw new IllegalStateException("the suite runs no endpoints in containers: give --where namespaces");
+        }
+        if (where == Where.PROCESSES && events.includes(Fault::isOfNetwork)) {
+            throw new IllegalStateException("connections between endpoints come from any address, and so cannot be cut on one network"
+                + " card: give --where namespaces");
+        }
+        if (events.includes(fault -> fault.isOfDisk() || fault == Fault.REPLACE)) {
+            throw new IllegalStateException("endpoints keep running, with files on their nodes' disks: leave out the faults replace,"
+                + " power-off and full-disk");
+        }
+        EndpointCluster.program(tested.provider);
+    }
+
     private void requirePossible(final Schedule events) {
         events.requireNodes(nodes);
+        if (minority && together) {
+            throw new IllegalStateException("faults that overlap may hit a majority: leave out --minority or --together");
+        }
         promises.stream().filter(promise -> Model.named(promise) == null).findFirst().ifPresent(unknown -> {
             throw new IllegalStateException("there is no consistency model '" + unknown + "', but " + Model.all());
         });
@@ -266,6 +334,9 @@ final class RunCommand implements Callable<Integer> {
         if (tested.hosts != null) {
             return new GivenCluster(tested.hosts, login, session);
         }
+        if (endpoints != null) {
+            return new EndpointCluster(machines, directory, tested.provider.toAbsolutePath(), settings, session, endpoints);
+        }
         return tested.embedded
             ? new StoreCluster(machines, directory, serializable ? "SERIALIZABLE" : "SNAPSHOT", options,
                 patch + File.pathSeparator + System.getProperty("java.class.path"))
@@ -290,6 +361,10 @@ final class RunCommand implements Callable<Integer> {
         final String unjudged = HtmlReport.notJudged(promises);
         if (!unjudged.isEmpty()) {
             facts.put("not judged", unjudged);
+        }
+        facts.put("errors", run.tally().text());
+        if (endpoints != null) { // without them errors are what clients have to expect
+            out.println("Errors: " + run.tally().text());
         }
         out.println("While things went wrong " + AnsweredSeconds.of(history));
         Files.writeString(directory.resolve("report.html"), HtmlReport.of(facts, history, findings, run.observations()));

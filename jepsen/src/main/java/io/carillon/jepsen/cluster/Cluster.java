@@ -6,6 +6,7 @@ package io.carillon.jepsen.cluster;
 import io.carillon.jepsen.database.Database;
 import io.carillon.jepsen.environment.Machines;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Nodes that can be killed, paused, cut off and started again.
@@ -18,6 +19,11 @@ public interface Cluster extends AutoCloseable {
 
     /** What clients see. */
     Database database();
+
+    /** The same through the endpoint beside each node, if clients are to use these. What one node has, only {@link #database} shows. */
+    default Optional<Database> endpoints() {
+        return Optional.empty();
+    }
 
     /** What it runs on. */
     Machines machines();

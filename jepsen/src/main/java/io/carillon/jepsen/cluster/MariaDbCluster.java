@@ -3,7 +3,6 @@
 
 package io.carillon.jepsen.cluster;
 
-import io.carillon.jepsen.database.Database;
 import io.carillon.jepsen.database.Refusal;
 import io.carillon.jepsen.database.SqlDatabase;
 import io.carillon.jepsen.environment.Machines;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,7 +34,7 @@ public final class MariaDbCluster implements Cluster {
     private final SqlDatabase database;
     private final Path root;
     private final Path provider;
-    private final Map<String, String> settings;
+    private final Function<Place, Map<String, String>> settings;
 
     /**
      * Servers with their data under {@code root}, which must be empty.
@@ -45,6 +45,12 @@ public final class MariaDbCluster implements Cluster {
      */
     public MariaDbCluster(final Machines machines, final Path root, final Path provider,
         final Map<String, String> settings, final List<String> session) {
+        this(machines, root, provider, place -> settings, session);
+    }
+
+    /** The same with settings that differ from server to server. */
+    MariaDbCluster(final Machines machines, final Path root, final Path provider,
+        final Function<Place, Map<String, String>> settings, final List<String> session) {
         this.machines = machines;
         this.root = root;
         this.provider = provider;
@@ -80,7 +86,7 @@ public final class MariaDbCluster implements Cluster {
 
     private void install(final MariaDbNode node) {
         node.install(root.resolve(TEMPLATE),
-            ServerSettings.text(node.place, machines.places(), root.resolve(node.place.name()), provider, settings));
+            ServerSettings.text(node.place, machines.places(), root.resolve(node.place.name()), provider, settings.apply(node.place)));
     }
 
     /** Waits until the first {@code count} nodes are synced in one group of that size. */
@@ -110,7 +116,7 @@ public final class MariaDbCluster implements Cluster {
     }
 
     @Override
-    public Database database() {
+    public SqlDatabase database() {
         return database;
     }
 

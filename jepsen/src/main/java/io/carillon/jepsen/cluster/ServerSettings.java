@@ -46,6 +46,15 @@ final class ServerSettings {
         ShellCommands.run("chown", "-R", "mysql:", tls.toString());
     }
 
+    /** The certificate of all nodes in {@code root}, which is its own authority. */
+    static Path certificate(final Path root) {
+        return root.resolve(CERTIFICATES).resolve(CERTIFICATE);
+    }
+
+    static Path key(final Path root) {
+        return root.resolve(CERTIFICATES).resolve(KEY);
+    }
+
     /** Where servers write their logs, which are kept. */
     static void makeLogs(final Path root) {
         ShellCommands.run("install", "--directory", "--owner=mysql", root.resolve(LOGS).toString());

@@ -12,7 +12,9 @@ public final class Refusal extends RuntimeException {
         /** The same, and so will the next one: the node takes no transactions now. */
         CLOSED,
         /** Nobody knows. */
-        UNKNOWN
+        UNKNOWN,
+        /** Its client rolled it back by choice: the database did as it was asked. */
+        GIVEN_UP
     }
 
     private static final long serialVersionUID = 1;

@@ -17,6 +17,11 @@ public interface Session extends AutoCloseable {
     /** Begins a transaction. */
     void begin();
 
+    /** Begins a transaction, and says that it will not write, where a database can be told so. */
+    default void beginReadOnly() {
+        begin();
+    }
+
     /** The text of {@code key}; null if there is none. */
     String read(String table, long key);
 

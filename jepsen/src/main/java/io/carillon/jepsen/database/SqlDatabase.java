@@ -62,6 +62,11 @@ public final class SqlDatabase implements Database {
         }, TABLES_WITHIN_NS, () -> addresses.get(node) + " does not get table " + name + " of " + addresses.get(0));
     }
 
+    /** Makes an account that may use the suite's tables, and no others. */
+    public void createAccount(final String user, final String password) {
+        execute(0, "", "CREATE USER " + user + " IDENTIFIED BY '" + password + "'", "GRANT ALL ON " + SCHEMA + ".* TO " + user);
+    }
+
     /** Runs statements in a session of their own. */
     public void execute(final int node, final String schema, final String... statements) {
         try (Connection connection = open(node, schema); Statement statement = connection.createStatement()) {

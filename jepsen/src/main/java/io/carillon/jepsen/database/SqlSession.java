@@ -41,6 +41,16 @@ public final class SqlSession implements Session {
     }
 
     @Override
+    public void beginReadOnly() {
+        begin();
+        work(() -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("START TRANSACTION READ ONLY");
+            }
+        });
+    }
+
+    @Override
     public String read(final String table, final long key) {
         return ask(() -> {
             try (PreparedStatement select = connection.prepareStatement("SELECT v FROM " + table + " WHERE k = ?")) {
@@ -107,7 +117,7 @@ public final class SqlSession implements Session {
         try (Statement statement = connection.createStatement()) {
             statement.execute(definition);
         } catch (final SQLException e) {
-            rollback();
+            rollbackAfterError();
             throw new Refusal(ROLLED_BACK.contains(e.getErrorCode()) ? Refusal.Outcome.FAILED : Refusal.Outcome.UNKNOWN, words(e));
         }
     }
@@ -121,13 +131,17 @@ public final class SqlSession implements Session {
                 close();
                 throw new Refusal(Refusal.Outcome.UNKNOWN, words(e));
             }
-            rollback();
+            rollbackAfterError();
             throw new Refusal(Refusal.Outcome.FAILED, words(e));
         }
     }
 
     @Override
     public void rollback() {
+        work(connection::rollback);
+    }
+
+    private void rollbackAfterError() {
         try {
             connection.rollback();
         } catch (final SQLException e) {
@@ -162,7 +176,7 @@ public final class SqlSession implements Session {
         try {
             return query.run();
         } catch (final SQLException e) {
-            rollback();
+            rollbackAfterError();
             throw new Refusal(e.getErrorCode() == NOT_READY ? Refusal.Outcome.CLOSED : Refusal.Outcome.FAILED, words(e));
         }
     }

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -92,12 +93,40 @@ public final class Schedule {
         return new Schedule(events);
     }
 
+    /** The same faults, each on less than half of {@code nodes}, unless its kind needs more. */
+    public Schedule onMinority(final Random random, final int nodes) {
+        return new Schedule(events.stream().map(event -> {
+            final List<Integer> hit = new ArrayList<>(event.nodes);
+            while (hit.size() > Math.max(event.fault.least(nodes), (nodes - 1) / 2)) {
+                hit.remove(random.nextInt(hit.size()));
+            }
+            return new Event(event.atMs, event.endMs, event.fault, hit);
+        }).toList());
+    }
+
     private static List<Integer> choose(final Random random, final Fault fault, final int nodes) {
         final List<Integer> all = new ArrayList<>(IntStream.range(0, nodes).boxed().toList());
         Collections.shuffle(all, random);
         final int least = fault.least(nodes);
         final List<Integer> chosen = all.subList(0, least + random.nextInt(fault.most(nodes) - least + 1));
         return fault == Fault.MAJORITY_RING ? List.copyOf(chosen) : chosen.stream().sorted().toList();
+    }
+
+    /**
+     * As {@link #play}, but one fault after the other, each with its length and the rest before it. After each, {@code goesOn} may wait,
+     * and tells whether there is to be another one.
+     */
+    public void playInTurn(final Cluster cluster, final BiConsumer<String, String> witness, final BooleanSupplier goesOn)
+        throws InterruptedException {
+        long lastEndMs = 0;
+        for (final Event event : events.stream().sorted(Comparator.comparingLong(Event::atMs)).toList()) {
+            final long restMs = Math.max(0, event.atMs - lastEndMs);
+            new Schedule(List.of(new Event(restMs, restMs + event.endMs - event.atMs, event.fault, event.nodes))).play(cluster, witness);
+            if (!goesOn.getAsBoolean()) {
+                return;
+            }
+            lastEndMs = event.endMs;
+        }
     }
 
     /** Lets it happen to the cluster, and tells {@code witness} of each beginning and end. Returns after the last end. */

@@ -3,6 +3,7 @@
 
 package io.carillon.jepsen.run;
 
+import io.carillon.jepsen.cluster.Cluster;
 import io.carillon.jepsen.database.Database;
 import io.carillon.jepsen.database.Refusal;
 import io.carillon.jepsen.database.Session;
@@ -22,14 +23,22 @@ final class Client implements Runnable {
     private final Random random;
     private final int node;
     private final int clients;
+    private final AnswerTally tally;
+    private final long intervalNs;
+    /** An endpoint may take the next connection to another server, which need not have seen yet what the last one did. */
+    private final boolean isProcessPerConnection;
     private int process;
     private Session session;
     private volatile boolean stopped;
     private volatile RuntimeException broken;
 
-    Client(final Database database, final Workload workload, final Recorder recorder, final int number, final int clients,
-        final long seed) {
-        this.database = database;
+    /** Its tasks begin at least {@code intervalNs} apart. */
+    Client(final Cluster cluster, final Workload workload, final Recorder recorder, final AnswerTally tally, final int number,
+        final int clients, final long seed, final long intervalNs) {
+        database = cluster.endpoints().orElseGet(cluster::database);
+        isProcessPerConnection = cluster.endpoints().isPresent();
+        this.tally = tally;
+        this.intervalNs = intervalNs;
         this.workload = workload;
         this.recorder = recorder;
         this.clients = clients;
@@ -53,7 +62,9 @@ final class Client implements Runnable {
         try {
             while (!stopped) {
                 if (isConnected()) {
+                    final long nextNs = System.nanoTime() + intervalNs;
                     perform(workload.next(random));
+                    LockSupport.parkNanos(nextNs - System.nanoTime());
                 }
             }
         } catch (final RuntimeException e) {
@@ -65,13 +76,18 @@ final class Client implements Runnable {
 
     private void perform(final Task task) {
         recorder.invoke(process, task.function(), task.value(), task.key());
+        final long startNs = System.nanoTime();
         try {
             recorder.ok(process, workload.perform(session, task, random));
+            tally.succeeded(System.nanoTime() - startNs);
         } catch (final Refusal refusal) {
+            tally.refused(refusal, System.nanoTime() - startNs);
             if (refusal.isDefinite()) {
                 recorder.fail(process, refusal.getMessage());
             } else {
                 recorder.info(process, refusal.getMessage());
+            }
+            if (!refusal.isDefinite() || (isProcessPerConnection && !session.isUsable())) {
                 process += clients;
             }
             if (!refusal.isDefinite() || !session.isUsable()) {
@@ -86,9 +102,11 @@ final class Client implements Runnable {
     /** A connection that is refused is no operation. */
     private boolean isConnected() {
         if (session == null) {
+            final long startNs = System.nanoTime();
             try {
                 session = database.connect(node);
             } catch (final Refusal refusal) {
+                tally.notConnected(refusal, System.nanoTime() - startNs);
                 LockSupport.parkNanos(RECONNECT_NS);
             }
         }

@@ -36,6 +36,9 @@ public final class TestRun {
     private final long seed;
     private final long lengthNs;
     private final long healNs;
+    private final AnswerTally tally = new AnswerTally();
+    private long intervalNs;
+    private boolean healsBetweenFaults;
     private Recorder recorder;
     private String trouble;
     private List<String> crashes = List.of();
@@ -54,6 +57,16 @@ public final class TestRun {
         this.healNs = healNs;
     }
 
+    /** All clients together begin at most {@code perSecond} tasks a second; time that one has lost is not made up. */
+    public void limitRate(final int perSecond) {
+        intervalNs = TimeUnit.SECONDS.toNanos(clients) / perSecond;
+    }
+
+    /** No fault begins before all nodes are back from the last one; faults for which that leaves no time are left out. */
+    public void healBetweenFaults() {
+        healsBetweenFaults = true;
+    }
+
     /** Lets it all happen. Throws if something is wrong with the suite. */
     public void run() throws InterruptedException {
         cluster.database().createTables(workload.tables().toArray(String[]::new));
@@ -66,12 +79,16 @@ public final class TestRun {
         final List<Client> all = new ArrayList<>();
         final List<Thread> threads = new ArrayList<>();
         for (int number = 0; number < clients; number++) {
-            all.add(new Client(cluster.database(), workload, recorder, number, clients, seed));
+            all.add(new Client(cluster, workload, recorder, tally, number, clients, seed, intervalNs));
             threads.add(Thread.ofPlatform().name("client-" + number).start(all.get(number)));
         }
         try (Observer observer = new Observer(cluster, startNs)) {
-            schedule.play(cluster, recorder::fault);
-            TimeUnit.NANOSECONDS.sleep(lengthNs - (System.nanoTime() - startNs));
+            if (healsBetweenFaults) {
+                schedule.playInTurn(cluster, recorder::fault, () -> heals() && System.nanoTime() - startNs < lengthNs);
+            } else {
+                schedule.play(cluster, recorder::fault);
+            }
+            TimeUnit.NANOSECONDS.sleep(trouble != null ? 0 : lengthNs - (System.nanoTime() - startNs));
             observations = observer.all();
         } finally {
             all.forEach(Client::stop);
@@ -94,6 +111,16 @@ public final class TestRun {
             absent = AbsentNodes.of(views());
         }
         crashes = cluster.crashes();
+    }
+
+    private boolean heals() {
+        try {
+            cluster.awaitHealthy(healNs);
+            return true;
+        } catch (final IllegalStateException e) {
+            trouble = e.getMessage();
+            return false;
+        }
     }
 
     /** The history of what has happened, also of a run that ended early. */
@@ -138,6 +165,11 @@ public final class TestRun {
     /** Broken if there is something to say. */
     private static Finding finding(final String promise, final String name, final String words) {
         return new Finding(promise, words == null, words == null ? List.of() : List.of(new Anomaly(name, words, List.of())));
+    }
+
+    /** Of the clients' answers; the final reads are not among them. */
+    public AnswerTally tally() {
+        return tally;
     }
 
     /** Numbers of the nodes that did not come back when all faults were over. */

@@ -61,7 +61,7 @@ public final class LinearizableWorkload implements Workload {
                 final List<?> change = (List<?>)task.value();
                 if (!change.get(0).toString().equals(session.read(TABLE, key))) {
                     session.rollback();
-                    throw new Refusal(Refusal.Outcome.FAILED, "it holds something else");
+                    throw new Refusal(Refusal.Outcome.GIVEN_UP, "it holds something else");
                 }
                 session.write(TABLE, key, change.get(1).toString());
             }

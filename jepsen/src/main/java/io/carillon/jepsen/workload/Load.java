@@ -16,19 +16,32 @@ public enum Load {
         return hasSnapshots || this != BANK && this != PREDICATE;
     }
 
+    /** Tells whether it follows all of a {@link TransactionStyle}; the others have keys and transactions of their own kind. */
+    public boolean hasStyle() {
+        return switch (this) {
+            case APPEND, REGISTER, FORK, SKEW, ATOMIC, DEFINITION, SIZE -> true;
+            case LINEARIZABLE, PREDICATE, BANK, SET, COUNTER -> false;
+        };
+    }
+
     /** A new one; where transactions have several steps, clients wait for up to {@code pauseMaxNs} between them. */
     public Workload workload(final long pauseMaxNs) {
+        return workload(new TransactionStyle(pauseMaxNs, TransactionStyle.HOT_KEYS, false));
+    }
+
+    /** A new one; see {@link #hasStyle}. */
+    public Workload workload(final TransactionStyle style) {
         return switch (this) {
-            case APPEND -> new TransactionWorkload(false, Shape.MIXED, pauseMaxNs);
-            case REGISTER -> new TransactionWorkload(true, Shape.MIXED, pauseMaxNs);
-            case FORK -> new TransactionWorkload(false, Shape.FORK, pauseMaxNs);
-            case SKEW -> new TransactionWorkload(false, Shape.SKEW, pauseMaxNs);
-            case ATOMIC -> new TransactionWorkload(false, Shape.ATOMIC, pauseMaxNs);
-            case DEFINITION -> new DisturbedWorkload(new TransactionWorkload(false, Shape.MIXED, pauseMaxNs),
+            case APPEND -> new TransactionWorkload(false, Shape.MIXED, style);
+            case REGISTER -> new TransactionWorkload(true, Shape.MIXED, style);
+            case FORK -> new TransactionWorkload(false, Shape.FORK, style);
+            case SKEW -> new TransactionWorkload(false, Shape.SKEW, style);
+            case ATOMIC -> new TransactionWorkload(false, Shape.ATOMIC, style);
+            case DEFINITION -> new DisturbedWorkload(new TransactionWorkload(false, Shape.MIXED, style),
                 DisturbedWorkload.Weight.DEFINITION);
-            case SIZE -> new DisturbedWorkload(new TransactionWorkload(false, Shape.MIXED, pauseMaxNs), DisturbedWorkload.Weight.SIZE);
+            case SIZE -> new DisturbedWorkload(new TransactionWorkload(false, Shape.MIXED, style), DisturbedWorkload.Weight.SIZE);
             case LINEARIZABLE -> new LinearizableWorkload();
-            case PREDICATE -> new PredicateWorkload(pauseMaxNs);
+            case PREDICATE -> new PredicateWorkload(style.pauseMaxNs());
             case BANK -> new BankWorkload();
             case SET -> new SetWorkload();
             case COUNTER -> new CounterWorkload();

@@ -33,13 +33,19 @@ public final class TransactionWorkload implements Workload {
     private final Shape shape;
     private final boolean registers;
     private final long pauseMaxNs;
+    private final boolean declaresReadOnly;
 
     /** Between steps clients wait for up to {@code pauseMaxNs}, so that transactions overlap. */
     public TransactionWorkload(final boolean registers, final Shape shape, final long pauseMaxNs) {
-        keys = new KeyPool(registers);
+        this(registers, shape, new TransactionStyle(pauseMaxNs, TransactionStyle.HOT_KEYS, false));
+    }
+
+    TransactionWorkload(final boolean registers, final Shape shape, final TransactionStyle style) {
+        keys = new KeyPool(registers, style.keys());
         this.shape = shape;
         this.registers = registers;
-        this.pauseMaxNs = pauseMaxNs;
+        pauseMaxNs = style.pauseMaxNs();
+        declaresReadOnly = style.declaresReadOnly();
     }
 
     @Override
@@ -61,7 +67,7 @@ public final class TransactionWorkload implements Workload {
         final List<MicroOp> done = steps(session, task, random);
         if (random.nextInt(GIVEN_UP) == 0) {
             session.rollback();
-            throw new Refusal(Refusal.Outcome.FAILED, "the client gave it up");
+            throw new Refusal(Refusal.Outcome.GIVEN_UP, "the client gave it up");
         }
         session.commit();
         return done;
@@ -77,7 +83,11 @@ public final class TransactionWorkload implements Workload {
     /** With {@code random} there are pauses between. */
     private List<MicroOp> steps(final Session session, final Task task, final Random random) {
         final List<MicroOp> done = new ArrayList<>();
-        session.begin();
+        if (declaresReadOnly && isReadOnly(task)) {
+            session.beginReadOnly();
+        } else {
+            session.begin();
+        }
         for (final Object step : (List<?>)task.value()) {
             if (random != null && pauseMaxNs > 0) {
                 LockSupport.parkNanos(random.nextLong(pauseMaxNs));
@@ -85,6 +95,10 @@ public final class TransactionWorkload implements Workload {
             done.add(step(session, (MicroOp)step));
         }
         return done;
+    }
+
+    private static boolean isReadOnly(final Task task) {
+        return ((List<?>)task.value()).stream().allMatch(step -> step instanceof MicroOp.ReadList || step instanceof MicroOp.ReadRegister);
     }
 
     private static MicroOp step(final Session session, final MicroOp step) {

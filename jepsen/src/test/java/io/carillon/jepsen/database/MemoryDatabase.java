@@ -23,6 +23,8 @@ public final class MemoryDatabase implements Database {
         NO_SNAPSHOT,
         /** A new transaction may see an old state. */
         STALE_READS,
+        /** The same, if it was declared read-only. */
+        STALE_DECLARED_READS,
         /** An acknowledged write set is dropped now and then. */
         LOST_COMMITS,
         /** What is given up stays. */
@@ -107,6 +109,16 @@ public final class MemoryDatabase implements Database {
                 written.clear();
                 if (bug == Bug.LONG_FORK) {
                     hideLatestOfOthers();
+                }
+            }
+        }
+
+        @Override
+        public void beginReadOnly() {
+            synchronized (MemoryDatabase.this) {
+                begin();
+                if (bug == Bug.STALE_DECLARED_READS) {
+                    snapshot = copy(old);
                 }
             }
         }

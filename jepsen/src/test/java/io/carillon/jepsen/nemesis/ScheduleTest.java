@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.jepsen.cluster.Cluster;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -30,6 +33,25 @@ class ScheduleTest {
         assertTrue(text.lines().count() > 500);
         assertTrue(text.lines().noneMatch(line -> line.contains("n1 n2 n3")), text);
         assertTrue(Schedule.compose(new Random(1), List.of(Fault.KILL), 3, 1_000_000, false).toString().contains("n1 n2 n3"));
+    }
+
+    @Test
+    void aMinorityIsLessThanHalfUnlessAFaultNeedsMore() {
+        final Schedule all = Schedule.parse("1-2 ms kill n1 n2 n3\n".repeat(100) + "3-4 ms bridge n1 n2");
+        assertEquals(List.of("1-2 ms kill n1", "1-2 ms kill n2", "1-2 ms kill n3", "3-4 ms bridge n1 n2"),
+            all.onMinority(new Random(1), 4).toString().lines().distinct().sorted().toList());
+        assertEquals(List.of("1-2 ms kill n1 n2", "1-2 ms kill n1 n3", "1-2 ms kill n2 n3", "3-4 ms bridge n1 n2"),
+            all.onMinority(new Random(1), 5).toString().lines().distinct().sorted().toList());
+    }
+
+    @Test
+    void inTurnNoFaultBeginsBeforeTheLastOneIsHealed() throws InterruptedException {
+        final Cluster inert = (Cluster)Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Cluster.class},
+            (proxy, method, arguments) -> null);
+        final List<String> seen = new ArrayList<>();
+        Schedule.parse("1-3 ms pause n2\n0-2 ms pause n1\n4-5 ms pause n3").playInTurn(inert, (what, who) -> seen.add(what + " " + who),
+            () -> seen.add("healed") && !seen.contains("pause n2"));
+        assertEquals(List.of("pause n1", "end-pause n1", "healed", "pause n2", "end-pause n2", "healed"), seen);
     }
 
     @Test
