@@ -18,6 +18,7 @@ public final class OkPacket {
     private static final int VARIABLE = 0;
     private static final int SCHEMA = 1;
     private static final int UNNAMED = 2;
+    private static final int CHARACTERISTICS = 4;
     private static final int TRANSACTION_STATE = 5;
 
     private int header;
@@ -83,6 +84,7 @@ public final class OkPacket {
                 }
                 case SCHEMA -> changes.schema(Packets.readText(entry));
                 case UNNAMED -> changes.unnamed();
+                case CHARACTERISTICS -> changes.characteristics(Packets.readText(entry));
                 case TRANSACTION_STATE -> changes.transaction(Packets.readText(entry));
                 default -> {
                 }

@@ -16,4 +16,7 @@ public interface SessionChanges {
 
     /** What the open transaction did so far: eight letters, {@code _} for what it did not. */
     void transaction(String letters);
+
+    /** Statements that would begin the open transaction again, or give the next one its options; each ends with a semicolon. */
+    void characteristics(String statements);
 }

@@ -117,7 +117,7 @@ public final class SqlScanner {
         return switch (verb) {
             case SELECT, VALUES, TABLE, WITH -> rest(Rest.QUERY, SqlTraits.SELECTS);
             case UPDATE, DELETE, CHECKSUM, SAVEPOINT, RELEASE, SIGNAL, RESIGNAL -> rest(Rest.QUERY, 0);
-            case INSERT, REPLACE -> rest(Rest.ROWS, 0);
+            case INSERT, REPLACE -> rest(Rest.ROWS, SqlTraits.INSERTS);
             case LOAD -> load();
             case SET -> set(nested);
             case BEGIN -> begin();
@@ -443,13 +443,13 @@ public final class SqlScanner {
     /** {@code last} is the word directly before; {@code isOwnName}: a point is. */
     private int keyword(final SqlKeyword word, final SqlKeyword last, final boolean isOwnName, final int traits) {
         return switch (word) {
-            case NEXTVAL -> traits & ~SqlTraits.SELECTS; // also as sequence.NEXTVAL
-            case CURRVAL, LASTVAL -> traits | SqlTraits.LOOKS_BACK;
+            case NEXTVAL -> traits | SqlTraits.SEQUENCE; // also as sequence.NEXTVAL
+            case CURRVAL, LASTVAL -> traits | SqlTraits.SEQUENCE | SqlTraits.LOOKS_BACK;
             case INTO, UPDATE, DELETE, LOCK -> isOwnName ? traits : traits & ~SqlTraits.SELECTS;
             case INSERT, REPLACE -> tokens.peek() == '(' ? traits : traits & ~SqlTraits.SELECTS; // else the function
             case SHARE -> last == SqlKeyword.FOR ? traits & ~SqlTraits.SELECTS : traits;
-            case VALUE -> last == SqlKeyword.NEXT ? traits & ~SqlTraits.SELECTS
-                : last == SqlKeyword.PREVIOUS ? traits | SqlTraits.LOOKS_BACK : traits;
+            case VALUE -> last == SqlKeyword.NEXT ? traits | SqlTraits.SEQUENCE
+                : last == SqlKeyword.PREVIOUS ? traits | SqlTraits.SEQUENCE | SqlTraits.LOOKS_BACK : traits;
             case CURRENT_DATE, CURRENT_TIME, CURRENT_TIMESTAMP, LOCALTIME, LOCALTIMESTAMP, SYSDATE, UTC_DATE, UTC_TIME, UTC_TIMESTAMP ->
                 isOwnName ? traits : traits | SqlTraits.TIMES;
             default -> traits;

@@ -4,6 +4,7 @@
 package io.carillon.endpoint.protocol;
 
 import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -414,6 +415,11 @@ final class SqlTokens {
 
     int to() {
         return to;
+    }
+
+    /** The same as a text, with a character for each byte. */
+    String content() {
+        return new String(text, from, to - from, StandardCharsets.ISO_8859_1);
     }
 
     byte byteAt(final int index) {

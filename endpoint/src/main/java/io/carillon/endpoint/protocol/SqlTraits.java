@@ -70,6 +70,10 @@ public final class SqlTraits {
     public static final int SELECTS = 1 << 28;
     /** As {@link #SELECTS}, for {@code SHOW}, {@code DESCRIBE}, {@code EXPLAIN} and {@code HELP}: servers may answer differently. */
     public static final int SHOWS = 1 << 29;
+    /** {@code INSERT}, {@code REPLACE}. */
+    public static final int INSERTS = 1 << 30;
+    /** Draws from a sequence, or with {@link #LOOKS_BACK} asks for what was drawn. */
+    public static final int SEQUENCE = 1 << 31;
 
     /** Never beside {@link #MULTIPLE} or {@link #CALLS}: {@link #IMPLICIT_COMMIT} is there instead. */
     public static final int ONLY_ALONE = BEGIN | COMMIT | ROLLBACK | CHAIN | RELEASE;
@@ -79,7 +83,7 @@ public final class SqlTraits {
     private static final String[] NAMES = {"BEGIN", "BEGIN_READ_ONLY", "COMMIT", "ROLLBACK", "CHAIN", "RELEASE", "IMPLICIT_COMMIT",
         "SETS_USER_VARIABLE", "SETS_LITERALS", "SETS_ROLE", "SETS_SESSION", "USE", "TEMPORARY_TABLE", "NAMED_LOCK", "NAMED_UNLOCK",
         "TABLE_LOCK", "TABLE_UNLOCK", "HANDLER", "TEXT_PREPARE", "XA", "KILL", "MULTIPLE", "LOCAL_FILE", "NO_REPLAY", "CALLS",
-        "LOOKS_BACK", "LAST_INSERT_ID", "TIMES", "SELECTS", "SHOWS"};
+        "LOOKS_BACK", "LAST_INSERT_ID", "TIMES", "SELECTS", "SHOWS", "INSERTS", "SEQUENCE"};
 
     private SqlTraits() {
     }

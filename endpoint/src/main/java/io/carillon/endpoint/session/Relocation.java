@@ -3,7 +3,6 @@
 
 package io.carillon.endpoint.session;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> the client's event loop.
  */
 final class Relocation implements ServerChange.Outcome {
-    static final String VARIABLES = "SELECT VARIABLE_NAME, HEX(VARIABLE_VALUE), VARIABLE_TYPE, CHARACTER_SET_NAME"
-        + " FROM information_schema.USER_VARIABLES";
+    /** No server lists a session's named locks, but each tells how many it releases. */
+    static final String RELEASE_LOCKS = "SELECT CAST(RELEASE_ALL_LOCKS() AS BINARY) LIMIT 1";
 
     private final ClientSession session;
     private final ServerConnection from;
@@ -27,41 +26,37 @@ final class Relocation implements ServerChange.Outcome {
 
     void begin() {
         turn = session.hold("changes its server");
-        if (session.state().hasUserVariables()) {
-            from.rows(VARIABLES, rows -> change(rows == null ? session.state().literals() : statements(rows)));
+        new SessionInquiry(session.state(), from, this::change).begin();
+    }
+
+    private void change(final @Nullable List<String> statements) {
+        if (!session.isTurn(turn)) {
+            return;
+        }
+        if (statements == null) {
+            failed("its server has what no other one can be given");
         } else {
-            change(List.of());
+            new ServerChange(session, turn, null, statements, session.seen(), this).begin();
         }
-    }
-
-    private void change(final List<String> userVariables) {
-        final List<String> statements = new ArrayList<>(userVariables);
-        if (session.insertId() != 0) {
-            statements.add("SET last_insert_id=" + Long.toUnsignedString(session.insertId()));
-        }
-        new ServerChange(session, turn, null, statements, session.seen(), this).begin();
-    }
-
-    private static List<String> statements(final List<List<@Nullable String>> rows) {
-        final List<String> statements = new ArrayList<>(rows.size());
-        for (final List<@Nullable String> row : rows) {
-            final String value = row.get(1);
-            final String literal = "X'" + value + "'";
-            final String type = value == null ? "NULL" : String.valueOf(row.get(2));
-            statements.add("SET @`" + String.valueOf(row.get(0)).replace("`", "``") + "` = " + switch (type) {
-                case "NULL" -> "NULL";
-                case "INT" -> "CAST(CONVERT(" + literal + " USING latin1) AS SIGNED)";
-                case "INT UNSIGNED" -> "CAST(CONVERT(" + literal + " USING latin1) AS UNSIGNED)";
-                case "DOUBLE" -> "CAST(CONVERT(" + literal + " USING latin1) AS DOUBLE)";
-                case "DECIMAL" -> "CAST(CONVERT(" + literal + " USING latin1) AS DECIMAL(65,30))";
-                default -> "_" + row.get(3) + " " + literal;
-            });
-        }
-        return statements;
     }
 
     @Override
     public void ready(final ServerConnection server) {
+        if (!session.state().hasCalled()) {
+            goOn(server);
+            return;
+        }
+        session.changingTo(server, this::failed);
+        from.rows(RELEASE_LOCKS, rows -> {
+            if (rows != null && !"0".equals(rows.getFirst().getFirst())) {
+                session.end("it had to change its server, and lost a lock that a stored program took by GET_LOCK");
+            } else if (session.isTurn(turn)) {
+                goOn(server);
+            }
+        });
+    }
+
+    private void goOn(final ServerConnection server) {
         session.changed(server);
         from.leave();
         session.resume();

@@ -3,82 +3,164 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.protocol.SessionChanges;
+import io.carillon.endpoint.protocol.SqlEffect;
+import io.carillon.endpoint.protocol.SqlEffects;
+import io.carillon.endpoint.protocol.SqlScanner;
 import io.carillon.endpoint.protocol.SqlTraits;
 import io.carillon.endpoint.protocol.WantedChanges;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.Objects;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a client changed in its session, as its server reports it, and how another server gets the same. What no server reports keeps the
- * session where it is.
+ * session where it is, unless its server can still be asked ({@link SessionInquiry}).
  *
  * <p><b>Threading:</b> the client's event loop.
  */
 final class SessionState implements SessionChanges {
     /** Makes a server report what is kept here. */
     static final String TRACK = "SET session_track_system_variables='*', session_track_schema=1, session_track_state_change=1,"
-        + " session_track_transaction_info='STATE'";
-    private static final Pattern NUMBER = Pattern.compile("-?[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]+)?");
-    /** Of one statement only, or not to be set. */
-    private static final Set<String> NOT_KEPT = Set.of("insert_id", "last_gtid", "rand_seed1", "rand_seed2", "error_count", "warning_count",
-        "in_transaction", "gtid_seq_no", "pseudo_thread_id", "identity");
+        + " session_track_transaction_info='CHARACTERISTICS'";
+    static final String HIDDEN = "state that the server does not name";
+    private static final String SET_TRANSACTION = "SET TRANSACTION ";
+    private static final int PARSE_ERROR = 1064;
     private static final int LITERALS_MAX = 64;
     private static final int LITERAL_LENGTH_MAX = 16 << 10;
     /** What explains a change that the server has no name for. */
     private static final int UNNAMED = SqlTraits.SETS_USER_VARIABLE | SqlTraits.SETS_SESSION | SqlTraits.TEMPORARY_TABLE
         | SqlTraits.TEXT_PREPARE | SqlTraits.SETS_ROLE | SqlTraits.USE;
+    /** What may end one of {@link SessionObjects}. */
+    private static final int ENDS = SqlTraits.NAMED_UNLOCK | SqlTraits.TABLE_UNLOCK | SqlTraits.IMPLICIT_COMMIT | SqlTraits.CALLS
+        | SqlTraits.MULTIPLE;
+    /** A statement with only these traits changes nothing without a report. Others may generate a key, or run a trigger. */
+    private static final int REPORTED = SqlTraits.SELECTS | SqlTraits.SHOWS | SqlTraits.ONLY_ALONE | SqlTraits.BEGIN_READ_ONLY
+        | SqlTraits.SETS_SESSION | SqlTraits.USE;
 
     private final WantedChanges wanted;
-    private Map<String, String> variables = Map.of();
+    private final SystemVariables variables = new SystemVariables();
+    private final SessionObjects objects = new SessionObjects();
+    private final SequenceValues sequences = new SequenceValues();
     private @Nullable String schema;
     private String letters = "";
+    private String characteristics = "";
+    /** The statement that sets the role; empty: that of the login. */
+    private String role = "";
+    /** Statements that set user variables to literals, in order. */
+    private final List<String> literals = new ArrayList<>();
+    private int status;
+    private boolean resetsTracking;
+
+    // Of the answer that is under way.
+    private boolean isReported;
     private boolean isNamed;
     private boolean isUnnamed;
-    private boolean resetsTracking;
-    /** Statements that set user variables to literals, in order. */
-    private List<String> literals = List.of();
-    private boolean hasUserVariables;
-    private boolean hasComputedVariables;
-    private int namedLocks;
+    private boolean setsClock;
+    private boolean setsCharset;
+    private @Nullable String collation;
+
+    /** What only the session's server could tell; null: nothing. */
+    private @Nullable String unknown;
+    /** A stored program changed something: a user variable, or one of {@link SessionObjects}. */
+    private boolean hasHidden;
+    /** The same may have happened: errors and EOF packets have no room for a report, which then comes with the next one. */
+    private boolean isReportDue;
+    private boolean setsGlobals;
+    private boolean hasCalled;
+    private boolean isInquiryDue;
+    /** {@code LAST_INSERT_ID()} as of the last inquiry; null: it was always 0. */
+    private @Nullable String insertId;
+    /** What keeps the session until it is reset. */
     private @Nullable String pin;
 
     SessionState(final WantedChanges wanted) {
         this.wanted = wanted;
     }
 
+    // ---- the server's reports
+
     @Override
     public void variable(final String name, final String value) {
+        isReported = true;
         isNamed = true;
         if (wanted.set(name, value)) {
             resetsTracking = true;
-        } else if (!NOT_KEPT.contains(name)) {
-            if (variables.isEmpty()) {
-                variables = new LinkedHashMap<>(4);
-            }
-            variables.put(name, value);
+            return;
         }
+        switch (name) {
+            case SystemVariables.TIMESTAMP -> setsClock = true;
+            case "last_insert_id", "identity" -> {
+                insertId = value;
+                isInquiryDue = true;
+            }
+            case "rand_seed1", "rand_seed2" -> unknown = "seed of RAND()";
+            case SystemVariables.COLLATION, SystemVariables.SQL_MODE, "character_set_client", "character_set_connection" -> {
+                setsCharset |= "character_set_connection".equals(name);
+                collation = SystemVariables.COLLATION.equals(name) ? value : collation;
+                if (!value.equals(variables.get(name)) && literals.stream().anyMatch(text -> text.contains("'") || text.contains("\""))) {
+                    unknown = "user variable"; // its literal would be read otherwise
+                }
+            }
+            default -> {
+                // the value says all
+            }
+        }
+        variables.put(name, value);
     }
 
     @Override
     public void schema(final String name) {
+        isReported = true;
         isNamed = true;
         schema = name;
+        variables.remove("character_set_database");
+        variables.remove("collation_database");
     }
 
     @Override
     public void unnamed() {
+        isReported = true;
         isUnnamed = true;
     }
 
     @Override
     public void transaction(final String now) {
+        isReported = true;
         letters = now;
+    }
+
+    @Override
+    public void characteristics(final String statements) {
+        isReported = true;
+        if (characteristics.isEmpty() && !statements.startsWith(SET_TRANSACTION)) {
+            return;
+        }
+        final StringJoiner options = new StringJoiner(", ", SET_TRANSACTION, "").setEmptyValue("");
+        for (final String statement : statements.split("; ?", -1)) {
+            if (!statement.startsWith(SET_TRANSACTION)) {
+                // Once the transaction is open, the server tells its access mode as a part of START TRANSACTION.
+                List.of("READ ONLY", "READ WRITE").stream().filter(mode -> statement.endsWith(mode) && characteristics.endsWith(mode))
+                    .forEach(options::add);
+                break;
+            }
+            options.add(statement.substring(SET_TRANSACTION.length()));
+        }
+        characteristics = options.toString();
+    }
+
+    /** The {@code SET TRANSACTION} that holds for the open transaction, or else for the next one; empty: none. */
+    String characteristics() {
+        return characteristics;
+    }
+
+    /** Tells whether the client has declared all its transactions to be read-only. */
+    boolean isReadOnly() {
+        return variables.isOn("tx_read_only") || variables.isOn("transaction_read_only");
     }
 
     /** Tells whether the open transaction wrote to a table that has none. */
@@ -93,89 +175,174 @@ final class SessionState implements SessionChanges {
         return was;
     }
 
-    /** A command succeeded. */
+    /** The client's character set as {@link SqlScanner#scan} takes it, where that of its login was {@code first}. */
+    int charset(final int first) {
+        final String name = variables.get("character_set_client");
+        return name == null ? first : SqlScanner.charset(name);
+    }
+
+    // ---- the client's commands
+
+    /** A command that has its text in itself, or has none, was answered. */
     void done(final Command command) {
-        if (command.has(SqlTraits.SETS_USER_VARIABLE)) {
-            hasUserVariables = true;
-            final byte[] packet = command.packet;
-            final String text = command.has(SqlTraits.SETS_LITERALS) && packet != null && packet.length <= LITERAL_LENGTH_MAX
-                && literals.size() < LITERALS_MAX ? Texts.statement(packet) : null;
-            if (text != null) {
-                literals = literals.isEmpty() ? new ArrayList<>(2) : literals;
-                literals.add(text);
-            } else {
-                hasComputedVariables = true;
-            }
+        done(command, command.type == CommandType.QUERY ? command.packet : null);
+    }
+
+    /** A command was answered, be it with an error. {@code text}: the packet with its statement; null: not known. */
+    void done(final Command command, final byte @Nullable [] text) {
+        if (isReported) {
+            hasHidden |= isUnnamed && (isReportDue || command.has(SqlTraits.CALLS) || !isNamed && !command.has(UNNAMED));
+            isReportDue = false;
         }
-        if (command.has(SqlTraits.TEMPORARY_TABLE)) {
-            pin = "temporary table";
-        } else if (command.has(SqlTraits.TABLE_LOCK)) {
-            pin = "table lock";
-        } else if (command.has(SqlTraits.TABLE_UNLOCK)) {
-            pin = "table lock".equals(pin) ? null : pin;
-        } else if (command.has(SqlTraits.HANDLER)) {
-            pin = "handler";
-        } else if (command.has(SqlTraits.TEXT_PREPARE)) {
-            pin = "PREPARE";
-        } else if (command.has(SqlTraits.SETS_ROLE)) {
-            pin = "role";
-        } else if (isUnnamed && !isNamed && !command.has(UNNAMED)) {
-            pin = "state that the server does not name";
+        if (collation != null && setsCharset) {
+            variables.put(SystemVariables.COLLATION, collation); // one report has its variables in any order
         }
-        if (command.has(SqlTraits.NAMED_LOCK)) {
-            namedLocks++;
+        if (command.isStatement() && (command.errorCode != PARSE_ERROR || command.has(SqlTraits.MULTIPLE))) {
+            noteUnreported(command);
+            noteAssignments(command);
+            noteEffects(command, text);
         }
-        if (command.has(SqlTraits.NAMED_UNLOCK) && namedLocks > 0) {
-            namedLocks--;
+        if (setsClock) {
+            unknown = SystemVariables.TIMESTAMP; // reported as a number also where the clock runs
         }
+        status = command.status == Command.NOT_SAID ? status : command.status;
+        isReported = false;
         isNamed = false;
         isUnnamed = false;
+        setsClock = false;
+        setsCharset = false;
+        collation = null;
     }
+
+    private void noteUnreported(final Command command) {
+        final boolean isWithheld = command.errorCode == 0 && !isReported && command.status != Command.NOT_SAID
+            && (command.status & ServerStatus.SESSION_STATE_CHANGED) != 0;
+        if (isWithheld && (command.status & ServerStatus.IN_TRANSACTION) == 0) {
+            characteristics = ""; // the statement was the transaction that they were for
+        }
+        if (command.has(SqlTraits.CALLS)) {
+            hasCalled = true;
+            isReportDue |= isWithheld || command.errorCode != 0;
+        }
+        final int traits = command.traits & ~SqlTraits.IMPLICIT_COMMIT & ~SqlTraits.TIMES;
+        isInquiryDue |= traits == 0 || (traits & ~REPORTED) != 0 || command.errorCode != 0 || setsCharset;
+        setsGlobals |= command.has(SqlTraits.SETS_SESSION) && !isNamed && command.errorCode == 0;
+        if (command.has(SqlTraits.INSERTS) && command.insertId != 0) {
+            variables.zero(SystemVariables.INSERT_ID);
+        }
+    }
+
+    private void noteAssignments(final Command command) {
+        if (!command.has(SqlTraits.SETS_USER_VARIABLE | SqlTraits.SETS_ROLE)) {
+            return;
+        }
+        final byte[] packet = command.type == CommandType.QUERY && command.errorCode == 0 ? command.packet : null;
+        final String text = packet != null && packet.length <= LITERAL_LENGTH_MAX ? Texts.statement(packet) : null;
+        if (command.traits == SqlTraits.SETS_ROLE && text != null) {
+            role = text;
+        } else if (command.has(SqlTraits.SETS_LITERALS) && text != null && literals.size() < LITERALS_MAX) {
+            literals.remove(text);
+            literals.add(text);
+        } else {
+            unknown = command.has(SqlTraits.SETS_ROLE) ? "role" : "user variable";
+        }
+    }
+
+    private void noteEffects(final Command command, final byte @Nullable [] text) {
+        final boolean mayEnd = command.has(ENDS) && (objects.pin() != null || objects.made() > 0 || mayHaveHidden());
+        if (!command.has(SessionObjects.MAKES | SqlTraits.SEQUENCE) && !mayEnd && !setsClock && !setsCharset) {
+            return;
+        }
+        final SqlEffects effects = text == null ? null : effects(command, text);
+        if (effects == null || !effects.isCertain()) {
+            objects.unread(command);
+        }
+        if (effects == null) {
+            return;
+        }
+        final boolean mayBranch = command.has(SqlTraits.MULTIPLE) && command.has(SqlTraits.CALLS);
+        final boolean isDone = command.errorCode == 0 && effects.isCertain() && !mayBranch;
+        for (final SqlEffect effect : effects.all()) {
+            apply(command, effect, isDone);
+        }
+    }
+
+    private SqlEffects effects(final Command command, final byte[] text) {
+        return new SqlEffects(text, status, charset(0), count -> Texts.firstParameter(command, count));
+    }
+
+    private void apply(final Command command, final SqlEffect effect, final boolean isDone) {
+        switch (effect.kind()) {
+            case NEXT_VALUE -> {
+                if (command.errorCode == 0) {
+                    sequences.drawn(effect.name());
+                }
+            }
+            case LAST_VALUE -> sequences.asked();
+            case FLUSH_STATUS -> {
+                pin = mayHaveHidden() ? HIDDEN : pin; // the server's counters would have told
+                objects.countAnew();
+            }
+            case COLLATE -> {
+                if (isDone && !command.has(SqlTraits.MULTIPLE)) {
+                    variables.put(SystemVariables.COLLATION, effect.name());
+                } else if (setsCharset) {
+                    unknown = "collation";
+                }
+            }
+            case STOP_CLOCK, START_CLOCK -> {
+                if (isDone && !command.has(SqlTraits.MULTIPLE)) {
+                    setsClock = false;
+                    if (effect.kind() == SqlEffect.Kind.START_CLOCK) {
+                        variables.zero(SystemVariables.TIMESTAMP);
+                    }
+                }
+            }
+            default -> objects.apply(command, effect, Objects.requireNonNullElse(schema, ""), isDone);
+        }
+    }
+
+    /** Tells whether a command asks for the last value of a sequence, and an earlier server had that. */
+    boolean asksForLostValue(final Command command, final byte @Nullable [] text) {
+        if (text == null || !command.isStatement() || !command.has(SqlTraits.SEQUENCE) || !command.has(SqlTraits.LOOKS_BACK)) {
+            return false;
+        }
+        final List<String> drawn = new ArrayList<>();
+        for (final SqlEffect effect : effects(command, text).all()) {
+            if (effect.kind() == SqlEffect.Kind.NEXT_VALUE) {
+                drawn.add(effect.name());
+            } else if (effect.kind() == SqlEffect.Kind.LAST_VALUE && sequences.isLost(effect.name()) && !drawn.contains(effect.name())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    // ---- for another server
 
     /** Why the session cannot go on at another server although its own still answers; null: it can. */
     @Nullable String pinnedWhileAlive() {
-        return namedLocks > 0 ? "GET_LOCK" : pin;
+        final String object = objects.pin();
+        return object != null ? object : letters.endsWith("L") ? "table lock" : sequences.pins() ? "LASTVAL" : pin;
     }
 
     /** The same when its server is gone. */
     @Nullable String pinned() {
-        return hasComputedVariables ? "user variable" : pinnedWhileAlive();
+        final String always = pinnedWhileAlive();
+        return always != null ? always : unknown != null ? unknown : mayHaveHidden() ? HIDDEN : null;
     }
 
-    /** Tells whether a server that still answers has to be asked for user variables. */
-    boolean hasUserVariables() {
-        return hasUserVariables;
-    }
-
-    /** The default schema; null: that of the login. */
+    /** The default schema for a login; null: that of the first one. */
     @Nullable String schema() {
-        return schema;
+        return role.isEmpty() || schema == null ? schema : ""; // perhaps only the role may use it
     }
 
     /** Statements after which another server's session is the same, but for user variables. */
     List<String> restoring() {
-        final List<String> statements = new ArrayList<>(2);
-        statements.add(TRACK);
-        if (!variables.isEmpty()) {
-            final StringBuilder set = new StringBuilder("SET ");
-            variables.forEach((name, value) -> {
-                if (!"sql_mode".equals(name)) {
-                    append(set, name, value);
-                }
-            });
-            final String mode = variables.get("sql_mode"); // how the others are read depends on it
-            if (mode != null) {
-                append(set, "sql_mode", mode);
-            }
-            statements.add(set.toString());
-        }
+        final String use = role.isEmpty() || schema == null || schema.isEmpty() ? "" : "USE " + Texts.name(schema);
+        final List<String> statements = new ArrayList<>(List.of(TRACK, role, use, variables.statement(), characteristics));
+        statements.removeIf(String::isEmpty);
         return statements;
-    }
-
-    private static void append(final StringBuilder set, final String name, final String value) {
-        set.append(set.length() > 4 ? ", " : "").append("@@session.").append(name).append('=')
-            .append(NUMBER.matcher(value).matches() ? value : value.isEmpty() && "character_set_results".equals(name) ? "NULL"
-                : Texts.quoted(value));
     }
 
     /** Statements that set the user variables again, as far as they were literals. */
@@ -183,19 +350,95 @@ final class SessionState implements SessionChanges {
         return literals;
     }
 
-    /** Another user has it, and the schema is that of his login. */
-    void forgetSchema() {
-        schema = null;
+    /** The session goes on at another server. */
+    void serverChanged() {
+        objects.countAnew();
+        sequences.serverChanged();
+        hasCalled = false;
     }
 
-    /** The session begins anew, with the user that it has. */
+    // ---- for who asks its server
+
+    /** Tells whether the server may know more than is kept here. */
+    boolean isInquiryDue() {
+        return isInquiryDue || unknown != null || mayHaveHidden() || mayHaveOtherVariables();
+    }
+
+    /** Statements that follow {@link #restoring} while no inquiry is due. */
+    List<String> following(final List<String> userVariables) {
+        final List<String> statements = new ArrayList<>(userVariables);
+        if (insertId != null) {
+            statements.add("SET last_insert_id=" + insertId);
+        }
+        return statements;
+    }
+
+    SystemVariables variables() {
+        return variables;
+    }
+
+    /** Tells whether a stored program may have made one of {@link SessionObjects}. */
+    boolean mayHaveHidden() {
+        return hasHidden || isReportDue;
+    }
+
+    /** Tells whether system variables may differ from those of a new session without a report. */
+    boolean mayHaveOtherVariables() {
+        return isReportDue || setsGlobals;
+    }
+
+    /** Tells whether a stored program ran at this server. */
+    boolean hasCalled() {
+        return hasCalled;
+    }
+
+    /** As {@link SessionObjects#made}. */
+    long objectsMade() {
+        return objects.made();
+    }
+
+    /** The session stays at its server until it is reset. */
+    void pin(final String why) {
+        pin = why;
+    }
+
+    /** The server has told all that was in doubt. {@code roleName} null: none; {@code userVariables}: statements that set them. */
+    void told(final @Nullable String roleName, final String lastInsertId, final List<String> userVariables) {
+        insertId = insertId == null && "0".equals(lastInsertId) ? null : lastInsertId;
+        isInquiryDue = false;
+        if (!role.isEmpty() || unknown != null || mayHaveHidden()) {
+            role = roleName != null ? "SET ROLE " + Texts.name(roleName) : role.isEmpty() && !"role".equals(unknown) ? "" : "SET ROLE NONE";
+        }
+        final boolean fits = userVariables.stream().mapToInt(String::length).sum() <= LITERAL_LENGTH_MAX;
+        literals.clear();
+        literals.addAll(fits ? userVariables : List.of());
+        unknown = !fits ? "user variable" : variables.get("rand_seed1") != null ? "seed of RAND()" : null;
+        hasHidden = false;
+        isReportDue = false;
+        setsGlobals = false;
+    }
+
+    /** Another user has it, and the schema and role are those of his login. */
+    void forgetSchema() {
+        schema = null;
+        role = "";
+    }
+
+    /** The session begins anew, with the user and the role that it has. */
     void reset() {
-        variables = Map.of();
-        literals = List.of();
+        variables.clear();
+        objects.clear();
+        sequences.clear();
+        literals.clear();
         letters = "";
-        hasUserVariables = false;
-        hasComputedVariables = false;
-        namedLocks = 0;
+        characteristics = "";
+        unknown = null;
+        hasHidden = false;
+        isReportDue = false;
+        setsGlobals = false;
+        hasCalled = false;
+        isInquiryDue = false;
+        insertId = null;
         pin = null;
     }
 }

@@ -17,17 +17,21 @@ final class TextRows {
     private static final int NULL = 0xFB;
 
     private final ByteBuf bytes = Unpooled.buffer(512, LENGTH_MAX);
+    private boolean isTooLong;
 
     /** Takes a part of the result's body, definitions included. */
     void add(final ByteBuf in, final int index, final int length) {
-        if (length > bytes.maxWritableBytes()) {
-            throw new IllegalStateException("a result of more than " + LENGTH_MAX + " bytes");
+        isTooLong |= length > bytes.maxWritableBytes();
+        if (!isTooLong) {
+            bytes.writeBytes(in, index, length);
         }
-        bytes.writeBytes(in, index, length);
     }
 
-    /** The rows; {@code hasEof}: a packet separates them from the definitions. */
-    List<List<@Nullable String>> rows(final boolean hasEof) {
+    /** The rows; null: they were too long. {@code hasEof}: a packet separates them from the definitions. */
+    @Nullable List<List<@Nullable String>> rows(final boolean hasEof) {
+        if (isTooLong) {
+            return null;
+        }
         final ByteBuf in = bytes.duplicate();
         final int columns = (int) Packets.readNumber(packet(in));
         for (int skipped = 0; skipped < columns + (hasEof ? 1 : 0); skipped++) {

@@ -3,7 +3,9 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.SqlEffect;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Texts of statements. */
 final class Texts {
+    /** In an execution: behind the command, the statement's number, flags and a count. */
+    private static final int NULLS_OFFSET = Packets.HEADER_LENGTH + 10;
+    private static final int TYPE_VARCHAR = 15;
+    /** This one and all above are sent as texts. */
+    private static final int TYPE_TINY_BLOB = 249;
+
     private Texts() {
     }
 
@@ -25,10 +33,35 @@ final class Texts {
         }
     }
 
-    /** A literal that reads the same in every sql_mode; what has a backslash, as hexadecimal digits. */
+    /** A literal that reads the same in every sql_mode and character set. */
     static String quoted(final String value) {
-        return value.indexOf('\\') < 0 ? "'" + value.replace("'", "''") + "'"
+        return value.indexOf('\\') < 0 && isAscii(value) ? "'" + value.replace("'", "''") + "'"
             : hexadecimal(value.getBytes(StandardCharsets.UTF_8), "utf8mb4");
+    }
+
+    static boolean isAscii(final String text) {
+        return text.chars().allMatch(character -> character < 0x80);
+    }
+
+    /** A name in quotes. */
+    static String name(final String name) {
+        return '`' + name.replace("`", "``") + '`';
+    }
+
+    /** The first of an execution's {@code count} parameters if that is a short text, else {@link SqlEffect#UNKNOWN}. */
+    static String firstParameter(final Command command, final int count) {
+        final byte[] packet = command.packet;
+        final int hasTypesAt = NULLS_OFFSET + (count + 7) / 8;
+        if (command.type != CommandType.STMT_EXECUTE || packet == null || packet.length <= hasTypesAt + 1
+            || (packet[NULLS_OFFSET] & 1) != 0) {
+            return SqlEffect.UNKNOWN;
+        }
+        final boolean hasTypes = packet[hasTypesAt] != 0;
+        final int type = packet[hasTypesAt + 1] & 0xFF;
+        final int at = hasTypesAt + 1 + (hasTypes ? 2 * count : 0);
+        final int length = at < packet.length ? packet[at] : -1;
+        return hasTypes && type != TYPE_VARCHAR && type < TYPE_TINY_BLOB || length < 0 || at + length >= packet.length ? SqlEffect.UNKNOWN
+            : new String(packet, at + 1, length, StandardCharsets.ISO_8859_1);
     }
 
     static String hexadecimal(final byte[] bytes, final String charset) {

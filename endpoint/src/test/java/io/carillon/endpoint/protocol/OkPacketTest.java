@@ -82,6 +82,11 @@ class OkPacketTest {
             public void transaction(final String letters) {
                 told.add(letters);
             }
+
+            @Override
+            public void characteristics(final String statements) {
+                told.add(statements);
+            }
         });
         return told;
     }

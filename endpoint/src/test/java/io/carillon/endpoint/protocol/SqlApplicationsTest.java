@@ -41,13 +41,13 @@ final class SqlApplicationsTest {
             LOOKS_BACK           | SELECT FOUND_ROWS()
             SELECTS              | SELECT  t.*, tt.* FROM wp_terms AS t  INNER JOIN wp_term_taxonomy AS tt ON t.term_id = tt.term_id WHERE \
             tt.taxonomy IN ('category') AND t.name LIKE '%for update%'
-                                 | INSERT INTO `wp_options` (`option_name`, `option_value`, `autoload`) VALUES ('_transient_x', \
+            INSERTS              | INSERT INTO `wp_options` (`option_name`, `option_value`, `autoload`) VALUES ('_transient_x', \
             'a:1:{s:3:\\"a;b\\";i:1;}', \
             'no') ON DUPLICATE KEY UPDATE `option_name` = VALUES(`option_name`), `option_value` = VALUES(`option_value`)
                                  | UPDATE `wp_options` SET `option_value` = 'it\\'s; SET @a := 1 -- ' WHERE `option_name` = 'cron'
                                  | DELETE a, b FROM wp_options a, wp_options b WHERE a.option_name LIKE '\\\\_transient\\\\_%' \
             AND b.option_name = CONCAT( '_transient_timeout_', SUBSTRING( a.option_name, 12 ) ) AND b.option_value < 1766354000
-                                 | INSERT IGNORE INTO `wp_options` ( `option_name`, `option_value`, `autoload` ) VALUES \
+            INSERTS              | INSERT IGNORE INTO `wp_options` ( `option_name`, `option_value`, `autoload` ) VALUES \
             ('core_updater.lock', '1', 'no')
             SHOWS                | SHOW FULL COLUMNS FROM `wp_options`
             SHOWS                | DESCRIBE wp_users;
@@ -76,10 +76,10 @@ final class SqlApplicationsTest {
             AND (product_id IN(1, 2, 3)) ORDER BY `product_id` FOR UPDATE
                                  | UPDATE `cataloginventory_stock_item` SET `qty` = CASE product_id WHEN 1 THEN qty-1 WHEN 2 THEN qty-(2) \
             ELSE qty END
-                                 | INSERT  INTO `quote` (`store_id`,`created_at`,`is_active`) VALUES (?, ?, ?) ON DUPLICATE KEY UPDATE \
+            INSERTS              | INSERT  INTO `quote` (`store_id`,`created_at`,`is_active`) VALUES (?, ?, ?) ON DUPLICATE KEY UPDATE \
             `store_id` = \
             VALUES(`store_id`)
-                                 | INSERT INTO `sequence_order_1` () VALUES ()
+            INSERTS              | INSERT INTO `sequence_order_1` () VALUES ()
             TEMPORARY_TABLE      | CREATE TEMPORARY TABLE IF NOT EXISTS `search_tmp_5f3a` (`entity_id` int UNSIGNED NOT NULL , `score` \
             decimal(32, 16) \
             NULL , PRIMARY KEY (`entity_id`)) ENGINE=MEMORY DEFAULT charset=utf8mb4
@@ -107,7 +107,7 @@ final class SqlApplicationsTest {
             SELECTS              | SELECT anon_1.user_id FROM (SELECT `user`.id AS user_id FROM `user` LEFT OUTER JOIN local_user ON \
             `user`.id = \
             local_user.user_id) AS anon_1
-                                 | INSERT INTO revocation_event (domain_id, project_id, user_id, revoked_at) VALUES (NULL, NULL, 'a', \
+            INSERTS              | INSERT INTO revocation_event (domain_id, project_id, user_id, revoked_at) VALUES (NULL, NULL, 'a', \
             '2026-01-01')
                                  | UPDATE quota_usages SET updated_at='2026-01-01', in_use=(quota_usages.in_use + 1) WHERE \
             quota_usages.id = 5
@@ -134,7 +134,7 @@ final class SqlApplicationsTest {
             SELECTS              | SELECT COUNT(*) AS `__count` FROM `polls_question`
             SELECTS              | SELECT CAST(DATE_FORMAT(CONVERT_TZ(`t`.`d`, 'UTC', 'Europe/Berlin'), '%Y-%m-01') AS DATE) AS `m` FROM `t`
                                  | SELECT `t`.`id` FROM `t` WHERE `t`.`id` = 5 FOR UPDATE SKIP LOCKED
-                                 | INSERT INTO `django_session` (`session_key`, `session_data`) VALUES ('a', 'b') RETURNING \
+            INSERTS              | INSERT INTO `django_session` (`session_key`, `session_data`) VALUES ('a', 'b') RETURNING \
             `django_session`.`session_key`
                                  | SAVEPOINT `s140_x1`
                                  | SELECT engine FROM information_schema.tables WHERE table_name = 'x'
@@ -152,14 +152,14 @@ final class SqlApplicationsTest {
             i1_0.qty>?
                                  | select next_val as id_val from hibernate_sequence for update
                                  | update hibernate_sequence set next_val= ? where next_val=?
-                                 | insert into employee (name,version) values (?,?)
+            INSERTS              | insert into employee (name,version) values (?,?)
                                  | update employee set name=?,version=? where id=? and version=?
-                                 | select nextval(employee_seq)
-                                 | select next value for employee_seq
+            SEQUENCE             | select nextval(employee_seq)
+            SEQUENCE             | select next value for employee_seq
             IMPLICIT_COMMIT      | create sequence employee_seq start with 1 increment by 50 nocache
             IMPLICIT_COMMIT      | alter table if exists orders add constraint FK1 foreign key (customer_id) references customer (id)
             TEMPORARY_TABLE      | create temporary table if not exists HTE_employee(rn_ integer not null, id bigint, primary key (rn_))
-                                 | insert into HTE_employee(name,rn_) select e.name,row_number() over() from employee e
+            INSERTS              | insert into HTE_employee(name,rn_) select e.name,row_number() over() from employee e
             SETS_SESSION IMPLICIT_COMMIT | SET autocommit=1""");
     }
 
@@ -173,9 +173,9 @@ final class SqlApplicationsTest {
                                  | select * from `jobs` where `queue` = ? and ((`reserved_at` is null and `available_at` <= ?) or \
             (`reserved_at` <= ?)) \
             order by `id` asc limit 1 FOR UPDATE SKIP LOCKED
-                                 | insert into `cache` (`expiration`, `key`, `value`) values (?, ?, ?) on duplicate key update `value` = \
+            INSERTS              | insert into `cache` (`expiration`, `key`, `value`) values (?, ?, ?) on duplicate key update `value` = \
             values(`value`)
-                                 | insert into `sessions` (`payload`, `user_agent`) values ('YTo0OntzOjY6', 'Mozilla/5.0 (X11; Linux; \
+            INSERTS              | insert into `sessions` (`payload`, `user_agent`) values ('YTo0OntzOjY6', 'Mozilla/5.0 (X11; Linux; \
             rv:1) Gecko')
             SELECTS              | select exists(select * from `posts` where `id` = 1) as `exists`
             SELECTS              | select * from `a` where json_unquote(json_extract(`data`, '$."x"')) = 'y'
@@ -208,6 +208,6 @@ final class SqlApplicationsTest {
             FOR EACH ROW BEGIN SET NEW.a = 1; END */
             SHOWS                | SHOW CREATE TABLE `t`
             SHOWS                | SHOW TRIGGERS LIKE 't'
-                                 | INSERT INTO `t` VALUES (1,'a'),(2,'b;\\n-- c'),(3,NULL),(4,_binary 'x\\0y\\'')""");
+            INSERTS              | INSERT INTO `t` VALUES (1,'a'),(2,'b;\\n-- c'),(3,NULL),(4,_binary 'x\\0y\\'')""");
     }
 }

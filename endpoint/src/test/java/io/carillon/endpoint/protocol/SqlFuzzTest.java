@@ -33,6 +33,7 @@ final class SqlFuzzTest {
         "XA START 'a'", "KILL QUERY 17", "KILL USER a@b", "LOAD DATA LOCAL INFILE 'f' INTO TABLE t (a, @b) SET c = own(@b)",
         "SHOW WARNINGS", "SHOW TABLES", "EXPLAIN FORMAT=JSON SELECT 1",
         "/* carillon: noreplay */ WITH c (a) AS (SELECT 1) SELECT * FROM c FOR UPDATE",
+        "SELECT NEXTVAL(s)",
         "INSERT INTO t (a, `b`) VALUES (1, 'it''s \\' \"'), (2, LAST_INSERT_ID()) ON DUPLICATE KEY UPDATE a = VALUES(a)"};
 
     @Test
@@ -54,7 +55,7 @@ final class SqlFuzzTest {
             assertTrue(kill == null || kill.index() >= 10 && kill.index() + kill.length() <= 10 + text.length);
             assertTrue(kill == null || (traits & (SqlTraits.KILL | SqlTraits.MULTIPLE)) == SqlTraits.KILL, () -> "" + kill);
         }
-        assertTrue(Integer.bitCount(seen) == 30, "never " + SqlTraits.toString(~seen));
+        assertTrue(Integer.bitCount(seen) == Integer.SIZE, "never " + SqlTraits.toString(~seen));
     }
 
     private static byte[] text(final SplittableRandom random) {

@@ -142,9 +142,9 @@ final class SqlQuotingTest {
     @Test
     void textsThatAreTooLong() {
         final String much = "INSERT INTO t VALUES ('" + "x".repeat(1 << 20) + "')";
-        assertEquals("MULTIPLE CALLS", scan(much, AUTOCOMMIT));
+        assertEquals("MULTIPLE CALLS INSERTS", scan(much, AUTOCOMMIT));
         assertEquals("MULTIPLE CALLS", scan("SELECT '" + "x".repeat(1 << 20) + "'", AUTOCOMMIT));
         assertEquals("TEMPORARY_TABLE MULTIPLE CALLS", scan("CREATE TEMPORARY TABLE t SELECT '" + "x".repeat(1 << 20) + "'", AUTOCOMMIT));
-        assertEquals("", scan("INSERT INTO t VALUES ('" + "x".repeat(1_000_000) + "')", AUTOCOMMIT));
+        assertEquals("INSERTS", scan("INSERT INTO t VALUES ('" + "x".repeat(1_000_000) + "')", AUTOCOMMIT));
     }
 }

@@ -18,7 +18,7 @@ final class SqlScannerTest {
             assertEquals(bit.getName(), SqlTraits.toString(bit.getInt(null)));
             all += bit.getInt(null);
         }
-        assertEquals((1 << 30) - 1, all);
+        assertEquals(-1, all);
     }
 
     @Test
@@ -162,7 +162,7 @@ final class SqlScannerTest {
             SETS_USER_VARIABLE                              | SELECT a, b INTO @a, @b FROM t
             SETS_USER_VARIABLE                              | SELECT a FROM t INTO @a
             SETS_USER_VARIABLE                              | UPDATE t SET a = (@r := @r + 1) ORDER BY b
-            SETS_USER_VARIABLE                              | INSERT INTO t SELECT @r := @r + 1 FROM u
+            SETS_USER_VARIABLE INSERTS                      | INSERT INTO t SELECT @r := @r + 1 FROM u
             SETS_USER_VARIABLE                              | DELETE FROM t WHERE (@a := id) > 5
             SETS_USER_VARIABLE                              | LOAD DATA INFILE 'f' INTO TABLE t (a, @b) SET c = @b
             SETS_USER_VARIABLE CALLS                        | CALL p(1, @out)
@@ -185,7 +185,7 @@ final class SqlScannerTest {
             NAMED_LOCK                                      | SELECT GET_LOCK('a', 10)
             NAMED_LOCK                                      | SELECT GET_LOCK ('a', 10)
             NAMED_LOCK                                      | SELECT `get_lock`('a', 10)
-            NAMED_LOCK                                      | INSERT INTO t (a) VALUES (GET_LOCK('a', 10))
+            NAMED_LOCK INSERTS                              | INSERT INTO t (a) VALUES (GET_LOCK('a', 10))
             NAMED_LOCK                                      | SELECT 1 FROM t WHERE 'a' = GET_LOCK('a', 10)
             NAMED_UNLOCK                                    | SELECT RELEASE_LOCK('a')
             NAMED_UNLOCK                                    | SELECT RELEASE_ALL_LOCKS()
@@ -280,9 +280,9 @@ final class SqlScannerTest {
                                                             | WITH c AS (SELECT 1) UPDATE t SET a = 1
                                                             | WITH c AS (SELECT 1) DELETE FROM t
                                                             | WITH c AS (SELECT 1) REPLACE t SELECT * FROM c
-                                                            | SELECT NEXTVAL(s)
-                                                            | SELECT NEXT VALUE FOR s
-                                                            | SELECT s.nextval
+            SEQUENCE                                        | SELECT NEXTVAL(s)
+            SEQUENCE                                        | SELECT NEXT VALUE FOR s
+            SEQUENCE                                        | SELECT s.nextval
                                                             | SELECT SETVAL(s, 10)
                                                             | SELECT CONNECTION_ID()
                                                             | SELECT IS_FREE_LOCK('a')
@@ -292,20 +292,20 @@ final class SqlScannerTest {
             CALLS                                           | SELECT own(1)
             CALLS                                           | SELECT `own` (1)
             CALLS                                           | SELECT d.now()
-            CALLS                                           | INSERT INTO t (a) VALUES (own(1))
+            CALLS INSERTS                                   | INSERT INTO t (a) VALUES (own(1))
             CALLS                                           | UPDATE t SET a = own(1)
             CALLS                                           | SELECT * FROM t WHERE own(a)
             LOOKS_BACK                                      | SELECT FOUND_ROWS()
             LOOKS_BACK                                      | SELECT ROW_COUNT()
-            LOOKS_BACK                                      | SELECT LASTVAL(s)
-            LOOKS_BACK                                      | SELECT PREVIOUS VALUE FOR s
+            LOOKS_BACK SEQUENCE                             | SELECT LASTVAL(s)
+            LOOKS_BACK SEQUENCE                             | SELECT PREVIOUS VALUE FOR s
             LOOKS_BACK                                      | SELECT @@warning_count
             LOOKS_BACK                                      | SELECT @@session.error_count, 1
             LOOKS_BACK                                      | SELECT @@SESSION . `warning_count`
             LAST_INSERT_ID                                  | SELECT LAST_INSERT_ID()
             LAST_INSERT_ID                                  | SELECT @@identity
             LAST_INSERT_ID                                  | UPDATE t SET id = LAST_INSERT_ID(id + 1)
-            LAST_INSERT_ID                                  | INSERT INTO t (a) VALUES (LAST_INSERT_ID())
+            LAST_INSERT_ID INSERTS                          | INSERT INTO t (a) VALUES (LAST_INSERT_ID())
             SELECTS                                         | SELECT identity, t.warning_count FROM t
             SELECTS TIMES                                   | SELECT NOW()
             SELECTS TIMES                                   | SELECT SYSDATE(), a FROM t
@@ -316,14 +316,14 @@ final class SqlScannerTest {
             SELECTS                                         | SELECT UNIX_TIMESTAMP(a) FROM t
             SELECTS                                         | SELECT now, rand FROM t
             TIMES                                           | UPDATE t SET a = now()
-            TIMES                                           | INSERT INTO t VALUES (1, UTC_TIMESTAMP)
-                                                            | INSERT INTO t (a, b) VALUES (1, 2) RETURNING a
-                                                            | INSERT INTO t VALUES (1) ON DUPLICATE KEY UPDATE a = VALUES(a)
-                                                            | INSERT d.t (a) SELECT a FROM u
-                                                            | INSERT INTO t (a) VALUES (1) AS new (x) ON DUPLICATE KEY UPDATE a = x
+            TIMES INSERTS                                   | INSERT INTO t VALUES (1, UTC_TIMESTAMP)
+            INSERTS                                         | INSERT INTO t (a, b) VALUES (1, 2) RETURNING a
+            INSERTS                                         | INSERT INTO t VALUES (1) ON DUPLICATE KEY UPDATE a = VALUES(a)
+            INSERTS                                         | INSERT d.t (a) SELECT a FROM u
+            INSERTS                                         | INSERT INTO t (a) VALUES (1) AS new (x) ON DUPLICATE KEY UPDATE a = x
                                                             | DELETE FROM t WHERE a = 1 RETURNING *
-                                                            | REPLACE INTO t (a) VALUES (1) RETURNING a
-                                                            | REPLACE t SET a = 1
+            INSERTS                                         | REPLACE INTO t (a) VALUES (1) RETURNING a
+            INSERTS                                         | REPLACE t SET a = 1
                                                             | DELETE a FROM a JOIN b USING (id)""");
     }
 

@@ -4,6 +4,7 @@
 package io.carillon.endpoint.session;
 
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** What a {@link MockServer} does about a command. */
 @FunctionalInterface
@@ -33,6 +34,14 @@ interface MockAnswer {
             for (final String value : values) {
                 to.row(value);
             }
+            to.endRows();
+        };
+    }
+
+    static MockAnswer row(final @Nullable String... values) {
+        return to -> {
+            to.beginRows(values.length);
+            to.row(values);
             to.endRows();
         };
     }

@@ -25,6 +25,11 @@ final class MockServer implements AutoCloseable {
     /** In {@link #answers}: what happens before the greeting, and before a login is judged. */
     static final String GREETING = "greeting";
     static final String LOGIN = "login";
+    /** What a session is asked before it moves, with the answers of one that has nothing to tell. They do not count as received. */
+    private static final Map<String, MockAnswer> INQUIRIES = Map.of(SessionInquiry.FACTS, MockAnswer.row("0", "0", null),
+        SessionInquiry.SETTINGS, MockAnswer.row("0", "0", "0", "utf8mb4_bin", "1.5"), SessionInquiry.USER_VARIABLES, MockAnswer.rows(),
+        SessionInquiry.OBJECTS, MockAnswer.rows("0"), SessionInquiry.OWN_VARIABLES, MockAnswer.rows(),
+        Relocation.RELEASE_LOCKS, MockAnswer.rows("0"));
 
     final int number;
     final String name;
@@ -135,6 +140,9 @@ final class MockServer implements AutoCloseable {
     // ---- for its connections
 
     synchronized void receive(final String command) {
+        if (INQUIRIES.containsKey(command)) {
+            return;
+        }
         received.add(command.equals(SessionState.TRACK) ? "track" : command);
         notifyAll();
     }
@@ -142,6 +150,6 @@ final class MockServer implements AutoCloseable {
     /** What the test says; null: nothing. */
     synchronized @Nullable MockAnswer answerTo(final String command) {
         final Deque<MockAnswer> its = answers.get(command);
-        return its == null ? null : its.poll();
+        return its == null || its.isEmpty() ? INQUIRIES.get(command) : its.poll();
     }
 }

@@ -41,13 +41,9 @@ final class RelocationTest {
                 to.ok(0, 0);
             });
             before.answers("INSERT INTO t VALUES (1)", MockAnswer.ok(1, 7));
-            before.answers(Relocation.VARIABLES, to -> {
-                to.beginRows(4);
-                to.row("a", "35", "INT", "latin1");
-                to.row("b`c", "C3A4", "VARCHAR", "utf8mb4");
-                to.row("n", null, "VARCHAR", "binary");
-                to.endRows();
-            });
+            before.answers(SessionInquiry.FACTS, MockAnswer.row("0", "7", null));
+            before.answers(SessionInquiry.USER_VARIABLES, MockAnswer.row("a", "INT"));
+            before.answers(SessionInquiry.values(List.of("a")), MockAnswer.row("0", "35", "binary"));
             for (final String statement : List.of("SET NAMES utf8mb4", "SET character_set_results = NULL",
                 "SET sql_mode = 'ANSI', max_statement_time = 1.5", "SET @a = (SELECT 5)")) {
                 assertEquals("ok", client.query(statement));
@@ -65,9 +61,8 @@ final class RelocationTest {
             assertEquals("[1]", client.execute(first, false, "3"));
             assertEquals("ok", client.execute(second, false, "4", "5"));
             assertEquals(List.of("login app shop", "track",
-                "SET @@session.character_set_client='utf8mb4', @@session.character_set_results=NULL, @@session.max_statement_time=1.500000,"
-                + " @@session.sql_mode='it''s ANSI'",
-                "SET @`a` = CAST(CONVERT(X'35' USING latin1) AS SIGNED)", "SET @`b``c` = _utf8mb4 X'C3A4'", "SET @`n` = NULL",
+                "SET @@session.character_set_client='utf8mb4', @@session.character_set_results=NULL, @@session.sql_mode='it''s ANSI',"
+                + " @@session.max_statement_time=1.500000", "SET @`a` = CAST(5 AS SIGNED)",
                 "SET last_insert_id=7", "PREPARE UPDATE t SET a = ?, b = ?", "EXECUTE UPDATE t SET a = ?, b = ? [1, 2]",
                 "PREPARE SELECT ?", "EXECUTE SELECT ? [3]", "EXECUTE UPDATE t SET a = ?, b = ? [4, 5]"), bed.server(2).received());
         }
@@ -91,7 +86,7 @@ final class RelocationTest {
     /** The answer at which it may go is the first one without what kept it. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"CREATE TEMPORARY TABLE t (a INT) |", "SELECT GET_LOCK('a', 1) | SELECT RELEASE_LOCK('a')",
-        "LOCK TABLES t WRITE | UNLOCK TABLES", "HANDLER t OPEN |", "PREPARE s FROM 'SELECT 1' |", "SET ROLE r |", "BEGIN | COMMIT"})
+        "LOCK TABLES t WRITE | UNLOCK TABLES", "HANDLER t OPEN |", "PREPARE s FROM 'SELECT 1' |", "BEGIN | COMMIT"})
     void staysWhileSomethingKeepsIt(final String statement, final String end) throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             client.query(statement);

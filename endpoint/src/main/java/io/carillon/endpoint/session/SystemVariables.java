@@ -1,0 +1,81 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.session;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The system variables that a session has changed, in the order of their last changes: some set others, as a character set does its
+ * collation.
+ *
+ * <p><b>Threading:</b> the client's event loop.
+ */
+final class SystemVariables {
+    static final String TIMESTAMP = "timestamp";
+    static final String INSERT_ID = "insert_id";
+    static final String COLLATION = "collation_connection";
+    static final String SQL_MODE = "sql_mode";
+    private static final Pattern NUMBER = Pattern.compile("-?[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]+)?");
+    /** Of one statement only, or not to be set. */
+    private static final Set<String> NOT_KEPT = Set.of("last_gtid", "error_count", "warning_count", "in_transaction", "gtid_seq_no",
+        "wsrep_gtid_seq_no");
+    /** Servers report NULL as an empty text, which these do not take. */
+    private static final Set<String> NULLABLE = Set.of("character_set_results", "default_tmp_storage_engine", "enforce_storage_engine",
+        "innodb_ft_user_stopword_table", "innodb_tmpdir");
+    private static final Map<String, String> SYNONYMS = Map.of("tx_read_only", "transaction_read_only", "transaction_read_only",
+        "tx_read_only");
+
+    private final Map<String, String> values = new LinkedHashMap<>(4);
+
+    void put(final String name, final String value) {
+        if (!NOT_KEPT.contains(name)) {
+            values.remove(name);
+            values.remove(SYNONYMS.getOrDefault(name, name));
+            values.put(name, value);
+        }
+    }
+
+    /** Null: as after the login. */
+    @Nullable String get(final String name) {
+        return values.get(name);
+    }
+
+    boolean isOn(final String name) {
+        final String value = values.get(name);
+        return "ON".equals(value) || "1".equals(value);
+    }
+
+    /** Where it was set, it is 0 again. That is said, since a session may return to a connection that has the old value. */
+    void zero(final String name) {
+        values.replace(name, "0");
+    }
+
+    void remove(final String name) {
+        values.remove(name);
+    }
+
+    void clear() {
+        values.clear();
+    }
+
+    /** The statement that sets all; empty: there are none. A server reads all of it before it changes the SQL mode or a character set. */
+    String statement() {
+        final StringJoiner set = new StringJoiner(", ", "SET ", "").setEmptyValue("");
+        values.forEach((name, value) -> set.add("@@session." + name + '=' + literal(name, value)));
+        return set.toString();
+    }
+
+    private static String literal(final String name, final String value) {
+        if (value.isEmpty() && NULLABLE.contains(name)) {
+            return "NULL";
+        }
+        final boolean isKeyword = "system_versioning_asof".equals(name) && "DEFAULT".equals(value);
+        return isKeyword || NUMBER.matcher(value).matches() ? value : Texts.quoted(value);
+    }
+}

@@ -1,0 +1,179 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.protocol.ServerStatus;
+import io.carillon.endpoint.protocol.SqlScanner;
+import io.carillon.endpoint.protocol.WantedChanges;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What follows from a client's statements and its server's reports. */
+final class SessionStateTest {
+    private final SessionState state = new SessionState(new WantedChanges(true));
+
+    /** It fails where an exclamation mark stands before it. */
+    private static Command query(final String statement) {
+        final byte[] packet = ("\0\0\0\0\3" + statement.replaceFirst("^!", "")).getBytes(StandardCharsets.UTF_8);
+        final int traits = SqlScanner.scan(Unpooled.wrappedBuffer(packet), 5, packet.length - 5, 0, 0);
+        final Command command = new Command(CommandType.QUERY, packet, traits, null);
+        if (statement.startsWith("!")) {
+            command.errorCode = 1146;
+        } else {
+            command.status = ServerStatus.AUTOCOMMIT;
+        }
+        return command;
+    }
+
+    /** {@code reported}: names and values of variables. */
+    private void run(final String statement, final String... reported) {
+        for (int i = 0; i < reported.length; i += 2) {
+            state.variable(reported[i], reported[i + 1]);
+        }
+        final Command command = query(statement);
+        state.done(command, command.packet);
+    }
+
+    private void execute(final String statement, final char parameter) {
+        final Command prepare = query(statement);
+        final byte[] packet = {0, 0, 0, 0, CommandType.STMT_EXECUTE, 1, 0, 0, 0, 0, 1, 0, 0, 0, 0, 1, (byte) 253, 0, 1, (byte) parameter};
+        state.done(new Command(CommandType.STMT_PREPARE, prepare.packet, prepare.traits, null), prepare.packet);
+        state.done(new Command(CommandType.STMT_EXECUTE, packet, prepare.traits, null), prepare.packet);
+    }
+
+    private void assertRestores(final String... statements) {
+        assertEquals(List.of(statements), state.restoring().stream().skip(1).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        temporary table | CREATE TEMPORARY TABLE t (a INT) / LOCK TABLES u READ / UNLOCK TABLES
+                        | CREATE TEMPORARY TABLE IF NOT EXISTS `t` (a INT) / CREATE TEMPORARY TABLE d.u LIKE t / DROP TABLE d.u, t
+        temporary table | CREATE TEMPORARY TABLE t (a INT) / DROP TABLE d.t
+        temporary table | CREATE TEMPORARY TABLE t (a INT) / !DROP TABLE t
+        temporary table | CREATE TEMPORARY TABLE t (a INT) / ALTER TABLE t RENAME u / DROP TABLE IF EXISTS t
+        temporary table | CREATE TEMPORARY TABLE t (a INT) / IF @a THEN DO 1; DROP TABLE t; END IF
+        temporary table | !CREATE TEMPORARY TABLE t (a INT); SELECT * FROM missing
+                        | !CREATE TEMPORARY TABLE t LIKE missing
+                        | DROP TEMPORARY TABLE IF EXISTS t
+                        | PREPARE s FROM 'DO 1' / PREPARE S FROM 'DO 2' / EXECUTE s / DEALLOCATE PREPARE s
+        PREPARE         | PREPARE s FROM 'DO 1' / PREPARE t FROM 'DO 2' / DROP PREPARE s
+                        | HANDLER d.t OPEN AS h / HANDLER h READ FIRST / HANDLER h CLOSE
+        handler         | HANDLER t OPEN / HANDLER t OPEN h / HANDLER t CLOSE
+        GET_LOCK        | SELECT GET_LOCK('a', 1) / SELECT RELEASE_LOCK('b')
+        GET_LOCK        | SELECT GET_LOCK('a', 1), GET_LOCK('a', 1) / SELECT RELEASE_LOCK('a')
+        GET_LOCK        | SELECT GET_LOCK('a', 1) / SELECT IF(0, RELEASE_LOCK('a'), 1)
+        GET_LOCK        | SELECT GET_LOCK('a', 1) FROM t / SELECT RELEASE_LOCK('a')
+        GET_LOCK        | SELECT GET_LOCK(@a, 1) / SELECT RELEASE_LOCK(@a)
+        GET_LOCK        | !SELECT GET_LOCK('a', 1), own()
+                        | SELECT GET_LOCK('a', 1) / DO RELEASE_LOCK('a')
+                        | SELECT GET_LOCK(a, 1) FROM t / SELECT RELEASE_ALL_LOCKS()
+                        | FLUSH TABLES WITH READ LOCK / UNLOCK TABLES
+        table lock      | BACKUP STAGE START / UNLOCK TABLES
+                        | BACKUP STAGE START / BACKUP STAGE END
+                        | SELECT NEXTVAL(s)
+        LASTVAL         | SELECT NEXTVAL(s) / SELECT LASTVAL(s)
+        """)
+    void isPinnedAsLongAsSomethingMayExist(final String pin, final String statements) {
+        List.of(statements.split(" / ")).forEach(this::run);
+        assertEquals(pin, state.pinnedWhileAlive());
+    }
+
+    @Test
+    void knowsLocksByTheParameterOfAPreparedStatement() {
+        execute("SELECT GET_LOCK(?, 1)", 'a');
+        execute("SELECT RELEASE_LOCK(?)", 'b');
+        assertEquals("GET_LOCK", state.pinned());
+        execute("SELECT RELEASE_LOCK(?)", 'a');
+        assertNull(state.pinned());
+    }
+
+    @Test
+    void restoresVariablesInTheOrderOfTheirLastChanges() {
+        run("SET collation_connection = latin1_bin", "collation_connection", "latin1_bin");
+        run("SET NAMES utf8mb4", "character_set_connection", "utf8mb4");
+        assertRestores("SET @@session.collation_connection='latin1_bin', @@session.character_set_connection='utf8mb4'");
+        run("SET NAMES utf8mb4 COLLATE 'utf8mb4_bin'", "character_set_connection", "utf8mb4");
+        assertRestores("SET @@session.character_set_connection='utf8mb4', @@session.collation_connection='utf8mb4_bin'");
+    }
+
+    @Test
+    void doesNotStopAClockThatRuns() {
+        run("SET timestamp = 5.5", "timestamp", "5.500000");
+        assertRestores("SET @@session.timestamp=5.500000");
+        run("SET @@timestamp = DEFAULT", "timestamp", "1800000000.123456");
+        assertRestores("SET @@session.timestamp=0");
+        assertNull(state.pinned());
+        run("SET timestamp = @a", "timestamp", "1800000000.123456");
+        assertEquals("timestamp", state.pinned());
+    }
+
+    @Test
+    void knowsTheOptionsOfATransactionUntilItEnds() {
+        final String options = "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE, READ ONLY";
+        state.characteristics("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; SET TRANSACTION READ ONLY;");
+        assertRestores(options);
+        state.characteristics("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; START TRANSACTION READ ONLY;");
+        assertEquals(options, state.characteristics());
+        state.characteristics("");
+        state.characteristics("START TRANSACTION READ ONLY;");
+        assertRestores();
+    }
+
+    @Test
+    void isReadOnlyByEitherName() {
+        run("SET tx_read_only = 1", "tx_read_only", "ON");
+        assertTrue(state.isReadOnly());
+        run("SET transaction_read_only = 0", "transaction_read_only", "OFF");
+        assertFalse(state.isReadOnly());
+    }
+
+    @Test
+    void takesItsRoleBeforeItsSchema() {
+        run("SET ROLE clerk");
+        state.schema("shop");
+        assertEquals("", state.schema());
+        assertRestores("SET ROLE clerk", "USE `shop`");
+    }
+
+    @Test
+    void learnsFromTheNextReportWhatAFailedProcedureDid() {
+        run("!CALL p()");
+        assertEquals(SessionState.HIDDEN, state.pinned());
+        state.transaction("T_______");
+        run("BEGIN");
+        assertNull(state.pinned());
+        run("!CALL p()");
+        state.unnamed();
+        run("SET @a = 1");
+        assertEquals(SessionState.HIDDEN, state.pinned());
+    }
+
+    @Test
+    void doesNotRepeatALiteralInAnotherCharacterSet() {
+        run("SET @a = 'ä'");
+        run("SET NAMES latin1", "character_set_client", "latin1");
+        assertEquals("user variable", state.pinned());
+    }
+
+    @Test
+    void knowsThatTheLastValueOfASequenceStayedBehind() {
+        final Command asks = query("SELECT PREVIOUS VALUE FOR s");
+        run("SELECT NEXTVAL(s)");
+        state.serverChanged();
+        assertTrue(state.asksForLostValue(asks, asks.packet));
+        run("SELECT NEXT VALUE FOR s");
+        assertFalse(state.asksForLostValue(asks, asks.packet));
+    }
+}
