@@ -170,6 +170,11 @@ final class LocalLink implements ServerLink {
     }
 
     @Override
+    public boolean isClosedByServer() {
+        return true;
+    }
+
+    @Override
     public long certified() {
         return certified;
     }

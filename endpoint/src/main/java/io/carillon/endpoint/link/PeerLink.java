@@ -38,6 +38,7 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
     private long awaited = AT_ONCE;
     private long certified = -1;
     private boolean isBehind;
+    private boolean isClosedByServer;
 
     private PeerLink(final Purpose purpose, final InetSocketAddress address, final ChannelHandler handler,
         final Promise<? super PeerLink> opened, final Limits limits) {
@@ -96,6 +97,8 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
     void onNotice(final long kind, final String text) {
         if (kind == BEHIND) {
             isBehind = true;
+        } else if (kind == CLOSED) {
+            isClosedByServer = true;
         } else if (kind == REFUSED) {
             refuse(text);
             channel().close();
@@ -145,6 +148,11 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
     @Override
     public boolean isBehind() {
         return isBehind;
+    }
+
+    @Override
+    public boolean isClosedByServer() {
+        return isClosedByServer;
     }
 
     @Override

@@ -181,7 +181,8 @@ final class PeerRelay extends PeerStream {
         @Override
         public void channelInactive(final ChannelHandlerContext from) {
             if (channel().isActive()) {
-                closeAfter(notice(ALIVE, "")); // when this is out, so is all before it
+                // When this is out, so is all before it. An endpoint that ends closes its connections to the server itself.
+                closeAfter(notice(from.executor().isShuttingDown() ? ALIVE : CLOSED, ""));
             }
         }
     }

@@ -51,6 +51,8 @@ abstract class PeerStream extends ByteToMessageDecoder {
     static final long REFUSED = -5;
     /** To the endpoint, first of all: the name of a {@link Purpose}. */
     static final long WANTS = -6;
+    /** From the server, last of all: it has closed the connection. */
+    static final long CLOSED = -7;
 
     /** What a connection is for. */
     enum Purpose {

@@ -34,6 +34,9 @@ public interface ServerLink {
      */
     long certified();
 
+    /** Of a link that has ended: tells whether the server closed it, and not the network or another endpoint. */
+    boolean isClosedByServer();
+
     /** Stops or resumes reading from the server. */
     void autoRead(boolean on);
 

@@ -3,86 +3,67 @@
 
 package io.carillon.endpoint.session;
 
-import io.carillon.endpoint.link.ServerLinks;
 import io.carillon.wsrep.ClusterMember;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what a login at another server needs, with the hash of the password that servers store. It is read anew each time: who lost his
- * account or changed his password is not let in again.
+ * Finds what a login at another server needs, with the hash of the password that servers store. Hashes are kept, which lets nobody in: the
+ * other server judges the login by the password that the account has then.
  *
  * <p><b>Threading:</b> the caller's event loop.
  */
 final class AccountSecrets {
+    static final String CHANGED = "the account or its password has changed, or has no password of " + Credentials.NATIVE;
+
     private static final Pattern HASH = Pattern.compile("\\*([0-9A-Fa-f]{40})");
+    private static final int USERS_MAX = 10_000;
 
-    private final ServerLinks links;
-    private final String systemUser;
+    private final SystemQueries queries;
+    private final Map<String, List<byte[]>> byUser = new ConcurrentHashMap<>();
 
-    AccountSecrets(final ServerLinks links, final String systemUser) {
-        this.links = links;
-        this.systemUser = systemUser;
+    AccountSecrets(final SystemQueries queries) {
+        this.queries = queries;
     }
 
-    /** Asks {@code member}'s server. {@code found} gets an empty text, or why it cannot be. */
+    /** Asks {@code member}'s server where it must. {@code found} gets an empty text, or why it cannot be. */
     void find(final Credentials credentials, final ClusterMember member, final EventLoop loop, final Consumer<String> found) {
-        if (credentials.isKnown()) {
+        final String user = Texts.hexadecimal(credentials.login.user(), "utf8mb4");
+        if (credentials.isKnown() || byUser.getOrDefault(user, List.of()).stream().anyMatch(credentials::accept)) {
             found.accept("");
             return;
         }
-        ServerLogin.beginSystem(links, member, loop, systemUser, (connection, why) -> {
-            if (connection == null) {
-                found.accept(systemUser + " cannot read accounts there: " + why);
+        queries.ask(member, "SELECT Priv FROM mysql.global_priv WHERE User = " + user, -1, loop, answer -> {
+            final List<List<@Nullable String>> rows = answer.rows();
+            if (rows == null) {
+                found.accept("mysql.global_priv cannot be read: " + answer.trouble());
                 return;
             }
-            final Listener listener = new Listener(found);
-            connection.ready(ServerLogin.systemCapabilities(), listener);
-            connection.rows("SELECT Priv FROM mysql.global_priv WHERE User = " + Texts.hexadecimal(credentials.login.user(), "utf8mb4"),
-                rows -> {
-                    connection.leave();
-                    listener.found(rows == null ? systemUser + " may not read mysql.global_priv there"
-                        : hashes(rows).stream().anyMatch(credentials::accept) ? ""
-                        : "the account or its password has changed, or has no password of " + Credentials.NATIVE);
-                });
+            if (byUser.size() >= USERS_MAX) {
+                byUser.clear();
+            }
+            final List<byte[]> hashes = hashes(rows);
+            byUser.put(user, hashes);
+            found.accept(hashes.stream().anyMatch(credentials::accept) ? "" : CHANGED);
         });
     }
 
-    private static List<byte[]> hashes(final List<List<String>> rows) {
+    private static List<byte[]> hashes(final List<List<@Nullable String>> rows) {
         final List<byte[]> hashes = new ArrayList<>();
-        for (final List<String> row : rows) {
+        for (final List<@Nullable String> row : rows) {
             final Matcher matcher = HASH.matcher(String.valueOf(row.getFirst()));
             while (matcher.find()) {
                 hashes.add(HexFormat.of().parseHex(matcher.group(1)));
             }
         }
         return hashes;
-    }
-
-    /** Hears of the connection's end. */
-    private static final class Listener extends OwnCommands {
-        private final Consumer<String> found;
-        private boolean isTold;
-
-        Listener(final Consumer<String> found) {
-            this.found = found;
-        }
-
-        void found(final String what) {
-            if (!isTold) {
-                isTold = true;
-                found.accept(what);
-            }
-        }
-
-        @Override
-        public void lost(final ServerConnection server, final String why) {
-            found("the accounts could not be read: " + why);
-        }
     }
 }

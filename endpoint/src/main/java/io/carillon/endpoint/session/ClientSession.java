@@ -3,6 +3,7 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.cluster.Routing;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.CommandReader;
 import io.carillon.endpoint.protocol.CommandType;
@@ -14,8 +15,6 @@ import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.protocol.SqlScanner;
 import io.carillon.endpoint.protocol.SqlTraits;
 import io.carillon.endpoint.protocol.WantedChanges;
-import io.carillon.wsrep.ClusterMember;
-import io.carillon.wsrep.ClusterView;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -23,10 +22,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.ScheduledFuture;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,27 +36,18 @@ import org.slf4j.LoggerFactory;
  */
 final class ClientSession extends ChannelInboundHandlerAdapter implements CommandReader.Commands, ServerConnection.Client {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
-    private static final int WAITING_MAX = 64;
-    /** An error that comes so often is the client's. */
-    private static final int ATTEMPTS_MAX = 8;
-    private static final int WAITING_BYTES_MAX = 1 << 20;
-
-    /** A command that came while none could be sent. */
-    private record Waiting(ByteBuf bytes, boolean isFirst, boolean isLast) {
-    }
 
     private final ClientSessions sessions;
     private final Channel channel;
     private final String client;
     private final byte[] header;
-    private final boolean readsOnly;
+    private final SessionRoute route;
     private final WantedChanges wanted;
     private final SessionState state;
     private final PreparedStatements statements = new PreparedStatements();
     private final TransactionJournal journal;
     private final CommandReader reader;
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(2);
-    private int waitingBytes;
+    private final WaitingCommands waiting = new WaitingCommands();
     private volatile Credentials credentials;
     private @Nullable UserChange userChange; // under way
     private @Nullable ServerConnection server;
@@ -69,10 +56,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     private int status; // bits as of the last answer
     private boolean isHeld;
     private int turn; // counts those who held the session: only the last one has a say
-    private boolean isLookDue;
     private boolean isEnded;
-    private boolean wantsMove;
-    private boolean hasMoved; // for this command already
     private List<Command> repeating = List.of(); // neither answered nor at the server
     private @Nullable ErrorPacket owed; // the answer to the client's next command
     private long insertId;
@@ -87,7 +71,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         this.channel = channel;
         this.client = client;
         this.header = header;
-        this.readsOnly = readsOnly;
+        route = new SessionRoute(this, sessions, readsOnly);
         this.credentials = credentials;
         this.server = server;
         this.status = status;
@@ -125,6 +109,10 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         return header;
     }
 
+    SessionRoute route() {
+        return route;
+    }
+
     SessionState state() {
         return state;
     }
@@ -158,11 +146,6 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         return status & (ServerStatus.AUTOCOMMIT | ServerStatus.ANSI_QUOTES | ServerStatus.NO_BACKSLASH_ESCAPES);
     }
 
-    /** The member whose server the session belongs to, by {@code view}; null: none takes it now. */
-    @Nullable ClusterMember target(final ClusterView view) {
-        return readsOnly ? sessions.reader(view) : sessions.writer(view);
-    }
-
     /** A connection that is being prepared; {@code lost} hears of its end. */
     void changingTo(final ServerConnection prepared, final Consumer<String> lost) {
         next = prepared;
@@ -171,15 +154,29 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
 
     /** The session goes on at {@code other}. */
     void changed(final ServerConnection other) {
+        final ServerConnection before = server;
         server = other;
         other.link().autoRead(channel.isWritable());
         next = null;
         nextLost = null;
         activity.server(other.member.name());
-        wantsMove = false;
-        hasMoved = !waiting.isEmpty();
+        route.changed(before, other);
+    }
+
+    /** That change was more than a turn between reading and writing. */
+    void moved(final ServerConnection to) {
         activity.moved();
         sessions.count(SessionFigure.MOVED);
+        sessions.log().moved(this, to.member.name());
+    }
+
+    /** The connection that was being prepared is not needed. */
+    void abandonNext() {
+        if (next != null) {
+            next.leave();
+            next = null;
+            nextLost = null;
+        }
     }
 
     /** Commands of the client wait from now on. What it gives is the caller's as long as {@link #isTurn} says so. */
@@ -199,20 +196,29 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
 
     /** They go on. */
     void resume() {
-        if (isHeld) {
+        if (isHeld && !isEnded) {
             isHeld = false;
             sessions.waiting(-1);
         }
         activity.idle();
-        waitingBytes = 0;
-        while (!isHeld && !isEnded && !waiting.isEmpty()) {
-            final Waiting first = waiting.remove();
-            take(first.bytes, first.isFirst, first.isLast);
+        proceed();
+    }
+
+    private void proceed() {
+        while (!isEnded && !waiting.isEmpty() && !mustWait(waiting.first().isFirst())) {
+            final WaitingCommands.Part first = waiting.remove();
+            take(first.bytes(), first.isFirst(), first.isLast());
+            if (!isHeld) {
+                route.taken();
+            }
         }
-        if (!isHeld && !isEnded) {
-            channel.config().setAutoRead(true);
-        }
+        writable();
         flushServer();
+    }
+
+    /** A server has one statement of a session at a time: so a write set in the log is that statement's, and a batch can be repeated. */
+    private boolean mustWait(final boolean beginsCommand) {
+        return isHeld || beginsCommand && server != null && server.runsStatement();
     }
 
     /** Sends a command of the client's once more; its answer is the client's. */
@@ -255,14 +261,9 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         return insertId;
     }
 
-    boolean isAutocommit() {
-        return (status & ServerStatus.AUTOCOMMIT) != 0;
-    }
-
-    /** No other server took the session. */
-    void stays() {
-        wantsMove = false;
-        hasMoved = !waiting.isEmpty();
+    /** Tells whether {@code command}, the next to be answered, can commit something. */
+    boolean mayCommit(final Command command) {
+        return command.mayCommit(!isInTransaction() && (status & ServerStatus.AUTOCOMMIT) != 0);
     }
 
     /** Ends the session: the client is told in answer to what it waits for. */
@@ -273,6 +274,13 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     /** Ends it in the middle of an answer, where an error would be taken for a part of that. */
     void breakOff(final String why) {
         end(why, false);
+    }
+
+    /** Its server has ended it on purpose, with {@code error} as its last word or with none. */
+    void endAsServerDid(final byte @Nullable [] error) {
+        channel.writeAndFlush(error == null ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(error))
+            .addListener(ChannelFutureListener.CLOSE);
+        close();
     }
 
     private void end(final String why, final boolean isTold) {
@@ -294,17 +302,15 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         if (isHeld) {
             sessions.waiting(-1);
         }
-        waiting.forEach(one -> one.bytes.release());
-        waiting.clear();
+        waiting.release();
         reader.release();
         journal.clear();
         credentials.forget();
         if (server != null) {
             server.leave();
         }
-        if (next != null) {
-            next.leave();
-        }
+        abandonNext();
+        route.spare().close();
         sessions.closed(this);
     }
 
@@ -363,10 +369,9 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         final ByteBuf bytes = in.retainedSlice(index, length);
         if (isEnded) {
             bytes.release();
-        } else if (isHeld || !waiting.isEmpty()) {
-            waiting.add(new Waiting(bytes, isFirst, isLast));
-            waitingBytes += length;
-            if (waiting.size() >= WAITING_MAX || waitingBytes >= WAITING_BYTES_MAX) {
+        } else if (!waiting.isEmpty() || mustWait(isFirst)) {
+            waiting.add(new WaitingCommands.Part(bytes, isFirst, isLast));
+            if (waiting.isFull()) {
                 channel.config().setAutoRead(false);
             }
         } else {
@@ -399,7 +404,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
             : 0;
         if (type == CommandType.QUIT) {
             bytes.release();
-            channel.close();
+            channel.flush().close();
             return;
         }
         if (type == CommandType.CHANGE_USER) {
@@ -413,7 +418,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         final PreparedStatements.Statement statement = CommandType.namesStatement(type) ? statements.of(bytes, present) : null;
         final Command command = describe(type, bytes, isLast, statement);
         final ErrorPacket error = owed;
-        if (error != null && CommandType.isAnswered(type)) {
+        if (error != null && CommandType.isAnswered(type) && type != CommandType.PING) {
             owed = null;
             if (!command.has(SqlTraits.ROLLBACK) && type != CommandType.RESET_CONNECTION && type != CommandType.CHANGE_USER) {
                 bytes.release();
@@ -422,21 +427,19 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
             }
         }
         if (present == null || present.isClosed()) {
-            putBack(bytes, isLast);
+            waiting.putBack(bytes, isLast);
             new Failover(this, null, List.of()).begin();
-        } else if (mustMove(command, present)) {
-            putBack(bytes, isLast);
-            new Relocation(this, present).begin();
+            return;
+        }
+        final Runnable detour = route.detour(command, present);
+        if (detour != null) {
+            waiting.putBack(bytes, isLast);
+            detour.run();
         } else if (statement != null && statement.server != present) {
             elsewhere(type, statement, bytes, isLast);
         } else {
             send(command, statement, bytes, present);
         }
-    }
-
-    /** The command comes first when the client's commands go on. */
-    private void putBack(final ByteBuf bytes, final boolean isLast) {
-        waiting.addFirst(new Waiting(bytes, true, isLast));
     }
 
     /** A statement that the present server does not know yet. */
@@ -446,7 +449,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
             bytes.release();
             return;
         }
-        putBack(bytes, isLast);
+        waiting.putBack(bytes, isLast);
         hold("prepares a statement again");
         new Preparation(this).prepare(statement, this::resume);
     }
@@ -475,6 +478,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         sessions.count(SessionFigure.STATEMENTS);
         @Nullable ByteBuf out = bytes;
         if (statement != null) {
+            command.lacksValues = statement.isPinned;
             switch (command.type) {
                 case CommandType.STMT_CLOSE -> statements.remove(statement);
                 case CommandType.STMT_SEND_LONG_DATA -> statement.isPinned = true;
@@ -490,25 +494,28 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
                 return;
             }
         }
+        if (!isInTransaction()) {
+            present.await(sessions.neededAt(present.member));
+        }
         activity.statement();
         present.send(command, out);
     }
 
-    /** Tells whether the session is to change its server before this command. */
-    private boolean mustMove(final Command command, final ServerConnection present) {
-        if (hasMoved) {
-            hasMoved = false;
-            return false;
-        }
-        if (!wantsMove && !sessions.settings().movesAlways() || !isIdle(present) || command.has(SqlTraits.LOOKS_BACK)) {
-            return false;
-        }
-        return state.pinnedWhileAlive() == null && statements.pinned() == null && credentials.isReusable()
-            && command.type != CommandType.CHANGE_USER && command.type != CommandType.RESET_CONNECTION;
+    /** Tells whether another server could take over from {@code present} at this moment. */
+    boolean canMove(final ServerConnection present) {
+        return !isHeld && isIdle(present) && !isPinnedWhileAlive();
+    }
+
+    boolean isPinnedWhileAlive() {
+        return state.pinnedWhileAlive() != null || statements.pinned() != null || !credentials.isReusable();
+    }
+
+    long idleNs() {
+        return activity.idleNs();
     }
 
     private boolean isIdle(final ServerConnection present) {
-        return present.open().isEmpty() && !isInTransaction() && journal.isEmpty();
+        return present.open().stream().allMatch(command -> command.internal != null) && !isInTransaction() && journal.isEmpty();
     }
 
     boolean isInTransaction() {
@@ -524,38 +531,10 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
 
     /** The view changed. */
     void look() {
-        final ServerConnection present = server;
-        if (!isEnded && (isHeld || present != null && !present.open().isEmpty())) {
-            lookLater();
+        if (!isEnded && server != null && Routing.isLost(sessions.cluster().view(), server.member.session())) {
+            server.end("it has left the cluster");
         }
-        if (isEnded || present == null || isHeld) {
-            return;
-        }
-        final ClusterView view = sessions.cluster().view();
-        if (view.isPrimary() && view.members().stream().noneMatch(member -> member.session().equals(present.member.session()))) {
-            present.end("its server has left the cluster");
-            return;
-        }
-        final ClusterMember target = target(view);
-        wantsMove = target != null && !target.session().equals(present.member.session());
-        if (wantsMove && isIdle(present) && state.pinnedWhileAlive() == null && statements.pinned() == null && credentials.isReusable()) {
-            new Relocation(this, present).begin();
-        }
-    }
-
-    /** By then nobody asks for what the last statement left at its server, such as warnings. */
-    private void lookLater() {
-        if (!isLookDue) {
-            isLookDue = true;
-            final ScheduledFuture<?> _ = loop().schedule(() -> {
-                isLookDue = false;
-                if (wantsMove && activity.idleNs() < TimeUnit.SECONDS.toNanos(1)) {
-                    lookLater();
-                } else {
-                    look();
-                }
-            }, 1, TimeUnit.SECONDS);
-        }
+        route.look();
     }
 
     // ---- from the server
@@ -569,7 +548,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     @Override
     public @Nullable ByteBuf error(final Command command, final ByteBuf in, final int packet, final int payloadLength) {
         if (command.bodyLength > 0 || command.given > 0 || command.isBegun || !Conflicts.isRepeatable(command.errorCode)
-            || command.attempts > ATTEMPTS_MAX) {
+            || command.attempts > TransactionReplay.ATTEMPTS_MAX) {
             return null;
         }
         final byte[] error = new byte[Packets.HEADER_LENGTH + payloadLength];
@@ -619,33 +598,37 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         } else if (Conflicts.isConflict(command.errorCode)) {
             new Repetition(this, command).begin();
         } else {
-            final ServerConnection refusing = server();
-            final Command again = command.again();
-            again.isRefused = Conflicts.isUndone(command.errorCode);
-            refusing.open().addFirst(again);
-            refusing.end("it answers with error " + command.errorCode);
+            ServerRefusal.examine(this, command);
+        }
+        if (!waiting.isEmpty()) {
+            proceed();
         }
     }
 
     /** An answer is the client's: keeps what follows from it. */
     private void settle(final Command command) {
         final ServerConnection present = server;
+        final boolean mayHaveCommitted = mayCommit(command);
         if (command.status != Command.NOT_SAID) {
             status = command.status;
-        } else if (Conflicts.endsTransaction(command.errorCode)) {
+        }
+        if (Conflicts.endsTransaction(command.errorCode)) {
             status &= ~ServerStatus.IN_TRANSACTION;
         }
         if (command.errorCode == 0) {
             state.done(command);
             insertId = command.isStatement() && command.insertId != 0 ? command.insertId : insertId;
             changed(command);
-            if (command.has(SqlTraits.BEGIN | SqlTraits.COMMIT | SqlTraits.ROLLBACK | SqlTraits.IMPLICIT_COMMIT)) {
+            if (command.isStatement() && command.has(SqlTraits.BEGIN | SqlTraits.COMMIT | SqlTraits.ROLLBACK)) {
                 journal.clear(); // the next transaction may be open already, and this one must not be repeated with it
             }
         }
         statements.answered(command);
         if (!isInTransaction()) {
             journal.clear();
+        } else if (mayHaveCommitted && (command.errorCode != 0 || command.has(SqlTraits.IMPLICIT_COMMIT))
+            || Conflicts.mayEndTransaction(command.errorCode)) {
+            journal.forbid("a statement that may have ended it");
         } else if (state.wroteOutside()) {
             journal.forbid("a write to a table that has no transactions");
         } else if (command.isStatement() || command.type == CommandType.INIT_DB) {
@@ -653,17 +636,30 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         }
         if (present != null && !present.isClosed()) {
             seen = Math.max(seen, present.link().certified());
+            if (mayHaveCommitted && !route.isReading()) {
+                sessions.wrote(present.member, seen);
+            }
+            if (command.errorCode != 0 && isInTransaction() && (mayHaveCommitted || Conflicts.mayEndTransaction(command.errorCode))) {
+                learnStatus(present);
+            }
             if (state.takeResetsTracking()) {
                 present.query(SessionState.TRACK, done -> { });
             }
-        }
-        if (wantsMove) {
-            lookLater();
         }
         activity.answered(isInTransaction(), pinned());
         if (sessions.isDraining()) {
             loop().execute(this::leaveWhenIdle);
         }
+    }
+
+    /** An error does not say whether the transaction is still open. */
+    private void learnStatus(final ServerConnection present) {
+        present.ping(done -> {
+            if (done.status != Command.NOT_SAID && (done.status & ServerStatus.IN_TRANSACTION) == 0) {
+                transactionEnded();
+            }
+            proceed();
+        });
     }
 
     /** Why no other server could go on; empty: one could. */
@@ -676,6 +672,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     private void changed(final Command command) {
         if (command.type == CommandType.RESET_CONNECTION || command.type == CommandType.CHANGE_USER) {
             state.reset();
+            route.spare().close();
             statements.clear();
             insertId = 0;
             final UserChange change = userChange;
@@ -701,7 +698,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
 
     @Override
     public void writable() {
-        if (!isHeld) {
+        if (!isEnded && !waiting.isFull()) {
             channel.config().setAutoRead(true);
         }
     }
@@ -725,17 +722,10 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         }
         server = null;
         activity.server("");
-        if (next != null) {
-            next.leave(); // it was to take over from a server that could still be asked
-            next = null;
-            nextLost = null;
-        }
+        abandonNext(); // it was to take over from a server that could still be asked
         final List<Command> unanswered = gone.takeOpen();
         unanswered.addAll(0, repeating);
         repeating = List.of();
-        if (unanswered.isEmpty() && !isInTransaction() && journal.isEmpty() && !isHeld && !gone.isKilled()) {
-            return; // another one is found when the client next wants something
-        }
         new Failover(this, gone, unanswered).begin();
     }
 
@@ -749,8 +739,8 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         seen = Math.max(seen, seqno);
     }
 
-    /** The open transaction is gone with its server. */
-    void rolledBack() {
+    /** The server has no transaction open any more. */
+    void transactionEnded() {
         status &= ~ServerStatus.IN_TRANSACTION;
         journal.clear();
     }

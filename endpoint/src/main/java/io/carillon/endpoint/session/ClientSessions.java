@@ -37,7 +37,11 @@ public final class ClientSessions {
     private final ClusterSource cluster;
     private final ServerLinks links;
     private final Supplier<@Nullable SslContext> tls;
+    private final SystemQueries queries;
     private final AccountSecrets secrets;
+    private final AcknowledgedWrites writes = new AcknowledgedWrites();
+    private final LoginQueue logins = new LoginQueue();
+    private final SessionLog log = new SessionLog();
     private final ReplayBudget budget = new ReplayBudget();
     private final Set<ClientSession> open = ConcurrentHashMap.newKeySet();
     private final Map<SessionFigure, LongAdder> figures = new EnumMap<>(SessionFigure.class);
@@ -50,7 +54,8 @@ public final class ClientSessions {
         this.cluster = cluster;
         this.links = links;
         this.tls = tls;
-        secrets = new AccountSecrets(links, settings.systemUser());
+        queries = new SystemQueries(links, settings.systemUser());
+        secrets = new AccountSecrets(queries);
         for (final SessionFigure figure : SessionFigure.values()) {
             figures.put(figure, new LongAdder());
         }
@@ -140,6 +145,28 @@ public final class ClientSessions {
         return secrets;
     }
 
+    SystemQueries queries() {
+        return queries;
+    }
+
+    LoginQueue logins() {
+        return logins;
+    }
+
+    SessionLog log() {
+        return log;
+    }
+
+    /** {@code member}'s server has acknowledged a write of {@code seqno} at most. */
+    void wrote(final ClusterMember member, final long seqno) {
+        writes.add(cluster.view().history(), member.session(), seqno);
+    }
+
+    /** Seqno that {@code member}'s server must have committed to have all such writes; -1: none. */
+    long neededAt(final ClusterMember member) {
+        return writes.neededAt(cluster.view().history(), member.session());
+    }
+
     ReplayBudget budget() {
         return budget;
     }
@@ -164,9 +191,10 @@ public final class ClientSessions {
         return settings.oneWriter() ? Routing.writer(view) : Routing.reader(view);
     }
 
-    /** Whose server takes a session that only reads. */
+    /** Whose server takes a session that only reads: the own one, of which this endpoint knows how far it is, or else the writer. */
     @Nullable ClusterMember reader(final ClusterView view) {
-        return Routing.reader(view);
+        final ClusterMember reader = Routing.reader(view);
+        return reader != null && reader.isSelf() ? reader : writer(view);
     }
 
     void opened(final ClientSession session) {

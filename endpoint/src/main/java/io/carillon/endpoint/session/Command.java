@@ -5,12 +5,18 @@ package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.SqlTraits;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One command at a server, and how it was answered. */
 final class Command {
     static final int NOT_SAID = -1;
+
+    /** What may commit within a transaction. */
+    private static final int COMMITS = SqlTraits.COMMIT | SqlTraits.IMPLICIT_COMMIT | SqlTraits.BEGIN | SqlTraits.CALLS | SqlTraits.MULTIPLE
+        | SqlTraits.XA | SqlTraits.TEXT_PREPARE;
 
     final int type;
     /** With its header, as the client sent it; null: longer than what is kept. */
@@ -30,6 +36,8 @@ final class Command {
     long givenChecksum;
     /** The client was given something that cannot be continued, such as the request for a file. */
     boolean isBegun;
+    /** Some values of this execution were sent ahead of it, and are not kept. */
+    boolean lacksValues;
     /** Times that it was repeated. */
     int attempts;
 
@@ -72,6 +80,22 @@ final class Command {
 
     boolean has(final int trait) {
         return (traits & trait) != 0;
+    }
+
+    /** Tells whether it can make a write set that commits; {@code isAlone}: it is a transaction of its own. */
+    boolean mayCommit(final boolean isAlone) {
+        return isStatement() && (isAlone ? !has(SqlTraits.SELECTS | SqlTraits.SHOWS | SqlTraits.ONLY_ALONE) : has(COMMITS));
+    }
+
+    /** Tells whether it commits the open transaction, and then may write on its own, as a data definition does. */
+    boolean isDefinition() {
+        return has(SqlTraits.IMPLICIT_COMMIT) && traits != (SqlTraits.IMPLICIT_COMMIT | SqlTraits.SETS_SESSION);
+    }
+
+    /** Tells whether its text may have {@code word}, which is in lower case. */
+    boolean mentions(final String word) {
+        return packet == null || type != CommandType.QUERY
+            || new String(packet, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT).contains(word);
     }
 
     /** Tells whether a client cannot tell the answers apart. */

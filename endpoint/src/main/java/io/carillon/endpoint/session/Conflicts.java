@@ -10,7 +10,8 @@ final class Conflicts {
     private static final int UNKNOWN_COMMAND = 1047; // also: the server is not in the primary component
     private static final int SHUTDOWN = 1053;
     private static final int NORMAL_SHUTDOWN = 1077;
-    private static final int ERROR_DURING_COMMIT = 1180; // the group could not be asked
+    private static final int LOCK_WAIT_TIMEOUT = 1205;
+    private static final int ERROR_DURING_COMMIT = 1180; // the group's verdict did not arrive
 
     private Conflicts() {
     }
@@ -26,9 +27,13 @@ final class Conflicts {
             || code == ErrorPacket.CONNECTION_KILLED;
     }
 
-    /** Such a server did nothing of the statement. One that ends says so even of what it has just committed. */
+    /** Such a server did nothing of the statement. The other errors also follow what the group has committed. */
     static boolean isUndone(final int code) {
-        return code == UNKNOWN_COMMAND || code == ERROR_DURING_COMMIT;
+        return code == UNKNOWN_COMMAND;
+    }
+
+    static boolean isShutdown(final int code) {
+        return code == SHUTDOWN || code == NORMAL_SHUTDOWN;
     }
 
     static boolean isRepeatable(final int code) {
@@ -38,5 +43,10 @@ final class Conflicts {
     /** The server has rolled the transaction back. */
     static boolean endsTransaction(final int code) {
         return code == ErrorPacket.DEADLOCK;
+    }
+
+    /** The server may have rolled it back, by its version and settings. */
+    static boolean mayEndTransaction(final int code) {
+        return code == ErrorPacket.RECORD_CHANGED || code == LOCK_WAIT_TIMEOUT || isUnavailable(code);
     }
 }

@@ -3,18 +3,14 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.cluster.Routing;
 import io.carillon.endpoint.cluster.WriteSetFates;
 import io.carillon.endpoint.cluster.WriteSetFates.WriteSetFate;
 import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.SqlTraits;
-import io.carillon.wsrep.ClusterMember;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Goes on at another server when a session's own is gone. Whether an interrupted commit happened, the log tells: so nothing is lost, and
@@ -23,22 +19,10 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threading:</b> the client's event loop.
  */
 final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome {
-    private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
-    /** What a statement outside of a transaction does not write. */
-    private static final int HARMLESS = SqlTraits.SELECTS | SqlTraits.SHOWS | SqlTraits.BEGIN | SqlTraits.ROLLBACK | SqlTraits.SETS_SESSION
-        | SqlTraits.SETS_USER_VARIABLE | SqlTraits.USE | SqlTraits.COMMIT;
-    /** What may commit in the middle of one. */
-    private static final int COMMITS = SqlTraits.COMMIT | SqlTraits.IMPLICIT_COMMIT | SqlTraits.BEGIN | SqlTraits.CALLS | SqlTraits.MULTIPLE
-        | SqlTraits.XA | SqlTraits.SETS_SESSION;
-
-    private static final int LOOK_MS = 20;
-    private static final int LEAVES_MS = 500;
-
     private final ClientSession session;
     private final @Nullable ServerConnection gone;
     private final List<Command> unanswered;
     private int turn;
-    private int looks;
 
     /** {@code gone} null: the session has been without a server since its last answer. */
     Failover(final ClientSession session, final @Nullable ServerConnection gone, final List<Command> unanswered) {
@@ -50,31 +34,29 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
     void begin() {
         session.repeating(unanswered);
         turn = session.hold("waits for another server");
-        proceed();
-    }
-
-    /** A server that leaves the cluster kills sessions, too: the view tells soon. Whom somebody killed is not brought back. */
-    private void proceed() {
-        if (!session.isTurn(turn)) {
+        if (gone == null || !gone.isKilled() || isLost(gone)) {
+            look();
             return;
         }
-        if (gone != null && gone.isKilled() && isStillTaken(gone)) {
-            if (++looks > LEAVES_MS / LOOK_MS) {
-                session.end("Connection was killed");
-            } else {
-                final ScheduledFuture<?> _ = session.loop().schedule(this::proceed, LOOK_MS, TimeUnit.MILLISECONDS);
+        // A server that works on has meant this session, by a KILL or a timeout: that is not undone.
+        session.sessions().queries().isReady(gone.member, -1, session.loop(), isReady -> {
+            if (session.isTurn(turn) && isReady && !isLost(gone)) {
+                session.endAsServerDid(unanswered.isEmpty() ? null : unanswered.getFirst().error);
+            } else if (session.isTurn(turn)) {
+                look();
             }
-            return;
-        }
-        look();
+        });
     }
 
-    private boolean isStillTaken(final ServerConnection killed) {
-        final ClusterMember target = session.target(session.sessions().cluster().view());
-        return target != null && target.session().equals(killed.member.session());
+    private boolean isLost(final ServerConnection server) {
+        return Routing.isLost(session.sessions().cluster().view(), server.member.session());
     }
 
     private void look() {
+        if (gone != null && unanswered.isEmpty() && !session.isInTransaction()) {
+            session.resume(); // another server is found when the client next wants something
+            return;
+        }
         final String pinned = session.pinned();
         if (!pinned.isEmpty()) {
             session.end("its server is gone, and with it what no other one has: " + pinned);
@@ -105,11 +87,7 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
     }
 
     private boolean mayHaveCommitted(final Command command) {
-        if (!command.isStatement() || command.errorCode != 0 || command.isRefused || command.sentTo != gone) {
-            return false;
-        }
-        return session.isInTransaction() || !session.isAutocommit() ? command.has(COMMITS) : !command.has(HARMLESS)
-            || command.has(SqlTraits.CALLS | SqlTraits.MULTIPLE);
+        return command.errorCode == 0 && !command.isRefused && command.sentTo == gone && session.mayCommit(command);
     }
 
     private void decide(final ServerConnection lost, final Command uncertain, final WriteSetFates fates) {
@@ -120,10 +98,13 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
             .toList();
         if (its.isEmpty()) {
             change();
-        } else if (unanswered.size() == 1 && its.size() == 1 && !uncertain.has(SqlTraits.CALLS | SqlTraits.MULTIPLE | SqlTraits.CHAIN
-            | SqlTraits.RELEASE) && uncertain.has(SqlTraits.COMMIT | SqlTraits.IMPLICIT_COMMIT)) {
+        } else if (unanswered.size() == 1 && uncertain.has(SqlTraits.COMMIT) && !uncertain.has(SqlTraits.CHAIN | SqlTraits.RELEASE)) {
             unanswered.clear();
             session.answerOk(uncertain);
+            change();
+        } else if (uncertain.has(SqlTraits.BEGIN | SqlTraits.COMMIT | SqlTraits.IMPLICIT_COMMIT) && !uncertain.isDefinition()
+            && session.isInTransaction()) {
+            session.transactionEnded(); // the command does the rest of its work at the next server
             change();
         } else {
             session.end("its server is gone; the last statement was committed as write set " + its.getLast().seqno()
@@ -132,8 +113,8 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
     }
 
     private void change() {
-        if (!unanswered.isEmpty() && unanswered.getFirst().has(SqlTraits.ROLLBACK)) {
-            session.rolledBack(); // which was all that the client wanted
+        if (!unanswered.isEmpty() && unanswered.getFirst().isStatement() && unanswered.getFirst().has(SqlTraits.ROLLBACK)) {
+            session.transactionEnded(); // which was all that the client wanted
         } else if (session.journal().obstacle() != null) {
             rolledBack("it cannot be repeated because of " + session.journal().obstacle());
         }
@@ -146,14 +127,18 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
 
     /** The client is told as of a conflict, which every application must expect. */
     private void rolledBack(final String why) {
-        LOG.info("An open transaction of session {} is lost with its server: {}", Integer.toUnsignedString(session.id()), why);
-        session.rolledBack();
-        final boolean awaits = !unanswered.isEmpty();
-        if (awaits) {
-            unanswered.removeFirst(); // what was sent behind it runs, as after any conflict
+        session.sessions().log().lost(session, unanswered, "its server is gone, " + why);
+        session.transactionEnded();
+        final ErrorPacket error = new ErrorPacket(ErrorPacket.DEADLOCK, "40001",
+            "Deadlock found when trying to get lock; try restarting transaction");
+        if (unanswered.isEmpty()) {
+            session.owe(error, false);
+        } else if (unanswered.getFirst().given > 0) {
+            session.breakOff("its server is gone in the middle of an answer");
+        } else {
+            unanswered.forEach(command -> session.owe(error, true)); // an execution fails with its preparation
+            unanswered.clear();
         }
-        session.owe(new ErrorPacket(ErrorPacket.DEADLOCK, "40001", "Deadlock found when trying to get lock; try restarting transaction"),
-            awaits);
     }
 
     @Override
@@ -162,7 +147,7 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
         if (session.journal().isEmpty()) {
             goOn();
         } else {
-            new TransactionReplay(session, session.journal().commands(), this).begin();
+            new TransactionReplay(session, turn, this).begin();
         }
     }
 
@@ -173,13 +158,13 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
 
     @Override
     public void same() {
+        session.sessions().log().replayed(session, unanswered, "at " + session.server().member.name());
         goOn();
     }
 
     @Override
-    public void differs(final int errorCode) {
-        session.server().query("ROLLBACK", done -> { });
-        rolledBack(errorCode == 0 ? "an answer was not the same again" : "error " + errorCode);
+    public void differs(final String why) {
+        rolledBack(why);
         goOn();
     }
 

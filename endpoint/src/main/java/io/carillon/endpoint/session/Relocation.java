@@ -58,13 +58,12 @@ final class Relocation implements ServerChange.Outcome {
 
     private void goOn(final ServerConnection server) {
         session.changed(server);
-        from.leave();
         session.resume();
     }
 
     @Override
     public void failed(final String why) {
-        session.stays();
+        session.route().stays(why);
         session.resume();
     }
 }

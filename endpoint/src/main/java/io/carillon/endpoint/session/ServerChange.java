@@ -4,14 +4,16 @@
 package io.carillon.endpoint.session;
 
 import io.carillon.wsrep.ClusterMember;
+import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes another server's session the same as a client's: finds the server, logs in, and sets what the client had set. Tries servers for as
- * long as statements may wait.
+ * Makes another server's session the same as a client's: finds the server, logs in, and sets what the client had set. A session that has no
+ * server to stay at tries for as long as statements may wait.
  *
  * <p><b>Threading:</b> the client's event loop.
  */
@@ -23,103 +25,148 @@ final class ServerChange {
         void failed(String why);
     }
 
+    private static final long LOOK_MS = 10;
+    /** Between two attempts at the same server. */
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final ClientSession session;
     private final int turn;
-    private final ServerSearch search;
-    private final @Nullable UUID not;
+    private final @Nullable UUID suspect;
     private final List<String> userVariables;
     private final long afterSeqno;
     private final Outcome outcome;
+    private final long untilNs;
+    private final boolean canStay;
     private String lastFailure = "no server takes clients";
+    /** The server of the last attempt, which is the only one that counts. */
+    private @Nullable UUID tried;
+    private int attempts;
+    private boolean isTrying;
+    private long failedNs;
+    private @Nullable ScheduledFuture<?> looks;
 
     /**
-     * {@code turn}: what {@link ClientSession#hold} gave; {@code not}: session of the server that is given up, null for none;
+     * {@code turn}: what {@link ClientSession#hold} gave; {@code suspect}: session of a server that has failed this client, null for none;
      * {@code userVariables}: statements that set them; nothing reaches the server before it has committed everything up to
      * {@code afterSeqno}.
      */
-    ServerChange(final ClientSession session, final int turn, final @Nullable UUID not, final List<String> userVariables,
+    ServerChange(final ClientSession session, final int turn, final @Nullable UUID suspect, final List<String> userVariables,
         final long afterSeqno, final Outcome outcome) {
         this.session = session;
         this.turn = turn;
-        this.not = not;
+        this.suspect = suspect;
         this.userVariables = userVariables;
         this.afterSeqno = afterSeqno;
         this.outcome = outcome;
-        search = new ServerSearch(session.sessions().cluster(), session.loop(), session::target, session.sessions().settings().holdMs());
+        untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(session.sessions().settings().holdMs());
+        canStay = session.serverOrNull() != null && !session.route().needsWriter();
     }
 
     void begin() {
-        search.find(not, member -> {
-            if (!session.isTurn(turn)) {
-                return;
-            }
-            if (member == null) {
-                outcome.failed(lastFailure);
-            } else {
-                unlock(member);
+        looks = session.loop().scheduleWithFixedDelay(this::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
+        look();
+    }
+
+    /** An attempt at a server that hangs is given up as soon as the view names another one. */
+    private void look() {
+        final ClusterMember member = session.route().target(session.sessions().cluster().view());
+        final long nowNs = System.nanoTime();
+        if (!session.isTurn(turn)) {
+            stop();
+        } else if (attempts == 0 && member != null) {
+            attempt(member);
+        } else if (nowNs - untilNs >= 0 && !isTrying || member == null && canStay) {
+            fail(lastFailure);
+        } else if (member != null && (!member.session().equals(tried) || !isTrying && nowNs - failedNs >= PAUSE_NS)) {
+            attempt(member);
+        }
+    }
+
+    private void attempt(final ClusterMember member) {
+        final int attempt = ++attempts;
+        isTrying = true;
+        tried = member.session();
+        session.abandonNext();
+        if (!member.session().equals(suspect)) {
+            connect(member, attempt);
+            return;
+        }
+        session.sessions().queries().isReady(member, -1, session.loop(), isReady -> {
+            if (counts(attempt) && isReady) {
+                connect(member, attempt);
+            } else if (counts(attempt)) {
+                failedAt(member, "it takes no statements");
             }
         });
     }
 
-    private void unlock(final ClusterMember member) {
-        session.sessions().secrets().find(session.credentials(), member, session.loop(), trouble -> {
-            if (!session.isTurn(turn)) {
-                return;
-            }
-            if (trouble.isEmpty()) {
-                logIn(member);
-            } else {
-                again(member, trouble);
-            }
-        });
+    private boolean counts(final int attempt) {
+        return attempt == attempts && isTrying && session.isTurn(turn);
     }
 
-    private void again(final ClusterMember member, final String trouble) {
-        lastFailure = member.name() + ": " + trouble;
-        if (search.isOver()) {
-            outcome.failed(lastFailure);
-        } else {
-            search.again(this::begin);
+    private void connect(final ClusterMember member, final int attempt) {
+        final ServerConnection spare = session.route().spare().take(member);
+        if (spare != null) {
+            restore(spare, attempt);
+            return;
         }
+        new SecondLogin(session, member, (server, trouble) -> {
+            if (server != null && counts(attempt)) {
+                restore(server, attempt);
+            } else if (server != null) {
+                server.leave();
+            } else if (counts(attempt)) {
+                failedAt(member, trouble);
+            }
+        }).begin();
     }
 
-    private void logIn(final ClusterMember member) {
-        ServerLogin.begin(session.sessions().links(), member, session.loop(), session.credentials(), session.header(),
-            session.state().schema(), (server, trouble) -> {
-                if (!session.isTurn(turn)) {
-                    if (server != null) {
-                        server.leave();
-                    }
-                } else if (server == null) {
-                    again(member, trouble);
-                } else {
-                    restore(server);
-                }
-            });
-    }
-
-    private void restore(final ServerConnection server) {
-        server.ready(session.credentials().login.capabilities(), session);
-        session.changingTo(server, why -> again(server.member, why));
-        if (afterSeqno >= 0) {
-            server.link().awaitReleased(afterSeqno);
-        }
+    private void restore(final ServerConnection server, final int attempt) {
+        session.changingTo(server, why -> failedAt(server.member, why));
+        server.await(afterSeqno);
         final List<String> statements = new ArrayList<>(session.state().restoring());
         statements.addAll(userVariables);
-        final int[] open = {statements.size()};
-        final String[] refused = {null};
         for (final String statement : statements) {
             server.query(statement, done -> {
-                refused[0] = done.errorCode == 0 ? refused[0] : statement + ": error " + done.errorCode;
-                if (--open[0] == 0) {
-                    if (refused[0] == null) {
-                        outcome.ready(server);
-                    } else {
-                        server.leave();
-                        outcome.failed(server.member.name() + " does not take a setting of the session: " + refused[0]);
-                    }
+                if (counts(attempt)) {
+                    restored(server, done.errorCode);
                 }
             });
+        }
+    }
+
+    private void restored(final ServerConnection server, final int errorCode) {
+        if (server.link().isBehind()) {
+            server.end("it lacks transactions that the session has seen");
+        } else if (Conflicts.isUnavailable(errorCode)) {
+            server.end("it answers with error " + errorCode);
+        } else if (errorCode != 0) {
+            fail(server.member.name() + " refuses a setting of the session with error " + errorCode);
+        } else if (server.open().isEmpty()) {
+            stop();
+            outcome.ready(server);
+        }
+    }
+
+    private void failedAt(final ClusterMember member, final String trouble) {
+        lastFailure = member.name() + ": " + trouble;
+        isTrying = false;
+        failedNs = System.nanoTime();
+        if (canStay || SecondLogin.isDenied(trouble)) {
+            fail(lastFailure);
+        }
+    }
+
+    private void fail(final String why) {
+        stop();
+        session.abandonNext();
+        outcome.failed(why);
+    }
+
+    private void stop() {
+        isTrying = false;
+        if (looks != null) {
+            looks.cancel(false);
         }
     }
 }

@@ -74,6 +74,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     final ClusterMember member;
     /** The number by which the server knows the connection. */
     int id;
+    /** Of a {@link SpareConnection}: {@link SessionState#schema} when it was last used. */
+    @Nullable String schema;
     private final ArrayDeque<Command> open = new ArrayDeque<>();
     private final OkPacket ok = new OkPacket();
     private final Checksum checksum = new Checksum();
@@ -86,6 +88,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     private boolean isClosed;
     private String unasked = "";
     private boolean isKilled;
+    private long awaited = -1;
 
     ServerConnection(final ClusterMember member, final Login login) {
         this.member = member;
@@ -124,9 +127,34 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
         return isClosed;
     }
 
-    /** Tells whether the server said that it was killed: by somebody, or since the server leaves the cluster. */
+    /** Tells whether the server ended it: by a KILL or a timeout, or since it ends itself or leaves the cluster. */
     boolean isKilled() {
         return isKilled;
+    }
+
+    boolean isAt(final @Nullable ClusterMember other) {
+        return other != null && member.session().equals(other.session());
+    }
+
+    /** What is sent from here on waits until the server has committed {@code seqno}. */
+    void await(final long seqno) {
+        if (seqno > awaited) {
+            awaited = seqno;
+            link().awaitReleased(seqno);
+        }
+    }
+
+    /** Tells whether one of the client's statements has no answer yet, or the {@link #ping} that tells what it left. */
+    boolean runsStatement() {
+        if (open.isEmpty()) {
+            return false;
+        }
+        for (final Command command : open) {
+            if (command.internal == null ? command.isStatement() : command.type == CommandType.PING) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Sends a command, or its beginning; takes over {@code bytes}. */
@@ -159,6 +187,16 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
             answered.accept(done.errorCode != 0 || rows == null ? null : rows.rows(!hasNoEof));
         });
         open.getLast().rows = new TextRows();
+    }
+
+    /** Asks for nothing but the status bits. */
+    void ping(final Consumer<Command> answered) {
+        send(new Command(CommandType.PING, null, 0, answered), bare(CommandType.PING));
+        link().flush();
+    }
+
+    private ByteBuf bare(final int type) {
+        return link().channel().alloc().buffer(Packets.HEADER_LENGTH + 1).writeMediumLE(1).writeByte(0).writeByte(type);
     }
 
     @Override
@@ -227,6 +265,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
 
     @Override
     public void channelInactive(final ChannelHandlerContext context) {
+        isKilled |= !isClosed && link != null && link.isClosedByServer();
         end(unasked.isEmpty() ? "the connection to it ended" : unasked);
     }
 
@@ -253,9 +292,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     /** Ends it in order, without a word to anybody. */
     void leave() {
         if (!isClosed && link != null) {
-            final ByteBuf quit = link.channel().alloc().buffer(Packets.HEADER_LENGTH + 1);
-            quit.writeMediumLE(1).writeByte(0).writeByte(CommandType.QUIT);
-            link.write(quit);
+            link.write(bare(CommandType.QUIT));
             link.flush();
         }
         close();
@@ -315,7 +352,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     @Override
     public @Nullable ByteBuf error(final ByteBuf in, final int packet, final int payloadLength) {
         final int code = in.getUnsignedShortLE(packet + Packets.HEADER_LENGTH + 1);
-        isKilled |= code == ErrorPacket.CONNECTION_KILLED;
+        isKilled |= code == ErrorPacket.CONNECTION_KILLED || open.isEmpty() && !Conflicts.isShutdown(code);
         if (open.isEmpty()) {
             // It belongs to no command: the server ends the session, and the client is not to take it for the answer to its next one.
             unasked = "it ended the session with error " + code;

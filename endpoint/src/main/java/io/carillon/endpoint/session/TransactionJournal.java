@@ -3,6 +3,8 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.protocol.SqlTraits;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +36,7 @@ final class TransactionJournal {
         if (obstacle != null) {
             return;
         }
-        final String its = obstacle(command);
+        final String its = obstacleBehindOthers(command);
         final byte[] packet = command.packet;
         if (its != null || packet == null) {
             forbid(its == null ? "a statement of more than 1 MiB" : its);
@@ -48,10 +50,29 @@ final class TransactionJournal {
         }
     }
 
+    /** A replay begins in the session as it is at the end: earlier statements would write other values, with the same answers. */
+    private @Nullable String obstacleBehindOthers(final Command command) {
+        if (isSetting(command) && !commands.stream().allMatch(before -> before.has(SqlTraits.BEGIN) || isSetting(before))) {
+            return "a setting changed within it";
+        }
+        if (command.has(SqlTraits.LAST_INSERT_ID) && commands.stream().allMatch(before -> before.insertId == 0)) {
+            return "LAST_INSERT_ID() of an earlier transaction";
+        }
+        return command.status != Command.NOT_SAID && (command.status & ServerStatus.CURSOR_EXISTS) != 0 ? "a cursor" : obstacle(command);
+    }
+
+    private static boolean isSetting(final Command command) {
+        return command.type == CommandType.INIT_DB
+            || command.has(SqlTraits.SETS_SESSION | SqlTraits.SETS_USER_VARIABLE | SqlTraits.SETS_ROLE | SqlTraits.USE);
+    }
+
     /** Why a command cannot be repeated; null: it can. */
     static @Nullable String obstacle(final Command command) {
         if (command.packet == null) {
             return "a statement of more than 1 MiB";
+        }
+        if (command.lacksValues) {
+            return "values that were sent ahead";
         }
         if (!command.has(UNREPEATABLE) || (command.traits & UNREPEATABLE) == SqlTraits.SETS_USER_VARIABLE
             && command.has(SqlTraits.SETS_LITERALS)) {

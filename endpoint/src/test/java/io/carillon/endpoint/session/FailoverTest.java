@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.endpoint.cluster.WriteSetFates.WriteSetFate;
 import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.protocol.ServerStatus;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -189,10 +190,11 @@ final class FailoverTest {
 
     /** A server that ends says so even of what it has just committed; one that the cluster has left behind does nothing. */
     @ParameterizedTest
-    @CsvSource({"1053, false", "1077, false", "1047, true", "1180, true"})
+    @CsvSource({"1053, false", "1077, false", "1047, true", "1180, true", "1180, false"})
     void aServerThatEndsMayHaveCommitted(final int error, final boolean isRepeated) throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             tells(bed, client, isRepeated ? Fate.NONE : Fate.COMMITTED);
+            bed.server(1).answers(SystemQueries.IS_READY, MockConnection::fallSilent);
             bed.server(1).answers("COMMIT", MockAnswer.error(error).then(bed.death(1)));
             client.query("BEGIN");
             client.query(WRITE);
@@ -205,6 +207,7 @@ final class FailoverTest {
     @Test
     void anErrorThatNobodyAskedForIsNoAnswer() throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.server(1).answers(SystemQueries.IS_READY, MockConnection::fallSilent);
             bed.server(1).answers("SELECT 1", MockAnswer.rows("1").then(MockAnswer.error(1053)).then(bed.deathBehindRows(1)));
             assertEquals("[1]", client.query("SELECT 1"));
             assertEquals("[1]", client.query("SELECT 2"));
@@ -332,7 +335,7 @@ final class FailoverTest {
     @ParameterizedTest
     @ValueSource(strings = {"changed", ""})
     void anotherPasswordEndsTheSession(final String password) throws Exception {
-        try (SessionBed bed = new SessionBed(directory, 300); SessionClient client = bed.client()) {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             for (int number = 2; number <= 3; number++) {
                 if (password.isEmpty()) {
                     bed.server(number).passwords.remove(SessionBed.USER);
@@ -344,6 +347,96 @@ final class FailoverTest {
             assertEquals(SessionClient.LOST, client.query("SELECT 1"));
             assertTrue(client.message.contains("the account or its password has changed"), client.message);
             assertEquals(SessionClient.CLOSED, client.reply());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1047, 1180, 1927})
+    void anErrorOfAServerThatWorksIsTheClients(final int error) throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.server(1).answers(WRITE, MockAnswer.error(error));
+            assertTrue(client.query(WRITE).contains(Integer.toString(error)));
+            assertEquals(login(WRITE), bed.server(1).received());
+        }
+    }
+
+    /** As KILL and wait_timeout do. */
+    @Test
+    void aSessionThatAWorkingServerClosesStaysClosed() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            client.query("BEGIN");
+            bed.server(1).disconnect();
+            assertEquals(SessionClient.CLOSED, client.reply());
+            assertEquals(login("BEGIN"), bed.server(1).received());
+        }
+    }
+
+    @Test
+    void aBrokenLinkLeadsBackToTheSameServer() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.links.areCut = true;
+            bed.cluster.tells(1);
+            bed.server(1).answers(WRITE, MockAnswer.closes());
+            assertEquals("ok", client.query(WRITE));
+            assertEquals(login(WRITE, "login app", "track", WRITE), bed.server(1).received());
+        }
+    }
+
+    @Test
+    void aServerThatStandsStillDuringAReplayIsLeft() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.server(2).answers(WRITE, MockConnection::fallSilent);
+            client.query("BEGIN");
+            client.query(WRITE);
+            bed.dies(1);
+            bed.server(2).await(WRITE);
+            bed.cluster.shows(3);
+            assertEquals("ok", client.query("COMMIT"));
+            assertEquals(login("BEGIN", WRITE, "COMMIT"), bed.server(3).received());
+        }
+    }
+
+    @Test
+    void aWriteSetOfAnEarlierStatementInABatchIsNotTheCommits() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            tells(bed, client, Fate.COMMITTED);
+            bed.server(1).answers("DELETE FROM t", to -> {
+                bed.cluster.certified.set(50);
+                to.ok(0, 0);
+            });
+            bed.server(1).answers("COMMIT", bed.death(1));
+            final List<String> batch = List.of("DELETE FROM t", "BEGIN", WRITE, "COMMIT");
+            client.write(Unpooled.wrappedBuffer(batch.stream().map(SessionClient::queryPacket).toArray(byte[][]::new)));
+            for (final String statement : batch) {
+                assertEquals("ok", client.nextReply(), statement);
+            }
+            assertEquals(login("BEGIN", WRITE, "COMMIT"), bed.server(2).received());
+        }
+    }
+
+    @Test
+    void whatAFailedDefinitionCommittedIsNotRepeated() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.server(1).answers("CREATE TABLE t (a INT)", to -> {
+                to.status(0, ServerStatus.IN_TRANSACTION);
+                to.error(1050);
+            });
+            bed.server(1).answers(READ, bed.death(1));
+            client.query("BEGIN");
+            client.query(WRITE);
+            client.query("CREATE TABLE t (a INT)");
+            assertEquals("[1]", client.query(READ));
+            assertEquals(login(READ), bed.server(2).received());
+        }
+    }
+
+    /** The log has definitions that fail, too. */
+    @Test
+    void anOrderedDefinitionIsNotCalledASuccess() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            tells(bed, client, Fate.COMMITTED);
+            bed.server(1).answers("CREATE TABLE t (a INT)", bed.death(1));
+            assertEquals(SessionClient.LOST, client.query("CREATE TABLE t (a INT)"));
         }
     }
 }

@@ -26,6 +26,10 @@ final class MockCluster implements ClusterSource {
     final AtomicLong certified = new AtomicLong(10);
     /** Sessions of servers whose write sets somebody asked for. */
     final List<UUID> asked = new CopyOnWriteArrayList<>();
+    /** The member beside the endpoint, from the next view on; 0: none. */
+    volatile int self;
+    /** Whether its server has what is asked for. */
+    volatile CompletableFuture<Boolean> released = CompletableFuture.completedFuture(true);
     private final Map<UUID, CompletableFuture<WriteSetFates>> fates = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile ClusterView view = ClusterView.NONE;
@@ -38,8 +42,8 @@ final class MockCluster implements ClusterSource {
     synchronized void shows(final int... members) {
         final List<ClusterMember> all = new ArrayList<>();
         for (final int member : members) {
-            all.add(new ClusterMember("id" + member, session(member), "node" + member, "", 0, 1, NodeState.SYNCED, "Synced", false, "mock",
-                false));
+            all.add(new ClusterMember("id" + member, session(member), "node" + member, "", 0, 1, NodeState.SYNCED, "Synced", member == self,
+                "mock", false));
         }
         view = new ClusterView(new UUID(3, 4), view.number() + 1, !all.isEmpty(), all, all.isEmpty() ? "" : all.getFirst().id());
         listeners.forEach(Runnable::run);
@@ -67,7 +71,7 @@ final class MockCluster implements ClusterSource {
 
     @Override
     public CompletableFuture<Boolean> released(final long seqno, final long timeoutMs) {
-        return CompletableFuture.completedFuture(true);
+        return released;
     }
 
     /** Fails unless the test has said something. */

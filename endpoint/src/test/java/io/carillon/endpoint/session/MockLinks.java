@@ -30,6 +30,8 @@ final class MockLinks implements ServerLinks {
     final List<Channel> channels = new CopyOnWriteArrayList<>();
     /** What servers had to have committed first. */
     final List<Long> awaited = new CopyOnWriteArrayList<>();
+    /** Links that end were ended by the network. */
+    volatile boolean areCut;
     private final Map<String, Path> sockets = new ConcurrentHashMap<>();
     private final MockCluster cluster;
     private final ByteBufAllocator memory;
@@ -87,6 +89,11 @@ final class MockLinks implements ServerLinks {
         @Override
         public boolean isBehind() {
             return false;
+        }
+
+        @Override
+        public boolean isClosedByServer() {
+            return !areCut;
         }
 
         @Override

@@ -95,6 +95,7 @@ final class RelocationTest {
             assertEquals(List.of("login app", "track", statement, "SELECT 1"), bed.server(1).received());
             if (end != null) {
                 client.query(end);
+                movesTo(bed, 2);
                 assertEquals("[1]", client.query("SELECT 2"));
                 assertEquals(List.of("login app", "track", "SELECT 2"), bed.server(2).received());
             }
@@ -119,6 +120,7 @@ final class RelocationTest {
             assertEquals("[1]", client.query("SELECT 1"));
             client.send(CommandType.STMT_FETCH, Unpooled.buffer().writeIntLE(statement).writeIntLE(10));
             assertEquals("ok", client.endOfRows());
+            movesTo(bed, 2);
             assertEquals("[1]", client.query("SELECT 2"));
             assertEquals(List.of("login app", "track", "SELECT 2"), bed.server(2).received());
         }
@@ -133,6 +135,7 @@ final class RelocationTest {
             bed.server(1).await("LONG DATA");
             bed.cluster.shows(2, 1, 3);
             assertEquals("ok", client.execute(statement, true, "x"));
+            movesTo(bed, 2);
             assertEquals("[1]", client.query("SELECT 1"));
             assertEquals(List.of("login app", "track", "SELECT 1"), bed.server(2).received());
         }
@@ -160,7 +163,7 @@ final class RelocationTest {
             assertEquals("[1]", client.query("SELECT 0"));
             bed.server(2).answers(moment, bed.death(1));
             bed.cluster.shows(2, 1, 3);
-            SessionBed.await("the move begins", () -> bed.links.channels.size() > 1);
+            SessionBed.await("the first server ends", () -> bed.cluster.view().members().size() == 2);
             assertEquals("[1]", client.query("SELECT 1"));
             assertEquals("[1]", client.query("SELECT 2"));
             final List<String> received = bed.server(2).received();

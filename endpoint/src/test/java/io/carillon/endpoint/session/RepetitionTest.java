@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions that the group refuses. */
 @Timeout(60)
@@ -50,8 +51,8 @@ final class RepetitionTest {
             assertEquals("ok", client.query(FIRST));
             assertEquals("ok rows 1 id 7", client.query(INSERT));
             assertEquals("ok", client.query(refused));
-            assertEquals(List.of("BEGIN", FIRST, INSERT, refused, "ROLLBACK", "BEGIN", FIRST, "SET insert_id=7", INSERT, refused),
-                received(bed));
+            assertEquals(List.of("BEGIN", FIRST, INSERT, refused, "ROLLBACK", "BEGIN", FIRST, "SET insert_id=7", INSERT,
+                "SET insert_id=0", refused), received(bed));
             assertEquals(1, bed.figure(SessionFigure.REPLAYED));
         }
     }
@@ -185,6 +186,31 @@ final class RepetitionTest {
             final String executed = "EXECUTE UPDATE t SET a = ? [x]";
             assertEquals(List.of("PREPARE SELECT 1", "BEGIN", "PREPARE UPDATE t SET a = ?", executed, "PREPARE SELECT 2", REFUSED,
                 "ROLLBACK", "BEGIN", executed, REFUSED), received(bed));
+        }
+    }
+
+    /** The first statement would run in another session than it did, and might answer the same. */
+    @ParameterizedTest
+    @ValueSource(strings = {"USE other", "SET @a = 2", "SET time_zone = '+01:00'", "UPDATE t SET a = LAST_INSERT_ID()"})
+    void doesNotRepeatInAnotherSessionState(final String statement) throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.server(1).answers(REFUSED, MockAnswer.error(1213));
+            client.query("BEGIN");
+            client.query(FIRST);
+            client.query(statement);
+            assertEquals(SessionClient.CONFLICT, client.query(REFUSED));
+        }
+    }
+
+    @Test
+    void preparingACommitEndsNoTransaction() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.server(1).answers(REFUSED, MockAnswer.error(1213));
+            client.query("BEGIN");
+            client.query(FIRST);
+            client.prepare("COMMIT");
+            assertEquals("ok", client.query(REFUSED));
+            assertEquals(List.of("BEGIN", FIRST, "PREPARE COMMIT", REFUSED, "ROLLBACK", "BEGIN", FIRST, REFUSED), received(bed));
         }
     }
 

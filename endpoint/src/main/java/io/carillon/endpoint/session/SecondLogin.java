@@ -1,0 +1,79 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.session;
+
+import io.carillon.wsrep.ClusterMember;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One more connection for a session, in its client's name. A server that denies it may only lack the account or the schema yet: it is asked
+ * once more when it has what the session saw.
+ *
+ * <p><b>Threading:</b> the client's event loop.
+ */
+final class SecondLogin {
+    /** No access to the schema, wrong password, no such schema, no such account, account blocked or locked. */
+    private static final Pattern DENIED = Pattern.compile("error (1044|1045|1049|1698|4150|4151):");
+
+    private final ClientSession session;
+    private final ClusterMember member;
+    private final BiConsumer<@Nullable ServerConnection, String> done;
+    private boolean hasWaited;
+
+    /** {@code done} gets a connection that is ready for commands, or null and the reason. */
+    SecondLogin(final ClientSession session, final ClusterMember member, final BiConsumer<@Nullable ServerConnection, String> done) {
+        this.session = session;
+        this.member = member;
+        this.done = done;
+    }
+
+    /** Tells whether further logins would fail alike, and only count against the account. */
+    static boolean isDenied(final String trouble) {
+        return trouble.contains(AccountSecrets.CHANGED) || DENIED.matcher(trouble).find();
+    }
+
+    void begin() {
+        final Credentials credentials = session.credentials();
+        session.sessions().secrets().find(credentials, member, session.loop(), trouble -> {
+            if (session.isEnded() || credentials != session.credentials()) {
+                done.accept(null, "the user has left");
+            } else if (trouble.isEmpty()) {
+                logIn();
+            } else {
+                failed(trouble);
+            }
+        });
+    }
+
+    private void logIn() {
+        final String schema = session.state().schema();
+        ServerLogin.begin(session.sessions().links(), member, session.loop(), session.credentials(), session.header(), schema,
+            (server, trouble) -> {
+                if (server == null) {
+                    failed(trouble);
+                } else {
+                    server.schema = schema;
+                    server.ready(session.credentials().login.capabilities(), session);
+                    done.accept(server, "");
+                }
+            });
+    }
+
+    private void failed(final String trouble) {
+        if (hasWaited || !isDenied(trouble)) {
+            done.accept(null, trouble);
+            return;
+        }
+        hasWaited = true;
+        session.sessions().queries().isReady(member, session.seen(), session.loop(), isReady -> {
+            if (isReady) {
+                begin();
+            } else {
+                done.accept(null, "it takes no statements");
+            }
+        });
+    }
+}

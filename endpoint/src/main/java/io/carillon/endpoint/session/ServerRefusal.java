@@ -1,0 +1,41 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.session;
+
+import io.carillon.endpoint.protocol.SqlTraits;
+import java.util.List;
+
+/**
+ * A server has answered with an error that may mean that it is out of the cluster. Its numbers also stand for an unknown command, a
+ * transaction that is too large, and a KILL: where the server takes other statements, the error is the client's.
+ *
+ * <p><b>Threading:</b> the client's event loop.
+ */
+final class ServerRefusal {
+    private ServerRefusal() {
+    }
+
+    static void examine(final ClientSession session, final Command refused) {
+        final ServerConnection server = session.server();
+        final String why = "it answers with error " + refused.errorCode;
+        final Command again = refused.again();
+        again.isRefused = Conflicts.isUndone(refused.errorCode) && !refused.has(SqlTraits.CALLS | SqlTraits.MULTIPLE);
+        again.error = refused.error;
+        session.repeating(List.of(again));
+        if (!server.open().isEmpty() || Conflicts.isShutdown(refused.errorCode)) {
+            server.end(why);
+            return;
+        }
+        final int turn = session.hold("looks whether its server takes statements");
+        session.sessions().queries().isReady(server.member, -1, session.loop(), isReady -> {
+            if (session.isTurn(turn) && isReady) {
+                session.repeating(List.of());
+                session.answerWithError(refused);
+                session.resume();
+            } else if (session.isTurn(turn)) {
+                server.end(why);
+            }
+        });
+    }
+}

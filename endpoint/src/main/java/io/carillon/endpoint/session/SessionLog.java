@@ -1,0 +1,90 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.session;
+
+import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.protocol.Packets;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells operators what clients were spared, and what not. A statement is shown up to its first value only.
+ *
+ * <p><b>Threading:</b> the session's event loop, of any session.
+ */
+final class SessionLog {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionLog.class);
+    /** Of each kind: a hot row must not crowd out a loss. */
+    private static final int LINES_PER_SECOND = 10;
+    private static final int STATEMENTS_MAX = 8;
+    private static final int SHOWN_MAX = 60;
+    /** Keywords and names; no literal begins like these. */
+    private static final Pattern NAMES = Pattern.compile("(?:[A-Za-z_][A-Za-z0-9_]*+|[\\s,.*`])*+");
+
+    private final Lines replays = new Lines();
+    private final Lines moves = new Lines();
+    private final Lines losses = new Lines();
+
+    void replayed(final ClientSession session, final List<Command> unanswered, final String cause) {
+        replays.add(session, () -> "repeats a transaction " + cause + ": " + statements(session, unanswered));
+    }
+
+    void lost(final ClientSession session, final List<Command> unanswered, final String why) {
+        losses.add(session, () -> "loses a transaction (" + why + "): " + statements(session, unanswered));
+    }
+
+    void moved(final ClientSession session, final String server) {
+        moves.add(session, () -> "moves to " + server);
+    }
+
+    void stays(final ClientSession session, final String why) {
+        moves.add(session, () -> "cannot move: " + why);
+    }
+
+    private static String statements(final ClientSession session, final List<Command> unanswered) {
+        return Stream.concat(session.journal().commands().stream(), unanswered.stream()).filter(Command::isStatement).limit(STATEMENTS_MAX)
+            .map(command -> withoutLiterals(command.type == CommandType.QUERY ? command.packet : session.statements().text(command)))
+            .collect(Collectors.joining("; "));
+    }
+
+    /** The beginning of the text in a command's packet. */
+    static String withoutLiterals(final byte @Nullable [] packet) {
+        if (packet == null) {
+            return "...";
+        }
+        final int from = Packets.HEADER_LENGTH + 1;
+        final Matcher names = NAMES.matcher(new String(packet, from, Math.min(packet.length - from, SHOWN_MAX), StandardCharsets.US_ASCII));
+        final String shown = names.lookingAt() ? names.group() : "";
+        return (shown + (from + shown.length() < packet.length ? " ..." : "")).replaceAll("\\s+", " ").strip();
+    }
+
+    /** Lines of one kind, of which so many are written in a second. */
+    private static final class Lines {
+        private long second;
+        private int written;
+        private int leftOut;
+
+        synchronized void add(final ClientSession session, final Supplier<String> what) {
+            final long now = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
+            written = now == second ? written + 1 : 1;
+            second = now;
+            if (written > LINES_PER_SECOND) {
+                leftOut++;
+                return;
+            }
+            LOG.info("Session {} {}{}", Integer.toUnsignedString(session.id()), what.get(),
+                leftOut == 0 ? "" : " (" + leftOut + " such lines were left out)");
+            leftOut = 0;
+        }
+    }
+}

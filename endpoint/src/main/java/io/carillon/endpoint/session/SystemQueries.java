@@ -1,0 +1,107 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.session;
+
+import io.carillon.endpoint.link.ServerLinks;
+import io.carillon.wsrep.ClusterMember;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Statements that the endpoint sends under its own account. When a server fails, hundreds of sessions have the same question: it is sent
+ * once for the first, and once more for all who come meanwhile. So no answer is older than its question.
+ *
+ * <p><b>Threading:</b> any thread; answers come on the caller's event loop.
+ */
+final class SystemQueries {
+    static final String IS_READY = "SELECT VARIABLE_VALUE = 'ON' AND @@wsrep_reject_queries = 'NONE' FROM information_schema.GLOBAL_STATUS"
+        + " WHERE VARIABLE_NAME = 'WSREP_READY'";
+
+    private static final int PATIENCE_S = 15;
+
+    /** {@code rows} null: there are none because of {@code trouble}. */
+    record Answer(@Nullable List<List<@Nullable String>> rows, String trouble) {
+    }
+
+    private record Question(UUID server, String text) {
+    }
+
+    private record Asker(long afterSeqno, EventLoop loop, Consumer<Answer> told) {
+    }
+
+    private final ServerLinks links;
+    private final String user;
+    /** Questions at a server, each with those who wait for its next round. */
+    private final Map<Question, List<Asker>> open = new HashMap<>();
+
+    SystemQueries(final ServerLinks links, final String user) {
+        this.links = links;
+        this.user = user;
+    }
+
+    /** Tells whether the server takes statements, once it has committed {@code afterSeqno}. One that denies the account lives, too. */
+    void isReady(final ClusterMember member, final long afterSeqno, final EventLoop loop, final Consumer<Boolean> told) {
+        ask(member, IS_READY, afterSeqno, loop,
+            answer -> told.accept(List.of(List.of("1")).equals(answer.rows) || SecondLogin.isDenied(answer.trouble)));
+    }
+
+    /** Sends {@code text} once the server has committed {@code afterSeqno}; -1: at once. */
+    synchronized void ask(final ClusterMember member, final String text, final long afterSeqno, final EventLoop loop,
+        final Consumer<Answer> told) {
+        final Question question = new Question(member.session(), text);
+        final Asker asker = new Asker(afterSeqno, loop, told);
+        final List<Asker> next = open.get(question);
+        if (next == null) {
+            begin(member, question, List.of(asker));
+        } else {
+            next.add(asker);
+        }
+    }
+
+    private void begin(final ClusterMember member, final Question question, final List<Asker> askers) {
+        open.put(question, new ArrayList<>());
+        final EventLoop loop = askers.getFirst().loop;
+        loop.execute(() -> ServerLogin.beginSystem(links, member, loop, user, (server, why) -> {
+            if (server == null) {
+                answer(member, question, askers, new Answer(null, user + " cannot log in there: " + why));
+            } else {
+                send(server, question, askers, loop);
+            }
+        }));
+    }
+
+    private void send(final ServerConnection server, final Question question, final List<Asker> askers, final EventLoop loop) {
+        final ScheduledFuture<?> patience = loop.schedule(() -> server.end("no answer within " + PATIENCE_S + " seconds"), PATIENCE_S,
+            TimeUnit.SECONDS);
+        server.ready(ServerLogin.systemCapabilities(), new OwnCommands() {
+            @Override
+            public void lost(final ServerConnection gone, final String why) {
+                patience.cancel(false);
+                answer(server.member, question, askers, new Answer(null, why));
+            }
+        });
+        server.await(askers.stream().mapToLong(Asker::afterSeqno).max().orElseThrow());
+        server.rows(question.text, rows -> {
+            patience.cancel(false);
+            server.leave();
+            answer(server.member, question, askers, new Answer(rows, rows == null ? "it refuses a query of " + user : ""));
+        });
+    }
+
+    private synchronized void answer(final ClusterMember member, final Question question, final List<Asker> askers, final Answer answer) {
+        askers.forEach(asker -> asker.loop.execute(() -> asker.told.accept(answer)));
+        final List<Asker> next = open.remove(question);
+        if (next != null && !next.isEmpty()) {
+            begin(member, question, next);
+        }
+    }
+}

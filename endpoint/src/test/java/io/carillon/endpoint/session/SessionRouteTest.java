@@ -1,0 +1,126 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.carillon.endpoint.protocol.ServerStatus;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which server gets what. The endpoint stands beside the second, and the first is the writer. */
+@Timeout(60)
+final class SessionRouteTest {
+    private static final String BEGIN_READ = "START TRANSACTION READ ONLY";
+    private static final String WRITE = "UPDATE t SET a = 1";
+    private static final String READ = "SELECT a FROM t";
+    private static final String LOCK = "SELECT GET_LOCK('a', 1)";
+
+    @TempDir
+    Path directory;
+
+    private SessionBed bed() throws Exception {
+        final SessionBed bed = new SessionBed(directory);
+        bed.cluster.self = 2;
+        bed.cluster.shows(1, 2, 3);
+        bed.server(2).answers(BEGIN_READ, SessionRouteTest::begins, SessionRouteTest::begins);
+        bed.server(1).answers(BEGIN_READ, SessionRouteTest::begins);
+        return bed;
+    }
+
+    private static void begins(final MockConnection to) {
+        to.status(ServerStatus.IN_TRANSACTION, 0);
+        to.ok(0, 0);
+    }
+
+    private static List<String> got(final SessionBed bed, final int server) {
+        return bed.server(server).received().stream().filter(List.of("login app", BEGIN_READ, WRITE, READ, LOCK)::contains).toList();
+    }
+
+    @Test
+    void readOnlyTransactionsAlternateWithWritesOnTwoConnections() throws Exception {
+        try (SessionBed bed = bed(); SessionClient client = bed.client()) {
+            for (final long seqno : new long[] {20, 30}) {
+                bed.cluster.certified.set(seqno);
+                client.query(WRITE);
+                client.query(BEGIN_READ);
+                assertEquals(seqno, bed.links.awaited.getLast(), "the reader must have the write");
+                assertEquals("[1]", client.query(READ));
+                client.query("COMMIT");
+            }
+            assertEquals(List.of("login app", WRITE, WRITE), got(bed, 1));
+            assertEquals(List.of("login app", BEGIN_READ, READ, BEGIN_READ, READ), got(bed, 2));
+            assertEquals(0, bed.figure(SessionFigure.MOVED));
+        }
+    }
+
+    @Test
+    void aReadOnlySessionReadsBesideTheEndpoint() throws Exception {
+        try (SessionBed bed = bed(); SessionClient client = bed.client()) {
+            bed.server(1).answers("SET SESSION TRANSACTION READ ONLY", MockAnswer.sets("tx_read_only", "ON"));
+            bed.server(2).answers("SET SESSION TRANSACTION READ WRITE", MockAnswer.sets("tx_read_only", "OFF"));
+            for (final String statement : List.of("SET SESSION TRANSACTION READ ONLY", READ, "SET SESSION TRANSACTION READ WRITE", WRITE)) {
+                client.query(statement);
+            }
+            assertEquals(List.of("login app", WRITE), got(bed, 1));
+            assertEquals(List.of("login app", READ), got(bed, 2));
+        }
+    }
+
+    @Test
+    void theWriterReadsForAServerThatLags() throws Exception {
+        try (SessionBed bed = bed(); SessionClient client = bed.client()) {
+            bed.cluster.released = new CompletableFuture<>();
+            client.send(BEGIN_READ);
+            SessionBed.await("the read waits", () -> bed.figure(SessionFigure.WAITING) == 1);
+            bed.cluster.released.complete(false);
+            assertEquals("ok", client.reply());
+            assertEquals(List.of("login app", BEGIN_READ), got(bed, 1));
+            assertEquals(List.of(), got(bed, 2));
+        }
+    }
+
+    @Test
+    void aNamedLockTakesItsTransactionToTheWriter() throws Exception {
+        try (SessionBed bed = bed(); SessionClient client = bed.client()) {
+            client.query(BEGIN_READ);
+            client.query(READ);
+            assertEquals("[1]", client.query(LOCK));
+            assertEquals(List.of("login app", BEGIN_READ, READ, LOCK), got(bed, 1));
+            assertEquals(List.of("login app", BEGIN_READ, READ), got(bed, 2));
+        }
+    }
+
+    @Test
+    void aSessionWorksOnWhileTheNextWriterLogsItIn() throws Exception {
+        try (SessionBed bed = bed(); SessionClient client = bed.client()) {
+            final CompletableFuture<Boolean> greets = new CompletableFuture<>();
+            bed.server(3).answers(MockServer.GREETING, to -> greets.join());
+            bed.cluster.shows(3, 1, 2);
+            SessionBed.await("the login begins", () -> bed.links.channels.size() > 1);
+            assertEquals("ok", client.query(WRITE));
+            greets.complete(true);
+            SessionBed.await("the session moves", () -> "node3".equals(bed.place()));
+            assertEquals(List.of("login app", WRITE), got(bed, 1));
+        }
+    }
+
+    @Test
+    void aServerNeedsOnlyWhatOthersAcknowledgedInThisHistory() {
+        final UUID history = new UUID(7, 7);
+        final AcknowledgedWrites writes = new AcknowledgedWrites();
+        writes.add(history, MockCluster.session(1), 10);
+        assertEquals(-1, writes.neededAt(history, MockCluster.session(1)));
+        writes.add(history, MockCluster.session(2), 12);
+        writes.add(history, MockCluster.session(2), 11);
+        assertEquals(10, writes.neededAt(history, MockCluster.session(2)));
+        assertEquals(12, writes.neededAt(history, MockCluster.session(1)));
+        assertEquals(-1, writes.neededAt(new UUID(8, 8), MockCluster.session(1)));
+    }
+}
