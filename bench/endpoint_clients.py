@@ -17,7 +17,7 @@ from rig import Cluster, require, until
 
 CLIENTS, ACCOUNTS, BALANCE = 32, 1000, 1000
 # Longest that a client may wait for an answer, in ms.
-KILLED_MS, DRAINED_MS = 500, 100
+KILLED_MS, DRAINED_MS, STOPPED_MS = 500, 100, 4000
 # Transactions of each client before and after what happens; rows that the clients of `conflicts` want, and how often they must collide.
 AROUND, HOT_ROWS, LEAST_CONFLICTS = 200, 100, 20
 
@@ -140,6 +140,7 @@ def services(place: str) -> Iterator[tuple[Cluster, list[Endpoint]]]:
         with endpoints(external.cluster) as running:
             yield external.cluster, running
     finally:
+        external.cluster.do('thaw', check=False)
         external.close()
 
 
@@ -161,13 +162,15 @@ def unnoticed(place: str, what: str, most_ms: float, happens: Callable[[Cluster,
         name = writer(running)
         node = int(name.removeprefix('n'))
         with Clients(running, transfer) as clients:
+            clients.await_commits(AROUND, 'clients commit at first')
+            clients.forget_longest()
             clients.await_commits(AROUND, 'clients commit before')
             usual = clients.longest_ms()
             clients.forget_longest()
             happens(cluster, node)
-            writer(running, former=name)
             clients.await_commits(AROUND, 'clients commit afterwards')
         clients.require_no_error()
+        writer(running, former=name)
         clients.require_kept(cluster, next(other for other in cluster.nodes if other != node), ACCOUNTS * BALANCE)
         longest = clients.longest_ms()
         print(f'ok      {what}: no error, {sum(client.committed for client in clients.all)} transactions, longest answer {longest:.0f} ms, '
@@ -179,12 +182,18 @@ def killed(place: str, _: argparse.Namespace) -> None:
     unnoticed(place, "the writer's server is killed", KILLED_MS, lambda cluster, node: cluster.do('kill', node))
 
 
+def stopped(place: str, _: argparse.Namespace) -> None:
+    unnoticed(place, "the writer's server stands still", STOPPED_MS, lambda cluster, node: cluster.do('pause', node))
+
+
+def drain(cluster: Cluster, node: int, *options: str) -> None:
+    other = next(other for other in cluster.nodes if other != node)
+    run = subprocess.run([*AS_MYSQL, program(cluster), 'drain', *options, f'n{node}', '--dir', state_directory(cluster, other)],
+                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+    require(run.returncode == 0, f'carillon drain {" ".join(options)} n{node}: {run.stdout.strip()}')
+
+
 def drained(place: str, _: argparse.Namespace) -> None:
-    def drain(cluster: Cluster, node: int) -> None:
-        other = next(other for other in cluster.nodes if other != node)
-        run = subprocess.run([*AS_MYSQL, program(cluster), 'drain', f'n{node}', '--dir', state_directory(cluster, other)],
-                             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
-        require(run.returncode == 0, f'n{node} is not drained: {run.stdout.strip()}')
     unnoticed(place, 'the writer is drained', DRAINED_MS, drain)
 
 
