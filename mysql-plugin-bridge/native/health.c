@@ -12,15 +12,23 @@
 
 #define HEALTH_PERIOD (250 * MS)
 
+struct variable {
+    const void *at;
+    size_t width; // 0: the server does not export it
+};
+
 // The width of a variable differs between series: read_only is a truth value in 10.11, and a number later. The symbol says it.
-static bool read_variable(const char *name, uint64_t *value) {
+static struct variable find_variable(const char *name) {
     const void *at = dlsym(RTLD_DEFAULT, name);
     Dl_info info;
     void *entry = NULL;
-    if (!at || !dladdr1(at, &info, &entry, RTLD_DL_SYMENT) || !entry) {
-        return false;
-    }
-    switch (((const ElfW(Sym) *)entry)->st_size) {
+    const bool found = at && dladdr1(at, &info, &entry, RTLD_DL_SYMENT) && entry;
+    return (struct variable){at, found ? ((const ElfW(Sym) *)entry)->st_size : 0};
+}
+
+static bool read_variable(struct variable variable, uint64_t *value) {
+    const void *at = variable.at;
+    switch (variable.width) {
     case 1: *value = __atomic_load_n((const uint8_t *)at, __ATOMIC_RELAXED); return true;
     case 4: *value = __atomic_load_n((const uint32_t *)at, __ATOMIC_RELAXED); return true;
     case 8: *value = __atomic_load_n((const uint64_t *)at, __ATOMIC_RELAXED); return true;
@@ -38,17 +46,30 @@ static const struct {
     {"wsrep_sst_donor_rejects_queries", FRAME_HEALTH_DONOR_REJECTS},
 };
 
+static struct variable variables[sizeof shown / sizeof *shown];
+static struct variable stops;
+
+// Once only: dladdr1 walks all symbols of the server, which takes a third of a millisecond.
+static void find_variables(void) {
+    for (size_t i = 0; i < sizeof shown / sizeof *shown; i++) {
+        variables[i] = find_variable(shown[i].variable);
+    }
+    stops = find_variable("abort_loop");
+}
+
 uint32_t health_read(uint32_t *known) {
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, find_variables);
     uint32_t set = 0;
     uint64_t value;
     *known = 0;
     for (size_t i = 0; i < sizeof shown / sizeof *shown; i++) {
-        if (read_variable(shown[i].variable, &value)) {
+        if (read_variable(variables[i], &value)) {
             *known |= shown[i].bit;
             set |= value ? shown[i].bit : 0;
         }
     }
-    if (read_variable("abort_loop", &value) && value) { // it stops
+    if (read_variable(stops, &value) && value) {
         *known |= FRAME_HEALTH_ACCEPTS;
         set &= ~(uint32_t)FRAME_HEALTH_ACCEPTS;
     }
