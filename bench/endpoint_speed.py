@@ -26,6 +26,8 @@ TABLES, ROWS = 4, 10000
 # What must hold: throughput as a share of HAProxy's, KiB of an idle session, growth of other nodes' 99th percentile.
 LEAST_THROUGHPUT, MOST_SESSION_KIB, MOST_GROWTH = 0.9, 16, 0.1
 IDLE_SESSIONS, LOGINS_BEFORE = 400, 3000
+# Of each workload, until the endpoint's code is compiled.
+WARM_UP_SECONDS = 15
 
 
 class Run(NamedTuple):
@@ -231,6 +233,8 @@ def with_endpoint(place: str, options: argparse.Namespace) -> tuple[list[dict], 
             print(f'idle session: {session:.1f} KiB', flush=True)
             ways = {DIRECT: Side(server, cluster.processes), HAPROXY: Side(relay.port, lambda: [*cluster.processes(), relay.pid]),
                     ENDPOINT: Side(endpoint.port, lambda: [*cluster.processes(), endpoint.pid()])}
+            for workload in WORKLOADS.values():
+                measure(ways[ENDPOINT], workload, 4, WARM_UP_SECONDS)
             figures, missed = measure_all({name: ways[name] for name in options.sides}, options)
             idle, busy = others_commits(cluster, endpoint, options)
             print(f'\ncommits of another node, 99 %: {idle:.2f} ms, and {busy:.2f} while this endpoint forwards all it can')
