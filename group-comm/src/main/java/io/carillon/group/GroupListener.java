@@ -3,6 +3,9 @@
 
 package io.carillon.group;
 
+import java.util.List;
+import org.agrona.MutableDirectBuffer;
+
 /** What the group tells the layer above. On the engine's thread; may call {@link Group}. */
 public interface GroupListener {
     /** The log grew up to {@code index}: time to prefetch. */
@@ -16,6 +19,10 @@ public interface GroupListener {
 
     /** An own offer will never be ordered. */
     void onRejected(long originSeq, long reason);
+
+    /** See {@link io.carillon.group.ring.RingEffects#offeringAgain}. Comes from within the ring: may read the log, and call no more. */
+    default void onOfferingAgain(final long viewIndex, final List<MutableDirectBuffer> writeSets) {
+    }
 
     /** Answer to {@link Group#barrier}: an index, or a negative result. */
     void onBarrier(long barrier, long index);

@@ -194,7 +194,7 @@ public final class GroupNode implements Group {
         views.forget();
         cluster = clusterName;
         joinAgain = found || wantedSeqno >= 0 || history != null ? null : () -> join(clusterName, addresses, false, wantedSeqno, info);
-        final RingDriver m = new RingDriver(loop, log, store, events, journal, kept -> state = kept, this::fail);
+        final RingDriver m = new RingDriver(loop, log, store, events, listener, journal, kept -> state = kept, this::fail);
         final Mesh mesh = meshes.open(clusterName, ringConfig, state.self(), m);
         m.begin(ringConfig, state, mesh);
         membership = m;

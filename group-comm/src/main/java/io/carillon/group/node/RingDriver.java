@@ -5,6 +5,7 @@ package io.carillon.group.node;
 
 import io.carillon.group.DurableRingLog;
 import io.carillon.group.EntryKind;
+import io.carillon.group.GroupListener;
 import io.carillon.group.MemberId;
 import io.carillon.group.RingView;
 import io.carillon.group.blackbox.BlackBox;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.LongArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +47,7 @@ final class RingDriver implements RingEffects, MeshListener {
     private final DurableRingLog log;
     private final RingStateStore store;
     private final GroupEvents events;
+    private final GroupListener listener;
     private final RingJournal journal;
     private final BlackBox box;
     private final Consumer<RingState> stateKept;
@@ -63,11 +66,12 @@ final class RingDriver implements RingEffects, MeshListener {
     private RuntimeException broken;
 
     RingDriver(final EngineLoop loop, final DurableRingLog log, final RingStateStore store, final GroupEvents events,
-        final RingJournal journal, final Consumer<RingState> stateKept, final Consumer<String> listenFailed) {
+        final GroupListener listener, final RingJournal journal, final Consumer<RingState> stateKept, final Consumer<String> listenFailed) {
         this.loop = loop;
         this.log = log;
         this.store = store;
         this.events = events;
+        this.listener = listener;
         this.journal = journal;
         box = journal.box();
         this.stateKept = stateKept;
@@ -365,6 +369,11 @@ final class RingDriver implements RingEffects, MeshListener {
     public void rejected(final long originSeq, final long reason) {
         box.rejected(loop.nowNs(), originSeq, reason);
         events.rejected(originSeq, reason);
+    }
+
+    @Override
+    public void offeringAgain(final long viewIndex, final List<MutableDirectBuffer> writeSets) {
+        listener.onOfferingAgain(viewIndex, writeSets);
     }
 
     @Override

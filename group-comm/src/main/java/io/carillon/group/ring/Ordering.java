@@ -7,7 +7,10 @@ import io.carillon.group.EntryKind;
 import io.carillon.group.MemberId;
 import io.carillon.group.message.PacketType;
 import io.carillon.group.message.RingPacket;
+import java.util.ArrayList;
+import java.util.List;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Offers and DATA, and what the holder makes of them: how payloads get their index (docs/internals/ring.md, section 2). */
@@ -240,6 +243,7 @@ final class Ordering {
             lostPrimary = false;
             rejectOpen(RingResult.NOT_PRIMARY);
         }
+        showOpenWriteSets();
         if (machine.ring.holds && machine.ring.rotates) {
             machine.rotation.numberOwn(); // the token may have come first: this is a visit, with its window
             return;
@@ -253,6 +257,18 @@ final class Ordering {
             if (machine.rotates()) {
                 machine.rotation.onOwnOffer();
             }
+        }
+    }
+
+    private void showOpenWriteSets() {
+        final List<MutableDirectBuffer> writeSets = new ArrayList<>();
+        for (int nth = 0; nth < machine.own.count(); nth++) {
+            if (machine.own.kind(nth) == EntryKind.WRITE_SET) {
+                writeSets.add(new UnsafeBuffer(machine.own.buffer(nth), 0, machine.own.length(nth)));
+            }
+        }
+        if (!writeSets.isEmpty()) {
+            machine.effects.offeringAgain(machine.ring.viewIndex, writeSets);
         }
     }
 

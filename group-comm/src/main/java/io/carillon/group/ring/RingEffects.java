@@ -5,8 +5,10 @@ package io.carillon.group.ring;
 
 import io.carillon.group.MemberId;
 import io.carillon.group.RingView;
+import java.util.List;
 import java.util.UUID;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 
 /**
  * What the ring asks of its owner. Called synchronously on the owner's thread; must not call back into the ring.
@@ -43,6 +45,13 @@ public interface RingEffects {
 
     /** An own offer will never be ordered, for {@code reason} of {@link RingResult}. */
     void rejected(long originSeq, long reason);
+
+    /**
+     * The view at {@code viewIndex} is stable, and these own write sets were not ordered before it. They are offered again after this
+     * call. During it their bytes may be changed, since no earlier copy can be ordered any more.
+     */
+    default void offeringAgain(final long viewIndex, final List<MutableDirectBuffer> writeSets) {
+    }
 
     /**
      * Everything acknowledged before {@link RingCore#barrier} returned {@code barrier} is at or below {@code index};

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** One process: core, log, what it told its owner. */
@@ -38,6 +40,8 @@ final class RingWorldNode implements RingEffects {
     final TreeMap<Long, Long> rejected = new TreeMap<>();
     final TreeMap<Long, Long> barriers = new TreeMap<>();
     final List<TraceEvent> trace = new ArrayList<>();
+    /** What becomes of a write set that is offered again. */
+    Consumer<MutableDirectBuffer> revision = writeSet -> { };
 
     RingWorldNode(final RingWorld world, final int number) {
         this.world = world;
@@ -223,6 +227,12 @@ final class RingWorldNode implements RingEffects {
     @Override
     public void rejected(final long originSeq, final long reason) {
         world.require(rejected.put(originSeq, reason) == null, name + " rejects once " + originSeq);
+    }
+
+    @Override
+    public void offeringAgain(final long viewIndex, final List<MutableDirectBuffer> writeSets) {
+        world.require(viewIndex <= stable, name + " offers again behind a stable view");
+        writeSets.forEach(revision);
     }
 
     @Override
