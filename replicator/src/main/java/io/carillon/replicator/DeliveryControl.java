@@ -236,7 +236,7 @@ final class DeliveryControl implements Delivery.Listener {
     @Override
     public void controlDelivered(final long index, final long seqno, final MemberId origin, final Control control) {
         if (control instanceof Control.Fence fence) {
-            node.local.fence(fence); // it may be from before this process entered, where the first cursor began
+            node.fences.enforce(fence); // it may be from before this process entered, where the first cursor began
         }
         if (node.application == null) {
             return;

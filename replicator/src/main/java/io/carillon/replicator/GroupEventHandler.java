@@ -11,6 +11,8 @@ import io.carillon.sst.StateTransfer;
 import io.carillon.sst.TransferMessage;
 import io.carillon.wsrep.NodePhase;
 import io.carillon.wsrep.WsrepStatus;
+import java.util.List;
+import org.agrona.MutableDirectBuffer;
 
 /** What the group tells the replicator, handed to the parts that it is for; and what there is to do after each pass of its loop. */
 final class GroupEventHandler implements GroupListener {
@@ -65,6 +67,11 @@ final class GroupEventHandler implements GroupListener {
     @Override
     public void onRejected(final long originSeq, final long reason) {
         node.offers.rejected(originSeq, reason);
+    }
+
+    @Override
+    public void onOfferingAgain(final long viewIndex, final List<MutableDirectBuffer> writeSets) {
+        node.fences.revise(viewIndex, writeSets);
     }
 
     /** Something offered was not taken. */
@@ -127,6 +134,9 @@ final class GroupEventHandler implements GroupListener {
                 node.syncPoints.start();
             }
             feed.pump();
+            if (node.isActive() && node.fences.delivered(feed.delivery().cursor())) {
+                sender.retry();
+            }
             node.syncPoints.answerStable();
             flow.measure(feed.backlog(), node.now());
         }

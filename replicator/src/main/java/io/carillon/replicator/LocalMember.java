@@ -4,7 +4,6 @@
 package io.carillon.replicator;
 
 import io.carillon.group.MemberId;
-import io.carillon.replicator.delivery.Fences;
 import io.carillon.replicator.members.MemberInfo;
 import io.carillon.replicator.members.MemberState;
 import io.carillon.replicator.members.RoutingFacts;
@@ -22,8 +21,6 @@ final class LocalMember {
 
     final ServerReach reach = new ServerReach();
     private final ReplicatorContext node;
-    /** The group forgets a fence after some seconds of load, and a statement may wait for a lock for hours. */
-    private final Fences fences = new Fences(Long.MAX_VALUE);
     @SuppressWarnings("NullAway.Init") // before the first application attaches nobody asks
     NodeSession session;
     ServerFacts server = ServerFacts.UNKNOWN;
@@ -88,18 +85,6 @@ final class LocalMember {
     /** What endpoints need to know of the server. */
     Control.Serves serves() {
         return new Control.Serves(reach.endpoint(), isDraining ? clients : -1, reach.isLost());
-    }
-
-    /** Keeps {@code fence} if it is about this node's server. */
-    void fence(final Control.Fence fence) {
-        if (session != null && session.session().equals(fence.session())) {
-            fences.add(fence, 0);
-        }
-    }
-
-    /** Tells whether an endpoint has given up that connection of the server. */
-    boolean isFenced(final long connection) {
-        return fences.refuse(session.session().getMostSignificantBits(), session.session().getLeastSignificantBits(), connection, 0);
     }
 
     /** Shows the application what this node is. */

@@ -6,7 +6,6 @@ package io.carillon.replicator;
 import io.carillon.group.EntryKind;
 import io.carillon.group.LogEntry;
 import io.carillon.group.MemberId;
-import io.carillon.group.RingLog;
 import io.carillon.group.RingView;
 import io.carillon.group.ViewReader;
 import io.carillon.group.ring.RingResult;
@@ -20,7 +19,6 @@ import io.carillon.wsrep.PositionStore;
 import io.carillon.wsrep.ReplicatedApplication.ViewUse;
 import io.carillon.wsrep.View;
 import io.carillon.wsrep.WsrepStatus;
-import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -227,6 +225,7 @@ final class Membership {
         }
         node.progress.stateCursor = entry.index - 1;
         node.lifecycle.primarySince = entry.index;
+        node.fences.entered(entry.index);
         node.groupUuid = joinView.group();
         node.lifecycle.primary = true;
         bootstrap.end();

@@ -10,7 +10,6 @@ import io.carillon.group.EntryKind;
 import io.carillon.group.LogEntry;
 import io.carillon.replicator.delivery.Delivery;
 import io.carillon.replicator.message.Control;
-import io.carillon.replicator.submission.SubmissionQueue;
 import io.carillon.wsrep.WriteSetFlags;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -20,12 +19,13 @@ import java.util.UUID;
 
 /**
  * Who lost a server in the middle of a COMMIT asks what became of it. The log has each write set with its server and connection, and the
- * certifier's window has the verdicts. The answer waits until a fence for the connections is certified here, and is read in steps.
+ * certifier's window has the verdicts. The answer waits until a fence for the connections holds, and is read in steps.
  */
 final class OutcomeInquiries {
     /** Entries read in one pass of the engine: a tenth of a millisecond. */
     private static final int STEP = 256;
     private static final int OPEN_MAX = 256;
+    private static final long NOT_YET = Long.MAX_VALUE;
 
     private static final class Inquiry {
         final Control.Fence fence;
@@ -36,7 +36,9 @@ final class OutcomeInquiries {
         final List<WriteSetOutcomes.Outcome> found = new ArrayList<>();
         /** Index of the view in which the fence was sent; it may be lost with that. */
         long sentIn = -1;
-        /** The fence holds: from here on the log is read. */
+        /** Index from which the fence holds. */
+        long holdsFrom = NOT_YET;
+        /** All before that is certified: from here on the log is read. */
         boolean isReading;
         /** Index read last. */
         long cursor;
@@ -78,6 +80,15 @@ final class OutcomeInquiries {
             answer.unknown("more than " + OPEN_MAX + " such questions are open");
         } else {
             open.add(new Inquiry(fence, after, node.now() + limitNs, answer));
+        }
+    }
+
+    /** Nothing of the connections of {@code fence} commits behind the entry {@code index}. */
+    void holds(final Control.Fence fence, final long index) {
+        for (final Inquiry inquiry : open) {
+            if (inquiry.fence.equals(fence)) {
+                inquiry.holdsFrom = Math.min(inquiry.holdsFrom, index);
+            }
         }
     }
 
@@ -126,14 +137,16 @@ final class OutcomeInquiries {
     /** Whether nothing more of these connections can commit, and everything before that was certified here. Sends the fence if not. */
     private boolean isSettled(final Inquiry inquiry) {
         if (!node.isActive() || !delivery.isStarted()) {
+            inquiry.holdsFrom = NOT_YET; // it may come back to another history
+            inquiry.sentIn = -1;
             return false;
         }
-        if (delivery.isFenced(inquiry.fence)) {
-            return true;
+        if (inquiry.holdsFrom != NOT_YET) {
+            return delivery.cursor() >= inquiry.holdsFrom;
         }
         if (inquiry.sentIn != node.state.viewIndex()) {
             inquiry.sentIn = node.state.viewIndex();
-            node.send(inquiry.fence, SubmissionQueue.NOBODY);
+            node.fences.send(inquiry.fence);
             left = 0; // the packets of this pass have left: the next one is due at once
         }
         return false;

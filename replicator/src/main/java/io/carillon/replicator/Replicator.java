@@ -71,7 +71,7 @@ public final class Replicator implements ReplicationEngine {
 
     public Replicator(final ReplicatorConfig config, final ViewReader views, final DonorChoice donorChoice, final LogRetention retention,
         final LongSupplier clock) {
-        node = new ReplicatorContext(config, donorChoice, clock, this::rejected);
+        node = new ReplicatorContext(config, donorChoice, clock, this::rejected, this::rejectFenced);
         ballot = new Ballot(node);
         flow = new FlowControl(node, node.now());
         ownState = new LocalStateAnnouncer(node, flow);
@@ -81,11 +81,11 @@ public final class Replicator implements ReplicationEngine {
         commitCut = new CommittedPosition(node, feed.delivery(), retention, feed::verdictsKept);
         final Departure departure = new Departure(node, feed, sender);
         membership = new Membership(node, views, feed, ownState, sender, ballot, flow, commitCut, departure);
-        final StableCursor stable = new StableCursor(node, views, membership, feed, ownState, sender, ballot, flow);
+        outcomes = new OutcomeInquiries(node, feed);
+        final StableCursor stable = new StableCursor(node, views, membership, feed, ownState, sender, ballot, flow, outcomes);
         groupSide = new GroupEventHandler(node, membership, departure, stable, feed, ownState, sender, ballot, flow);
         givenWay = new ConflictAttribution(conflicts());
         view = new PublishedView(node);
-        outcomes = new OutcomeInquiries(node, feed);
         status = new ReplicatorStatus(node, certifier(), sender, flow, transfer.missed());
     }
 
@@ -112,6 +112,10 @@ public final class Replicator implements ReplicationEngine {
 
     private void rejected(final SubmissionQueue.Tag tag, final long reason) {
         groupSide.offerRejected(tag, reason);
+    }
+
+    private void rejectFenced() {
+        sender.rejectFenced();
     }
 
     private void drained() {

@@ -49,6 +49,7 @@ public final class ReplicatorContext {
     final LocalMember local = new LocalMember(this);
     final SubmissionQueue offers;
     final GroupState state;
+    final Fences fences;
     final ControlCodec codec = new ControlCodec();
     final OpenCalls openCalls = new OpenCalls();
     final RepeatableCalls repeatable = new RepeatableCalls();
@@ -65,11 +66,12 @@ public final class ReplicatorContext {
     UUID groupUuid = Gtid.UNDEFINED_UUID;
 
     ReplicatorContext(final ReplicatorConfig config, final DonorChoice donorChoice, final LongSupplier clock,
-    final SubmissionQueue.Listener offersListener) {
+    final SubmissionQueue.Listener offersListener, final Runnable rejectFenced) {
         this.config = config;
         this.clock = clock;
         offers = new SubmissionQueue(offersListener);
         state = new GroupState(donorChoice);
+        fences = new Fences(this, rejectFenced);
     }
 
     /** Binds the group. */

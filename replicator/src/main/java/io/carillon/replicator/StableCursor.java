@@ -34,6 +34,7 @@ final class StableCursor {
     private final WriteSetSender sender;
     private final Ballot ballot;
     private final FlowControl flow;
+    private final OutcomeInquiries outcomes;
     private final LogEntry entry = new LogEntry();
     /** As the others hear it from this node in the next view. */
     private MemberId writerTold = MemberId.NONE;
@@ -42,7 +43,7 @@ final class StableCursor {
 
     StableCursor(final ReplicatorContext node, final ViewReader views, final Membership membership, final DeliveryControl feed,
     final LocalStateAnnouncer ownState,
-        final WriteSetSender sender, final Ballot ballot, final FlowControl flow) {
+        final WriteSetSender sender, final Ballot ballot, final FlowControl flow, final OutcomeInquiries outcomes) {
         this.node = node;
         this.views = views;
         this.membership = membership;
@@ -51,6 +52,7 @@ final class StableCursor {
         this.sender = sender;
         this.ballot = ballot;
         this.flow = flow;
+        this.outcomes = outcomes;
         transfer = feed.transfer();
     }
 
@@ -167,7 +169,11 @@ final class StableCursor {
             }
             case Control.Withdraw c -> {
             }
-            case Control.Fence c -> node.local.fence(c);
+            case Control.Fence c -> {
+                if (node.fences.ordered(from, c)) {
+                    outcomes.holds(c, index);
+                }
+            }
             case Control.Flow c -> flow.flow(from, c, node.now());
         }
         if (own && node.state.member(from) != null) {

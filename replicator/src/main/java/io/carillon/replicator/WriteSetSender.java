@@ -42,23 +42,29 @@ final class WriteSetSender {
             refuse(call, counted);
             return;
         }
-        if (isFenced(writeSet, offset, length)) {
-            withdraw(call);
-            if (node.openCalls.take(call)) {
-                node.application.onRejected(call, RejectReason.FENCED, "an endpoint has given up its connection");
-            }
+        final boolean whole = length >= WriteSetLayout.HEADER_LENGTH;
+        final long connection = whole ? writeSet.getLong(offset + WriteSetLayout.CONNECTION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN) : -1;
+        final int flags = whole ? writeSet.getInt(offset + WriteSetLayout.FLAGS_OFFSET, ByteOrder.LITTLE_ENDIAN) : 0;
+        if (node.fences.refuse(connection, flags)) {
+            fenced(call);
             return;
         }
         scratch.putBytes(0, writeSet, offset, length);
         Origin.put(scratch, length, node.local.session.session().getMostSignificantBits(),
             node.local.session.session().getLeastSignificantBits(), call);
-        offer(new SubmissionQueue.Tag.WriteSet(call), EntryKind.WRITE_SET, length + Origin.LENGTH);
+        offer(new SubmissionQueue.Tag.WriteSet(call, connection, flags), EntryKind.WRITE_SET, length + Origin.LENGTH);
     }
 
-    private boolean isFenced(final DirectBuffer writeSet, final int offset, final int length) {
-        return length >= WriteSetLayout.HEADER_LENGTH
-            && node.local.isFenced(writeSet.getLong(offset + WriteSetLayout.CONNECTION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN))
-            && (writeSet.getInt(offset + WriteSetLayout.FLAGS_OFFSET, ByteOrder.LITTLE_ENDIAN) & WriteSetFlags.ROLLBACK) == 0;
+    /** Rejects what waits of the connections that endpoints have given up. */
+    void rejectFenced() {
+        node.offers.drop(waiting -> node.fences.refuse(waiting.connection(), waiting.flags())).forEach(this::fenced);
+    }
+
+    private void fenced(final long call) {
+        withdraw(call);
+        if (node.openCalls.take(call) && node.application != null) {
+            node.application.onRejected(call, RejectReason.FENCED, "an endpoint has given up its connection");
+        }
     }
 
     private void open(final long call, final DirectBuffer writeSet, final int offset, final int length) {
@@ -118,7 +124,7 @@ final class WriteSetSender {
         } else {
             sendQueue.sample(node.offers.waitingCount());
             final long now = node.now();
-            final long originSeq = node.offers.offer(tag, kind, scratch, 0, length, flow.isHolding(now));
+            final long originSeq = node.offers.offer(tag, kind, scratch, 0, length, flow.isHolding(now) || !node.fences.areKnown());
             if (originSeq >= 0 && kind == EntryKind.WRITE_SET) {
                 latency.offered(originSeq, now);
             }
@@ -146,7 +152,7 @@ final class WriteSetSender {
 
     /** Sends the write sets that wait, as far as the ring takes it. */
     void retry() {
-        if (!flow.isHolding(node.now())) {
+        if (!flow.isHolding(node.now()) && node.fences.areKnown()) {
             node.offers.retryWriteSets();
         }
     }

@@ -10,13 +10,14 @@ import io.carillon.group.MemoryLog;
 import io.carillon.group.RingMember;
 import io.carillon.group.RingView;
 import io.carillon.group.ring.RingResult;
-import io.carillon.replicator.submission.SubmissionQueue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Several members on one total order, step by step and without threads: what the ring promises, and nothing of how. */
@@ -158,6 +159,20 @@ class FakeCluster {
             all.add(group);
             install(all, true);
         });
+    }
+
+    /** The others go on without {@code group}, which notices nothing. The result brings it back, and has its open offers ordered. */
+    Runnable freeze(final FakeGroup group) {
+        final List<Offer> open = offers.stream().filter(offer -> offer.from == group).toList();
+        offers.removeAll(open);
+        install(members.stream().filter(member -> member != group).toList(), true);
+        return () -> {
+            install(Stream.concat(members.stream(), Stream.of(group)).toList(), true);
+            group.copy();
+            group.listener.onOfferingAgain(order.endIndex(), open.stream().filter(offer -> offer.kind == EntryKind.WRITE_SET)
+                .<MutableDirectBuffer>map(offer -> new UnsafeBuffer(offer.payload)).toList());
+            offers.addAll(open);
+        };
     }
 
     /** Drops {@code group} without a word. */

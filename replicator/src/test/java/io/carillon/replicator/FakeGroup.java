@@ -65,20 +65,28 @@ final class FakeGroup implements Group {
         listener.onNotPrimary(current);
     }
 
+    /** Copies what it lacks. */
+    void copy() {
+        while (log.endIndex() < cluster.order.endIndex()) {
+            cluster.order.read(log.endIndex() + 1, entry);
+            // An earlier version cannot decode what a later one said while it was away.
+            final boolean isUnknown = entry.kind == EntryKind.CONTROL && entry.payload.capacity() > 0
+                && entry.payload.getByte(0) > speaks.newest();
+            log.append(entry.index, entry.seqno, entry.epoch, entry.originMsb, entry.originLsb, entry.originSeq,
+                entry.kind, entry.payload, 0,
+                isUnknown ? 1 : entry.payload.capacity());
+            if (entry.kind.isConfiguration()) {
+                current = cluster.views.get((int) entry.payload.getLong(0));
+            }
+        }
+    }
+
     /** Copies what it lacks and tells its listener. False when there was nothing. */
     boolean catchUp() {
         if (!cluster.members.contains(this) || listener == null || deaf) {
             return false;
         }
-        while (log.endIndex() < cluster.order.endIndex()) {
-            cluster.order.read(log.endIndex() + 1, entry);
-            log.append(entry.index, entry.seqno, entry.epoch, entry.originMsb, entry.originLsb, entry.originSeq,
-                entry.kind, entry.payload, 0,
-                entry.payload.capacity());
-            if (entry.kind.isConfiguration()) {
-                current = cluster.views.get((int) entry.payload.getLong(0));
-            }
-        }
+        copy();
         if (told == log.endIndex()) {
             return false;
         }

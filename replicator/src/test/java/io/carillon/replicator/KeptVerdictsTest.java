@@ -93,7 +93,8 @@ class KeptVerdictsTest {
     @Test
     void verdictsOfAnotherHistoryAreNotTaken() {
         final FakeGroup group = cluster.newGroup("a");
-        final ReplicatorContext node = new ReplicatorContext(ToyCluster.CONFIG, ToyCluster.FIRST_SYNCED, () -> 0, (tag, reason) -> { });
+        final ReplicatorContext node = new ReplicatorContext(ToyCluster.CONFIG, ToyCluster.FIRST_SYNCED, () -> 0, (tag, reason) -> { },
+            () -> { });
         node.group = group;
         final VerdictRecovery known = new VerdictRecovery(new TransferSide(node, cluster::read),
             new DeliveryControl(node, cluster::read, () -> { }).delivery(), ToyCluster.WINDOW);

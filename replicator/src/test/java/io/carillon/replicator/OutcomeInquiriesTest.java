@@ -4,20 +4,15 @@
 package io.carillon.replicator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.carillon.certification.Origin;
-import io.carillon.certification.WriteSetBuilder;
-import io.carillon.group.EntryKind;
 import io.carillon.group.ProtocolRange;
 import io.carillon.replicator.WriteSetOutcomes.Outcome;
 import io.carillon.replicator.message.Control;
-import io.carillon.wsrep.WriteSetFlags;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /** What became of the write sets of connections that an endpoint has given up. */
@@ -25,7 +20,6 @@ final class OutcomeInquiriesTest {
     /** More than the longest log here takes. */
     private static final int PASSES = 16;
     private static final long LIMIT_NS = 10_000_000_000L;
-    private static final int WHOLE = WriteSetFlags.TRX_START | WriteSetFlags.TRX_END;
 
     private final ToyCluster cluster = new ToyCluster();
     private final ToyServer a = cluster.seed();
@@ -63,17 +57,21 @@ final class OutcomeInquiriesTest {
         }
     }
 
-    /** A write set of b's connection 1 that was on its way when b heard of the fence. */
-    private void comesLate(final int flags, final long lastSeen) {
-        final byte[] data = "x=late".getBytes(StandardCharsets.UTF_8);
-        final WriteSetBuilder builder = new WriteSetBuilder();
-        builder.begin(flags).ids(++b.call, 1).lastSeen(lastSeen).data(new UnsafeBuffer(data), 0, data.length);
-        final int length = builder.build();
-        final UnsafeBuffer entry = new UnsafeBuffer(new byte[length + Origin.LENGTH]);
-        entry.putBytes(0, builder.buffer(), 0, length);
-        Origin.put(entry, length, b.session.getMostSignificantBits(), b.session.getLeastSignificantBits(), b.call);
-        assertTrue(b.group.offer(EntryKind.WRITE_SET, entry, 0, entry.capacity()) >= 0);
+    /** A member of protocol 2 returns with the data of {@code away} and reads the log, in which fences mean nothing to it. */
+    private void assertEarlierVersionAgrees(final ToyServer away) {
+        final ToyServer old = cluster.restarted(away);
+        old.group.speaks = new ProtocolRange(1, 2);
+        old.attach(null).connect("gcomm://a");
         cluster.settle();
+        assertEquals(a.position, old.position);
+        assertEquals(a.rows, old.rows);
+        assertFalse(old.events.contains("state request needed"));
+    }
+
+    private ToyServer away() {
+        final ToyServer away = cluster.joined("away");
+        cluster.killSidecar(away);
+        return away;
     }
 
     private void passes(final ToyServer at) {
@@ -164,18 +162,96 @@ final class OutcomeInquiriesTest {
     }
 
     @Test
-    void whatWasOnItsWayIsRefusedByAllAlsoByWhoJoinsLater() {
-        writeAtA(3 * ToyCluster.WINDOW);
+    void whatWasSentBeforeItsSidecarReadTheFenceCommitsAndIsTold() {
+        final ToyServer away = away();
         final long before = b.position.seqno();
+        b.group.deaf = true;
         ask(a, b, before);
-        comesLate(WHOLE, before);
-        comesLate(WriteSetFlags.TRX_START, before);
-        writeAtA(ToyCluster.WINDOW);
-        final ToyServer c = cluster.joined("c");
-        comesLate(WHOLE | WriteSetFlags.ISOLATION, before);
-        writeAtA(ToyCluster.WINDOW);
-        comesLate(WHOLE, before);
-        List.of(a, b, c).forEach(one -> assertEquals(Set.of("other"), one.rows.keySet(), one.name));
+        b.write("x", "late");
+        passes(a);
+        assertEquals(List.of(), told);
+        b.group.deaf = false;
+        passes(a);
+        assertEquals(List.of(new Outcome(1, before + 1, true, true)), told.getFirst().all());
+        assertEarlierVersionAgrees(away);
+    }
+
+    @Test
+    void aMemberThatNeverConfirmsIsWaitedForUntilItIsExcluded() {
+        b.group.deaf = true;
+        ask(a, b, b.position.seqno());
+        assertEquals(List.of(), told);
+        cluster.crash(b.group);
+        passes(a);
+        assertEquals(List.of(), told.getFirst().all());
+    }
+
+    @Test
+    void whatWaitsForTheRingIsNotSentBehindTheFence() {
+        b.group.refuse = 1;
+        final long waiting = b.write("x", "1");
+        final long large = b.writeLarge("y", "1".repeat(100), 32);
+        b.connection = 2;
+        b.write("other", "1");
+        ask(b, b, b.position.seqno());
+        assertEquals(List.of(), told.getFirst().all());
+        assertEquals(List.of("FENCED", "FENCED"), List.of(result(b, waiting), result(b, large)));
+        assertEquals(Set.of("other"), a.rows.keySet());
+    }
+
+    @Test
+    void whatAFrozenSidecarOffersAgainFailsInEveryVersion() {
+        final ToyServer away = away();
+        final List<Long> calls = List.of(b.write("w", "1"), b.isolated("x", "1"), b.stream("y", -1),
+            b.writeLarge("z", "1".repeat(100), 32));
+        b.connection = 2;
+        b.write("other", "1");
+        final Runnable thaw = cluster.freeze(b.group);
+        ask(a, b, b.position.seqno());
+        assertEquals(List.of(), told.getFirst().all());
+        thaw.run();
+        calls.forEach(call -> assertEquals("conflict", result(b, call)));
+        List.of(a, b).forEach(one -> assertEquals(Set.of("other"), one.rows.keySet(), one.name));
+        assertEarlierVersionAgrees(away);
+    }
+
+    @Test
+    void whatIsOfferedAgainOfAFormerServerFails() {
+        b.write("x", "1");
+        final Runnable thaw = cluster.freeze(b.group);
+        ask(a, b, b.position.seqno());
+        b.replicator.detach();
+        cluster.next(b);
+        cluster.changes.clear(); // its leave comes behind its offers
+        thaw.run();
+        cluster.settle();
+        assertTrue(a.events.getLast().contains("dummy"), a.events.toString());
+        assertEquals(Set.of(), a.rows.keySet());
+    }
+
+    @Test
+    void aSidecarThatIsBackSendsNothingBeforeItHasReadWhatItMissed() {
+        cluster.freeze(b.group);
+        ask(a, b, b.position.seqno());
+        cluster.install(List.of(a.group, b.group), true);
+        b.group.copy();
+        assertEquals("FENCED", result(b, b.write("x", "1")));
+    }
+
+    @Test
+    void aNewSidecarSendsNothingBeforeItHasReadWhatItMissed() {
+        cluster.killSidecar(b);
+        ask(a, b, b.position.seqno());
+        b.full = true;
+        cluster.replaceSidecar(b);
+        final long early = b.isolated("x", "1");
+        cluster.settle();
+        final long entered = b.write("y", "1");
+        b.connection = 2;
+        final long other = b.write("other", "1");
+        cluster.settle();
+        b.full = false;
+        assertEquals(List.of("FENCED", "FENCED", "commit"), List.of(result(b, early), result(b, entered), result(b, other)));
     }
 
     /** It has waited for a lock, or in a socket, so its server has seen everything when it is sent. */
@@ -209,14 +285,13 @@ final class OutcomeInquiriesTest {
     }
 
     @Test
-    void besideAnEarlierVersionNoVerdictDependsOnAFence() {
+    void besideAnEarlierVersionFencesHoldButNoneIsAdded() {
         ask(a, b, b.position.seqno());
         final ToyServer old = cluster.server("old");
         old.group.speaks = new ProtocolRange(1, 2);
         old.attach(null).connect("gcomm://a");
         cluster.settle();
-        comesLate(WHOLE, b.position.seqno());
-        assertEquals("late", a.rows.get("x"));
+        assertEquals("FENCED", result(b, b.write("x", "1")));
         ask(a, b, b.position.seqno());
         assertTrue(unknown.getFirst().endsWith("upgrade old"), unknown.toString());
     }

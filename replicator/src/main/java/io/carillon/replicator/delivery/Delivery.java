@@ -204,9 +204,6 @@ public final class Delivery implements CertifiedOrder {
                 final Control control = codec.decode(protocol, e.payload, 0, e.payload.capacity());
                 if (control instanceof Control.Withdraw w) {
                     entries.withdraw(new MemberId(e.originMsb, e.originLsb), w.call());
-                } else if (control instanceof Control.Fence fence) {
-                    entries.fences().add(fence, e.seqno);
-                    listener.controlDelivered(e.index, e.seqno, new MemberId(e.originMsb, e.originLsb), fence);
                 } else if (control != null) {
                     listener.controlDelivered(e.index, e.seqno, new MemberId(e.originMsb, e.originLsb), control);
                 }
@@ -293,11 +290,6 @@ public final class Delivery implements CertifiedOrder {
             passBytes += length;
         }
         return true;
-    }
-
-    /** Tells whether all connections of {@code fence} are given up as of {@link #cursor}. */
-    public boolean isFenced(final Control.Fence fence) {
-        return entries.fences().cover(fence);
     }
 
     /** Index of the last entry taken. */

@@ -17,8 +17,6 @@ import io.carillon.group.RingLog;
 import io.carillon.group.RingMember;
 import io.carillon.group.RingView;
 import io.carillon.replicator.members.MemberInfo;
-import io.carillon.replicator.message.Control;
-import io.carillon.wsrep.WriteSetFlags;
 import io.carillon.wsrep.WriteSetLayout;
 import java.util.Map;
 import java.util.UUID;
@@ -39,7 +37,6 @@ final class EntryCertifier {
     private final UnsafeBuffer header = new UnsafeBuffer(new byte[WriteSetLayout.HEADER_LENGTH]);
     private final Fragments fragments;
     private final Presence presence = new Presence();
-    private final Fences fences;
     private final LogEntry other = new LogEntry();
     private final ConflictJournal conflicts = new ConflictJournal();
     private VerdictWindow known;
@@ -53,9 +50,6 @@ final class EntryCertifier {
     EntryCertifier(final CertifierConfig config, final EarlyData ahead) {
         window = config.window();
         fragments = new Fragments(window, ahead);
-        // Whoever joins has read two windows of the log before it certifies. Behind a fence's end, a transaction is refused for its age if
-        // its origin had not heard of the fence, and else was not sent.
-        fences = new Fences(window + window / 2L);
         certifier = new Certifier(config);
     }
 
@@ -69,7 +63,6 @@ final class EntryCertifier {
         log = newLog;
         known = verdicts;
         fragments.clear();
-        fences.clear();
         presence.start(seqno, present);
         certifier.reset(seqno);
     }
@@ -99,17 +92,10 @@ final class EntryCertifier {
         fragments.withdraw(member, call);
     }
 
-    Fences fences() {
-        return fences;
-    }
-
     void view(final long seqno, final RingView view) {
         certifier.skip(seqno);
         fragments.view(view);
         presence.view(view);
-        if (view.protocol() < Control.Drain.SINCE) {
-            fences.clear(); // a member that knows none must come to the same verdicts
-        }
         for (final RingMember member : view.members()) {
             final MemberInfo info = MemberInfo.of(member);
             conflicts.member(info.session(), info.name());
@@ -134,7 +120,7 @@ final class EntryCertifier {
         }
         final KeySource keys = writeSet.fragmentCount() == 0 ? writeSet.keys() : fragmentedKeys(e);
         final boolean isKnown = known != null && e.seqno <= known.position();
-        if (!isKnown && keys != null && (isOrphaned(e) || isFenced(e.seqno))) {
+        if (!isKnown && keys != null && isOrphaned(e)) {
             certifier.refuse(e.seqno, Verdict.Reason.REFUSED, verdict);
         } else if (!isKnown && keys == null) {
             certifier.refuse(e.seqno, refusal, verdict);
@@ -154,12 +140,6 @@ final class EntryCertifier {
     /** A fragment of a streaming transaction that the servers rolled back when its origin was absent. */
     private boolean isOrphaned(final LogEntry e) {
         return writeSet.previousSeqno() >= 0 && presence.wasAbsentSince(new MemberId(e.originMsb, e.originLsb), writeSet.previousSeqno());
-    }
-
-    /** A rollback passes: the servers hold the fragments of a streaming transaction, and their locks, until it comes. */
-    private boolean isFenced(final long seqno) {
-        return fences.refuse(origin.sessionMsb, origin.sessionLsb, writeSet.connectionId(), seqno)
-            && (writeSet.flags() & WriteSetFlags.ROLLBACK) == 0;
     }
 
     /**

@@ -60,7 +60,10 @@ public sealed interface Control {
         }
     }
 
-    /** These {@code connections} of the server with {@code session} are given up: nothing of them commits behind this. */
+    /**
+     * These {@code connections} of the server with {@code session} are given up. Nothing of them commits behind this if that server's
+     * member is the sender, or is not in the view.
+     */
     record Fence(UUID session, List<Long> connections) implements Control {
         public static final int CONNECTIONS_MAX = 1024;
 

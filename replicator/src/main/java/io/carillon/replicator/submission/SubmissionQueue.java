@@ -11,9 +11,11 @@ import io.carillon.replicator.message.Control;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
@@ -35,7 +37,7 @@ public final class SubmissionQueue {
     /** What an offer is for. */
     public sealed interface Tag {
         /** A write set. */
-        record WriteSet(long call) implements Tag {
+        record WriteSet(long call, long connection, int flags) implements Tag {
         }
 
         /** A fragment of one. */
@@ -200,6 +202,20 @@ public final class SubmissionQueue {
             }
             return dropped;
         });
+    }
+
+    /** Drops the waiting write sets that {@code which} accepts, and tells their calls. */
+    public List<Long> drop(final Predicate<Tag.WriteSet> which) {
+        final List<Long> calls = new ArrayList<>();
+        writeSets.removeIf(w -> {
+            if (w.tag instanceof Tag.WriteSet s && which.test(s)) {
+                payloads.release(w.payload);
+                calls.add(s.call);
+                return true;
+            }
+            return false;
+        });
+        return calls;
     }
 
     /** Drops the write set of {@code call} if it waits. Its length, or -1 when it does not wait. */
