@@ -160,7 +160,9 @@ public final class ClientAddressReader extends ChannelInboundHandlerAdapter {
         stopTimer();
         final ByteBuf rest = first;
         first = Unpooled.EMPTY_BUFFER;
-        if (rest.isReadable()) {
+        if (!context.channel().isOpen()) {
+            rest.release();
+        } else if (rest.isReadable()) {
             context.fireChannelRead(rest);
             context.fireChannelReadComplete();
         }

@@ -15,6 +15,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,13 @@ public final class MemberLinks implements ServerLinks, PeerFeeds {
         resolve(hostAndPort, loop, opened,
             address -> PeerLink.open(PeerStream.Purpose.FEED, address, tls, loop, handler, opened, limits));
         return opened;
+    }
+
+    @Override
+    public Future<List<String>> ask(final String hostAndPort, final EventLoop loop, final String question) {
+        final Promise<List<String>> answer = loop.newPromise();
+        resolve(hostAndPort, loop, answer, address -> PeerLink.connect(new PeerQuestion(question, answer, limits), address, tls, loop));
+        return answer;
     }
 
     /** Gives {@code then} the address on {@code loop}. Names are looked up on a thread of their own, since that may take seconds. */

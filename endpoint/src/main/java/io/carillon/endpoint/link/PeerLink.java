@@ -51,10 +51,15 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
     /** Connects to the endpoint at {@code address}, as {@link ServerLinks#open}; without TLS if {@code tls} is null. */
     static void open(final Purpose purpose, final InetSocketAddress address, final @Nullable PeerTls tls, final EventLoop loop,
         final ChannelHandler handler, final Promise<? super PeerLink> opened, final Limits limits) {
-        final PeerLink link = new PeerLink(purpose, address, handler, opened, limits);
+        connect(new PeerLink(purpose, address, handler, opened, limits), address, tls, loop);
+    }
+
+    /** Gives {@code link} a connection to the endpoint at {@code address}, or tells it why there is none. */
+    static void connect(final PeerStream link, final InetSocketAddress address, final @Nullable PeerTls tls, final EventLoop loop) {
         new Bootstrap().group(loop).channel(EpollSocketChannel.class)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS).option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.WRITE_BUFFER_WATER_MARK, MARKS)
+            .option(ChannelOption.SO_LINGER, 0) // or a COMMIT on a link that was given up would arrive when the network is back
             .handler(new ChannelInitializer<Channel>() {
                 @Override
                 protected void initChannel(final Channel channel) {
@@ -66,7 +71,7 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
             })
             .connect(address).addListener((final ChannelFuture connected) -> {
                 if (!connected.isSuccess()) {
-                    link.refuse(FailureReason.of(connected.cause()));
+                    link.onFailure(FailureReason.of(connected.cause()));
                 }
             });
     }
@@ -102,7 +107,7 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
         } else if (kind == REFUSED) {
             refuse(text);
             channel().close();
-        } else if (kind == OPENED) {
+        } else if (kind == OPENED && !opened.isSuccess()) {
             channel().pipeline().addLast(handler);
             hold();
             if (opened.trySuccess(this)) {

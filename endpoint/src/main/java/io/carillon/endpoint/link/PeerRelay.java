@@ -14,9 +14,11 @@ import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,15 +35,19 @@ final class PeerRelay extends PeerStream {
     static final AttributeKey<Purpose> PURPOSE = AttributeKey.valueOf(PeerRelay.class, "purpose");
 
     private final LocalServer server;
+    private final Function<String, List<String>> sessions;
     private final Runnable greeted;
     private final Consumer<String> refused;
     private @Nullable LocalLink link;
     private boolean isAsked;
+    private boolean awaitsQuestion;
 
     /** {@code greeted} runs when the peer turned out to be one, {@code refused} gets the reason if it is closed. */
-    PeerRelay(final LocalServer server, final Limits limits, final Runnable greeted, final Consumer<String> refused) {
+    PeerRelay(final LocalServer server, final Function<String, List<String>> sessions, final Limits limits, final Runnable greeted,
+        final Consumer<String> refused) {
         super(limits, null);
         this.server = server;
+        this.sessions = sessions;
         this.greeted = greeted;
         this.refused = refused;
     }
@@ -56,6 +62,11 @@ final class PeerRelay extends PeerStream {
 
     private void connect(final Purpose purpose) {
         isAsked = true;
+        if (purpose == Purpose.SESSIONS) {
+            channel().attr(PURPOSE).set(purpose);
+            awaitsQuestion = true;
+            return;
+        }
         hold();
         final EventLoop loop = channel().eventLoop();
         final Promise<LocalLink> opened = loop.newPromise();
@@ -89,7 +100,7 @@ final class PeerRelay extends PeerStream {
 
     @Override
     void onSeqno(final long seqno) {
-        if (!isAsked) {
+        if (link == null) {
             fail("it did not say what the connection is for");
         } else if (seqno > AT_ONCE) {
             link().awaitReleased(seqno);
@@ -103,6 +114,11 @@ final class PeerRelay extends PeerStream {
 
     @Override
     void onNotice(final long kind, final String text) {
+        if (awaitsQuestion && kind == LINE) {
+            awaitsQuestion = false;
+            sessions.apply(text).forEach(line -> notice(LINE, line));
+            notice(LINE, "");
+        }
         if (isAsked || kind != WANTS) {
             return; // a sign of life, or of a later version
         }
@@ -124,7 +140,7 @@ final class PeerRelay extends PeerStream {
     /** A peer whose client left in the middle of an answer is nothing to tell. */
     @Override
     public void exceptionCaught(final ChannelHandlerContext from, final Throwable failure) {
-        if (link != null && failure instanceof IOException) {
+        if (isAsked && failure instanceof IOException) {
             from.close();
         } else {
             super.exceptionCaught(from, failure);

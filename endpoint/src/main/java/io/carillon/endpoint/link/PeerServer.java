@@ -16,8 +16,10 @@ import io.netty.util.NetUtil;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +42,7 @@ public final class PeerServer implements AutoCloseable {
     private final AtomicInteger strangers = new AtomicInteger();
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final Channel listener;
+    private volatile Function<String, List<String>> sessions = question -> List.of();
 
     /** Listens at {@code address} for whoever shows a member's certificate. Port 0 takes a free one. */
     public PeerServer(final InetSocketAddress address, final LocalServer server, final PeerTls tls, final EventLoopGroup loops)
@@ -100,7 +103,7 @@ public final class PeerServer implements AutoCloseable {
         if (tls != null) {
             channel.pipeline().addLast(tls.newHandler(channel.alloc(), false));
         }
-        channel.pipeline().addLast(new PeerRelay(server, limits, known, reason -> refused(channel, reason)));
+        channel.pipeline().addLast(new PeerRelay(server, sessions, limits, known, reason -> refused(channel, reason)));
     }
 
     private void refused(final Channel channel, final String reason) {
@@ -108,6 +111,11 @@ public final class PeerServer implements AutoCloseable {
             LOG.warn("A connection to the port for other endpoints is closed, from {}: {}{}", channel.remoteAddress(), reason,
                 refusals.others());
         }
+    }
+
+    /** {@code its} answers other endpoints' questions about the sessions here, in short lines, on any thread. */
+    public void answers(final Function<String, List<String>> its) {
+        sessions = its;
     }
 
     /** Where it listens. */

@@ -53,13 +53,17 @@ abstract class PeerStream extends ByteToMessageDecoder {
     static final long WANTS = -6;
     /** From the server, last of all: it has closed the connection. */
     static final long CLOSED = -7;
+    /** For {@link Purpose#SESSIONS}: the question, and each line of the answer. An empty line ends that. */
+    static final long LINE = -8;
 
     /** What a connection is for. */
     enum Purpose {
         /** The member's server. */
         SERVER(1),
         /** What the member's sidecar tells endpoints. */
-        FEED(2);
+        FEED(2),
+        /** One question about the sessions of the endpoint itself. */
+        SESSIONS(2);
 
         private final int version;
 

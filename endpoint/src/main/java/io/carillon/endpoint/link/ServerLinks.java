@@ -7,6 +7,7 @@ import io.carillon.wsrep.ClusterMember;
 import io.netty.channel.ChannelInboundHandler;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import java.util.List;
 
 /** Opens streams to members' servers. */
 public interface ServerLinks {
@@ -15,4 +16,7 @@ public interface ServerLinks {
      * {@code channelInactive} at the end; {@code channelWritabilityChanged} says when the link takes more.
      */
     Future<ServerLink> open(ClusterMember member, EventLoop loop, ChannelInboundHandler handler);
+
+    /** Asks the endpoint at {@code hostAndPort} about its sessions: see {@link PeerServer#answers}. */
+    Future<List<String>> ask(String hostAndPort, EventLoop loop, String question);
 }

@@ -7,8 +7,8 @@ import io.carillon.endpoint.admin.Answers;
 import io.carillon.endpoint.admin.ControlClient;
 import io.carillon.endpoint.admin.EndpointControl;
 import io.carillon.endpoint.admin.EndpointStatus;
-import io.carillon.endpoint.cluster.ClusterSource;
 import io.carillon.endpoint.cluster.ClusterFeed;
+import io.carillon.endpoint.cluster.ClusterSource;
 import io.carillon.endpoint.cluster.PeerFeeds;
 import io.carillon.endpoint.link.ClientAddressReader;
 import io.carillon.endpoint.link.LocalServer;
@@ -115,6 +115,9 @@ final class RunningEndpoint implements EndpointControl, AutoCloseable {
     /** Listens: for other endpoints first, for clients last. Throws {@link IOException} that names the address that cannot be had. */
     void open() throws IOException {
         openPeers();
+        if (peers != null) {
+            peers.answers(sessions::numbered);
+        }
         forOperators.unix(state.resolve(ControlClient.SOCKET), OWNER, aside, Answers.toCommands(this));
         if (settings.metrics() != null) {
             forOperators.tcp(EndpointOption.METRICS, settings.metrics(), aside, Answers.toPrometheus(this));

@@ -28,6 +28,8 @@ public final class CommandReader {
 
     /** Longer commands are not kept, so never repeated. */
     public static final int WHOLE_MAX = 1 << 20;
+    /** The first piece of a long execution has the number of its statement, and the types of 65,535 values. */
+    private static final int EXECUTION_HEAD = 140 << 10;
 
     private final Commands commands;
     private final ByteBufAllocator allocator;
@@ -36,23 +38,27 @@ public final class CommandReader {
     /** Of a long command: bytes of the present packet that are still to come. */
     private int passing;
     private boolean continues;
+    /** The number of the last packet within a command, whoever sent it. */
+    private int sequence;
 
     public CommandReader(final Commands commands, final ByteBufAllocator allocator) {
         this.commands = commands;
         this.allocator = allocator;
     }
 
-    /** The server wants one packet that is no command. */
-    public void awaitAnswer() {
+    /** The server wants one packet that is no command; {@code asked}: the number of its own. */
+    public void awaitAnswer(final int asked) {
+        sequence = asked;
         mode = Mode.ANSWER;
     }
 
     /** The server wants a file: packets up to an empty one. */
-    public void awaitFile() {
+    public void awaitFile(final int asked) {
+        sequence = asked;
         mode = Mode.FILE;
     }
 
-    /** Takes what a client sent; does not release it. */
+    /** Takes what a client sent; does not release it. {@link MalformedPacketException} where a packet is out of order. */
     public void read(final ByteBuf in) {
         while (in.isReadable()) {
             final ByteBuf before = held;
@@ -83,12 +89,17 @@ public final class CommandReader {
         }
     }
 
-    private static int wanted(final ByteBuf in) {
-        if (in.readableBytes() < Packets.HEADER_LENGTH) {
+    private int wanted(final ByteBuf in) {
+        if (in.readableBytes() < Packets.HEADER_LENGTH || continues) {
             return Packets.HEADER_LENGTH;
         }
         final int length = Packets.payloadLength(in, in.readerIndex());
-        return length > WHOLE_MAX ? Packets.HEADER_LENGTH + 1 : Packets.HEADER_LENGTH + length;
+        if (length <= WHOLE_MAX) {
+            return Packets.HEADER_LENGTH + length;
+        }
+        return in.readableBytes() > Packets.HEADER_LENGTH
+            && CommandType.namesStatement(in.getUnsignedByte(in.readerIndex() + Packets.HEADER_LENGTH)) ? EXECUTION_HEAD
+            : Packets.HEADER_LENGTH + 1;
     }
 
     private void follow(final ByteBuf in) {
@@ -104,12 +115,24 @@ public final class CommandReader {
             }
             final int at = in.readerIndex();
             final int length = Packets.payloadLength(in, at);
+            count(in, mode == Mode.COMMANDS ? 0 : sequence + 1);
+            if (length > WHOLE_MAX && mode == Mode.ANSWER) {
+                throw new MalformedPacketException("a password of " + length + " bytes");
+            }
             if (length > WHOLE_MAX) {
                 begin(in, at, length);
             } else {
                 in.skipBytes(Packets.HEADER_LENGTH + length);
                 whole(in, at, Packets.HEADER_LENGTH + length);
             }
+        }
+    }
+
+    /** A server would take a packet with another number for something else than the endpoint does. */
+    private void count(final ByteBuf in, final int expected) {
+        sequence = in.getUnsignedByte(in.readerIndex() + Packets.SEQUENCE_OFFSET);
+        if (sequence != (expected & 0xFF)) {
+            throw new MalformedPacketException("packet number " + sequence + " instead of " + (expected & 0xFF));
         }
     }
 
@@ -141,6 +164,7 @@ public final class CommandReader {
                 return false;
             }
             final int length = Packets.payloadLength(in, at);
+            count(in, sequence + 1);
             continues = length == Packets.PAYLOAD_MAX;
             passing = Packets.HEADER_LENGTH + length;
         }
@@ -156,7 +180,7 @@ public final class CommandReader {
         if (mode == Mode.COMMANDS) {
             commands.command(in, at, length, isFirst, isLast);
         } else {
-            commands.answer(in, at, length, isLast && mode == Mode.ANSWER);
+            commands.answer(in, at, length, false);
         }
     }
 }

@@ -27,7 +27,9 @@ public record ErrorPacket(int code, String state, String message) {
     public static final int TOO_LARGE = 1153;
     public static final int RECORD_CHANGED = 1020;
     public static final int DEADLOCK = 1213;
+    public static final int UNKNOWN_STATEMENT = 1243;
     public static final int CONNECTION_KILLED = 1927;
+    public static final int INSECURE_TRANSPORT = 3159;
     /** SQLSTATE by which drivers and pools know that a connection is lost. */
     public static final String LINK_FAILURE = "08S01";
 

@@ -4,6 +4,8 @@
 package io.carillon.endpoint.protocol;
 
 import io.netty.buffer.ByteBuf;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A server's first packet.
@@ -18,6 +20,8 @@ public record Greeting(String version, int connection, byte[] scramble, int capa
     public static final int SCRAMBLE_LENGTH = 20;
     private static final int SCRAMBLE_FIRST = 8;
     private static final int FILLER = 6;
+    /** MariaDB 10 puts a version for old replicas before its own. */
+    private static final Pattern VERSION = Pattern.compile("(?:5\\.5\\.5-)?(\\d{1,4})\\.(\\d{1,4})");
 
     /** Reads the payload at the reader's index; {@link IndexOutOfBoundsException} where it is none. */
     public static Greeting read(final ByteBuf payload) {
@@ -37,6 +41,13 @@ public record Greeting(String version, int connection, byte[] scramble, int capa
         final int extended = payload.readIntLE();
         payload.readBytes(scramble, SCRAMBLE_FIRST, SCRAMBLE_LENGTH - SCRAMBLE_FIRST);
         return new Greeting(version, connection, scramble, low | high << 16, extended, charset, status);
+    }
+
+    /** Tells whether the server's version is that one, or a later one. */
+    public boolean isAtLeast(final int major, final int minor) {
+        final Matcher its = VERSION.matcher(version);
+        return its.lookingAt() && (Integer.parseInt(its.group(1)) > major
+            || Integer.parseInt(its.group(1)) == major && Integer.parseInt(its.group(2)) >= minor);
     }
 
     /** Changes what the whole packet {@code greeting}, whose header is at its reader's index, offers. */

@@ -53,6 +53,19 @@ public record LoginPacket(int capabilities, int packetMax, int charset, int exte
         return new LoginPacket(schema, packetMax, charset, extendedCapabilities, user, newProof, newDatabase, newPlugin, attributes);
     }
 
+    /** The same without what the endpoint does not offer: a server would grant it, and the endpoint could not follow. */
+    public LoginPacket asOffered() {
+        return new LoginPacket(capabilities & ~Capability.NOT_OFFERED, packetMax, charset,
+            extendedCapabilities & Capability.EXTENDED_OFFERED, user, proof, database, plugin, attributes);
+    }
+
+    /** The packet that asks for TLS before this one. */
+    public ByteBuf encodeTlsRequest(final ByteBufAllocator allocator) {
+        final ByteBuf out = encode(allocator, 1).writerIndex(Packets.HEADER_LENGTH + TLS_REQUEST_LENGTH);
+        Packets.end(out, 0);
+        return out;
+    }
+
     /** The whole packet. */
     public ByteBuf encode(final ByteBufAllocator allocator, final int sequence) {
         final ByteBuf out = allocator.buffer(TLS_REQUEST_LENGTH + user.length + proof.length + database.length + attributes.length + 64);

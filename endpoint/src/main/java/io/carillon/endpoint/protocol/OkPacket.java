@@ -41,10 +41,10 @@ public final class OkPacket {
         insertId = Packets.readNumber(payload);
         status = payload.readUnsignedShortLE();
         warnings = payload.readUnsignedShortLE();
-        infoLength = payload.isReadable() ? (int) Packets.readNumber(payload) : 0;
+        infoLength = payload.isReadable() ? Packets.length(payload) : 0;
         infoAt = payload.readerIndex();
         payload.skipBytes(infoLength);
-        changesLength = (status & ServerStatus.SESSION_STATE_CHANGED) != 0 && payload.isReadable() ? (int) Packets.readNumber(payload) : 0;
+        changesLength = (status & ServerStatus.SESSION_STATE_CHANGED) != 0 && payload.isReadable() ? Packets.length(payload) : 0;
         changesAt = payload.readerIndex();
         payload.skipBytes(changesLength);
     }
@@ -61,9 +61,9 @@ public final class OkPacket {
         return status;
     }
 
-    /** Tells whether a client reads it as it is: {@code tracks} says that it knows changes of the session, too. */
-    public boolean isPlain(final boolean tracks) {
-        return changesLength == 0 && (status & ServerStatus.SESSION_STATE_CHANGED) == 0 && (tracks || infoLength == 0);
+    /** Tells whether a client reads it as it is. */
+    public boolean isPlain() {
+        return changesLength == 0 && (status & ServerStatus.SESSION_STATE_CHANGED) == 0;
     }
 
     /** Tells {@code changes} what the server says. */
@@ -74,7 +74,7 @@ public final class OkPacket {
         final ByteBuf all = in.slice(changesAt, changesLength);
         while (all.isReadable()) {
             final int type = all.readUnsignedByte();
-            final ByteBuf entry = all.readSlice((int) Packets.readNumber(all));
+            final ByteBuf entry = all.readSlice(Packets.length(all));
             switch (type) {
                 case VARIABLE -> {
                     while (entry.isReadable()) {
@@ -94,6 +94,11 @@ public final class OkPacket {
 
     /** The whole packet as a client gets it that wants what {@code wanted} says. */
     public ByteBuf encode(final ByteBufAllocator allocator, final int sequence, final WantedChanges wanted) {
+        return encode(allocator, sequence, wanted, in.slice(infoAt, infoLength));
+    }
+
+    /** The same with another text. MariaDB puts the length before it for every client, whether that tracks its session or not. */
+    public ByteBuf encode(final ByteBufAllocator allocator, final int sequence, final WantedChanges wanted, final ByteBuf info) {
         final ByteBuf out = allocator.buffer(Packets.HEADER_LENGTH + in.capacity() + 2);
         final int start = Packets.begin(out, sequence);
         out.writeByte(header);
@@ -101,23 +106,23 @@ public final class OkPacket {
         Packets.writeNumber(out, insertId);
         final int statusAt = out.writerIndex();
         out.writeShortLE(status & ~ServerStatus.SESSION_STATE_CHANGED).writeShortLE(warnings);
-        if (!wanted.tracks()) {
-            out.writeBytes(in, infoAt, infoLength);
-            Packets.end(out, start);
-            return out;
-        }
         final ByteBuf kept = changesLength == 0 ? io.netty.buffer.Unpooled.EMPTY_BUFFER : allocator.buffer(changesLength);
         try {
-            keep(kept, wanted);
-            if (infoLength > 0 || kept.isReadable()) {
-                Packets.writeNumber(out, infoLength);
-                out.writeBytes(in, infoAt, infoLength);
+            if (wanted.tracks()) {
+                keep(kept, wanted);
+            }
+            if (info.isReadable() || kept.isReadable()) {
+                Packets.writeNumber(out, info.readableBytes());
+                out.writeBytes(info);
             }
             if (kept.isReadable()) {
                 out.setShortLE(statusAt, status);
                 Packets.writeNumber(out, kept.readableBytes());
                 out.writeBytes(kept);
             }
+        } catch (final IndexOutOfBoundsException e) {
+            out.release();
+            throw e;
         } finally {
             kept.release();
         }
@@ -130,7 +135,7 @@ public final class OkPacket {
         while (all.isReadable()) {
             final int from = all.readerIndex();
             final int type = all.readUnsignedByte();
-            final ByteBuf entry = all.readSlice((int) Packets.readNumber(all));
+            final ByteBuf entry = all.readSlice(Packets.length(all));
             if (wanted.takes(type, type == VARIABLE ? Packets.readText(entry) : "")) {
                 kept.writeBytes(all, from, all.readerIndex() - from);
             }

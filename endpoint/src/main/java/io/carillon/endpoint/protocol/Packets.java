@@ -4,6 +4,8 @@
 package io.carillon.endpoint.protocol;
 
 import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /** The layout that all packets share: length (24 bits), sequence number, payload; and numbers and texts within. */
@@ -31,6 +33,13 @@ public final class Packets {
     /** The payload is complete. */
     public static void end(final ByteBuf out, final int start) {
         out.setMediumLE(start, out.writerIndex() - start - HEADER_LENGTH);
+    }
+
+    /** A whole command that has nothing but a short text. */
+    public static byte[] command(final int type, final String text) {
+        final byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(HEADER_LENGTH + 1 + bytes.length).order(ByteOrder.LITTLE_ENDIAN).putInt(1 + bytes.length)
+            .put((byte) type).put(bytes).array();
     }
 
     /** Reads a number of one to nine bytes. A NULL, and what is none, is -1. */
@@ -70,7 +79,8 @@ public final class Packets {
         return bytes;
     }
 
-    private static int length(final ByteBuf in) {
+    /** Reads the length of what follows, which must be there. */
+    static int length(final ByteBuf in) {
         final long length = readNumber(in);
         if (length < 0 || length > in.readableBytes()) {
             throw new IndexOutOfBoundsException("a text of " + length + " bytes in " + in.readableBytes());

@@ -32,8 +32,8 @@ public final class ReplyReader {
         /** A statement was prepared; the number by which the client is to know it. */
         int prepared(int statement, int columns, int parameters);
 
-        /** The server waits for a file of the client's, or for its next word on a password. */
-        void awaitsClient();
+        /** The server waits for a file of the client's, or for its next word on a password, behind its packet {@code sequence}. */
+        void awaitsClient(int sequence);
 
         /** Bytes for the client, valid during the call. The first {@code bodyLength} of them are neither OK nor error. */
         void data(ByteBuf in, int index, int length, int bodyLength);
@@ -250,7 +250,7 @@ public final class ReplyReader {
                     end(in, packet, length);
                 } else {
                     pass(in, in.readerIndex(), 0);
-                    replies.awaitsClient();
+                    replies.awaitsClient(in.getUnsignedByte(packet + Packets.SEQUENCE_OFFSET));
                 }
             }
             default -> {
@@ -258,7 +258,7 @@ public final class ReplyReader {
                     end(in, packet, length);
                 } else if (first == LOCAL_FILE) {
                     pass(in, in.readerIndex(), 0);
-                    replies.awaitsClient();
+                    replies.awaitsClient(in.getUnsignedByte(packet + Packets.SEQUENCE_OFFSET));
                 } else {
                     remaining = Packets.readNumber(in.slice(payload, length));
                     part = Part.DEFINITIONS;

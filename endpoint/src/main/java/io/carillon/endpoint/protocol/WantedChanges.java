@@ -67,7 +67,8 @@ public final class WantedChanges {
 
     boolean takes(final int type, final String variable) {
         return switch (type) {
-            case TYPE_VARIABLE -> takesAll || variables.contains(variable.toLowerCase(Locale.ROOT));
+            // A driver that hears of redirect_url leaves the endpoint for a server.
+            case TYPE_VARIABLE -> !"redirect_url".equals(variable) && (takesAll || variables.contains(variable.toLowerCase(Locale.ROOT)));
             case TYPE_SCHEMA -> schema;
             case TYPE_UNNAMED -> unnamed;
             case TYPE_CHARACTERISTICS -> characteristics;

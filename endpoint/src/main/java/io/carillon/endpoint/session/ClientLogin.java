@@ -3,6 +3,7 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.cluster.Routing;
 import io.carillon.endpoint.link.ClientAddressReader;
 import io.carillon.endpoint.link.ServerLink;
 import io.carillon.endpoint.protocol.Capability;
@@ -13,15 +14,19 @@ import io.carillon.endpoint.protocol.OkPacket;
 import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.protocol.WantedChanges;
 import io.carillon.wsrep.ClusterMember;
+import io.carillon.wsrep.ClusterView;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +41,8 @@ import org.slf4j.LoggerFactory;
 final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerConnection.Login {
     private static final Logger LOG = LoggerFactory.getLogger(ClientLogin.class);
     private static final int PATIENCE_S = 10;
-    private static final int PACKET_MAX = 1 << 20;
+    private static final int LOOK_MS = 100;
+    private static final ErrorPacket BAD_HANDSHAKE = new ErrorPacket(ErrorPacket.HANDSHAKE, ErrorPacket.LINK_FAILURE, "Bad handshake");
     /** Makes a server ask for the password by the plugin of the account, with a scramble of its own. */
     static final String ASKS_ANEW = "carillon_asks_anew";
     private static final byte[] NONE = {};
@@ -49,8 +55,15 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
     private final @Nullable SslContext tls;
     private final ServerSearch search;
     private @Nullable ServerConnection server;
-    /** Whose greeting the client got, and answers. */
-    private @Nullable ServerConnection greeter;
+    private @Nullable Greeting serverGreeting;
+    /** Whose greeting or question the client got last. */
+    private @Nullable ServerConnection asker;
+    /** The client has not answered that yet. */
+    private boolean isAsked;
+    private Transport transport;
+    /** It counts among the long logins of {@link ClientLimits}. */
+    private boolean isLong;
+    private byte[] firstScramble = NONE;
     /** Bytes of the client's so far. */
     private long received;
     private @Nullable ByteBuf bytes;
@@ -58,12 +71,15 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
     private byte[] scramble = NONE;
     private byte[] proof = NONE;
     private String plugin = "";
+    /** The number of the connection that the client was told. */
+    private int announced;
     private int clientSequence;
     private int serverSequence;
     private boolean isGreeted;
     private boolean isEnded;
     /** Ends a client that does not answer the greeting. */
     private @Nullable ScheduledFuture<?> ends;
+    private @Nullable ScheduledFuture<?> looks;
 
     /** {@code header} tells the server the client's address. */
     ClientLogin(final ClientSessions sessions, final Channel channel, final String client, final byte[] header, final boolean readsOnly,
@@ -74,12 +90,24 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         this.header = header;
         this.readsOnly = readsOnly;
         this.tls = tls;
+        transport = channel.localAddress() instanceof DomainSocketAddress ? Transport.UNIX_SOCKET : Transport.CLEAR;
         search = new ServerSearch(sessions.cluster(), channel.eventLoop(),
             view -> readsOnly ? sessions.reader(view) : sessions.writer(view), sessions.settings().holdMs());
     }
 
     void begin() {
+        limit(sessions.settings().holdMs() + TimeUnit.SECONDS.toMillis(PATIENCE_S), "No server of the cluster greets");
+        looks = channel.eventLoop().scheduleWithFixedDelay(this::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
         connect();
+    }
+
+    /** A server that stands still keeps its connections. */
+    private void look() {
+        final ServerConnection present = server;
+        final ClusterView view = sessions.cluster().view();
+        if (present != null && Routing.isLost(view, present.member.session())) {
+            present.end("it has left the cluster");
+        }
     }
 
     private void connect() {
@@ -135,7 +163,7 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         } else if (first == ErrorPacket.HEADER) {
             refused(from, in, payload);
         } else if (first == OkPacket.HEADER) {
-            accepted(from, in, payload);
+            accepted(from, payload);
         } else {
             if (first == OkPacket.END_HEADER && payload.readableBytes() > 1) {
                 payload.skipBytes(1);
@@ -144,15 +172,26 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
                 payload.readBytes(scramble);
             }
             toClient(in);
+            if (isFastPath(payload)) {
+                clientSequence++;
+            } else {
+                ask(from);
+            }
         }
+    }
+
+    /** By that, {@code caching_sha2_password} says that an OK follows. */
+    private boolean isFastPath(final ByteBuf payload) {
+        return "caching_sha2_password".equals(plugin) && payload.writerIndex() <= 2 && payload.getByte(payload.writerIndex() - 1) == 3;
     }
 
     private void greet(final ServerConnection from, final ByteBuf in, final ByteBuf payload) {
         final Greeting greeting = Greeting.read(payload);
         from.id = greeting.connection();
+        serverGreeting = greeting;
         if (isGreeted) {
             final LoginPacket before = login;
-            if (before != null) {
+            if (before != null && !isAsked) {
                 // The client's answer was made for another server's scramble.
                 sendLogin(from, before, ASKS_ANEW, NONE);
             }
@@ -160,17 +199,29 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
             return;
         }
         isGreeted = true;
-        greeter = from;
+        firstScramble = greeting.scramble();
+        announced = greeting.connection();
         scramble = greeting.scramble();
         final ByteBuf offered = channel.alloc().buffer(in.readableBytes()).writeBytes(in);
         final int capabilities = greeting.capabilities() & ~Capability.NOT_OFFERED & ~Capability.SSL;
         Greeting.offer(offered, tls == null ? capabilities : capabilities | Capability.SSL,
             greeting.extendedCapabilities() & Capability.EXTENDED_OFFERED);
         channel.writeAndFlush(offered);
-        final ScheduledFuture<?> patience = channel.eventLoop().schedule(() -> refuse(ErrorPacket.HANDSHAKE, "08S01",
-            "No login within " + PATIENCE_S + " seconds"), PATIENCE_S, TimeUnit.SECONDS);
-        channel.closeFuture().addListener(closed -> patience.cancel(false));
-        ends = patience;
+        limit(TimeUnit.SECONDS.toMillis(PATIENCE_S), "No login within " + PATIENCE_S + " seconds");
+        ask(from);
+    }
+
+    private void ask(final ServerConnection by) {
+        asker = by;
+        isAsked = true;
+        readAnswer();
+    }
+
+    private void limit(final long ms, final String why) {
+        if (ends != null) {
+            ends.cancel(false);
+        }
+        ends = channel.eventLoop().schedule(() -> refuse(ErrorPacket.HANDSHAKE, ErrorPacket.LINK_FAILURE, why), ms, TimeUnit.MILLISECONDS);
     }
 
     private void toClient(final ByteBuf in) {
@@ -190,20 +241,51 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         end();
     }
 
-    private void accepted(final ServerConnection from, final ByteBuf in, final ByteBuf payload) {
+    private void accepted(final ServerConnection from, final ByteBuf payload) {
         final LoginPacket accepted = login;
         if (accepted == null) {
             throw new IndexOutOfBoundsException("an OK before a login");
         }
+        final OkPacket ok = new OkPacket();
+        ok.read(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(payload)), 0, payload.readableBytes());
+        final boolean isNative = plugin.isEmpty() || Credentials.NATIVE.equals(plugin);
+        final Credentials credentials = new Credentials(accepted, transport, scramble, isNative ? proof : NONE, isNative);
+        new Admission(from, credentials, this).judgeTransport(credentials, refusal -> {
+            if (refusal == null) {
+                lookAtAccount(from, credentials, ok);
+            } else {
+                refuse(refusal);
+            }
+        });
+    }
+
+    private void lookAtAccount(final ServerConnection from, final Credentials credentials, final OkPacket ok) {
+        final CertificateProof certificate = proof.length == 0 ? null : CertificateProof.of(channel);
+        if (!from.mapsSystemUsers && certificate == null) {
+            admit(from, credentials, ok, NONE);
+            return;
+        }
+        Admission.readAccount(from, account -> {
+            final ErrorPacket refusal = from.mapsSystemUsers ? Admission.refusal(credentials.login.userName(), account) : null;
+            if (refusal == null) {
+                admit(from, credentials, ok, certificate == null || account == null ? NONE
+                    : certificate.text(account, plugin, credentials, firstScramble));
+            } else {
+                refuse(refusal);
+            }
+        });
+    }
+
+    private void admit(final ServerConnection from, final Credentials credentials, final OkPacket ok, final byte[] text) {
+        if (isEnded) {
+            return;
+        }
         isEnded = true;
         stopWaiting();
-        final OkPacket ok = new OkPacket();
-        ok.read(in, in.readerIndex() + Packets.HEADER_LENGTH, payload.readableBytes());
-        final WantedChanges wanted = new WantedChanges((accepted.capabilities() & Capability.SESSION_TRACK) != 0);
-        channel.write(ok.encode(channel.alloc(), clientSequence + 1, wanted));
-        final boolean isNative = plugin.isEmpty() || Credentials.NATIVE.equals(plugin);
-        final ClientSession session = new ClientSession(sessions, channel, client, header, readsOnly,
-            new Credentials(accepted, scramble, isNative ? proof : NONE, isNative), from, ok.status());
+        final WantedChanges wanted = new WantedChanges((credentials.login.capabilities() & Capability.SESSION_TRACK) != 0);
+        channel.write(ok.encode(channel.alloc(), clientSequence + 1, wanted, Unpooled.wrappedBuffer(text)));
+        final ClientSession session = new ClientSession(sessions, channel, client, header, readsOnly, credentials, from, announced,
+            ok.status());
         sessions.count(SessionFigure.LOGINS);
         session.begin();
         channel.pipeline().replace(this, "session", session);
@@ -212,6 +294,7 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         bytes = null;
         if (rest != null) {
             session.channelRead(channel.pipeline().context(session), rest);
+            channel.pipeline().fireChannelReadComplete();
         }
     }
 
@@ -220,66 +303,69 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
     @Override
     public void channelRead(final ChannelHandlerContext context, final Object message) {
         final ByteBuf in = (ByteBuf) message;
-        received += in.readableBytes();
-        ByteBuf all = bytes;
-        if (all == null) {
-            all = in;
-        } else {
-            all.writeBytes(in);
+        try {
+            received += in.readableBytes();
+            if (isEnded) {
+                return;
+            }
+            isLong = isLong || received > ClientLimits.LOGIN_USUAL && sessions.limits().beginLongLogin();
+            if (received > (isLong ? ClientLimits.LOGIN_MAX : ClientLimits.LOGIN_USUAL)) {
+                refuse(isLong ? BAD_HANDSHAKE : new ErrorPacket(ErrorPacket.TOO_MANY_CONNECTIONS, "08004", "Too many long logins at once"));
+                return;
+            }
+            bytes = (bytes == null ? context.alloc().buffer(in.readableBytes()) : bytes).writeBytes(in);
+        } finally {
             in.release();
         }
-        bytes = all;
+        readAnswer();
+    }
+
+    /** Takes one packet, if one was asked for. What a client sends ahead waits: no server gets it unseen. */
+    private void readAnswer() {
+        final ByteBuf all = bytes;
+        if (isEnded || !isAsked || all == null || all.readableBytes() < Packets.HEADER_LENGTH) {
+            return;
+        }
+        final int length = Packets.HEADER_LENGTH + Packets.payloadLength(all, all.readerIndex());
         try {
-            while (!isEnded && all.readableBytes() >= Packets.HEADER_LENGTH) {
-                final int length = Packets.HEADER_LENGTH + Packets.payloadLength(all, all.readerIndex());
-                if (length > PACKET_MAX || received > PACKET_MAX) {
-                    refuse(ErrorPacket.HANDSHAKE, "08S01", "Bad handshake");
-                    break;
-                }
-                if (all.readableBytes() < length) {
-                    break;
-                }
-                if (packet(context, all.readSlice(length))) {
-                    bytes = null;
-                    final ByteBuf encrypted = all;
-                    context.pipeline().fireChannelRead(encrypted);
-                    return;
-                }
+            if (length > ClientLimits.LOGIN_MAX) {
+                refuse(BAD_HANDSHAKE);
+            } else if (all.readableBytes() >= length && packet(all.readSlice(length))) {
+                bytes = null;
+                channel.pipeline().fireChannelRead(all);
             }
         } catch (final IndexOutOfBoundsException e) {
-            refuse(ErrorPacket.HANDSHAKE, "08S01", "Bad handshake");
-        }
-        if (isEnded || !all.isReadable()) {
-            if (bytes == all) {
-                bytes = null;
-                all.release();
-            }
-        } else if (all == in) {
-            bytes = context.alloc().buffer(Math.max(256, all.readableBytes())).writeBytes(all);
-            all.release();
+            refuse(BAD_HANDSHAKE);
         }
     }
 
     /** True: what follows is encrypted. */
-    private boolean packet(final ChannelHandlerContext context, final ByteBuf in) {
+    private boolean packet(final ByteBuf in) {
         clientSequence = in.getUnsignedByte(in.readerIndex() + Packets.SEQUENCE_OFFSET);
         in.skipBytes(Packets.HEADER_LENGTH);
         if (login == null) {
             if (in.readableBytes() == LoginPacket.TLS_REQUEST_LENGTH && (in.getIntLE(in.readerIndex()) & Capability.SSL) != 0) {
-                if (tls == null) {
+                if (tls == null || transport == Transport.TLS) {
                     refuse(ErrorPacket.HANDSHAKE, "08S01", "TLS was not offered");
                     return false;
                 }
-                context.pipeline().addFirst("tls", tls.newHandler(channel.alloc()));
+                transport = Transport.TLS;
+                channel.pipeline().addFirst("tls", tls.newHandler(channel.alloc()));
                 return true;
             }
             first(in);
             return false;
         }
+        isAsked = false;
         proof = new byte[in.readableBytes()];
         in.getBytes(in.readerIndex(), proof);
         final ServerConnection present = server;
-        if (present != null && !present.isClosed()) {
+        if (present == null || present.isClosed() || present.id == 0) {
+            return false; // the next server asks anew
+        }
+        if (present != asker) {
+            sendLogin(present, login, ASKS_ANEW, NONE);
+        } else {
             final ByteBuf out = channel.alloc().buffer(Packets.HEADER_LENGTH + in.readableBytes());
             final int start = Packets.begin(out, serverSequence + 1);
             out.writeBytes(in);
@@ -292,32 +378,32 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
 
     private void first(final ByteBuf in) {
         if (in.readableBytes() < LoginPacket.TLS_REQUEST_LENGTH || (in.getIntLE(in.readerIndex()) & Capability.PROTOCOL_41) == 0) {
-            refuse(ErrorPacket.HANDSHAKE, "08S01", "Bad handshake");
+            refuse(BAD_HANDSHAKE);
             return;
         }
-        final LoginPacket first = LoginPacket.read(in);
-        if (!sessions.mayLogIn(first.userName())) {
-            // Servers take this name from the endpoint's process without a password.
-            refuse(ErrorPacket.ACCESS_DENIED, "28000", "Access denied for user '" + first.userName() + "' through the endpoint");
+        final LoginPacket first = LoginPacket.read(in).asOffered();
+        if (Admission.namesEndpoint(first, sessions)) {
+            refuse(Admission.denied(first.userName(), ""));
             return;
         }
         login = first;
+        isAsked = false;
         proof = first.proof();
         plugin = first.plugin();
         final ServerConnection present = server;
         if (present != null && !present.isClosed() && present.id != 0) {
-            final boolean isAnswer = present == greeter;
+            final boolean isAnswer = present == asker;
             sendLogin(present, first, isAnswer ? first.plugin() : ASKS_ANEW, isAnswer ? first.proof() : NONE);
         }
     }
 
     private void sendLogin(final ServerConnection to, final LoginPacket from, final String byPlugin, final byte[] withProof) {
-        if (header.length > 0) {
-            to.link().write(Unpooled.wrappedBuffer(header));
-        }
-        final int capabilities = from.capabilities() & ~Capability.SSL | Capability.SESSION_TRACK;
-        to.link().write(from.with(capabilities, byPlugin, withProof, from.database()).encode(channel.alloc(), 1));
-        to.link().flush();
+        ServerLogin.send(to, Objects.requireNonNull(serverGreeting), header,
+            from.with(from.capabilities(), byPlugin, withProof, from.database()), transport);
+    }
+
+    private void refuse(final ErrorPacket error) {
+        refuse(error.code(), error.state(), error.message());
     }
 
     private void refuse(final int code, final String state, final String why) {
@@ -340,6 +426,13 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
     }
 
     private void stopWaiting() {
+        if (isLong) {
+            isLong = false;
+            sessions.limits().endLongLogin();
+        }
+        if (looks != null) {
+            looks.cancel(false);
+        }
         if (ends != null) {
             ends.cancel(false);
         }

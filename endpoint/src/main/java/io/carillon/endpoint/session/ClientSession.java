@@ -8,6 +8,7 @@ import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.CommandReader;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;
+import io.carillon.endpoint.protocol.MalformedPacketException;
 import io.carillon.endpoint.protocol.OkPacket;
 import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.protocol.ReplyReader;
@@ -45,12 +46,13 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     private final WantedChanges wanted;
     private final SessionState state;
     private final PreparedStatements statements = new PreparedStatements();
+    private final Kills kills = new Kills(this);
     private final TransactionJournal journal;
     private final CommandReader reader;
     private final WaitingCommands waiting = new WaitingCommands();
     private volatile Credentials credentials;
     private @Nullable UserChange userChange; // under way
-    private @Nullable ServerConnection server;
+    private volatile @Nullable ServerConnection server;
     private @Nullable ServerConnection next; // the one that is to become it
     private @Nullable Consumer<String> nextLost;
     private int status; // bits as of the last answer
@@ -66,7 +68,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     private final SessionActivity activity;
 
     ClientSession(final ClientSessions sessions, final Channel channel, final String client, final byte[] header, final boolean readsOnly,
-        final Credentials credentials, final ServerConnection server, final int status) {
+        final Credentials credentials, final ServerConnection server, final int id, final int status) {
         this.sessions = sessions;
         this.channel = channel;
         this.client = client;
@@ -75,7 +77,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         this.credentials = credentials;
         this.server = server;
         this.status = status;
-        id = server.id;
+        this.id = id;
         activity = new SessionActivity(server.member.name());
         wanted = new WantedChanges((credentials.login.capabilities() & Capability.SESSION_TRACK) != 0);
         state = new SessionState(wanted);
@@ -324,6 +326,8 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
                 sessions.count(SessionFigure.BYTES_IN, in.readableBytes());
                 reader.read(in);
             }
+        } catch (final MalformedPacketException e) {
+            end("its client sent " + e.getMessage());
         } finally {
             if (isEnded) {
                 reader.release(); // it may have kept the beginning of a command since
@@ -415,7 +419,12 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
             bytes = userChange.forServer(bytes, channel.alloc());
         }
         final ServerConnection present = server;
-        final PreparedStatements.Statement statement = CommandType.namesStatement(type) ? statements.of(bytes, present) : null;
+        final PreparedStatement statement = CommandType.namesStatement(type) ? statements.of(bytes, present) : null;
+        if (statement != null && type == CommandType.STMT_CLOSE) {
+            bytes.release();
+            statements.close(statement, journal);
+            return;
+        }
         final Command command = describe(type, bytes, isLast, statement);
         final ErrorPacket error = owed;
         if (error != null && CommandType.isAnswered(type) && type != CommandType.PING) {
@@ -431,31 +440,20 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
             new Failover(this, null, List.of()).begin();
             return;
         }
-        final Runnable detour = route.detour(command, present);
+        final Runnable detour = Kills.isKill(command) ? kills.detour(command, present) : route.detour(command, present);
         if (detour != null) {
             waiting.putBack(bytes, isLast);
             detour.run();
-        } else if (statement != null && statement.server != present) {
-            elsewhere(type, statement, bytes, isLast);
+        } else if (statement != null && !statement.isKnownAt(present)) {
+            waiting.putBack(bytes, isLast);
+            new Preparation(this).prepareFirst(statement);
         } else {
             send(command, statement, bytes, present);
         }
     }
 
-    /** A statement that the present server does not know yet. */
-    private void elsewhere(final int type, final PreparedStatements.Statement statement, final ByteBuf bytes, final boolean isLast) {
-        if (type == CommandType.STMT_CLOSE) {
-            statements.remove(statement);
-            bytes.release();
-            return;
-        }
-        waiting.putBack(bytes, isLast);
-        hold("prepares a statement again");
-        new Preparation(this).prepare(statement, this::resume);
-    }
-
     private Command describe(final int type, final ByteBuf bytes, final boolean isLast,
-        final PreparedStatements.@Nullable Statement statement) {
+        final @Nullable PreparedStatement statement) {
         final byte[] packet = isLast ? new byte[bytes.readableBytes()] : null;
         if (packet != null) {
             bytes.getBytes(bytes.readerIndex(), packet);
@@ -473,32 +471,19 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         return new Command(type, packet, traits, null);
     }
 
-    private void send(final Command command, final PreparedStatements.@Nullable Statement statement, final ByteBuf bytes,
+    private void send(final Command command, final @Nullable PreparedStatement statement, final ByteBuf bytes,
         final ServerConnection present) {
         sessions.count(SessionFigure.STATEMENTS);
-        @Nullable ByteBuf out = bytes;
-        if (statement != null) {
-            command.lacksValues = statement.isPinned;
-            switch (command.type) {
-                case CommandType.STMT_CLOSE -> statements.remove(statement);
-                case CommandType.STMT_SEND_LONG_DATA -> statement.isPinned = true;
-                case CommandType.STMT_RESET -> statement.isPinned = false;
-                default -> {
-                }
-            }
-            out = PreparedStatements.forServer(statement, bytes, channel.alloc());
-        }
-        if (command.has(SqlTraits.KILL)) {
-            out = Kills.forServer(this, present, out, status);
-            if (out == null) {
-                return;
-            }
-        }
+        final ByteBuf out = CommandType.namesStatement(command.type) ? statements.send(command, statement, bytes, present) : bytes;
         if (!isInTransaction()) {
             present.await(sessions.neededAt(present.member));
         }
         activity.statement();
-        present.send(command, out);
+        if (Kills.isKill(command)) {
+            kills.send(command, out, present);
+        } else {
+            present.send(command, out);
+        }
     }
 
     /** Tells whether another server could take over from {@code present} at this moment. */
@@ -542,7 +527,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     @Override
     public @Nullable ByteBuf ok(final Command command, final OkPacket ok, final int sequence) {
         ok.tell(state);
-        return ok.isPlain(wanted.tracks()) ? null : ok.encode(channel.alloc(), sequence, wanted);
+        return ok.isPlain() ? null : ok.encode(channel.alloc(), sequence, wanted);
     }
 
     @Override
@@ -559,17 +544,15 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
 
     @Override
     public int prepared(final Command command, final int statement, final int columns, final int parameters) {
-        final int number = statements.add(command, server(), statement, parameters);
-        statements.name(server().open());
-        return number;
+        return statements.add(command, Preparation.schema(this), server(), statement, parameters);
     }
 
     @Override
-    public void awaitsClient(final Command command) {
+    public void awaitsClient(final Command command, final int sequence) {
         if (command.type == CommandType.CHANGE_USER) {
-            reader.awaitAnswer();
+            reader.awaitAnswer(sequence);
         } else {
-            reader.awaitFile();
+            reader.awaitFile(sequence);
         }
     }
 
@@ -618,12 +601,12 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         if (command.errorCode == 0) {
             state.done(command);
             insertId = command.isStatement() && command.insertId != 0 ? command.insertId : insertId;
-            changed(command);
             if (command.isStatement() && command.has(SqlTraits.BEGIN | SqlTraits.COMMIT | SqlTraits.ROLLBACK)) {
                 journal.clear(); // the next transaction may be open already, and this one must not be repeated with it
             }
         }
-        statements.answered(command);
+        changed(command);
+        statements.answered(command, isInTransaction());
         if (!isInTransaction()) {
             journal.clear();
         } else if (mayHaveCommitted && (command.errorCode != 0 || command.has(SqlTraits.IMPLICIT_COMMIT))
@@ -668,20 +651,22 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         return its != null ? its : credentials.isReusable() ? "" : "login by another way than " + Credentials.NATIVE;
     }
 
-    /** Commands that change the session itself. */
+    /** Commands that change the session itself. A server resets it even where it refuses the other user. */
     private void changed(final Command command) {
-        if (command.type == CommandType.RESET_CONNECTION || command.type == CommandType.CHANGE_USER) {
+        if (command.type == CommandType.RESET_CONNECTION && command.errorCode == 0 || command.type == CommandType.CHANGE_USER) {
             state.reset();
             route.spare().close();
             statements.clear();
+            transactionEnded();
             insertId = 0;
             final UserChange change = userChange;
-            if (command.type == CommandType.CHANGE_USER && change != null) {
+            if (command.type == CommandType.CHANGE_USER && change != null && command.errorCode == 0) {
                 credentials.forget();
                 credentials = change.credentials();
                 state.forgetSchema();
-                userChange = null;
+                change.admit(this);
             }
+            userChange = command.type == CommandType.CHANGE_USER ? null : change;
             server().query(SessionState.TRACK, done -> { });
         }
     }

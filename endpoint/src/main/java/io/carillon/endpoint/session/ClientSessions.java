@@ -39,6 +39,8 @@ public final class ClientSessions {
     private final Supplier<@Nullable SslContext> tls;
     private final SystemQueries queries;
     private final AccountSecrets secrets;
+    private final ClientLimits limits;
+    private final SessionDirectory directory;
     private final AcknowledgedWrites writes = new AcknowledgedWrites();
     private final LoginQueue logins = new LoginQueue();
     private final SessionLog log = new SessionLog();
@@ -54,6 +56,8 @@ public final class ClientSessions {
         this.cluster = cluster;
         this.links = links;
         this.tls = tls;
+        limits = new ClientLimits(settings.connectionsMax());
+        directory = new SessionDirectory(open, cluster, links);
         queries = new SystemQueries(links, settings.systemUser());
         secrets = new AccountSecrets(queries);
         for (final SessionFigure figure : SessionFigure.values()) {
@@ -67,7 +71,7 @@ public final class ClientSessions {
      * {@code readsOnly}: it came to the port for reads.
      */
     public void begin(final Channel channel, final InetSocketAddress client, final boolean readsOnly) {
-        if (isDraining || figure(SessionFigure.CLIENTS) >= settings.connectionsMax()) {
+        if (isDraining || !limits.admit(channel)) {
             count(SessionFigure.LOGINS_REFUSED);
             channel.writeAndFlush(new ErrorPacket(ErrorPacket.TOO_MANY_CONNECTIONS, "", isDraining ? "This endpoint ends"
                 : "Too many connections").encode(channel.alloc(), 0)).addListener(ChannelFutureListener.CLOSE);
@@ -127,6 +131,11 @@ public final class ClientSessions {
         return false;
     }
 
+    /** Tells another endpoint which sessions here have that number. */
+    public List<String> numbered(final String number) {
+        return directory.here(Long.parseLong(number)).stream().map(SessionNumber::line).toList();
+    }
+
     // ---- for the sessions
 
     SessionSettings settings() {
@@ -181,9 +190,12 @@ public final class ClientSessions {
         return !user.replace("'", "").equalsIgnoreCase(settings.systemUser());
     }
 
-    /** Sessions whose clients know that number of a connection. */
-    List<ClientSession> known(final long id) {
-        return open.stream().filter(session -> Integer.toUnsignedLong(session.id()) == id).toList();
+    ClientLimits limits() {
+        return limits;
+    }
+
+    SessionDirectory directory() {
+        return directory;
     }
 
     /** Whose server takes a session that may write. */
@@ -203,6 +215,7 @@ public final class ClientSessions {
     }
 
     void closed(final ClientSession session) {
+        directory.ended(session);
         open.remove(session);
     }
 

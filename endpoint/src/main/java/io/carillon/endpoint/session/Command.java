@@ -4,6 +4,7 @@
 package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.SqlTraits;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -38,6 +39,13 @@ final class Command {
     boolean isBegun;
     /** Some values of this execution were sent ahead of it, and are not kept. */
     boolean lacksValues;
+    /** The prepared statement that it names, and the types that hold for its values. */
+    @Nullable PreparedStatement statement;
+    byte @Nullable [] types;
+    /** It names what a command before it prepares, which has no answer yet. */
+    boolean namesNext;
+    /** The error of an internal command. Of the client's: why its server lacks the statement that it names. */
+    @Nullable ErrorPacket refusal;
     /** Times that it was repeated. */
     int attempts;
 
@@ -66,6 +74,9 @@ final class Command {
     Command again() {
         final Command next = new Command(type, packet, traits, internal);
         next.attempts = attempts + 1;
+        next.statement = statement;
+        next.types = types;
+        next.namesNext = namesNext;
         next.sentAfter = sentAfter;
         next.sentTo = sentTo;
         next.given = given;

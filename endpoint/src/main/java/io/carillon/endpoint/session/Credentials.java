@@ -19,6 +19,7 @@ final class Credentials {
     private static final int HASH_LENGTH = 20;
 
     final LoginPacket login;
+    final Transport transport;
     private final byte[] scramble;
     private final byte[] proof;
     private final boolean isNative;
@@ -28,7 +29,8 @@ final class Credentials {
      * {@code proof} is what the client made of the password with {@code scramble}, by {@link #NATIVE} if {@code isNative}; empty: there is
      * no password.
      */
-    Credentials(final LoginPacket login, final byte[] scramble, final byte[] proof, final boolean isNative) {
+    Credentials(final LoginPacket login, final Transport transport, final byte[] scramble, final byte[] proof, final boolean isNative) {
+        this.transport = transport;
         this.isNative = isNative;
         this.login = login;
         this.scramble = scramble.clone();
@@ -55,6 +57,14 @@ final class Credentials {
         if (fits) {
             secret = candidate;
         }
+        return fits;
+    }
+
+    /** Tells whether {@code stored} is the hash of the client's password, and keeps nothing of it. */
+    boolean fits(final byte[] stored) {
+        final Credentials trial = new Credentials(login, transport, scramble, proof, isNative);
+        final boolean fits = trial.accept(stored);
+        trial.forget();
         return fits;
     }
 

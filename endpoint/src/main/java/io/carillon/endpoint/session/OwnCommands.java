@@ -29,7 +29,7 @@ abstract class OwnCommands implements ServerConnection.Client {
     }
 
     @Override
-    public void awaitsClient(final Command command) {
+    public void awaitsClient(final Command command, final int sequence) {
         throw none();
     }
 

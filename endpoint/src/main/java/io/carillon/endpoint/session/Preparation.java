@@ -4,10 +4,13 @@
 package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.protocol.ErrorPacket;
+import io.carillon.endpoint.protocol.Packets;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> the client's event loop.
  */
 final class Preparation {
+    private static final int NO_SCHEMA = 1046;
+
     private final ClientSession session;
 
     Preparation(final ClientSession session) {
@@ -29,51 +34,99 @@ final class Preparation {
             session.end("a command that was not kept cannot be repeated");
             return null;
         }
-        final ByteBufAllocator memory = session.channel().alloc();
-        final ByteBuf bytes = memory.buffer(packet.length).writeBytes(packet);
-        final PreparedStatements.Statement statement = CommandType.namesStatement(command.type) ? session.statements().of(bytes, present)
-            : null;
-        return statement == null || statement.server != present ? bytes : PreparedStatements.forServer(statement, bytes, memory);
+        final ByteBuf bytes = session.channel().alloc().buffer(packet.length).writeBytes(packet);
+        return CommandType.namesStatement(command.type) ? session.statements().forServer(command, bytes, present) : bytes;
     }
 
     /** Prepares what {@code commands} execute; {@code then} runs when it is done. */
     void prepareFor(final List<Command> commands, final Runnable then) {
-        boolean prepares = false;
-        for (final Command command : commands) {
-            final byte[] packet = command.packet;
-            prepares |= command.type == CommandType.STMT_PREPARE;
-            if (packet != null && CommandType.namesStatement(command.type)) {
-                final ByteBuf bytes = Unpooled.wrappedBuffer(packet);
-                // What was prepared last is, for some, what a command before them prepares.
-                final PreparedStatements.Statement statement = prepares && PreparedStatements.namesLast(bytes) ? null
-                    : session.statements().of(bytes, null);
-                if (statement != null && statement.server != session.server()) {
-                    prepare(statement, () -> prepareFor(commands, then));
-                    return;
-                }
+        prepareFrom(commands, 0, then);
+    }
+
+    private void prepareFrom(final List<Command> commands, final int first, final Runnable then) {
+        for (int nth = first; nth < commands.size(); nth++) {
+            final PreparedStatement statement = commands.get(nth).statement;
+            if (statement != null && !statement.isKnownAt(session.server())) {
+                final int next = nth + 1;
+                prepare(statement, () -> prepareFrom(commands, next, then));
+                return;
             }
         }
         then.run();
     }
 
-    /** Prepares one. Where that fails, the session ends. */
-    void prepare(final PreparedStatements.Statement statement, final Runnable then) {
+    /** The default schema of a session; empty: none. */
+    static String schema(final ClientSession session) {
+        final String changed = session.state().schema();
+        return changed != null ? changed : new String(session.credentials().login.database(), StandardCharsets.UTF_8);
+    }
+
+    /** The client's commands wait until {@code statement} is prepared. */
+    void prepareFirst(final PreparedStatement statement) {
+        final int turn = session.hold("prepares a statement again");
+        prepare(statement, () -> {
+            if (session.isTurn(turn)) {
+                session.resume();
+            }
+        });
+    }
+
+    /** Prepares one, in its own schema. Where that fails, the statement keeps the error for the client. */
+    private void prepare(final PreparedStatement statement, final Runnable then) {
         final byte[] packet = statement.prepare.packet;
         if (packet == null) {
             session.end("a statement of more than 1 MiB cannot be prepared again");
             return;
         }
         final ServerConnection present = session.server();
-        present.send(new Command(CommandType.STMT_PREPARE, null, 0, done -> {
-            if (done.errorCode != 0) {
-                session.end("a prepared statement is refused by " + present.member.name() + " with error " + done.errorCode);
-                return;
-            }
-            statement.server = present;
-            statement.serverNumber = (int) done.insertId;
-            statement.lacksTypes = true;
+        if (present.open().stream().anyMatch(command -> command.internal == null)) {
+            present.ping(done -> prepare(statement, then)); // what is not answered yet may change the schema
+            return;
+        }
+        final String schema = schema(session);
+        if (statement.schema.isEmpty() || statement.schema.equals(schema)) {
+            prepareHere(statement, packet, present, then);
+        } else if (schema.isEmpty()) { // no command leads back to that
+            statement.refused(present, new ErrorPacket(NO_SCHEMA, "3D000", "No database selected"));
             then.run();
-        }), session.channel().alloc().buffer(packet.length).writeBytes(packet));
+        } else {
+            use(present, statement.schema, used -> {
+                if (used.refusal == null) {
+                    prepareHere(statement, packet, present, () -> goBack(present, schema, then));
+                } else {
+                    statement.refused(present, used.refusal);
+                    then.run();
+                }
+            });
+        }
+    }
+
+    private void prepareHere(final PreparedStatement statement, final byte[] packet, final ServerConnection present, final Runnable then) {
+        session.statements().renumbered();
+        present.send(new Command(CommandType.STMT_PREPARE, null, 0, done -> {
+            if (done.refusal == null) {
+                statement.prepared(present, (int) done.insertId);
+            } else {
+                statement.refused(present, done.refusal);
+            }
+            then.run();
+        }), Unpooled.wrappedBuffer(packet));
+        present.link().flush();
+    }
+
+    private void goBack(final ServerConnection present, final String schema, final Runnable then) {
+        use(present, schema, done -> {
+            if (done.errorCode == 0) {
+                then.run();
+            } else {
+                present.end("it refuses the session's schema with error " + done.errorCode);
+            }
+        });
+    }
+
+    private static void use(final ServerConnection present, final String schema, final Consumer<Command> answered) {
+        present.send(new Command(CommandType.INIT_DB, null, 0, answered),
+            Unpooled.wrappedBuffer(Packets.command(CommandType.INIT_DB, schema)));
         present.link().flush();
     }
 }

@@ -6,10 +6,12 @@ package io.carillon.endpoint.session;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.protocol.ServerStatus;
+import io.carillon.endpoint.protocol.SqlTraits;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -19,179 +21,158 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> the client's event loop.
  */
 final class PreparedStatements {
-    /** Behind the header: type and number of the statement, flags, count. */
-    private static final int EXECUTE_VALUES = Packets.HEADER_LENGTH + 10;
     static final int NUMBER_OFFSET = Packets.HEADER_LENGTH + 1;
+    /** No server gives a statement this number. */
+    static final int NO_NUMBER = 0;
+    private static final int CLOSED_BYTES_MAX = 1 << 20;
 
-    /** One statement. */
-    static final class Statement {
-        /** The command that prepared it. */
-        final Command prepare;
-        /** The number that the client knows. */
-        final int number;
-        final int parameters;
-        /** Its number at {@link #server}. */
-        int serverNumber;
-        @Nullable ServerConnection server;
-        /** Types of the last execution's values: later ones may leave them out. */
-        byte @Nullable [] types;
-        /** The server has not seen the types. */
-        boolean lacksTypes;
-        /** Values were sent ahead, or rows are left at the server. */
-        boolean isPinned;
-
-        Statement(final Command prepare, final int number, final int parameters) {
-            this.prepare = prepare;
-            this.number = number;
-            this.parameters = parameters;
-        }
-    }
-
-    private Map<Integer, Statement> all = Map.of();
+    private Map<Integer, PreparedStatement> all = Map.of();
+    /** Closed within the open transaction, whose replay prepares them once more. */
+    private final List<PreparedStatement> closed = new ArrayList<>(0);
+    private int closedBytes;
+    /** Values were sent ahead for them, or their rows are left at the server. */
+    private final List<PreparedStatement> pinned = new ArrayList<>(0);
+    /** Values were sent ahead for a statement that has no number yet. */
+    private boolean isNextPinned;
     private int last;
-    private int numbers;
+    private int highest;
+    /** A number that the client does not know may be a statement's at the server. */
+    private boolean isRenumbered;
 
-    /** A server prepared what {@code prepare} says; the number for the client. */
-    int add(final Command prepare, final ServerConnection server, final int serverNumber, final int parameters) {
+    /** A server prepared what {@code prepare} says, in {@code schema}; the number for the client. */
+    int add(final Command prepare, final String schema, final ServerConnection server, final int serverNumber, final int parameters) {
         if (all.isEmpty()) {
             all = new HashMap<>(4);
         }
-        numbers = Math.max(numbers + 1, serverNumber);
-        final int number = all.containsKey(serverNumber) ? numbers : serverNumber;
-        final Statement statement = new Statement(prepare, number, parameters);
-        statement.serverNumber = serverNumber;
-        statement.server = server;
-        all.put(number, statement);
-        last = number;
-        return number;
+        do {
+            highest = Math.max(highest % Integer.MAX_VALUE + 1, serverNumber);
+        } while (all.containsKey(highest));
+        last = highest;
+        isRenumbered |= last != serverNumber;
+        final PreparedStatement statement = new PreparedStatement(prepare, schema, last, parameters);
+        statement.prepared(server, serverNumber);
+        all.put(last, statement);
+        pin(statement, isNextPinned);
+        name(statement, server);
+        return last;
+    }
+
+    /** Commands that were sent behind the one that prepared {@code statement} did not know its number. */
+    private void name(final PreparedStatement statement, final ServerConnection server) {
+        for (final Command command : server.open()) {
+            if (command.type == CommandType.STMT_PREPARE && command != statement.prepare) {
+                return;
+            }
+            if (command.namesNext) {
+                command.namesNext = false;
+                command.statement = statement;
+                if (command.packet != null) {
+                    command.types = statement.keepTypes(Unpooled.wrappedBuffer(command.packet));
+                }
+            }
+        }
+    }
+
+    /** A statement has got another number at a server. */
+    void renumbered() {
+        isRenumbered = true;
     }
 
     /**
      * The one that a command names; null: an unknown one, which the server will say, or what a command before it is preparing at
      * {@code present}.
      */
-    @Nullable Statement of(final ByteBuf command, final @Nullable ServerConnection present) {
-        if (command.readableBytes() < NUMBER_OFFSET + Integer.BYTES
-            || present != null && namesLast(command) && present.preparing() != null) {
-            return null;
+    @Nullable PreparedStatement of(final ByteBuf command, final @Nullable ServerConnection present) {
+        final int number = number(command);
+        return number != CommandType.LAST_PREPARED ? all.get(number)
+            : present != null && present.preparing() != null ? null : all.get(last);
+    }
+
+    private static int number(final ByteBuf command) {
+        return command.readableBytes() < NUMBER_OFFSET + Integer.BYTES ? NO_NUMBER
+            : command.getIntLE(command.readerIndex() + NUMBER_OFFSET);
+    }
+
+    /** The client's {@code command}, which names {@code statement}, goes to {@code present}: keeps what follows, and gives the bytes. */
+    ByteBuf send(final Command command, final @Nullable PreparedStatement statement, final ByteBuf bytes, final ServerConnection present) {
+        final boolean isValue = command.type == CommandType.STMT_SEND_LONG_DATA;
+        if (statement == null) {
+            command.namesNext = number(bytes) == CommandType.LAST_PREPARED && present.preparing() != null;
+            isNextPinned |= command.namesNext && isValue;
+            command.lacksValues = command.namesNext && isNextPinned;
+        } else {
+            command.statement = statement;
+            command.types = statement.keepTypes(bytes);
+            command.lacksValues = pinned.contains(statement);
+            if (isValue || command.type == CommandType.STMT_RESET) {
+                pin(statement, isValue);
+            }
         }
-        final int number = command.getIntLE(command.readerIndex() + NUMBER_OFFSET);
-        return all.get(number == CommandType.LAST_PREPARED ? last : number);
+        return forServer(command, bytes, present);
     }
 
-    /** Tells whether a command names the statement that was prepared last, whatever its number. */
-    static boolean namesLast(final ByteBuf command) {
-        return command.readableBytes() >= NUMBER_OFFSET + Integer.BYTES
-            && command.getIntLE(command.readerIndex() + NUMBER_OFFSET) == CommandType.LAST_PREPARED;
+    /** Takes over {@code bytes} of a command that names a statement, and gives them as {@code present} needs them. */
+    ByteBuf forServer(final Command command, final ByteBuf bytes, final ServerConnection present) {
+        if (command.statement != null) {
+            return command.statement.forServer(command, bytes, present);
+        }
+        return isRenumbered && !command.namesNext && number(bytes) != NO_NUMBER
+            ? bytes.setIntLE(bytes.readerIndex() + NUMBER_OFFSET, NO_NUMBER) : bytes;
     }
 
-    /**
-     * The last statement has got its number, which commands that were sent ahead did not know: {@code following} the one that prepared it.
-     * Another server will have to.
-     */
-    void name(final Iterable<Command> following) {
-        final Statement statement = all.get(last);
-        for (final Command command : following) {
-            final byte[] packet = command.packet;
-            if (statement == null || command.type == CommandType.STMT_PREPARE && command != statement.prepare) {
-                return;
-            }
-            if (packet != null && CommandType.namesStatement(command.type)) {
-                final ByteBuf bytes = Unpooled.wrappedBuffer(packet);
-                if (namesLast(bytes)) {
-                    bytes.setIntLE(NUMBER_OFFSET, statement.number);
-                    keepTypes(statement, bytes);
-                }
-            }
+    private void pin(final PreparedStatement statement, final boolean isPinned) {
+        pinned.remove(statement);
+        if (isPinned) {
+            pinned.add(statement);
         }
     }
 
     /** Text of what {@code command} executes, in the packet that prepared it; null: that is not known. */
     byte @Nullable [] text(final Command command) {
-        final byte[] packet = command.packet;
-        final Statement statement = packet == null ? null : of(Unpooled.wrappedBuffer(packet), null);
-        return statement == null ? null : statement.prepare.packet;
+        return command.statement == null ? null : command.statement.prepare.packet;
     }
 
     /** An execution uses up the values that were sent ahead of it. Rows that it leaves at the server keep the session there. */
-    void answered(final Command command) {
-        final byte[] packet = command.packet;
-        if (packet == null || command.type != CommandType.STMT_EXECUTE && command.type != CommandType.STMT_FETCH) {
-            return;
-        }
-        final Statement statement = of(Unpooled.wrappedBuffer(packet), null);
+    void answered(final Command command, final boolean isInTransaction) {
         final int status = command.status == Command.NOT_SAID ? 0 : command.status;
-        if (statement != null && (command.type == CommandType.STMT_EXECUTE || (status & ServerStatus.LAST_ROW_SENT) != 0)) {
-            statement.isPinned = (status & ServerStatus.CURSOR_EXISTS) != 0 && (status & ServerStatus.LAST_ROW_SENT) == 0;
+        final PreparedStatement statement = command.statement;
+        if (command.type == CommandType.STMT_PREPARE) {
+            isNextPinned = false;
+            last = command.errorCode == 0 ? last : NO_NUMBER;
+        } else if (statement != null && (command.type == CommandType.STMT_EXECUTE || (status & ServerStatus.LAST_ROW_SENT) != 0)) {
+            pin(statement, (status & ServerStatus.CURSOR_EXISTS) != 0 && (status & ServerStatus.LAST_ROW_SENT) == 0);
+        }
+        if (!closed.isEmpty() && (!isInTransaction || command.has(SqlTraits.BEGIN | SqlTraits.CHAIN))) {
+            closed.forEach(PreparedStatement::close);
+            closed.clear();
+            closedBytes = 0;
         }
     }
 
-    void remove(final Statement statement) {
+    /** The client closes {@code statement}, whose executions {@code journal} may have. */
+    void close(final PreparedStatement statement, final TransactionJournal journal) {
         all.remove(statement.number);
+        pin(statement, false);
+        statement.close();
+        if (!journal.commands().isEmpty()) {
+            closed.add(statement);
+            closedBytes += statement.prepare.packet == null ? CLOSED_BYTES_MAX : statement.prepare.packet.length;
+            if (closedBytes >= CLOSED_BYTES_MAX) {
+                journal.forbid("more than 1 MiB of statements");
+            }
+        }
     }
 
+    /** The server has forgotten them all. */
     void clear() {
         all = Map.of();
-    }
-
-    int size() {
-        return all.size();
+        closed.clear();
+        closedBytes = 0;
+        pinned.clear();
     }
 
     /** Why no other server can go on; null: one can. */
     @Nullable String pinned() {
-        for (final Statement statement : all.values()) {
-            if (statement.isPinned) {
-                return "cursor, or values sent ahead";
-            }
-        }
-        return null;
-    }
-
-    /**
-     * An execution as {@code statement}'s server needs it: with its own number, and with the types of the values where the client left them
-     * out since another server knew them. Takes over {@code execute}.
-     */
-    static ByteBuf forServer(final Statement statement, final ByteBuf execute, final ByteBufAllocator allocator) {
-        execute.setIntLE(execute.readerIndex() + NUMBER_OFFSET, statement.serverNumber);
-        final byte[] types = statement.types;
-        if (!hasValues(statement, execute) || keepTypes(statement, execute) || types == null || !statement.lacksTypes) {
-            return execute;
-        }
-        final int typesAt = typesAt(statement);
-        final int at = execute.readerIndex() + typesAt;
-        final ByteBuf whole = allocator.buffer(execute.readableBytes() + types.length);
-        whole.writeBytes(execute, execute.readerIndex(), typesAt).writeByte(1).writeBytes(types)
-            .writeBytes(execute, at + 1, execute.readableBytes() - typesAt - 1);
-        whole.setMediumLE(0, whole.readableBytes() - Packets.HEADER_LENGTH);
-        execute.release();
-        statement.lacksTypes = false;
-        return whole;
-    }
-
-    private static int typesAt(final Statement statement) {
-        return EXECUTE_VALUES + (statement.parameters + 7) / 8;
-    }
-
-    private static boolean hasValues(final Statement statement, final ByteBuf execute) {
-        return execute.getUnsignedByte(execute.readerIndex() + Packets.HEADER_LENGTH) == CommandType.STMT_EXECUTE
-            && statement.parameters > 0 && execute.readableBytes() > typesAt(statement);
-    }
-
-    /** Keeps the types of the values for later executions; false: there are none in {@code execute}. */
-    private static boolean keepTypes(final Statement statement, final ByteBuf execute) {
-        if (!hasValues(statement, execute)) {
-            return false;
-        }
-        final int typesAt = typesAt(statement);
-        final int at = execute.readerIndex() + typesAt;
-        if (execute.getByte(at) == 0) {
-            return false;
-        }
-        final byte[] types = new byte[Math.min(2 * statement.parameters, execute.readableBytes() - typesAt - 1)];
-        execute.getBytes(at + 1, types);
-        statement.types = types;
-        statement.lacksTypes = false;
-        return true;
+        return pinned.isEmpty() && !isNextPinned ? null : "cursor, or values sent ahead";
     }
 }

@@ -47,9 +47,11 @@ final class Repetition implements TransactionReplay.Outcome {
     public void same() {
         session.replayed();
         session.sessions().log().replayed(session, List.of(refused), "after error " + refused.errorCode);
-        session.repeating(List.of());
-        session.repeat(refused.again());
-        session.resume();
+        new Preparation(session).prepareFor(List.of(refused), () -> {
+            session.repeating(List.of());
+            session.repeat(refused.again());
+            session.resume();
+        });
     }
 
     @Override

@@ -47,7 +47,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
 
         int prepared(Command command, int statement, int columns, int parameters);
 
-        void awaitsClient(Command command);
+        void awaitsClient(Command command, int sequence);
 
         void data(Command command, ByteBuf in, int index, int length, int bodyLength);
 
@@ -74,6 +74,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     final ClusterMember member;
     /** The number by which the server knows the connection. */
     int id;
+    /** See {@link Admission#mapsSystemUsers}. */
+    boolean mapsSystemUsers;
     /** Of a {@link SpareConnection}: {@link SessionState#schema} when it was last used. */
     @Nullable String schema;
     private final ArrayDeque<Command> open = new ArrayDeque<>();
@@ -150,7 +152,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
             return false;
         }
         for (final Command command : open) {
-            if (command.internal == null ? command.isStatement() : command.type == CommandType.PING) {
+            if (command.internal == null ? command.isStatement() || command.type == CommandType.CHANGE_USER
+                : command.type == CommandType.PING) {
                 return true;
             }
         }
@@ -360,7 +363,22 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
         }
         final Command command = current();
         command.errorCode = code;
-        return command.internal != null ? Unpooled.EMPTY_BUFFER : client().error(command, in, packet, payloadLength);
+        if (command.internal != null) {
+            command.refusal = ErrorPacket.read(in.slice(packet + Packets.HEADER_LENGTH, payloadLength));
+            return Unpooled.EMPTY_BUFFER;
+        }
+        final ErrorPacket refusal = command.refusal;
+        if (refusal == null || code != ErrorPacket.UNKNOWN_STATEMENT) {
+            return client().error(command, in, packet, payloadLength);
+        }
+        command.errorCode = refusal.code();
+        final ByteBuf instead = refusal.encode(in.alloc(), in.getUnsignedByte(packet + Packets.SEQUENCE_OFFSET));
+        final ByteBuf other = client().error(command, instead, 0, instead.readableBytes() - Packets.HEADER_LENGTH);
+        if (other == null) {
+            return instead;
+        }
+        instead.release();
+        return other;
     }
 
     @Override
@@ -371,10 +389,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     }
 
     @Override
-    public void awaitsClient() {
+    public void awaitsClient(final int sequence) {
         final Command command = current();
         command.isBegun = true;
-        client().awaitsClient(command);
+        client().awaitsClient(command, sequence);
     }
 
     @Override

@@ -3,6 +3,8 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.link.EncryptedLink;
+import io.carillon.endpoint.link.ServerLink;
 import io.carillon.endpoint.link.ServerLinks;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.ErrorPacket;
@@ -12,13 +14,13 @@ import io.carillon.endpoint.protocol.OkPacket;
 import io.carillon.endpoint.protocol.Packets;
 import io.carillon.wsrep.ClusterMember;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,16 +39,17 @@ final class ServerLogin implements ServerConnection.Login {
 
     private final LoginPacket login;
     private final byte[] header;
-    private final Function<byte[], byte[]> proof;
+    /** Null: of the endpoint itself. */
+    private final @Nullable Credentials credentials;
     private final BiConsumer<@Nullable ServerConnection, String> done;
     private boolean isGreeted;
     private @Nullable ScheduledFuture<?> patience;
 
-    private ServerLogin(final LoginPacket login, final byte[] header, final Function<byte[], byte[]> proof,
+    private ServerLogin(final LoginPacket login, final byte[] header, final @Nullable Credentials credentials,
         final BiConsumer<@Nullable ServerConnection, String> done) {
         this.login = login;
         this.header = header;
-        this.proof = proof;
+        this.credentials = credentials;
         this.done = done;
     }
 
@@ -57,9 +60,9 @@ final class ServerLogin implements ServerConnection.Login {
     static void begin(final ServerLinks links, final ClusterMember member, final EventLoop loop, final Credentials credentials,
         final byte[] header, final @Nullable String schema, final BiConsumer<@Nullable ServerConnection, String> done) {
         final LoginPacket first = credentials.login;
-        final LoginPacket login = first.with(first.capabilities() & ~Capability.SSL | Capability.SESSION_TRACK | Capability.PLUGIN_AUTH,
+        final LoginPacket login = first.with(first.capabilities() | Capability.PLUGIN_AUTH,
             Credentials.NATIVE, NONE, schema == null ? first.database() : schema.getBytes(StandardCharsets.UTF_8));
-        begin(links, member, loop, new ServerLogin(login, header, credentials::answer, done));
+        begin(links, member, loop, new ServerLogin(login, header, credentials, done));
     }
 
     /** Logs in as {@code user}, whom the server takes from this process without a password. */
@@ -67,7 +70,7 @@ final class ServerLogin implements ServerConnection.Login {
         final BiConsumer<@Nullable ServerConnection, String> done) {
         final LoginPacket login = new LoginPacket(SYSTEM_CAPABILITIES, PACKET_MAX, UTF8MB4, 0, user.getBytes(StandardCharsets.UTF_8), NONE,
             NONE, Credentials.NATIVE, NONE);
-        begin(links, member, loop, new ServerLogin(login, NONE, scramble -> NONE, done));
+        begin(links, member, loop, new ServerLogin(login, NONE, null, done));
     }
 
     /** Capabilities of a connection that {@link #beginSystem} made. */
@@ -81,7 +84,7 @@ final class ServerLogin implements ServerConnection.Login {
             TimeUnit.SECONDS);
         links.open(member, loop, connection).addListener(opened -> {
             if (opened.isSuccess()) {
-                connection.link((io.carillon.endpoint.link.ServerLink) opened.getNow());
+                connection.link((ServerLink) opened.getNow());
             } else {
                 connection.end(String.valueOf(opened.cause().getMessage()));
             }
@@ -100,13 +103,8 @@ final class ServerLogin implements ServerConnection.Login {
             isGreeted = true;
             final Greeting greeting = Greeting.read(in);
             from.id = greeting.connection();
-            final LoginPacket mine = new LoginPacket(login.capabilities(), login.packetMax(), login.charset(), login.extendedCapabilities(),
-                login.user(), proof.apply(greeting.scramble()), login.database(), login.plugin(), login.attributes());
-            if (header.length > 0) {
-                from.link().write(Unpooled.wrappedBuffer(header));
-            }
-            from.link().write(mine.encode(from.link().channel().alloc(), sequence));
-            from.link().flush();
+            send(from, greeting, header, login.with(login.capabilities(), login.plugin(), proof(greeting.scramble()), login.database()),
+                credentials == null ? Transport.UNIX_SOCKET : credentials.transport);
         } else if (first == OkPacket.END_HEADER) {
             in.skipBytes(1);
             final String plugin = new String(Packets.readToZero(in), StandardCharsets.US_ASCII);
@@ -118,13 +116,54 @@ final class ServerLogin implements ServerConnection.Login {
             in.readBytes(scramble);
             final ByteBuf answer = from.link().channel().alloc().buffer();
             final int start = Packets.begin(answer, sequence);
-            answer.writeBytes(proof.apply(scramble));
+            answer.writeBytes(proof(scramble));
             Packets.end(answer, start);
             from.link().write(answer);
             from.link().flush();
-        } else {
+        } else if (first != OkPacket.HEADER) {
+            from.end("it wants more for a login than the endpoint can give");
+        } else if (credentials == null) {
             finish(from, "");
+        } else {
+            new Admission(from, credentials, this).judgeTransport(credentials, refusal -> {
+                if (refusal == null) {
+                    Admission.judgeAccount(from, login.userName(), its -> judged(from, its));
+                } else {
+                    judged(from, refusal);
+                }
+            });
         }
+    }
+
+    private void judged(final ServerConnection from, final @Nullable ErrorPacket refusal) {
+        if (refusal == null) {
+            finish(from, "");
+        } else {
+            from.end("error " + refusal.code() + ": " + refusal.message());
+        }
+    }
+
+    private byte[] proof(final byte[] scramble) {
+        return credentials == null ? NONE : credentials.answer(scramble);
+    }
+
+    /** Answers a server's greeting: with TLS if, and only if, the client has it and the server offers it. */
+    static void send(final ServerConnection to, final Greeting greeting, final byte[] header, final LoginPacket login,
+        final Transport transport) {
+        to.mapsSystemUsers = Admission.mapsSystemUsers(greeting);
+        final int tls = transport == Transport.TLS ? greeting.capabilities() & Capability.SSL : 0;
+        final LoginPacket sent = login.with(login.capabilities() & ~Capability.SSL | Capability.SESSION_TRACK | tls, login.plugin(),
+            login.proof(), login.database());
+        final ByteBufAllocator memory = to.link().channel().alloc();
+        if (header.length > 0) {
+            to.link().write(Unpooled.wrappedBuffer(header));
+        }
+        if (tls != 0) {
+            to.link().write(sent.encodeTlsRequest(memory));
+            to.link(EncryptedLink.begin(to.link(), to));
+        }
+        to.link().write(sent.encode(memory, tls == 0 ? 1 : 2));
+        to.link().flush();
     }
 
     @Override

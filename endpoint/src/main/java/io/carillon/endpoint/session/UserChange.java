@@ -5,7 +5,6 @@ package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.CommandType;
-import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.Greeting;
 import io.carillon.endpoint.protocol.LoginPacket;
 import io.carillon.endpoint.protocol.OkPacket;
@@ -25,13 +24,16 @@ final class UserChange {
     private static final byte[] NONE = {};
 
     private final LoginPacket login;
+    private final Transport transport;
     private final int charset;
     private byte[] scramble = NONE;
     private byte[] proof = NONE;
     private String plugin = "";
 
-    /** Reads the whole command; {@link IndexOutOfBoundsException} where it is none. {@code before} is the login of its session. */
-    UserChange(final ByteBuf command, final LoginPacket before) {
+    /** Reads the whole command; {@link IndexOutOfBoundsException} where it is none. {@code present} are those of its session. */
+    UserChange(final ByteBuf command, final Credentials present) {
+        final LoginPacket before = present.login;
+        transport = present.transport;
         final int begun = Packets.HEADER_LENGTH + 1;
         final ByteBuf in = command.slice(command.readerIndex() + begun, command.readableBytes() - begun);
         final byte[] user = Packets.readToZero(in);
@@ -57,12 +59,11 @@ final class UserChange {
             if (!isWhole) {
                 throw new IndexOutOfBoundsException("longer than any name and password");
             }
-            final UserChange change = new UserChange(command, session.credentials().login);
-            if (session.sessions().mayLogIn(change.login.userName())) {
+            final UserChange change = new UserChange(command, session.credentials());
+            if (!Admission.namesEndpoint(change.login, session.sessions())) {
                 return change;
             }
-            session.owe(new ErrorPacket(ErrorPacket.ACCESS_DENIED, "28000", "Access denied for user '" + change.login.userName()
-                + "' through the endpoint"), true);
+            session.owe(Admission.denied(change.login.userName(), ""), true);
         } catch (final IndexOutOfBoundsException e) {
             session.end("it sent a COM_CHANGE_USER that cannot be read");
         }
@@ -102,9 +103,24 @@ final class UserChange {
         packet.readBytes(proof);
     }
 
+    /** The server has agreed. The client's commands wait until it is clear that it did not mean the endpoint. */
+    void admit(final ClientSession session) {
+        if (!session.server().mapsSystemUsers) {
+            return;
+        }
+        final int turn = session.hold("changes its user");
+        Admission.judgeAccount(session.server(), login.userName(), refusal -> {
+            if (refusal != null) {
+                session.end(refusal.message());
+            } else if (session.isTurn(turn)) {
+                session.resume();
+            }
+        });
+    }
+
     /** For other servers, once this one has agreed. */
     Credentials credentials() {
         final boolean isNative = Credentials.NATIVE.equals(plugin);
-        return new Credentials(login, scramble, isNative ? proof : NONE, isNative);
+        return new Credentials(login, transport, scramble, isNative ? proof : NONE, isNative);
     }
 }

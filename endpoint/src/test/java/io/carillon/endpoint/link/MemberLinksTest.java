@@ -12,8 +12,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.endpoint.link.LinkBed.Opened;
 import io.carillon.endpoint.link.LinkBed.Way;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.ByteBuffer;
@@ -105,6 +110,38 @@ class MemberLinksTest {
         } catch (final IOException e) {
             throw new java.io.UncheckedIOException(e);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLinkGoesOnWithTls(final Way way) throws Exception {
+        final Opened clear = bed.open(way, LIMITS);
+        final EmbeddedChannel tls = new EmbeddedChannel(SslContextBuilder.forServer(LinkBed.authority("server").toKeyManagerFactory())
+            .build().newHandler(ByteBufAllocator.DEFAULT));
+        final byte[] sent = random(100_000, 6);
+        try (SocketChannel server = bed.accept()) {
+            clear.write("clear");
+            final ServerLink link = clear.loop().submit(() -> EncryptedLink.begin(clear.link(), clear.received())).get();
+            new Opened(link, clear.received(), clear.loop()).write(sent);
+            assertEquals("clear", LinkBed.read(server, 5));
+            int echoed = 0;
+            while (echoed < sent.length) {
+                final ByteBuffer records = ByteBuffer.allocate(1000);
+                assertTrue(server.read(records) > 0, "the link ended early");
+                tls.writeInbound(Unpooled.wrappedBuffer(records.flip()));
+                for (ByteBuf bytes = tls.readInbound(); bytes != null; bytes = tls.readInbound()) {
+                    echoed += bytes.readableBytes();
+                    tls.writeOutbound(bytes);
+                }
+                for (ByteBuf bytes = tls.readOutbound(); bytes != null; bytes = tls.readOutbound()) {
+                    writePieces(server, ByteBufUtil.getBytes(bytes));
+                    bytes.release();
+                }
+            }
+            assertArrayEquals(sent, clear.received().await(sent.length));
+        }
+        clear.received().awaitEnd();
+        tls.finishAndReleaseAll();
     }
 
     /** A greeting and nothing else, as "too many connections" is. */

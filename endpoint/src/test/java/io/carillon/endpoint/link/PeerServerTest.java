@@ -32,6 +32,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -225,6 +226,18 @@ class PeerServerTest {
             }
             received.awaitEnd();
         }
+    }
+
+    @Test
+    void questionsAboutSessionsAreAnswered() throws Exception {
+        final X509Bundle own = LinkBed.authority("own");
+        final PeerServer peers = new PeerServer(LinkBed.loopback(), bed.server, bed.certificates("there", own, own), bed.loops, LIMITS);
+        final MemberLinks links = new MemberLinks(bed.server, bed.certificates("here", own, own), LIMITS);
+        final String address = LinkBed.text(peers.address());
+        peers.answers(question -> "7".equals(question) ? List.of("one", "another") : List.of());
+        assertEquals(List.of("one", "another"), links.ask(address, bed.loops.next(), "7").get());
+        assertEquals(List.of(), links.ask(address, bed.loops.next(), "8").get());
+        assertThrows(ExecutionException.class, () -> new MemberLinks(bed.server).ask(address, bed.loops.next(), "7").get());
     }
 
     /** One that starts while its own node is down. */

@@ -26,7 +26,7 @@ class CommandReaderTest {
             if (isFirst) {
                 events.add("command " + in.getUnsignedByte(index + Packets.HEADER_LENGTH));
                 if (in.getUnsignedByte(index + Packets.HEADER_LENGTH) == 'F') {
-                    reader.awaitFile();
+                    reader.awaitFile(1);
                 }
             }
             if (isLast) {

@@ -105,7 +105,7 @@ class OkPacketTest {
         assertEquals(300, ok.affectedRows());
         assertEquals(70_000, ok.insertId());
         assertEquals(List.of("autocommit=OFF", "sql_mode=ANSI", "schema shop", "unnamed", "T___W___"), told(ok));
-        assertFalse(ok.isPlain(true));
+        assertFalse(ok.isPlain());
     }
 
     @Test
@@ -130,9 +130,9 @@ class OkPacketTest {
         assertEquals(70_000, Packets.readNumber(payload));
         assertEquals(ServerStatus.AUTOCOMMIT, payload.readUnsignedShortLE());
         assertEquals(1, payload.readUnsignedShortLE());
-        assertEquals("Rows matched: 1", payload.toString(StandardCharsets.UTF_8));
-        assertTrue(read(ok("", Unpooled.EMPTY_BUFFER)).isPlain(false));
-        assertFalse(read(ok("Rows", Unpooled.EMPTY_BUFFER)).isPlain(false));
-        assertTrue(read(ok("Rows", Unpooled.EMPTY_BUFFER)).isPlain(true));
+        assertEquals("Rows matched: 1", Packets.readText(payload));
+        assertFalse(payload.isReadable());
+        assertTrue(read(ok("", Unpooled.EMPTY_BUFFER)).isPlain());
+        assertTrue(read(ok("Rows", Unpooled.EMPTY_BUFFER)).isPlain());
     }
 }

@@ -5,6 +5,7 @@ package io.carillon.endpoint.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -59,7 +60,7 @@ class ReplyReaderTest {
         }
 
         @Override
-        public void awaitsClient() {
+        public void awaitsClient(final int sequence) {
             events.add("awaits");
         }
 

@@ -259,7 +259,7 @@ final class MockConnection {
 
     private void greet() {
         final int start = begin();
-        out.writeByte(Greeting.PROTOCOL).writeCharSequence("11.8.0-MariaDB-mock", StandardCharsets.US_ASCII);
+        out.writeByte(Greeting.PROTOCOL).writeCharSequence(server.version, StandardCharsets.US_ASCII);
         out.writeByte(0).writeIntLE(id).writeBytes(scramble, 0, 8).writeByte(0).writeShortLE(OFFERED).writeByte(45).writeShortLE(status)
             .writeShortLE(OFFERED >>> 16).writeByte(scramble.length + 1).writeZero(6).writeIntLE(0).writeBytes(scramble, 8, 12).writeByte(0)
             .writeCharSequence(Credentials.NATIVE, StandardCharsets.US_ASCII);
@@ -269,6 +269,7 @@ final class MockConnection {
 
     private boolean logIn(final LoginPacket login) throws IOException {
         capabilities = login.capabilities();
+        server.capabilities = capabilities;
         user = login.userName();
         final String schema = new String(login.database(), StandardCharsets.UTF_8);
         if (!user.equals(SYSTEM_USER)) {
@@ -397,6 +398,11 @@ final class MockConnection {
 
     private void prepare(final String text) throws IOException {
         server.receive("PREPARE " + text);
+        final MockAnswer its = server.answerTo("PREPARE " + text);
+        if (its != null) {
+            its.give(this);
+            return;
+        }
         final Prepared prepared = new Prepared(text);
         statements.put(++numbers, prepared);
         final int columns = text.startsWith("SELECT") ? 1 : 0;

@@ -19,11 +19,13 @@ import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
+import java.net.ConnectException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /** Links to {@link MockServer}s, with memory that is counted. */
 final class MockLinks implements ServerLinks {
@@ -32,6 +34,8 @@ final class MockLinks implements ServerLinks {
     final List<Long> awaited = new CopyOnWriteArrayList<>();
     /** Links that end were ended by the network. */
     volatile boolean areCut;
+    /** What other endpoints say of their sessions; null: they do not answer. */
+    volatile @Nullable List<String> others = List.of();
     private final Map<String, Path> sockets = new ConcurrentHashMap<>();
     private final MockCluster cluster;
     private final ByteBufAllocator memory;
@@ -62,6 +66,12 @@ final class MockLinks implements ServerLinks {
                 channel.eventLoop().execute(() -> channel.config().setAutoRead(true));
             });
         return opened;
+    }
+
+    @Override
+    public Future<List<String>> ask(final String hostAndPort, final EventLoop loop, final String question) {
+        final List<String> lines = others;
+        return lines == null ? loop.newFailedFuture(new ConnectException("as the test says")) : loop.newSucceededFuture(lines);
     }
 
     private final class Link implements ServerLink {

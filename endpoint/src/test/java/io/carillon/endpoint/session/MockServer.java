@@ -40,6 +40,9 @@ final class MockServer implements AutoCloseable {
     final Map<String, String> plugins = new ConcurrentHashMap<>();
     /** Each byte is a packet of the transport's. */
     volatile boolean writesBytes;
+    volatile String version = "11.4.0-MariaDB-mock";
+    /** Of the last login. */
+    volatile int capabilities;
     private final ServerSocketChannel listener;
     private final Map<String, Deque<MockAnswer>> answers = new HashMap<>();
     private final List<String> received = new ArrayList<>();

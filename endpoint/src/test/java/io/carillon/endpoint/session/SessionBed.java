@@ -14,13 +14,16 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
+import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.ResourceLeakDetector;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +35,7 @@ import java.util.function.BooleanSupplier;
 final class SessionBed implements AutoCloseable {
     static final String USER = "app";
     static final String PASSWORD = "secret";
+    static final int CONNECTIONS_MAX = 10;
     private static final int SERVERS = 3;
     private static final long PATIENCE_S = 30;
 
@@ -62,17 +66,21 @@ final class SessionBed implements AutoCloseable {
             servers.add(server);
         }
         cluster.shows(1, 2, 3);
-        final SessionSettings settings = new SessionSettings(true, true, holdMs, 10, MockConnection.SYSTEM_USER, false);
+        final SessionSettings settings = new SessionSettings(true, true, holdMs, CONNECTIONS_MAX, MockConnection.SYSTEM_USER, false);
         sessions = new ClientSessions(settings, cluster, links, () -> null);
         socket = directory.resolve("endpoint.sock");
-        new ServerBootstrap().group(loops).channel(EpollServerDomainSocketChannel.class).childOption(ChannelOption.ALLOCATOR, memory)
+        listen(EpollServerDomainSocketChannel.class, new DomainSocketAddress(socket.toString()));
+    }
+
+    private SocketAddress listen(final Class<? extends ServerChannel> kind, final SocketAddress address) throws InterruptedException {
+        return new ServerBootstrap().group(loops).channel(kind).childOption(ChannelOption.ALLOCATOR, memory)
             .childHandler(new ChannelInitializer<>() {
                 @Override
                 protected void initChannel(final Channel channel) {
                     channels.add(channel);
                     channel.pipeline().addLast(new Begins());
                 }
-            }).bind(new DomainSocketAddress(socket.toString())).sync();
+            }).bind(address).sync().channel().localAddress();
     }
 
     private final class Begins extends ChannelInboundHandlerAdapter {
@@ -89,6 +97,11 @@ final class SessionBed implements AutoCloseable {
     /** A client that has said nothing yet. */
     SessionClient connect() throws IOException {
         return new SessionClient(socket);
+    }
+
+    /** The same by TCP. */
+    SessionClient connectByNetwork() throws IOException, InterruptedException {
+        return new SessionClient(listen(EpollServerSocketChannel.class, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
     }
 
     /** A client that has logged in, and whose server has read what the endpoint sends behind a login. */

@@ -18,6 +18,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -54,7 +55,11 @@ final class SessionClient implements AutoCloseable {
     private byte[] scramble = {};
 
     SessionClient(final Path socket) throws IOException {
-        channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
+        this(UnixDomainSocketAddress.of(socket));
+    }
+
+    SessionClient(final SocketAddress address) throws IOException {
+        channel = SocketChannel.open(address);
         in = Channels.newInputStream(channel);
     }
 
@@ -73,6 +78,16 @@ final class SessionClient implements AutoCloseable {
         final ByteBuffer all = ByteBuffer.wrap(bytes);
         while (all.hasRemaining()) {
             channel.write(all);
+        }
+    }
+
+    /** Says no more, and reads until the endpoint closes. */
+    void readToEnd() throws IOException {
+        channel.shutdownOutput();
+        isOutOfOrder = true;
+        ByteBuf packet = read();
+        while (packet != null) {
+            packet = read();
         }
     }
 
@@ -229,6 +244,12 @@ final class SessionClient implements AutoCloseable {
         final ByteBuf text = Unpooled.copiedBuffer(statement, StandardCharsets.UTF_8);
         write(ByteBufUtil.getBytes(Unpooled.wrappedBuffer(packet(CommandType.STMT_PREPARE, text),
             packet(CommandType.STMT_EXECUTE, execution(CommandType.LAST_PREPARED, true, values)))));
+        sequence = 0;
+    }
+
+    /** Sends them together. */
+    void writeCommands(final byte[]... packets) throws IOException {
+        write(Unpooled.wrappedBuffer(packets));
         sequence = 0;
     }
 

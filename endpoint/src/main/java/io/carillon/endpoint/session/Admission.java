@@ -1,0 +1,113 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.session;
+
+import io.carillon.endpoint.protocol.Capability;
+import io.carillon.endpoint.protocol.ErrorPacket;
+import io.carillon.endpoint.protocol.Greeting;
+import io.carillon.endpoint.protocol.LoginPacket;
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Judges what a server cannot, since it sees the endpoint's process at its Unix socket: whether the client's transport is secure enough,
+ * and whether the account lets in that process instead of the client. Asks in the new session, before the client can say anything there.
+ *
+ * <p><b>Threading:</b> the client's event loop.
+ */
+final class Admission extends OwnCommands {
+    /** Fails where a secure transport is required. A SET, since an account whose password has expired may run nothing else. */
+    static final String TRANSPORT = "SET session_track_schema=IF(@@global.require_secure_transport,2,1)";
+    /** Needs no privilege. */
+    static final String ACCOUNT = "SHOW CREATE USER";
+    private static final int UNKNOWN_VARIABLE = 1193;
+    private static final int WRONG_VALUE = 1231;
+    private static final int WITHOUT_GRANT_TABLES = 1290;
+    /** A character set in which each letter has a second spelling. */
+    private static final int FILE_NAMES = 17;
+
+    private final ServerConnection server;
+    private final ServerConnection.Login login;
+
+    /** Takes over {@code server}, which has accepted {@code credentials}. {@code login} hears if it is lost. */
+    Admission(final ServerConnection server, final Credentials credentials, final ServerConnection.Login login) {
+        this.server = server;
+        this.login = login;
+        server.ready(credentials.login.capabilities() | Capability.SESSION_TRACK, this);
+    }
+
+    /** Tells whether an account of that server can name the system user whom it lets in. Before, that is who has the account's name. */
+    static boolean mapsSystemUsers(final Greeting greeting) {
+        return greeting.isAtLeast(11, 6);
+    }
+
+    /** Tells whether a server may take the name in {@code login} for that of the endpoint's process, which needs no password. */
+    static boolean namesEndpoint(final LoginPacket login, final ClientSessions sessions) {
+        return !sessions.mayLogIn(login.userName()) || login.charset() == FILE_NAMES;
+    }
+
+    static ErrorPacket denied(final String user, final String why) {
+        return new ErrorPacket(ErrorPacket.ACCESS_DENIED, "28000", "Access denied for user '" + user + "' through the endpoint" + why);
+    }
+
+    /** {@code judged} gets the refusal, or null. */
+    void judgeTransport(final Credentials credentials, final Consumer<@Nullable ErrorPacket> judged) {
+        if (credentials.transport != Transport.CLEAR) {
+            judged.accept(null);
+            return;
+        }
+        server.query(TRANSPORT, done -> {
+            if (done.errorCode == 0 || done.errorCode == UNKNOWN_VARIABLE) {
+                judged.accept(null);
+            } else if (done.errorCode == WRONG_VALUE) {
+                judged.accept(new ErrorPacket(ErrorPacket.INSECURE_TRANSPORT, "08004",
+                    "The server has require_secure_transport=ON: connect with TLS"));
+            } else if (Conflicts.isUnavailable(done.errorCode)) {
+                server.end("it answers with error " + done.errorCode);
+            } else {
+                judged.accept(new ErrorPacket(done.errorCode, "HY000", "The server answers the first statement with error "
+                    + done.errorCode));
+            }
+        });
+    }
+
+    /** {@code read} gets the definition of the session's account. Empty: the server has no accounts; null: it does not tell. */
+    static void readAccount(final ServerConnection server, final Consumer<@Nullable String> read) {
+        final Command[] asked = new Command[1];
+        server.rows(ACCOUNT, rows -> {
+            if (rows != null && !rows.isEmpty()) {
+                read.accept(rows.getFirst().getFirst());
+            } else if (Conflicts.isUnavailable(asked[0].errorCode)) {
+                server.end("it answers with error " + asked[0].errorCode);
+            } else {
+                read.accept(asked[0].errorCode == WITHOUT_GRANT_TABLES ? "" : null);
+            }
+        });
+        asked[0] = server.open().getLast();
+    }
+
+    /** {@code judged} gets the refusal of the account that {@code user} has at {@code server}, or null. */
+    static void judgeAccount(final ServerConnection server, final String user, final Consumer<@Nullable ErrorPacket> judged) {
+        if (server.mapsSystemUsers) {
+            readAccount(server, account -> judged.accept(refusal(user, account)));
+        } else {
+            judged.accept(null);
+        }
+    }
+
+    /** The refusal of an account, as {@link #readAccount} gave it, that may have let in an endpoint's process; null: it has not. */
+    static @Nullable ErrorPacket refusal(final String user, final @Nullable String account) {
+        if (account == null) {
+            return denied(user, ": the server does not show the account. If its password has expired, change it at the server's own port");
+        }
+        return account.toLowerCase(Locale.ROOT).contains("unix_socket using '")
+            ? denied(user, ": the account authenticates by unix_socket. Use the server's own socket") : null;
+    }
+
+    @Override
+    public void lost(final ServerConnection gone, final String why) {
+        login.failed(gone, why);
+    }
+}

@@ -1,0 +1,60 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.session;
+
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shows a client that a self-signed certificate belongs to somebody who knows the hash of its password, as MariaDB does from 11.4 on: the
+ * OK of the login has a digest of that hash, the scramble and the certificate. The server's own proof is for another certificate.
+ */
+final class CertificateProof {
+    private static final byte[] NONE = {};
+    private static final Pattern NATIVE = Pattern.compile(" '\\*([0-9A-Fa-f]{40})'");
+    private static final Pattern ED25519 = Pattern.compile("ed25519 USING '([A-Za-z0-9+/]{43})'");
+
+    private final X509Certificate certificate;
+
+    private CertificateProof(final X509Certificate certificate) {
+        this.certificate = certificate;
+    }
+
+    /** For the certificate that the client of {@code channel} was shown; null: none, or one that an authority vouches for. */
+    static @Nullable CertificateProof of(final Channel channel) {
+        final SslHandler tls = channel.pipeline().get(SslHandler.class);
+        final Certificate[] shown = tls == null ? null : tls.engine().getSession().getLocalCertificates();
+        return shown != null && shown.length > 0 && shown[0] instanceof final X509Certificate own
+            && own.getIssuerX500Principal().equals(own.getSubjectX500Principal()) ? new CertificateProof(own) : null;
+    }
+
+    /** The OK's text for a client that logged into {@code account} by {@code plugin}; empty: there is no proof for it. */
+    byte[] text(final String account, final String plugin, final Credentials credentials, final byte[] scramble) {
+        final Optional<byte[]> hash = "client_ed25519".equals(plugin)
+            ? ED25519.matcher(account).results().map(key -> Base64.getDecoder().decode(key.group(1))).findFirst()
+            : NATIVE.matcher(account).results().map(its -> HexFormat.of().parseHex(its.group(1))).filter(credentials::fits).findFirst();
+        if (hash.isEmpty()) {
+            return NONE;
+        }
+        try {
+            final MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            final byte[] fingerprint = digest.digest(certificate.getEncoded());
+            digest.update(hash.get());
+            digest.update(scramble);
+            return ('\1' + HexFormat.of().withUpperCase().formatHex(digest.digest(fingerprint))).getBytes(StandardCharsets.US_ASCII);
+        } catch (final GeneralSecurityException e) {
+            throw new IllegalStateException("no digest of a certificate that is in use", e);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.session;
+
+import io.carillon.endpoint.link.ServerLink;
+import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.protocol.ErrorPacket;
+import io.carillon.endpoint.protocol.Packets;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One prepared statement of a client, and what it is at each connection that the session has.
+ *
+ * <p><b>Threading:</b> the client's event loop.
+ */
+final class PreparedStatement {
+    /** Behind the header: type and number of the statement, flags, count. */
+    private static final int EXECUTE_VALUES = Packets.HEADER_LENGTH + 10;
+    private static final int WRONG_ARGUMENTS = 1210;
+
+    private static final class Handle {
+        final ServerConnection server;
+        final int number;
+        /** Why the server did not prepare it; null: it did. */
+        final @Nullable ErrorPacket refusal;
+        /** Types of the values that this server was told last. */
+        byte @Nullable [] types;
+
+        Handle(final ServerConnection server, final int number, final @Nullable ErrorPacket refusal) {
+            this.server = server;
+            this.number = number;
+            this.refusal = refusal;
+        }
+    }
+
+    /** The command that prepared it. */
+    final Command prepare;
+    /** Where its tables are, whatever the session uses later; empty: it had none. */
+    final String schema;
+    /** The number that the client knows. */
+    final int number;
+    private final int parameters;
+    private final List<Handle> handles = new ArrayList<>(1);
+    /** Types that the client gave last: later executions may leave them out. */
+    private byte @Nullable [] types;
+
+    PreparedStatement(final Command prepare, final String schema, final int number, final int parameters) {
+        this.prepare = prepare;
+        this.schema = schema;
+        this.number = number;
+        this.parameters = parameters;
+    }
+
+    void prepared(final ServerConnection server, final int serverNumber) {
+        add(new Handle(server, serverNumber, null));
+    }
+
+    /** The next command for it at {@code server} is answered with {@code why}. */
+    void refused(final ServerConnection server, final ErrorPacket why) {
+        add(new Handle(server, PreparedStatements.NO_NUMBER, why));
+    }
+
+    private void add(final Handle handle) {
+        handles.removeIf(other -> other.server.isClosed());
+        handles.add(handle);
+    }
+
+    /** Tells whether {@code server} has prepared or refused it. */
+    boolean isKnownAt(final ServerConnection server) {
+        return at(server) != null;
+    }
+
+    private @Nullable Handle at(final ServerConnection server) {
+        for (int i = 0; i < handles.size(); i++) {
+            if (handles.get(i).server == server) {
+                return handles.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** Closes it at all servers. */
+    void close() {
+        for (final Handle handle : handles) {
+            if (!handle.server.isClosed() && handle.refusal == null) {
+                final ServerLink link = handle.server.link();
+                link.write(link.channel().alloc().buffer(PreparedStatements.NUMBER_OFFSET + Integer.BYTES).writeMediumLE(1 + Integer.BYTES)
+                    .writeByte(0).writeByte(CommandType.STMT_CLOSE).writeIntLE(handle.number));
+                link.flush();
+            }
+        }
+        handles.clear();
+    }
+
+    /** The types that hold for a new command of the client's, whether it has them or not; null: it has no values, or never said. */
+    byte @Nullable [] keepTypes(final ByteBuf command) {
+        if (command.getUnsignedByte(command.readerIndex() + Packets.HEADER_LENGTH) != CommandType.STMT_EXECUTE || parameters == 0
+            || command.readableBytes() <= typesAt()) {
+            return null;
+        }
+        final int at = command.readerIndex() + typesAt();
+        if (command.getByte(at) != 0) {
+            types = ByteBufUtil.getBytes(command, at + 1, Math.min(2 * parameters, command.writerIndex() - at - 1));
+        }
+        return types;
+    }
+
+    private int typesAt() {
+        return EXECUTE_VALUES + (parameters + 7) / 8;
+    }
+
+    /**
+     * A command as {@code server} needs it: with its own number, and with the types of the values where the client left them out since
+     * another server knew them. Takes over {@code bytes}. One that cannot be carried out names no statement, so that it is answered in its
+     * turn; {@link Command#refusal} then says why.
+     */
+    ByteBuf forServer(final Command command, final ByteBuf bytes, final ServerConnection server) {
+        final Handle handle = at(server);
+        final int numberAt = bytes.readerIndex() + PreparedStatements.NUMBER_OFFSET;
+        bytes.setIntLE(numberAt, handle == null ? PreparedStatements.NO_NUMBER : handle.number);
+        if (handle != null && handle.refusal != null && CommandType.isAnswered(command.type)) {
+            command.refusal = handle.refusal;
+            handles.remove(handle); // the table may be there the next time
+            return bytes;
+        }
+        final byte[] its = command.types;
+        if (handle == null || its == null) {
+            return bytes;
+        }
+        final int at = bytes.readerIndex() + typesAt();
+        if (bytes.getByte(at) != 0 || Arrays.equals(its, handle.types)) {
+            handle.types = its;
+            return bytes;
+        }
+        final int length = Packets.payloadLength(bytes, bytes.readerIndex()) + its.length;
+        if (length >= Packets.PAYLOAD_MAX) {
+            command.refusal = new ErrorPacket(WRONG_ARGUMENTS, "HY000", "The server has changed: bind the values of 16 MiB and more anew");
+            return bytes.setIntLE(numberAt, PreparedStatements.NO_NUMBER);
+        }
+        handle.types = its;
+        final ByteBuf whole = bytes.alloc().buffer(bytes.readableBytes() + its.length);
+        whole.writeBytes(bytes, bytes.readerIndex(), typesAt()).writeByte(1).writeBytes(its)
+            .writeBytes(bytes, at + 1, bytes.writerIndex() - at - 1).setMediumLE(0, length);
+        bytes.release();
+        return whole;
+    }
+}
