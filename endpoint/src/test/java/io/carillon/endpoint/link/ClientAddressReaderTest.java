@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.endpoint.protocol.Damage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -23,7 +24,9 @@ import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -156,6 +159,28 @@ class ClientAddressReaderTest {
             assertEquals(said.client.equals(BALANCER) ? List.of() : List.of(said.client), client.corrected, "split at " + at);
             assertArrayEquals(PACKET, client.received.toByteArray(), "split at " + at);
             assertEquals(1, client.begun.size());
+        }
+    }
+
+    /** A session begins at most once, and gets nothing but the end of what was sent. */
+    @ParameterizedTest
+    @MethodSource("headers")
+    void damagedHeadersAreTakenOrRefused(final Said said) {
+        final Random random = new Random(1);
+        for (int round = 0; round < 500; round++) {
+            final byte[] all = join(Damage.of(said.header, random), PACKET);
+            final String sent = HexFormat.of().formatHex(all);
+            final Client client = new Client(BALANCERS);
+            Damage.cut(all, random, piece -> {
+                if (client.channel.isOpen()) {
+                    client.send(piece);
+                }
+            });
+            client.pass(60);
+            client.pass(5000);
+            assertEquals(client.channel.isOpen() ? 1 : 0, client.begun.size(), sent);
+            assertTrue(sent.endsWith(HexFormat.of().formatHex(client.received.toByteArray())), sent);
+            client.channel.finishAndReleaseAll();
         }
     }
 
