@@ -229,7 +229,9 @@ public final class ReplyReader {
         switch (part) {
             case FIRST -> first(in, packet, length, first);
             case DEFINITIONS_END -> {
-                if ((in.getUnsignedShortLE(payload + 3) & ServerStatus.CURSOR_EXISTS) != 0) {
+                // A stored program's own cursor sets the bit, too, in results that more follow.
+                final int status = in.getUnsignedShortLE(payload + 3) & (ServerStatus.CURSOR_EXISTS | ServerStatus.MORE_RESULTS);
+                if (type == CommandType.STMT_EXECUTE && status == ServerStatus.CURSOR_EXISTS) {
                     end(in, packet, length);
                 } else {
                     part = Part.ROWS;

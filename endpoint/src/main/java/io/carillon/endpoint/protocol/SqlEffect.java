@@ -21,6 +21,8 @@ public record SqlEffect(Kind kind, String schema, String name) {
         /** The name tells which {@link #UNLOCK} ends it. */
         LOCK, UNLOCK,
         NEXT_VALUE, LAST_VALUE, FLUSH_STATUS,
+        /** A system variable of the session gets a value, and gets one for this statement only. */
+        ASSIGN, ASSIGN_FOR_STATEMENT,
         /** {@code SET NAMES ... COLLATE name}. */
         COLLATE,
         /** {@code SET timestamp} to a number, and back to the clock. */

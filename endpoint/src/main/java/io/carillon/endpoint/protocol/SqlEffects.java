@@ -111,10 +111,8 @@ public final class SqlEffects {
 
     private void verb() {
         at = 0;
-        if (skip("set", "statement")) {
-            while (at < statement.size() && !skip("for")) {
-                at++;
-            }
+        while (skip("set", "statement")) {
+            assignments(Kind.ASSIGN_FOR_STATEMENT);
         }
         switch (folded()) {
             case "create" -> create();
@@ -131,7 +129,7 @@ public final class SqlEffects {
             case "flush" -> flush();
             case "backup" -> add(is(at, "unlock") || is(at, "stage") && is(at + 1, "end") ? Kind.UNLOCK : Kind.LOCK,
                 is(at, "stage") ? "backup stage" : "backup");
-            case "set" -> set();
+            case "set" -> assignments(Kind.ASSIGN);
             default -> {
                 // makes nothing, unless by a function
             }
@@ -176,15 +174,43 @@ public final class SqlEffects {
         }
     }
 
-    private void set() {
-        while (at < statement.size()) {
-            if (is(at, "names") && is(at + 2, "collate") && !is(at + 3, "default")) {
-                at += 3;
-                add(Kind.COLLATE, folded());
-            } else if (skip("timestamp", "=")) {
-                clock();
-            } else {
-                at++;
+    private void assignments(final Kind kind) {
+        boolean isGlobal = false; // holds for the assignments behind it, too
+        do {
+            final boolean isPrefixed = token(at).type == SqlTokens.SYSTEM;
+            at += isPrefixed ? 1 : 0;
+            final boolean saysGlobal = skip("global");
+            final boolean hasScope = saysGlobal || skip("session") || skip("local");
+            isGlobal = hasScope && !isPrefixed ? saysGlobal : isGlobal;
+            skip(".");
+            if (!(isPrefixed ? saysGlobal : isGlobal) && (token(at).type == SqlTokens.WORD || token(at).type == SqlTokens.NAME)) {
+                assignment(kind, folded());
+            }
+            for (int depth = 0; at < statement.size() && (depth > 0 || !is(at, ",") && !is(at, "for")); at++) {
+                depth += is(at, "(") ? 1 : is(at, ")") ? -1 : 0;
+            }
+        } while (skip(","));
+        skip("for");
+    }
+
+    private void assignment(final Kind kind, final String name) {
+        switch (name) {
+            case "names", "charset", "character", "char" -> {
+                List.of("character_set_client", "character_set_results", "collation_connection").forEach(one -> add(kind, one));
+                if (is(at + 1, "collate") && !is(at + 2, "default")) {
+                    at += 2;
+                    add(Kind.COLLATE, folded());
+                }
+            }
+            case "transaction" -> List.of("tx_isolation", "tx_read_only").forEach(one -> add(kind, one));
+            default -> {
+                if (!"password".equals(name) && (is(at, "=") || token(at).type == SqlTokens.ASSIGN)) {
+                    at++;
+                    add(kind, name);
+                    if (kind == Kind.ASSIGN && "timestamp".equals(name)) {
+                        clock();
+                    }
+                }
             }
         }
     }

@@ -162,6 +162,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         next = null;
         nextLost = null;
         activity.server(other.member.name());
+        state.serverChanged();
         route.changed(before, other);
     }
 
@@ -461,7 +462,8 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         int traits = 0;
         if (type == CommandType.QUERY || type == CommandType.STMT_PREPARE) {
             final int text = Packets.HEADER_LENGTH + 1;
-            traits = SqlScanner.scan(bytes, bytes.readerIndex() + text, bytes.readableBytes() - text, status, 0);
+            traits = SqlScanner.scan(bytes, bytes.readerIndex() + text, bytes.readableBytes() - text, status,
+                state.charset(credentials.login.charset()));
         } else if (statement != null) {
             traits = statement.prepare.traits;
         } else if (CommandType.namesStatement(type) && server != null) {
@@ -469,6 +471,10 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
             traits = prepare == null ? 0 : prepare.traits;
         }
         return new Command(type, packet, traits, null);
+    }
+
+    private byte @Nullable [] text(final Command command) {
+        return command.type == CommandType.QUERY ? command.packet : statements.text(command);
     }
 
     private void send(final Command command, final @Nullable PreparedStatement statement, final ByteBuf bytes,
@@ -479,7 +485,10 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
             present.await(sessions.neededAt(present.member));
         }
         activity.statement();
-        if (Kills.isKill(command)) {
+        if (state.asksForLostValue(command, text(command))) {
+            out.release();
+            end("it asks for the last value of a sequence, which its former server had");
+        } else if (Kills.isKill(command)) {
             kills.send(command, out, present);
         } else {
             present.send(command, out);
@@ -598,8 +607,8 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         if (Conflicts.endsTransaction(command.errorCode)) {
             status &= ~ServerStatus.IN_TRANSACTION;
         }
+        state.done(command, text(command));
         if (command.errorCode == 0) {
-            state.done(command);
             insertId = command.isStatement() && command.insertId != 0 ? command.insertId : insertId;
             if (command.isStatement() && command.has(SqlTraits.BEGIN | SqlTraits.COMMIT | SqlTraits.ROLLBACK)) {
                 journal.clear(); // the next transaction may be open already, and this one must not be repeated with it
@@ -625,8 +634,8 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
             if (command.errorCode != 0 && isInTransaction() && (mayHaveCommitted || Conflicts.mayEndTransaction(command.errorCode))) {
                 learnStatus(present);
             }
-            if (state.takeResetsTracking()) {
-                present.query(SessionState.TRACK, done -> { });
+            if (state.resetsTracking()) {
+                state.trackAgain(present, () -> activity.answered(isInTransaction(), pinned()));
             }
         }
         activity.answered(isInTransaction(), pinned());
@@ -735,7 +744,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         status &= ~ServerStatus.IN_TRANSACTION;
         journal.clear();
         channel.writeAndFlush(OkPacket.plain(channel.alloc(), 1, statusBits()));
-        state.done(command);
+        state.done(command, text(command));
         activity.answered(false, pinned());
     }
 

@@ -3,7 +3,9 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.wsrep.ClusterMember;
+import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,6 +126,10 @@ final class ServerChange {
     private void restore(final ServerConnection server, final int attempt) {
         session.changingTo(server, why -> failedAt(server.member, why));
         server.await(afterSeqno);
+        final byte[] option = session.state().option();
+        if (option != null) {
+            server.send(new Command(CommandType.SET_OPTION, null, 0, done -> { }), Unpooled.wrappedBuffer(option));
+        }
         final List<String> statements = new ArrayList<>(session.state().restoring());
         statements.addAll(userVariables);
         for (final String statement : statements) {

@@ -294,7 +294,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
 
     /** Ends it in order, without a word to anybody. */
     void leave() {
-        if (!isClosed && link != null) {
+        // A statement that waits for a lock ends with its connection, unless the server finds something left to read there.
+        if (!isClosed && link != null && open.stream().allMatch(command -> command.internal != null)) {
             link.write(bare(CommandType.QUIT));
             link.flush();
         }

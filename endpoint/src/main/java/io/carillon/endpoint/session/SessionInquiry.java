@@ -70,6 +70,11 @@ final class SessionInquiry {
             .toArray(String[]::new));
     }
 
+    /** The query for these system variables. */
+    static String systemValues(final List<String> names) {
+        return select("", names.stream().map(name -> "@@session." + Texts.name(name)).toArray(String[]::new));
+    }
+
     void begin() {
         if (!state.isInquiryDue()) {
             outcome.accept(state.following(state.literals()));

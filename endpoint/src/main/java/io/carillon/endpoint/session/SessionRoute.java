@@ -40,6 +40,8 @@ final class SessionRoute {
     private long movesFromNs = System.nanoTime();
     /** Whose login another server has denied. */
     private @Nullable Credentials denied;
+    /** Where {@link SessionSettings#movesAlways} sends it; null: there is no other server. */
+    private @Nullable ClusterMember forced;
 
     SessionRoute(final ClientSession session, final ClientSessions sessions, final boolean isOfReadPort) {
         this.session = session;
@@ -64,6 +66,9 @@ final class SessionRoute {
 
     /** The member whose server the session belongs to; null: none takes it. */
     @Nullable ClusterMember target(final ClusterView view) {
+        if (forced != null && view.members().contains(forced)) {
+            return forced;
+        }
         return isReading ? sessions.reader(view) : sessions.writer(view);
     }
 
@@ -144,6 +149,10 @@ final class SessionRoute {
         final boolean alternates = reads || isReading;
         isReading = reads;
         hasRead |= reads;
+        if (sessions.settings().movesAlways()) {
+            forced = command.has(LOCKS) ? null
+                : sessions.cluster().view().members().stream().filter(member -> !present.isAt(member)).findFirst().orElse(null);
+        }
         final ClusterMember target = target(sessions.cluster().view());
         isMisplaced = !present.isAt(target);
         needsWriter = isMisplaced && command.has(LOCKS);

@@ -12,7 +12,9 @@ import io.carillon.endpoint.protocol.SqlScanner;
 import io.carillon.endpoint.protocol.SqlTraits;
 import io.carillon.endpoint.protocol.WantedChanges;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -53,10 +55,16 @@ final class SessionState implements SessionChanges {
     private String role = "";
     /** Statements that set user variables to literals, in order. */
     private final List<String> literals = new ArrayList<>();
+    private byte @Nullable [] option;
     private int status;
     private boolean resetsTracking;
+    /** Variables that were set while the server reported only what the client wanted. */
+    private List<String> unreported = List.of();
+    /** Times that {@link #TRACK} was sent again, and is not answered. */
+    private int retracking;
 
     // Of the answer that is under way.
+    private final Map<String, String> reported = new LinkedHashMap<>(4);
     private boolean isReported;
     private boolean isNamed;
     private boolean isUnnamed;
@@ -90,8 +98,13 @@ final class SessionState implements SessionChanges {
         isNamed = true;
         if (wanted.set(name, value)) {
             resetsTracking = true;
-            return;
+        } else {
+            reported.remove(name);
+            reported.put(name, value);
         }
+    }
+
+    private void keep(final String name, final String value) {
         switch (name) {
             case SystemVariables.TIMESTAMP -> setsClock = true;
             case "last_insert_id", "identity" -> {
@@ -168,11 +181,39 @@ final class SessionState implements SessionChanges {
         return letters.length() > 3 && letters.charAt(3) == 'w';
     }
 
-    /** Tells once whether the client changed what its server reports, which the endpoint needs whole. */
-    boolean takeResetsTracking() {
-        final boolean was = resetsTracking;
+    /** Tells whether the client changed what its server reports, which the endpoint needs whole. */
+    boolean resetsTracking() {
+        return resetsTracking;
+    }
+
+    /** Asks for what went unreported, and has all reported again. {@code tracked} hears when that is so. */
+    void trackAgain(final ServerConnection server, final Runnable tracked) {
+        final List<String> names = unreported;
         resetsTracking = false;
-        return was;
+        unreported = List.of();
+        retracking++;
+        if (!names.isEmpty()) {
+            server.rows(SessionInquiry.systemValues(names), rows -> learn(names, rows == null ? null : rows.getFirst()));
+        }
+        server.query(TRACK, done -> {
+            retracking--;
+            tracked.run();
+        });
+    }
+
+    private void learn(final List<String> names, final @Nullable List<@Nullable String> values) {
+        if (values == null) {
+            unknown = HIDDEN;
+            setsGlobals = true;
+            return;
+        }
+        for (int column = 0; column < names.size(); column++) {
+            final String value = Objects.requireNonNullElse(values.get(column), "");
+            if (!wanted.set(names.get(column), value)) {
+                keep(names.get(column), value);
+            }
+        }
+        endReport();
     }
 
     /** The client's character set as {@link SqlScanner#scan} takes it, where that of its login was {@code first}. */
@@ -183,16 +224,18 @@ final class SessionState implements SessionChanges {
 
     // ---- the client's commands
 
-    /** A command that has its text in itself, or has none, was answered. */
-    void done(final Command command) {
-        done(command, command.type == CommandType.QUERY ? command.packet : null);
-    }
-
     /** A command was answered, be it with an error. {@code text}: the packet with its statement; null: not known. */
     void done(final Command command, final byte @Nullable [] text) {
         if (isReported) {
             hasHidden |= isUnnamed && (isReportDue || command.has(SqlTraits.CALLS) || !isNamed && !command.has(UNNAMED));
             isReportDue = false;
+        }
+        if (text != null && command.isStatement() && command.errorCode != PARSE_ERROR) {
+            correctReport(command, text);
+        }
+        if (!reported.isEmpty()) {
+            reported.forEach(this::keep);
+            reported.clear();
         }
         if (collation != null && setsCharset) {
             variables.put(SystemVariables.COLLATION, collation); // one report has its variables in any order
@@ -202,16 +245,42 @@ final class SessionState implements SessionChanges {
             noteAssignments(command);
             noteEffects(command, text);
         }
+        option = command.type == CommandType.SET_OPTION && command.errorCode == 0 ? command.packet : option;
+        status = command.status == Command.NOT_SAID ? status : command.status;
+        endReport();
+    }
+
+    private void endReport() {
         if (setsClock) {
             unknown = SystemVariables.TIMESTAMP; // reported as a number also where the clock runs
         }
-        status = command.status == Command.NOT_SAID ? status : command.status;
         isReported = false;
         isNamed = false;
         isUnnamed = false;
         setsClock = false;
         setsCharset = false;
         collation = null;
+    }
+
+    /** A server reports the values of SET STATEMENT as if they stayed, and reports a change of its tracking by the new rules. */
+    private void correctReport(final Command command, final byte[] text) {
+        final boolean isUntracked = command.has(SqlTraits.SETS_SESSION) && (command.errorCode == 0 || command.has(SqlTraits.MULTIPLE))
+            && (retracking > 0 || Texts.mentions(text, "session_track_"));
+        if (!isUntracked && (reported.isEmpty() || !Texts.mentions(text, "statement"))) {
+            return;
+        }
+        final List<String> assigned = new ArrayList<>();
+        for (final SqlEffect effect : effects(command, text).all()) {
+            if (effect.kind() == SqlEffect.Kind.ASSIGN) {
+                assigned.add(effect.name());
+            } else if (effect.kind() == SqlEffect.Kind.ASSIGN_FOR_STATEMENT) {
+                reported.remove(effect.name());
+            }
+        }
+        if (isUntracked || command.has(SqlTraits.MULTIPLE) && !assigned.isEmpty()) {
+            resetsTracking = true;
+            unreported = assigned;
+        }
     }
 
     private void noteUnreported(final Command command) {
@@ -226,7 +295,7 @@ final class SessionState implements SessionChanges {
         }
         final int traits = command.traits & ~SqlTraits.IMPLICIT_COMMIT & ~SqlTraits.TIMES;
         isInquiryDue |= traits == 0 || (traits & ~REPORTED) != 0 || command.errorCode != 0 || setsCharset;
-        setsGlobals |= command.has(SqlTraits.SETS_SESSION) && !isNamed && command.errorCode == 0;
+        setsGlobals |= command.has(SqlTraits.SETS_SESSION) && command.errorCode == 0 && command.mentions("global");
         if (command.has(SqlTraits.INSERTS) && command.insertId != 0) {
             variables.zero(SystemVariables.INSERT_ID);
         }
@@ -329,7 +398,7 @@ final class SessionState implements SessionChanges {
     /** The same when its server is gone. */
     @Nullable String pinned() {
         final String always = pinnedWhileAlive();
-        return always != null ? always : unknown != null ? unknown : mayHaveHidden() ? HIDDEN : null;
+        return always != null ? always : unknown != null ? unknown : mayHaveHidden() || retracking > 0 ? HIDDEN : null;
     }
 
     /** The default schema for a login; null: that of the first one. */
@@ -343,6 +412,11 @@ final class SessionState implements SessionChanges {
         final List<String> statements = new ArrayList<>(List.of(TRACK, role, use, variables.statement(), characteristics));
         statements.removeIf(String::isEmpty);
         return statements;
+    }
+
+    /** The command that last allowed or forbade several statements in one text; null: none did. */
+    byte @Nullable [] option() {
+        return option;
     }
 
     /** Statements that set the user variables again, as far as they were literals. */

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Texts of statements. */
@@ -37,6 +38,11 @@ final class Texts {
     static String quoted(final String value) {
         return value.indexOf('\\') < 0 && isAscii(value) ? "'" + value.replace("'", "''") + "'"
             : hexadecimal(value.getBytes(StandardCharsets.UTF_8), "utf8mb4");
+    }
+
+    /** Tells whether {@code word}, in small letters, is anywhere in a packet. */
+    static boolean mentions(final byte[] packet, final String word) {
+        return new String(packet, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT).contains(word);
     }
 
     static boolean isAscii(final String text) {

@@ -168,6 +168,15 @@ class ReplyReaderTest {
     }
 
     @Test
+    void theCursorOfAProcedureLeavesNoRowsAtTheServer() {
+        final int status = AUTOCOMMIT | ServerStatus.CURSOR_EXISTS | ServerStatus.MORE_RESULTS;
+        for (final int type : List.of(CommandType.QUERY, CommandType.STMT_EXECUTE)) {
+            final Server server = new Server().packet(1).packet(3, 'd', 'e', 'f').eof(status).packet(1, 'a').eof(status).ok(0, AUTOCOMMIT);
+            assertEquals(List.of("ok 7", "ended"), follow(EOF_KEPT, server.out, type).events.stream().skip(1).toList());
+        }
+    }
+
+    @Test
     void aStatementGetsTheNumberThatTheClientIsToKnow() {
         final Server server = new Server().packet(0, 7, 0, 0, 0, 1, 0, 2, 0, 0, 0, 0).packet('p').packet('p').eof(AUTOCOMMIT).packet('c')
             .eof(AUTOCOMMIT).packet(0, 8, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0).ok(0, AUTOCOMMIT);

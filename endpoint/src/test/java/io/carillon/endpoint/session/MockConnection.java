@@ -317,6 +317,7 @@ final class MockConnection {
         switch (type) {
             case CommandType.QUERY -> answer(text(in), MockAnswer.ok());
             case CommandType.INIT_DB -> answer("USE " + text(in), MockAnswer.ok());
+            case CommandType.SET_OPTION -> answer("OPTION " + in.readShortLE(), MockAnswer.ok());
             case CommandType.PING -> answer("PING", MockAnswer.ok());
             case CommandType.RESET_CONNECTION -> {
                 statements.clear();

@@ -5,6 +5,8 @@ package io.carillon.endpoint.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.carillon.endpoint.protocol.CommandType;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -62,6 +64,27 @@ final class SessionInquiryTest {
     void aSessionThatSetAGlobalVariableKeepsItsOwnValue() throws Exception {
         assertEquals(List.of("SET @@session.time_zone='SYSTEM'", "SELECT 1"),
             moved("SET GLOBAL time_zone = '+01:00'", Map.of(SessionInquiry.OWN_VARIABLES, MockAnswer.row("TIME_ZONE", "SYSTEM"))));
+    }
+
+    /** As MariaDB Connector/J begins. The server reports nothing that is not on the new list. */
+    @Test
+    void aClientThatChoosesWhatIsTrackedKeepsItsVariables() throws Exception {
+        final List<String> names = List.of("sql_mode", "session_track_system_variables", "character_set_client", "character_set_results",
+            "collation_connection");
+        assertEquals(List.of("SET @@session.sql_mode='ANSI', @@session.character_set_client='utf8mb4',"
+            + " @@session.character_set_results='utf8mb4', @@session.collation_connection='utf8mb4_bin'", "SELECT 1"),
+            moved("set sql_mode=CONCAT(@@sql_mode,',ANSI'),@@session_track_system_variables = CONCAT('a',',b'),NAMES utf8mb4",
+                Map.of(SessionInquiry.systemValues(names), MockAnswer.row("ANSI", "a,b", "utf8mb4", "utf8mb4", "utf8mb4_bin"))));
+    }
+
+    @Test
+    void severalStatementsInOneTextStayForbidden() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            client.send(CommandType.SET_OPTION, Unpooled.buffer().writeShortLE(1));
+            assertEquals("ok", client.reply());
+            bed.cluster.shows(2, 1, 3);
+            bed.server(2).await("OPTION 1");
+        }
     }
 
     @Test

@@ -109,6 +109,13 @@ final class SessionStateTest {
     }
 
     @Test
+    void forgetsWhatHeldForOneStatement() {
+        run("SET max_statement_time = 9", "max_statement_time", "9.000000");
+        run("SET STATEMENT sql_mode = CONCAT('', ''), max_statement_time=1 FOR DELETE FROM t", "max_statement_time", "1.0", "sql_mode", "");
+        assertRestores("SET @@session.max_statement_time=9.000000");
+    }
+
+    @Test
     void doesNotStopAClockThatRuns() {
         run("SET timestamp = 5.5", "timestamp", "5.500000");
         assertRestores("SET @@session.timestamp=5.500000");
