@@ -114,7 +114,7 @@ final class Preparation {
         present.link().flush();
     }
 
-    private void goBack(final ServerConnection present, final String schema, final Runnable then) {
+    private static void goBack(final ServerConnection present, final String schema, final Runnable then) {
         use(present, schema, done -> {
             if (done.errorCode == 0) {
                 then.run();

@@ -58,7 +58,7 @@ final class PreparedStatements {
     }
 
     /** Commands that were sent behind the one that prepared {@code statement} did not know its number. */
-    private void name(final PreparedStatement statement, final ServerConnection server) {
+    private static void name(final PreparedStatement statement, final ServerConnection server) {
         for (final Command command : server.open()) {
             if (command.type == CommandType.STMT_PREPARE && command != statement.prepare) {
                 return;

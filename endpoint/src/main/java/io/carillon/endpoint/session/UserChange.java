@@ -63,7 +63,12 @@ final class UserChange {
             if (!Admission.namesEndpoint(change.login, session.sessions())) {
                 return change;
             }
-            session.owe(Admission.denied(change.login.userName(), ""), true);
+            if (session.channel().isWritable()) {
+                session.owe(Admission.denied(change.login.userName(), ""), true);
+            } else {
+                session.breakOff("its client does not read the refusals of its COM_CHANGE_USER"); // no server holds these back
+                session.channel().close();
+            }
         } catch (final IndexOutOfBoundsException e) {
             session.end("it sent a COM_CHANGE_USER that cannot be read");
         }
