@@ -58,7 +58,7 @@ final class SessionState implements SessionChanges {
     private byte @Nullable [] option;
     private int status;
     private boolean resetsTracking;
-    /** Variables that were set while the server reported only what the client wanted. */
+    /** Variables that were set without a report. */
     private List<String> unreported = List.of();
     /** Times that {@link #TRACK} was sent again, and is not answered. */
     private int retracking;
@@ -192,6 +192,7 @@ final class SessionState implements SessionChanges {
         resetsTracking = false;
         unreported = List.of();
         retracking++;
+        hasHidden |= isReportDue; // that report comes with an answer that nobody reads
         if (!names.isEmpty()) {
             server.rows(SessionInquiry.systemValues(names), rows -> learn(names, rows == null ? null : rows.getFirst()));
         }
@@ -262,10 +263,13 @@ final class SessionState implements SessionChanges {
         collation = null;
     }
 
-    /** A server reports the values of SET STATEMENT as if they stayed, and reports a change of its tracking by the new rules. */
+    /**
+     * A server reports the values of {@code SET STATEMENT} as if they stayed, a change of its tracking by the new rules, and
+     * {@code SET @@name} without a scope not at all.
+     */
     private void correctReport(final Command command, final byte[] text) {
-        final boolean isUntracked = command.has(SqlTraits.SETS_SESSION) && (command.errorCode == 0 || command.has(SqlTraits.MULTIPLE))
-            && (retracking > 0 || Texts.mentions(text, "session_track_"));
+        final boolean sets = command.has(SqlTraits.SETS_SESSION) && (command.errorCode == 0 || command.has(SqlTraits.MULTIPLE));
+        final boolean isUntracked = sets && (retracking > 0 || Texts.mentions(text, "session_track_") || Texts.mentions(text, "@@"));
         if (!isUntracked && (reported.isEmpty() || !Texts.mentions(text, "statement"))) {
             return;
         }
@@ -277,7 +281,7 @@ final class SessionState implements SessionChanges {
                 reported.remove(effect.name());
             }
         }
-        if (isUntracked || command.has(SqlTraits.MULTIPLE) && !assigned.isEmpty()) {
+        if (sets && !assigned.isEmpty() && (command.has(SqlTraits.MULTIPLE) || !reported.keySet().containsAll(assigned))) {
             resetsTracking = true;
             unreported = assigned;
         }
@@ -458,7 +462,7 @@ final class SessionState implements SessionChanges {
 
     /** Tells whether system variables may differ from those of a new session without a report. */
     boolean mayHaveOtherVariables() {
-        return isReportDue || setsGlobals;
+        return hasCalled || setsGlobals;
     }
 
     /** Tells whether a stored program ran at this server. */

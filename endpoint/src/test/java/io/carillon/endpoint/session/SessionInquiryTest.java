@@ -88,6 +88,12 @@ final class SessionInquiryTest {
     }
 
     @Test
+    void aVariableWithoutAScopeIsAskedFor() throws Exception {
+        assertEquals(List.of("SET @@session.time_zone='+01:00'", "SELECT 1"), moved("SET @a = 1, @@time_zone := '+01:00', @@global.x = 1",
+            Map.of(SessionInquiry.systemValues(List.of("time_zone")), MockAnswer.row("+01:00"))));
+    }
+
+    @Test
     void aLockOfAProcedureIsNotLostInSilence() throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             bed.server(1).answers(Relocation.RELEASE_LOCKS, MockAnswer.rows("1"));

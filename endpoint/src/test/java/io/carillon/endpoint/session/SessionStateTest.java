@@ -119,7 +119,7 @@ final class SessionStateTest {
     void doesNotStopAClockThatRuns() {
         run("SET timestamp = 5.5", "timestamp", "5.500000");
         assertRestores("SET @@session.timestamp=5.500000");
-        run("SET @@timestamp = DEFAULT", "timestamp", "1800000000.123456");
+        run("SET timestamp = DEFAULT", "timestamp", "1800000000.123456");
         assertRestores("SET @@session.timestamp=0");
         assertNull(state.pinned());
         run("SET timestamp = @a", "timestamp", "1800000000.123456");
