@@ -37,6 +37,9 @@ public interface Group {
     /** See {@link io.carillon.group.ring.RingCore#begin}. */
     void begin();
 
+    /** See {@link io.carillon.group.ring.RingCore#renew}. */
+    void renew();
+
     /** See {@link io.carillon.group.ring.RingCore#offer}. */
     long offer(EntryKind kind, DirectBuffer buffer, int offset, int length);
 

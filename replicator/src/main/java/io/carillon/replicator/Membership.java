@@ -89,6 +89,8 @@ final class Membership {
         if (transfer.isAsked()) {
             node.progress.position = Gtid.UNDEFINED; // whatever it began with, it is being replaced
             departure.unnoticed();
+        } else if (session.isRunning() && !departure.isUnderWay()) {
+            departure.unnoticed(); // it has not asked to leave, and a final view would end its appliers
         }
         if (!node.lifecycle.is(NodePhase.CLOSED)) {
             node.repeatable.clear();
@@ -114,6 +116,10 @@ final class Membership {
 
     void connect(final long call, final String clusterName, final String url, final String donor, final boolean bootstrap) {
         if (node.repeatable.isAnswered(call, node.application)) {
+            return;
+        }
+        if (call == RepeatableCalls.AGAIN && node.lifecycle.is(NodePhase.FEEDING)) {
+            renewView();
             return;
         }
         if (!node.lifecycle.is(NodePhase.CLOSED)) {
@@ -165,6 +171,17 @@ final class Membership {
         final long wanted = node.progress.position.isDefined() ? node.progress.position.seqno() + 1 : -1;
         node.saved.connects(node.progress.position);
         node.group.join(clusterName, address.addresses(), found, wanted, node.local.info());
+    }
+
+    /**
+     * This process was silent for so long that the server gave its primary view up, and only a new view brings it back. To leave would end
+     * the server's appliers for good, and the group too where all sidecars stood still.
+     */
+    private void renewView() {
+        if (node.lifecycle.primary) {
+            notPrimary(node.group.view());
+            node.group.renew();
+        }
     }
 
     void disconnect(final long call) {

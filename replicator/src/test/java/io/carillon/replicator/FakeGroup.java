@@ -133,6 +133,11 @@ final class FakeGroup implements Group {
     }
 
     @Override
+    public void renew() {
+        cluster.changes.add(() -> cluster.install(List.copyOf(cluster.members), true));
+    }
+
+    @Override
     public void begin() {
         cluster.changes.add(() -> cluster.install(List.of(this), true));
     }

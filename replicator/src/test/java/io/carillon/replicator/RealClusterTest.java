@@ -106,6 +106,24 @@ class RealClusterTest {
     }
 
     @Test
+    void serversThatGaveTheirSidecarsUpComeBackWithANewRing() throws Exception {
+        startThree();
+        for (final List<RealNode> returning : List.of(List.of(b), List.of(a, b, c))) {
+            final long before = b.on(() -> b.server.view.number());
+            for (final RealNode node : returning) {
+                node.on(() -> {
+                    node.server.returnAfterGrace();
+                    return null;
+                });
+            }
+            for (final RealNode node : running) {
+                node.until(() -> node.server.view.number() > before && node.server.state == NodeState.SYNCED);
+                assertEquals(false, node.on(() -> node.server.events.contains("final")));
+            }
+        }
+    }
+
+    @Test
     void threeNodesWriteAndAgree() throws Exception {
         startThree();
         load(600, 1, a, b, c);

@@ -133,6 +133,56 @@ class ReattachTest {
     }
 
     @Test
+    void aServerThatGaveItsSidecarUpGetsANewViewAndItsVerdict() {
+        final ToyServer a = cluster.seed();
+        final ToyServer b = cluster.joined("b");
+        final long before = b.view.number();
+        cluster.held = true;
+        final long sent = b.write("x", "1");
+        b.returnAfterGrace(sent);
+        assertEquals(View.Status.NON_PRIMARY, b.view.status());
+        cluster.held = false;
+        cluster.settle();
+        assertFalse(b.events.contains("final"), b.events.toString());
+        assertEquals(before + 1, b.view.number());
+        assertEquals(NodeState.SYNCED, b.state);
+        assertEquals("commit", b.results.get(sent));
+        assertEquals(a.rows, b.rows);
+    }
+
+    @Test
+    void aServerThatGaveItsSidecarUpWaitsWithItForTheOthers() {
+        cluster.seed();
+        final ToyServer b = cluster.joined("b");
+        cluster.isolate(b.group);
+        cluster.settle();
+        b.returnAfterGrace();
+        cluster.settle();
+        assertEquals(View.Status.NON_PRIMARY, b.view.status());
+        cluster.heal(b.group);
+        cluster.settle();
+        assertFalse(b.events.contains("final"), b.events.toString());
+        assertEquals(NodeState.SYNCED, b.state);
+    }
+
+    @Test
+    void aConnectionThatBreaksWhileANewSidecarEntersBringsNoFinalView() {
+        final ToyServer a = cluster.seed();
+        final ToyServer b = cluster.joined("b");
+        cluster.crash(b.group);
+        cluster.settle();
+        final ToyServer again = cluster.restarted(b);
+        again.reattach();
+        again.replicator.detach();
+        again.reattach();
+        a.write("x", "1");
+        cluster.settle();
+        assertFalse(again.events.contains("final"), again.events.toString());
+        assertEquals(NodeState.SYNCED, again.state);
+        assertEquals(a.rows, again.rows);
+    }
+
+    @Test
     void anAnswerThatWasLostIsGivenAgainAndNothingIsDoneTwice() {
         final ToyServer a = cluster.seed();
         final ToyServer b = cluster.joined("b");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.certification.WriteSetBuilder;
+import io.carillon.replicator.submission.RepeatableCalls;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.KeyType;
 import io.carillon.wsrep.NodeState;
@@ -113,6 +114,13 @@ public final class ToyServer implements ReplicatedApplication {
         if (awaits && received > 0) {
             replicator.snapshotReceived(received, position, 0);
         }
+    }
+
+    /** As a provider whose sidecar was silent for longer than {@code carillon.sidecar_grace}, and then goes on. */
+    void returnAfterGrace(final long... open) {
+        replicator.detach();
+        attachRunning(null, open);
+        replicator.connect(RepeatableCalls.AGAIN, "toy", "gcomm://a", "", false);
     }
 
     void attachRunning(final Path dataDir, final long... open) {

@@ -19,7 +19,8 @@ public enum GatherReason {
     STRANDED("left behind by its ring"),
     OPERATOR("operator's word"),
     VIEW_PURGED("view purged before a member had it"),
-    TOKEN_LOST("token lost");
+    TOKEN_LOST("token lost"),
+    SERVER_RETURNS("server back at its sidecar");
 
     private static final GatherReason[] BY_CODE = values();
 

@@ -169,6 +169,13 @@ public final class GroupNode implements Group {
     }
 
     @Override
+    public void renew() {
+        if (membership != null) {
+            membership.call(ring -> ring.renew(loop.nowNs()));
+        }
+    }
+
+    @Override
     public void begin() {
         if (membership != null) {
             membership.call(ring -> ring.begin(loop.nowNs()));

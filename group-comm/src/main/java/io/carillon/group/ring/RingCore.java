@@ -287,6 +287,15 @@ public final class RingCore {
         exit();
     }
 
+    /** Makes a new ring, and so a new view, for a server that has given the present one up. No effect where one is due anyway. */
+    public void renew(final long nowNs) {
+        enter(nowNs);
+        if (machine.phase() == Phase.OPERATIONAL) {
+            machine.gatherer.enter(GatherReason.SERVER_RETURNS);
+        }
+        exit();
+    }
+
     private void override(final Overrides overrides) {
         final boolean news = !machine.overrides.equals(overrides);
         machine.overrides = overrides;

@@ -209,6 +209,13 @@ final class HostedApplication implements Application {
         }
 
         @Override
+        public void renew() {
+            if (isMember) {
+                node.core().renew(node.local());
+            }
+        }
+
+        @Override
         public void begin() {
             if (isMember) {
                 node.core().begin(node.local());

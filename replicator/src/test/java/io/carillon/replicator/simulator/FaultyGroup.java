@@ -74,6 +74,11 @@ final class FaultyGroup implements Group {
     }
 
     @Override
+    public void renew() {
+        group.renew();
+    }
+
+    @Override
     public void begin() {
         group.begin();
     }
