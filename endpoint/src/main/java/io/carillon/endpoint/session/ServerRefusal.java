@@ -4,6 +4,7 @@
 package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.protocol.SqlTraits;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -13,6 +14,9 @@ import java.util.List;
  * <p><b>Threading:</b> the client's event loop.
  */
 final class ServerRefusal {
+    /** In errors 1047 and 1180, whatever {@code lc_messages} is. */
+    private static final List<String> OUT_OF_CLUSTER = List.of("WSREP has not yet prepared node", "Not connected to Primary Component");
+
     private ServerRefusal() {
     }
 
@@ -23,7 +27,7 @@ final class ServerRefusal {
         again.isRefused = Conflicts.isUndone(refused.errorCode) && !refused.has(SqlTraits.CALLS | SqlTraits.MULTIPLE);
         again.error = refused.error;
         session.repeating(List.of(again));
-        if (!server.open().isEmpty() || Conflicts.isShutdown(refused.errorCode)) {
+        if (!server.open().isEmpty() || Conflicts.isShutdown(refused.errorCode) || saysItIsOut(refused)) {
             server.end(why);
             return;
         }
@@ -37,5 +41,11 @@ final class ServerRefusal {
                 server.end(why);
             }
         });
+    }
+
+    /** Such a server is not asked: it may be back by the time it answers, as the question waits for a sidecar that stands still. */
+    private static boolean saysItIsOut(final Command refused) {
+        final byte[] error = refused.error;
+        return error != null && OUT_OF_CLUSTER.stream().anyMatch(new String(error, StandardCharsets.ISO_8859_1)::contains);
     }
 }

@@ -176,11 +176,15 @@ final class MockConnection {
     }
 
     void error(final int code) {
+        error(code, "as the test says");
+    }
+
+    void error(final int code, final String message) {
         if (code == ErrorPacket.DEADLOCK) {
             status &= ~ServerStatus.IN_TRANSACTION;
         }
         final String state = code == ErrorPacket.DEADLOCK ? "40001" : code == ErrorPacket.ACCESS_DENIED ? "28000" : "HY000";
-        final ByteBuf error = new ErrorPacket(code, sequence < 0 ? "" : state, "as the test says")
+        final ByteBuf error = new ErrorPacket(code, sequence < 0 ? "" : state, message)
             .encode(UnpooledByteBufAllocator.DEFAULT, ++sequence & 0xFF);
         out.writeBytes(error);
         error.release();

@@ -1,0 +1,38 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A server that is out of the cluster for a moment, and stays the writer. */
+@Timeout(60)
+final class ServerRefusalTest {
+    private static final String WRITE = "UPDATE t SET a = 1";
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"1047, WSREP has not yet prepared node for application use, 0",
+        "1180, Error while appending streaming replication fragment(provider status: Not connected to Primary Component), 1"})
+    void itsErrorIsHiddenThoughItIsBackWhenAsked(final int code, final String message, final int lookUps) throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.cluster.tells(1);
+            bed.server(1).answers("COMMIT", to -> to.error(code, message));
+            client.query("BEGIN");
+            client.query(WRITE);
+            assertEquals("ok", client.query("COMMIT"));
+            assertEquals(List.of(WRITE, "COMMIT", WRITE, "COMMIT"),
+                bed.server(1).received().stream().filter(List.of(WRITE, "COMMIT")::contains).toList());
+            assertEquals(lookUps, bed.cluster.asked.size());
+        }
+    }
+}
