@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Clients that an endpoint must bear: each gets a clear message or a clean end, the memory stays bounded, and nobody else notices."""
 import argparse
+import contextlib
 import random
 import socket
 import ssl
@@ -20,6 +21,8 @@ GARBAGE, SCANS, WRONG_PASSWORDS, SILENT = 2000, 5000, 1000, 20
 # Growth of the endpoint's resident memory over all of it, and the longest answer that the other client may see.
 MOST_GROWTH_MIB, MOST_PAUSE_MS = 64, 500
 ACCESS_DENIED = 1045
+COMMAND_TYPES, CHANGE_USER = 256, b'\x11'
+GUEST = 'guest'
 
 
 class Bystander(threading.Thread):
@@ -75,6 +78,41 @@ def garbage(endpoint: Endpoint) -> str:
     return f'{GARBAGE} logins, {errors} answered with an error, the others with the end'
 
 
+def logged_in(endpoint: Endpoint, user: str = 'root') -> RawClient:
+    client = RawClient((HOST, endpoint.port))
+    client.packet()
+    client.send(login(user))
+    require(client.answer() == OK, 'no login')
+    return client
+
+
+def garbage_commands(endpoint: Endpoint) -> str:
+    """Behind the login of a user without privileges: each type of command with random bytes, and then a packet out of order."""
+    chance = random.Random(3)
+    for kind in range(COMMAND_TYPES):
+        with logged_in(endpoint, GUEST) as client:
+            client.send(packet(bytes([kind]) + chance.randbytes(chance.choice((0, 3, 9, 200)))) + query('do 1'))
+            if client.answer() >= 0:
+                with contextlib.suppress(ConnectionError):  # the first answer may have been its last
+                    client.send(packet(b'x', 77))
+            client.read_to_end()
+    return f'{COMMAND_TYPES} types, each answered or ended'
+
+
+def floods(endpoint: Endpoint) -> str:
+    """Commands without end, of which no answer is read: some that the server answers, and some that the endpoint refuses."""
+    for command in (query(f"select '{'x' * 1000}'"), packet(CHANGE_USER + b'mysql\0\0\0')):
+        with logged_in(endpoint) as client:
+            client.socket.settimeout(2)
+            try:
+                for _ in range(MOST_GROWTH_MIB):
+                    client.send(command * ((1 << 20) // len(command)))
+            except (TimeoutError, ConnectionError):
+                continue  # held back or ended, which is the aim
+            require(False, f'the endpoint takes {MOST_GROWTH_MIB} MiB of commands from a client that does not read')
+    return 'held back or ended'
+
+
 def halves(endpoint: Endpoint) -> str:
     """A login and a query come in two pieces, cut at every border between bytes; and then only the first piece ever comes."""
     whole = login()
@@ -114,10 +152,7 @@ def scans(endpoint: Endpoint) -> str:
 def never_reads(endpoint: Endpoint) -> str:
     """Asks for a gigabyte, and takes none of it."""
     before = endpoint.memory()
-    with RawClient((HOST, endpoint.port)) as client:
-        client.packet()
-        client.send(login())
-        require(client.answer() == OK, 'no login')
+    with logged_in(endpoint) as client:
         client.send(query("select repeat('x', 1000000) from mysql.seq_1_to_1000"))
         require(client.answer() == 1, 'no result')
         most, end = 0, time.monotonic() + 5
@@ -186,7 +221,7 @@ def strangers_among_peers(endpoint: Endpoint) -> str:
 
 
 CHECKS: list[Callable[[Endpoint], str]] = [
-    system_user, wrong_passwords, halves, garbage, scans, never_reads, certificates, strangers_among_peers]
+    system_user, wrong_passwords, halves, garbage, garbage_commands, scans, never_reads, floods, certificates, strangers_among_peers]
 
 
 def bad_input(place: str, _options: argparse.Namespace) -> None:
@@ -196,6 +231,7 @@ def bad_input(place: str, _options: argparse.Namespace) -> None:
         cluster.up()
         # Root cannot be locked out by wrong passwords, and the host not by broken logins.
         cluster.sql(1, 'set global max_connect_errors = 1000000', 'set global max_password_errors = 1000000')
+        cluster.sql(1, f'create user {GUEST}@localhost')
         with Endpoint(cluster, 1) as endpoint:
             bystander = Bystander(endpoint)
             bystander.start()
