@@ -146,14 +146,13 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
         }
     }
 
-    /** Tells whether one of the client's statements has no answer yet, or the {@link #ping} that tells what it left. */
+    /** Tells whether a command of the client's other than a PREPARE has no answer yet, or the {@link #ping} that tells what it left. */
     boolean runsStatement() {
         if (open.isEmpty()) {
             return false;
         }
         for (final Command command : open) {
-            if (command.internal == null ? command.isStatement() || command.type == CommandType.CHANGE_USER
-                : command.type == CommandType.PING) {
+            if (command.internal == null ? command.type != CommandType.STMT_PREPARE : command.type == CommandType.PING) {
                 return true;
             }
         }

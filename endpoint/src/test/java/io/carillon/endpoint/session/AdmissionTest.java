@@ -84,6 +84,18 @@ final class AdmissionTest {
         }
     }
 
+    /** Its error has the number of a server that is out of the cluster. */
+    @Test
+    void anUnknownCommandWithAnotherBehindItMovesNothing() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.server(1).answers("PING", MockAnswer.error(1047));
+            client.writeCommands(SessionClient.packet(CommandType.PING, Unpooled.EMPTY_BUFFER), SessionClient.queryPacket("SELECT 1"));
+            assertEquals("error 1047 HY000", client.nextReply());
+            assertEquals("[1]", client.nextReply());
+            assertEquals(0, bed.figure(SessionFigure.MOVED));
+        }
+    }
+
     @Test
     void aPacketOutOfOrderEndsTheSession() throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
