@@ -114,6 +114,7 @@ class Runner:
         if verdict == ENDED and output == read(path.with_suffix('.result')):
             verdict = PASSED
         elif verdict == STOPPED:
-            output += ''.join(re.findall(r'At line \d+.*\n|failed(?: with wrong errno|:) .*\n', read(errors))).replace(str(self.port), 'PORT')
-        output = output.replace(self.socket, 'SOCKET').replace(str(self.place), 'PLACE')
+            said = re.findall(r'At line \d+.*\n|failed(?: with wrong errno|:) .*\n', read(errors))
+            output += ''.join(said).replace(str(self.port), 'PORT')
+        output = re.sub(r'PLACE/\S+\.sock', 'SOCKET', output.replace(str(self.place), 'PLACE'))
         return Result(verdict, time.monotonic() - start, output)

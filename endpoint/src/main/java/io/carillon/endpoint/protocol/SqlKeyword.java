@@ -33,6 +33,9 @@ enum SqlKeyword {
     // The clock, without parentheses.
     CURRENT_DATE, CURRENT_TIME, CURRENT_TIMESTAMP, LOCALTIME, LOCALTIMESTAMP, SYSDATE, UTC_DATE, UTC_TIME, UTC_TIMESTAMP,
 
+    // Tables of information_schema that tell of earlier statements.
+    OPTIMIZER_TRACE, PROFILING, SESSION_STATUS,
+
     // System variables.
     ERROR_COUNT, IDENTITY, LAST_GTID, LAST_INSERT_ID, TIMESTAMP, WARNING_COUNT;
 

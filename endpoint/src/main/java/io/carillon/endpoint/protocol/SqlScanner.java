@@ -445,6 +445,7 @@ public final class SqlScanner {
         return switch (word) {
             case NEXTVAL -> traits | SqlTraits.SEQUENCE; // also as sequence.NEXTVAL
             case CURRVAL, LASTVAL -> traits | SqlTraits.SEQUENCE | SqlTraits.LOOKS_BACK;
+            case OPTIMIZER_TRACE, PROFILING, SESSION_STATUS -> isOwnName ? traits | SqlTraits.LOOKS_BACK : traits;
             case INTO, UPDATE, DELETE, LOCK -> isOwnName ? traits : traits & ~SqlTraits.SELECTS;
             case INSERT, REPLACE -> tokens.peek() == '(' ? traits : traits & ~SqlTraits.SELECTS; // else the function
             case SHARE -> last == SqlKeyword.FOR ? traits & ~SqlTraits.SELECTS : traits;

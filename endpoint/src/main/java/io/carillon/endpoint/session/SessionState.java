@@ -395,13 +395,18 @@ final class SessionState implements SessionChanges {
 
     /** Why the session cannot go on at another server although its own still answers; null: it can. */
     @Nullable String pinnedWhileAlive() {
+        final String always = held();
+        return always == null && variables.recordsStatements() ? "optimizer trace or profiling" : always;
+    }
+
+    private @Nullable String held() {
         final String object = objects.pin();
         return object != null ? object : letters.endsWith("L") ? "table lock" : sequences.pins() ? "LASTVAL" : pin;
     }
 
     /** The same when its server is gone. */
     @Nullable String pinned() {
-        final String always = pinnedWhileAlive();
+        final String always = held();
         return always != null ? always : unknown != null ? unknown : mayHaveHidden() || retracking > 0 ? HIDDEN : null;
     }
 

@@ -51,6 +51,11 @@ final class SystemVariables {
         return "ON".equals(value) || "1".equals(value);
     }
 
+    /** Tells whether the server keeps traces or profiles of the session's statements. */
+    boolean recordsStatements() {
+        return isOn("profiling") || values.getOrDefault("optimizer_trace", "").contains("enabled=on");
+    }
+
     /** Where it was set, it is 0 again. That is said, since a session may return to a connection that has the old value. */
     void zero(final String name) {
         values.replace(name, "0");

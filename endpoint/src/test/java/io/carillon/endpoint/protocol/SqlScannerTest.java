@@ -298,6 +298,7 @@ final class SqlScannerTest {
             LOOKS_BACK                                      | SELECT FOUND_ROWS()
             LOOKS_BACK                                      | SELECT ROW_COUNT()
             LOOKS_BACK SEQUENCE                             | SELECT LASTVAL(s)
+            LOOKS_BACK                                      | SELECT trace FROM information_schema.optimizer_trace
             LOOKS_BACK SEQUENCE                             | SELECT PREVIOUS VALUE FOR s
             LOOKS_BACK                                      | SELECT @@warning_count
             LOOKS_BACK                                      | SELECT @@session.error_count, 1

@@ -139,6 +139,15 @@ final class SessionStateTest {
     }
 
     @Test
+    void staysForItsTracesButDoesNotEndWithThem() {
+        run("SET optimizer_trace = 1", "optimizer_trace", "enabled=on");
+        assertEquals("optimizer trace or profiling", state.pinnedWhileAlive());
+        assertNull(state.pinned());
+        run("SET optimizer_trace = 0", "optimizer_trace", "enabled=off");
+        assertNull(state.pinnedWhileAlive());
+    }
+
+    @Test
     void isReadOnlyByEitherName() {
         run("SET tx_read_only = 1", "tx_read_only", "ON");
         assertTrue(state.isReadOnly());
