@@ -250,7 +250,7 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         ok.read(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(payload)), 0, payload.readableBytes());
         final boolean isNative = plugin.isEmpty() || Credentials.NATIVE.equals(plugin);
         final Credentials credentials = new Credentials(accepted, transport, scramble, isNative ? proof : NONE, isNative);
-        new Admission(from, credentials, this).judgeTransport(credentials, refusal -> {
+        new LoginGate(from, credentials, this).judgeTransport(credentials, refusal -> {
             if (refusal == null) {
                 lookAtAccount(from, credentials, ok);
             } else {
@@ -265,8 +265,8 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
             admit(from, credentials, ok, NONE);
             return;
         }
-        Admission.readAccount(from, account -> {
-            final ErrorPacket refusal = from.mapsSystemUsers ? Admission.refusal(credentials.login.userName(), account) : null;
+        LoginGate.readAccount(from, account -> {
+            final ErrorPacket refusal = from.mapsSystemUsers ? LoginGate.refusal(credentials.login.userName(), account) : null;
             if (refusal == null) {
                 admit(from, credentials, ok, certificate == null || account == null ? NONE
                     : certificate.text(account, plugin, credentials, firstScramble));
@@ -382,8 +382,8 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
             return;
         }
         final LoginPacket first = LoginPacket.read(in).asOffered();
-        if (Admission.namesEndpoint(first, sessions)) {
-            refuse(Admission.denied(first.userName(), ""));
+        if (LoginGate.namesEndpoint(first, sessions)) {
+            refuse(LoginGate.denied(first.userName(), ""));
             return;
         }
         login = first;

@@ -74,7 +74,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     final ClusterMember member;
     /** The number by which the server knows the connection. */
     int id;
-    /** See {@link Admission#mapsSystemUsers}. */
+    /** See {@link LoginGate#mapsSystemUsers}. */
     boolean mapsSystemUsers;
     /** Of a {@link SpareConnection}: {@link SessionState#schema} when it was last used. */
     @Nullable String schema;

@@ -125,9 +125,9 @@ final class ServerLogin implements ServerConnection.Login {
         } else if (credentials == null) {
             finish(from, "");
         } else {
-            new Admission(from, credentials, this).judgeTransport(credentials, refusal -> {
+            new LoginGate(from, credentials, this).judgeTransport(credentials, refusal -> {
                 if (refusal == null) {
-                    Admission.judgeAccount(from, login.userName(), its -> judged(from, its));
+                    LoginGate.judgeAccount(from, login.userName(), its -> judged(from, its));
                 } else {
                     judged(from, refusal);
                 }
@@ -150,7 +150,7 @@ final class ServerLogin implements ServerConnection.Login {
     /** Answers a server's greeting: with TLS if, and only if, the client has it and the server offers it. */
     static void send(final ServerConnection to, final Greeting greeting, final byte[] header, final LoginPacket login,
         final Transport transport) {
-        to.mapsSystemUsers = Admission.mapsSystemUsers(greeting);
+        to.mapsSystemUsers = LoginGate.mapsSystemUsers(greeting);
         final int tls = transport == Transport.TLS ? greeting.capabilities() & Capability.SSL : 0;
         final LoginPacket sent = login.with(login.capabilities() & ~Capability.SSL | Capability.SESSION_TRACK | tls, login.plugin(),
             login.proof(), login.database());

@@ -60,11 +60,11 @@ final class UserChange {
                 throw new IndexOutOfBoundsException("longer than any name and password");
             }
             final UserChange change = new UserChange(command, session.credentials());
-            if (!Admission.namesEndpoint(change.login, session.sessions())) {
+            if (!LoginGate.namesEndpoint(change.login, session.sessions())) {
                 return change;
             }
             if (session.channel().isWritable()) {
-                session.owe(Admission.denied(change.login.userName(), ""), true);
+                session.owe(LoginGate.denied(change.login.userName(), ""), true);
             } else {
                 session.breakOff("its client does not read the refusals of its COM_CHANGE_USER"); // no server holds these back
                 session.channel().close();
@@ -114,7 +114,7 @@ final class UserChange {
             return;
         }
         final int turn = session.hold("changes its user");
-        Admission.judgeAccount(session.server(), login.userName(), refusal -> {
+        LoginGate.judgeAccount(session.server(), login.userName(), refusal -> {
             if (refusal != null) {
                 session.end(refusal.message());
             } else if (session.isTurn(turn)) {

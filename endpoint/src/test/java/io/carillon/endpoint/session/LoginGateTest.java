@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Who must not get in, though a server would take him from the endpoint. */
 @Timeout(60)
-final class AdmissionTest {
+final class LoginGateTest {
     private static final MockAnswer BY_SOCKET = MockAnswer.rows("CREATE USER `app`@`%` IDENTIFIED VIA unix_socket USING 'mysql'");
 
     @TempDir
@@ -32,7 +32,7 @@ final class AdmissionTest {
     @CsvSource({"1231, error 3159 08004", "1193, ok", "1226, error 1226 HY000"})
     void clearTextNeedsTheServersConsent(final int error, final String answer) throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.connectByNetwork()) {
-            bed.server(1).answers(Admission.TRANSPORT, MockAnswer.error(error));
+            bed.server(1).answers(LoginGate.TRANSPORT, MockAnswer.error(error));
             assertEquals(answer, client.login(SessionClient.MODERN | Capability.SSL), "the bit alone is no TLS");
         }
     }
@@ -45,7 +45,7 @@ final class AdmissionTest {
                 SessionClient.queryPacket("SELECT 1")));
             assertEquals("ok", client.judged(SessionBed.PASSWORD));
             assertEquals("[1]", client.nextReply());
-            assertEquals(List.of("login app", Admission.TRANSPORT, "track", "SELECT 1"), bed.server(1).received());
+            assertEquals(List.of("login app", LoginGate.TRANSPORT, "track", "SELECT 1"), bed.server(1).received());
         }
     }
 
@@ -53,7 +53,7 @@ final class AdmissionTest {
     void anAccountForASystemUserIsRefused() throws Exception {
         try (SessionBed bed = new SessionBed(directory)) {
             bed.server(1).version = "11.8.2-MariaDB";
-            bed.server(1).answers(Admission.ACCOUNT, BY_SOCKET, MockAnswer.rows("CREATE USER `app`@`%`"), BY_SOCKET);
+            bed.server(1).answers(LoginGate.ACCOUNT, BY_SOCKET, MockAnswer.rows("CREATE USER `app`@`%`"), BY_SOCKET);
             try (SessionClient client = bed.connect()) {
                 assertEquals("error 1045 28000", client.login(SessionClient.MODERN));
             }

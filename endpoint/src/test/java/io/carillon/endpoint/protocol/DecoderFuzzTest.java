@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damaged packets are read or refused in the way that callers expect, and leave no memory behind. */
-final class PacketFuzzTest {
+final class DecoderFuzzTest {
     private static final int ROUNDS = 5000;
 
     private final UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(true);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> the client's event loop.
  */
-final class Admission extends OwnCommands {
+final class LoginGate extends OwnCommands {
     /** Fails where a secure transport is required. A SET, since an account whose password has expired may run nothing else. */
     static final String TRANSPORT = "SET session_track_schema=IF(@@global.require_secure_transport,2,1)";
     /** Needs no privilege. */
@@ -32,7 +32,7 @@ final class Admission extends OwnCommands {
     private final ServerConnection.Login login;
 
     /** Takes over {@code server}, which has accepted {@code credentials}. {@code login} hears if it is lost. */
-    Admission(final ServerConnection server, final Credentials credentials, final ServerConnection.Login login) {
+    LoginGate(final ServerConnection server, final Credentials credentials, final ServerConnection.Login login) {
         this.server = server;
         this.login = login;
         server.ready(credentials.login.capabilities() | Capability.SESSION_TRACK, this);
