@@ -58,7 +58,7 @@ public final class ClientSessions {
         this.tls = tls;
         limits = new ClientLimits(settings.connectionsMax());
         directory = new SessionDirectory(open, cluster, links);
-        queries = new SystemQueries(links, settings.systemUser());
+        queries = new SystemQueries(cluster, links, settings.systemUser());
         secrets = new AccountSecrets(queries);
         for (final SessionFigure figure : SessionFigure.values()) {
             figures.put(figure, new LongAdder());

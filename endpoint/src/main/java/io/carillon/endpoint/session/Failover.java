@@ -40,7 +40,7 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
         }
         // A server that works on has meant this session, by a KILL or a timeout: that is not undone.
         session.sessions().queries().isReady(gone.member, -1, session.loop(), isReady -> {
-            if (session.isTurn(turn) && isReady && !isLost(gone)) {
+            if (session.isTurn(turn) && isReady) {
                 session.endAsServerDid(unanswered.isEmpty() ? null : unanswered.getFirst().error);
             } else if (session.isTurn(turn)) {
                 look();

@@ -30,6 +30,8 @@ final class ServerChange {
     private static final long LOOK_MS = 10;
     /** Between two attempts at the same server. */
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** For an attempt that is under way when the time is over. */
+    private static final long LAST_ATTEMPT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final ClientSession session;
     private final int turn;
@@ -77,7 +79,7 @@ final class ServerChange {
             stop();
         } else if (attempts == 0 && member != null) {
             attempt(member);
-        } else if (nowNs - untilNs >= 0 && !isTrying || member == null && canStay) {
+        } else if (nowNs - untilNs >= (isTrying ? LAST_ATTEMPT_NS : 0) || member == null && canStay) {
             fail(lastFailure);
         } else if (member != null && (!member.session().equals(tried) || !isTrying && nowNs - failedNs >= PAUSE_NS)) {
             attempt(member);

@@ -3,8 +3,11 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.cluster.ClusterSource;
+import io.carillon.endpoint.cluster.Routing;
 import io.carillon.endpoint.link.ServerLinks;
 import io.carillon.wsrep.ClusterMember;
+import io.carillon.wsrep.ClusterView;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
@@ -38,20 +41,28 @@ final class SystemQueries {
     private record Asker(long afterSeqno, EventLoop loop, Consumer<Answer> told) {
     }
 
+    private final ClusterSource cluster;
     private final ServerLinks links;
     private final String user;
     /** Questions at a server, each with those who wait for its next round. */
     private final Map<Question, List<Asker>> open = new HashMap<>();
 
-    SystemQueries(final ServerLinks links, final String user) {
+    SystemQueries(final ClusterSource cluster, final ServerLinks links, final String user) {
+        this.cluster = cluster;
         this.links = links;
         this.user = user;
     }
 
-    /** Tells whether the server takes statements, once it has committed {@code afterSeqno}. One that denies the account lives, too. */
+    /**
+     * Tells whether the server takes statements, once it has committed {@code afterSeqno}. One that denies the account lives, too. The view
+     * must agree: a server hears late that its group is gone.
+     */
     void isReady(final ClusterMember member, final long afterSeqno, final EventLoop loop, final Consumer<Boolean> told) {
-        ask(member, IS_READY, afterSeqno, loop,
-            answer -> told.accept(List.of(List.of("1")).equals(answer.rows) || SecondLogin.isDenied(answer.trouble)));
+        ask(member, IS_READY, afterSeqno, loop, answer -> {
+            final ClusterView view = cluster.view();
+            told.accept(view.isPrimary() && !Routing.isLost(view, member.session())
+                && (List.of(List.of("1")).equals(answer.rows) || SecondLogin.isDenied(answer.trouble)));
+        });
     }
 
     /** Sends {@code text} once the server has committed {@code afterSeqno}; -1: at once. */

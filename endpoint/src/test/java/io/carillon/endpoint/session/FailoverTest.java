@@ -360,6 +360,19 @@ final class FailoverTest {
         }
     }
 
+    @Test
+    void aServerThatHasNotHeardOfItsLostMajorityIsNotBelieved() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.cluster.tells(1);
+            bed.server(1).answers(WRITE, MockAnswer.error(1180));
+            bed.cluster.shows();
+            client.send(WRITE);
+            SessionBed.await("the log is asked", () -> !bed.cluster.asked.isEmpty());
+            bed.cluster.shows(2, 3);
+            assertEquals("ok", client.reply());
+        }
+    }
+
     /** As KILL and wait_timeout do. */
     @Test
     void aSessionThatAWorkingServerClosesStaysClosed() throws Exception {
