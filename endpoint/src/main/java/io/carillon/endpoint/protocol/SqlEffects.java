@@ -45,7 +45,7 @@ public final class SqlEffects {
                 functions();
                 statement.clear();
             } else if (statement.size() < TOKENS_MAX) {
-                statement.add(new Token(type, type <= SqlTokens.NUMBER ? tokens.content() : String.valueOf((char) type)));
+                statement.add(new Token(type, type <= SqlTokens.NUMBER ? tokens.content() : type > ' ' ? Character.toString(type) : ""));
             } else {
                 isCertain = false;
             }

@@ -295,6 +295,9 @@ final class SessionState implements SessionChanges {
         }
         if (command.has(SqlTraits.CALLS)) {
             hasCalled = true;
+            if (Objects.requireNonNullElse(variables.get(SystemVariables.SQL_MODE), "").contains("ORACLE")) {
+                pin = "variables of packages"; // no server reports or lists them
+            }
             isReportDue |= isWithheld || command.errorCode != 0;
         }
         final int traits = command.traits & ~SqlTraits.IMPLICIT_COMMIT & ~SqlTraits.TIMES;

@@ -51,6 +51,11 @@ final class SqlFuzzTest {
                 StandardCharsets.US_ASCII));
             assertEquals(traits, SqlScanner.scan(within, 10, text.length, status, charset), () -> "seed " + SEED
                 + ", what is around matters: " + new String(text, StandardCharsets.ISO_8859_1));
+            final byte[] packet = new byte[Packets.HEADER_LENGTH + 1 + text.length];
+            System.arraycopy(text, 0, packet, Packets.HEADER_LENGTH + 1, text.length);
+            for (final SqlEffect effect : new SqlEffects(packet, status, charset, count -> SqlEffect.UNKNOWN).all()) {
+                assertTrue(new String(text, StandardCharsets.ISO_8859_1).contains(effect.schema()), effect::toString);
+            }
             final SqlKill kill = SqlKill.parse(within, 10, text.length, status, charset);
             assertTrue(kill == null || kill.index() >= 10 && kill.index() + kill.length() <= 10 + text.length);
             assertTrue(kill == null || (traits & (SqlTraits.KILL | SqlTraits.MULTIPLE)) == SqlTraits.KILL, () -> "" + kill);

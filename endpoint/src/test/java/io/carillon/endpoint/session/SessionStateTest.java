@@ -148,6 +148,14 @@ final class SessionStateTest {
     }
 
     @Test
+    void staysWhereAPackageMayHaveVariables() {
+        run("SET sql_mode = ORACLE", "sql_mode", "PIPES_AS_CONCAT,ORACLE");
+        assertNull(state.pinnedWhileAlive());
+        run("CALL counter.increase()");
+        assertEquals("variables of packages", state.pinnedWhileAlive());
+    }
+
+    @Test
     void isReadOnlyByEitherName() {
         run("SET tx_read_only = 1", "tx_read_only", "ON");
         assertTrue(state.isReadOnly());
