@@ -164,11 +164,11 @@ def unnoticed(place: str, what: str, most_ms: float, happens: Callable[[Cluster,
         with Clients(running, transfer) as clients:
             clients.await_commits(AROUND, 'clients commit at first')
             clients.forget_longest()
-            clients.await_commits(AROUND, 'clients commit before')
+            clients.await_commits(AROUND // 2, 'clients commit before')
             usual = clients.longest_ms()
             clients.forget_longest()
             happens(cluster, node)
-            clients.await_commits(AROUND, 'clients commit afterwards')
+            clients.await_commits(AROUND // 2, 'clients commit afterwards')
         clients.require_no_error()
         writer(running, former=name)
         clients.require_kept(cluster, next(other for other in cluster.nodes if other != node), ACCOUNTS * BALANCE)

@@ -75,7 +75,7 @@ class Endpoint:
             file.writelines(f'{name} = {value}\n' for name, value in self.options.items())
         with open(self.log, 'w', encoding='utf-8') as log:
             self.process = subprocess.Popen(self.command(), env={**os.environ, **self.environment}, stdin=subprocess.DEVNULL, stdout=log,
-                                            stderr=log)
+                                            stderr=log, start_new_session=True)
         try:
             until(self.takes_clients, f'the endpoint of n{self.node} takes clients', 30)
         except BaseException:

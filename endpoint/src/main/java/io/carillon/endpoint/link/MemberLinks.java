@@ -16,6 +16,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ public final class MemberLinks implements ServerLinks, PeerFeeds {
     private final LocalServer server;
     private final @Nullable PeerTls tls;
     private final PeerStream.Limits limits;
+    private final Map<EventLoop, LinkReserve> reserves = new ConcurrentHashMap<>();
 
     /** {@code tls} has the certificate that other endpoints want to see. */
     public MemberLinks(final LocalServer server, final PeerTls tls) {
@@ -55,6 +58,8 @@ public final class MemberLinks implements ServerLinks, PeerFeeds {
             server.connect(loop, handler, opened);
         } else if (member.endpoint().isEmpty()) {
             opened.setFailure(new ConnectException("no endpoint runs beside the server of '" + member.name() + "'"));
+        } else if (loop.inEventLoop() && reserve(loop).take(member.endpoint()) instanceof final PeerLink ready) {
+            ready.use(handler, opened);
         } else {
             resolve(member.endpoint(), loop, opened,
                 address -> PeerLink.open(PeerStream.Purpose.SERVER, address, tls, loop, handler, opened, limits));
@@ -75,6 +80,21 @@ public final class MemberLinks implements ServerLinks, PeerFeeds {
         final Promise<List<String>> answer = loop.newPromise();
         resolve(hostAndPort, loop, answer, address -> PeerLink.connect(new PeerQuestion(question, answer, limits), address, tls, loop));
         return answer;
+    }
+
+    /** On {@code loop}: adds a link to its {@link LinkReserve} for each other member that lacks one. */
+    public void refill(final EventLoop loop, final List<ClusterMember> members) {
+        final LinkReserve reserve = reserve(loop);
+        final List<String> others = members.stream().filter(member -> !member.isSelf() && !member.endpoint().isEmpty())
+            .map(ClusterMember::endpoint).toList();
+        for (final String endpoint : reserve.keepOnly(others)) {
+            // What fails here fails again for the session that needs it, which tells why.
+            resolve(endpoint, loop, loop.newPromise(), address -> reserve.add(endpoint, PeerLink.reserve(address, tls, loop, limits)));
+        }
+    }
+
+    LinkReserve reserve(final EventLoop loop) {
+        return reserves.computeIfAbsent(loop, any -> new LinkReserve());
     }
 
     /** Gives {@code then} the address on {@code loop}. Names are looked up on a thread of their own, since that may take seconds. */

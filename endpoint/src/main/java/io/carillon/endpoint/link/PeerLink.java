@@ -10,6 +10,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -33,8 +34,9 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
     private static final int CONNECT_MS = 1000;
 
     private final InetSocketAddress address;
-    private final ChannelHandler handler;
-    private final Promise<? super PeerLink> opened;
+    private ChannelHandler handler;
+    private Promise<? super PeerLink> opened;
+    private boolean hasGreeted;
     private long awaited = AT_ONCE;
     private long certified = -1;
     private boolean isBehind;
@@ -76,6 +78,29 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
             });
     }
 
+    /** Connects for a {@link LinkReserve}. */
+    static PeerLink reserve(final InetSocketAddress address, final @Nullable PeerTls tls, final EventLoop loop, final Limits limits) {
+        final PeerLink link = new PeerLink(Purpose.RESERVE, address, new ChannelInboundHandlerAdapter(), loop.newPromise(), limits);
+        connect(link, address, tls, loop);
+        return link;
+    }
+
+    boolean isInReserve() {
+        return hasGreeted && !opened.isDone() && channel().isActive();
+    }
+
+    /** Tells whether it has ended before it was used. */
+    boolean isGone() {
+        return opened.cause() != null;
+    }
+
+    /** Makes one {@link #isInReserve} lead to the server, as {@link #open} does. */
+    void use(final ChannelHandler its, final Promise<? super PeerLink> told) {
+        handler = its;
+        opened = told;
+        notice(WANTS, Purpose.SERVER.name());
+    }
+
     private void refuse(final String reason) {
         if (!opened.isDone()) {
             opened.tryFailure(new ConnectException("no connection through the endpoint at " + NetUtil.toSocketAddressString(address) + ": "
@@ -85,7 +110,7 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
 
     @Override
     void onGreeted(final boolean says) {
-        LOG.trace("{} greeted", address);
+        hasGreeted = true;
     }
 
     @Override

@@ -31,7 +31,7 @@ final class PeerRelay extends PeerStream {
     /** How long a leg that ended well waits until the other has taken the last bytes. */
     private static final long LAST_MS = 10_000;
 
-    /** Set on a connection that is for something else than the server. */
+    /** Set on a connection once the peer has said what it is for. */
     static final AttributeKey<Purpose> PURPOSE = AttributeKey.valueOf(PeerRelay.class, "purpose");
 
     private final LocalServer server;
@@ -61,9 +61,12 @@ final class PeerRelay extends PeerStream {
     }
 
     private void connect(final Purpose purpose) {
+        channel().attr(PURPOSE).set(purpose);
+        if (purpose == Purpose.RESERVE) {
+            return;
+        }
         isAsked = true;
         if (purpose == Purpose.SESSIONS) {
-            channel().attr(PURPOSE).set(purpose);
             awaitsQuestion = true;
             return;
         }
@@ -80,7 +83,6 @@ final class PeerRelay extends PeerStream {
             }
         });
         if (purpose == Purpose.FEED) {
-            channel().attr(PURPOSE).set(purpose);
             server.connectFeed(loop, new FromServer(), opened);
         } else {
             server.connect(loop, new FromServer(), opened);
@@ -140,7 +142,7 @@ final class PeerRelay extends PeerStream {
     /** A peer whose client left in the middle of an answer is nothing to tell. */
     @Override
     public void exceptionCaught(final ChannelHandlerContext from, final Throwable failure) {
-        if (isAsked && failure instanceof IOException) {
+        if (channel().attr(PURPOSE).get() != null && failure instanceof IOException) {
             from.close();
         } else {
             super.exceptionCaught(from, failure);

@@ -125,7 +125,7 @@ public final class PeerServer implements AutoCloseable {
 
     /** Connections of other endpoints to the server. */
     public int connections() {
-        return (int) connections.stream().filter(channel -> !channel.hasAttr(PeerRelay.PURPOSE)).count();
+        return (int) connections.stream().filter(channel -> channel.attr(PeerRelay.PURPOSE).get() == PeerStream.Purpose.SERVER).count();
     }
 
     /** Closes them all, and listens no more. */

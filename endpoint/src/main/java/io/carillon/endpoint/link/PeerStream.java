@@ -60,6 +60,8 @@ abstract class PeerStream extends ByteToMessageDecoder {
     enum Purpose {
         /** The member's server. */
         SERVER(1),
+        /** Nothing yet: another {@link #WANTS} follows when it is needed. */
+        RESERVE(2),
         /** What the member's sidecar tells endpoints. */
         FEED(2),
         /** One question about the sessions of the endpoint itself. */

@@ -50,6 +50,7 @@ public final class EndpointProcess {
             RunningEndpoint endpoint = new RunningEndpoint(settings, feed, state, certificates)) {
             endpoint.open();
             endpoint.announceTo(feed::serves);
+            endpoint.prepareFailovers();
             feed.borrowsFrom(endpoint.peerFeeds());
             final ServiceNotice service = new ServiceNotice(endpoint.aside(), System.getenv("NOTIFY_SOCKET"));
             Runtime.getRuntime().addShutdownHook(new Thread(this::terminated, "endpoint-shutdown"));

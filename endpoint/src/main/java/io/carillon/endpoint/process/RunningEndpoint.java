@@ -34,6 +34,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -201,6 +202,14 @@ final class RunningEndpoint implements EndpointControl, AutoCloseable {
         final PeerServer listening = peers;
         final long here = self == null ? 0 : sessions.list().stream().filter(session -> session.server().equals(self.name())).count();
         sidecar.serves(advertised(self), (int) here + (listening == null ? 0 : listening.connections()));
+    }
+
+    /** Does ahead, a little at a time, what sessions would otherwise wait for when their server dies. */
+    void prepareFailovers() {
+        for (final EventExecutor loop : loops) {
+            loop.scheduleWithFixedDelay(() -> links.refill((EventLoop) loop, cluster.view().members()), 0, 1, TimeUnit.SECONDS);
+        }
+        aside.scheduleWithFixedDelay(sessions::findSecrets, 1, 1, TimeUnit.SECONDS);
     }
 
     /** Address for other endpoints; empty where they cannot, or it is not known yet. */

@@ -14,6 +14,8 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds what a login at another server needs, with the hash of the password that servers store. Hashes are kept, which lets nobody in: the
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class AccountSecrets {
     static final String CHANGED = "the account or its password has changed, or has no password of " + Credentials.NATIVE;
 
+    private static final Logger LOG = LoggerFactory.getLogger(AccountSecrets.class);
     private static final Pattern HASH = Pattern.compile("\\*([0-9A-Fa-f]{40})");
     private static final int USERS_MAX = 10_000;
 
@@ -36,7 +39,7 @@ final class AccountSecrets {
 
     /** Asks {@code member}'s server where it must. {@code found} gets an empty text, or why it cannot be. */
     void find(final Credentials credentials, final ClusterMember member, final EventLoop loop, final Consumer<String> found) {
-        final String user = Texts.hexadecimal(credentials.login.user(), "utf8mb4");
+        final String user = literal(credentials);
         if (credentials.isKnown() || byUser.getOrDefault(user, List.of()).stream().anyMatch(credentials::accept)) {
             found.accept("");
             return;
@@ -54,6 +57,21 @@ final class AccountSecrets {
             byUser.put(user, hashes);
             found.accept(hashes.stream().anyMatch(credentials::accept) ? "" : CHANGED);
         });
+    }
+
+    /** Tells whether nobody has tried to read that user's accounts; from any thread. */
+    boolean isNew(final Credentials credentials) {
+        return byUser.size() < USERS_MAX && !byUser.containsKey(literal(credentials));
+    }
+
+    /** Tries it once, on the session's {@code loop}; from any thread. */
+    void readAhead(final Credentials credentials, final ClusterMember member, final EventLoop loop) {
+        byUser.putIfAbsent(literal(credentials), List.of());
+        loop.execute(() -> find(credentials, member, loop, trouble -> LOG.debug("an account was read ahead: {}", trouble)));
+    }
+
+    private static String literal(final Credentials credentials) {
+        return Texts.hexadecimal(credentials.login.user(), "utf8mb4");
     }
 
     private static List<byte[]> hashes(final List<List<@Nullable String>> rows) {

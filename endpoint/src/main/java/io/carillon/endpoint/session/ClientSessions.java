@@ -136,6 +136,16 @@ public final class ClientSessions {
         return directory.here(Long.parseLong(number)).stream().map(SessionNumber::line).toList();
     }
 
+    /** Reads the account of one more user ahead of a failover, where there is another server. */
+    public void findSecrets() {
+        final ClusterView view = cluster.view();
+        final ClusterMember member = reader(view);
+        if (member != null && view.members().size() > 1) {
+            open.stream().filter(session -> secrets.isNew(session.credentials())).findAny()
+                .ifPresent(session -> secrets.readAhead(session.credentials(), member, session.loop()));
+        }
+    }
+
     // ---- for the sessions
 
     SessionSettings settings() {

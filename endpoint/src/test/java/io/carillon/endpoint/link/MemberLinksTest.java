@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.endpoint.link.LinkBed.Opened;
 import io.carillon.endpoint.link.LinkBed.Way;
+import io.carillon.wsrep.ClusterMember;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -28,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -94,6 +97,28 @@ class MemberLinksTest {
             assertArrayEquals(there, read.array());
             assertArrayEquals(back, opened.received().await(MANY));
             sent.get();
+        }
+    }
+
+    @Test
+    void aLinkInReserveTakesAConnectionOfTheServerOnlyWhenItIsUsed() throws Exception {
+        final PeerServer peers = new PeerServer(LinkBed.loopback(), bed.server, null, bed.loops, LIMITS);
+        final ClusterMember member = LinkBed.member(false, LinkBed.text(peers.address()));
+        final MemberLinks links = new MemberLinks(bed.server, null, LIMITS);
+        final EventLoop loop = bed.loops.next();
+        final Callable<Boolean> awaitsOne = () -> links.reserve(loop).keepOnly(List.of(member.endpoint())).isEmpty();
+        loop.execute(() -> links.refill(loop, List.of(member)));
+        while (loop.submit(awaitsOne).get()) {
+            Thread.onSpinWait();
+        }
+        assertEquals(0, peers.connections());
+
+        final ReceivingHandler received = new ReceivingHandler();
+        new Opened(loop.submit(() -> links.open(member, loop, received)).get().get(), received, loop).write("there");
+        try (SocketChannel server = bed.accept()) {
+            assertEquals("there", LinkBed.read(server, 5));
+            assertEquals(1, peers.connections());
+            assertNull(loop.submit(() -> links.reserve(loop).take(member.endpoint())).get(), "it was the one in reserve");
         }
     }
 
