@@ -31,10 +31,11 @@ class Client(threading.Thread):
         self.random = random.Random(number)
         self.connection = endpoint.connect(database='bank', user='teller', password='secret')
         self.committed, self.longest, self.statement, self.error = 0, 0.0, '', ''
+        self.rest = 0.0  # seconds between two transactions, on average
 
     def run(self) -> None:
         try:
-            while not self.done.is_set():
+            while not self.done.wait(self.random.uniform(0, 2 * self.rest)):
                 self.transaction(self)
                 self.committed += 1
             self.connection.close()
@@ -156,13 +157,15 @@ def writer(running: list[Endpoint], former: str = '') -> str:
     return names.pop()
 
 
-def unnoticed(place: str, what: str, most_ms: float, happens: Callable[[Cluster, int], None]) -> None:
+def unnoticed(place: str, rest_ms: float, what: str, most_ms: float, happens: Callable[[Cluster, int], None]) -> None:
     """Something happens to the writer, while clients transfer money: none gets an error, or waits for long."""
     with services(place) as (cluster, running):
         name = writer(running)
         node = int(name.removeprefix('n'))
         with Clients(running, transfer) as clients:
             clients.await_commits(AROUND, 'clients commit at first')
+            for client in clients.all:
+                client.rest = rest_ms / 1000
             clients.forget_longest()
             clients.await_commits(AROUND // 2, 'clients commit before')
             usual = clients.longest_ms()
@@ -178,12 +181,12 @@ def unnoticed(place: str, what: str, most_ms: float, happens: Callable[[Cluster,
         require(longest < most_ms, f'{what}: a client waited {longest:.0f} ms, {most_ms} are allowed')
 
 
-def killed(place: str, _: argparse.Namespace) -> None:
-    unnoticed(place, "the writer's server is killed", KILLED_MS, lambda cluster, node: cluster.do('kill', node))
+def killed(place: str, options: argparse.Namespace) -> None:
+    unnoticed(place, options.rest, "the writer's server is killed", KILLED_MS, lambda cluster, node: cluster.do('kill', node))
 
 
-def stopped(place: str, _: argparse.Namespace) -> None:
-    unnoticed(place, "the writer's server stands still", STOPPED_MS, lambda cluster, node: cluster.do('pause', node))
+def stopped(place: str, options: argparse.Namespace) -> None:
+    unnoticed(place, options.rest, "the writer's server stands still", STOPPED_MS, lambda cluster, node: cluster.do('pause', node))
 
 
 def drain(cluster: Cluster, node: int, *options: str) -> None:
@@ -193,8 +196,8 @@ def drain(cluster: Cluster, node: int, *options: str) -> None:
     require(run.returncode == 0, f'carillon drain {" ".join(options)} n{node}: {run.stdout.strip()}')
 
 
-def drained(place: str, _: argparse.Namespace) -> None:
-    unnoticed(place, 'the writer is drained', DRAINED_MS, drain)
+def drained(place: str, options: argparse.Namespace) -> None:
+    unnoticed(place, options.rest, 'the writer is drained', DRAINED_MS, drain)
 
 
 def conflicts(place: str, _: argparse.Namespace) -> None:
