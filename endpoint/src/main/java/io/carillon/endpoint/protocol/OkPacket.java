@@ -44,7 +44,11 @@ public final class OkPacket {
         infoLength = payload.isReadable() ? Packets.length(payload) : 0;
         infoAt = payload.readerIndex();
         payload.skipBytes(infoLength);
-        changesLength = (status & ServerStatus.SESSION_STATE_CHANGED) != 0 && payload.isReadable() ? Packets.length(payload) : 0;
+        changesLength = 0;
+        // In a schema of UTF-16 or UTF-32, MariaDB pads this length with zeros, and each letter of the characteristics.
+        while (changesLength == 0 && (status & ServerStatus.SESSION_STATE_CHANGED) != 0 && payload.isReadable()) {
+            changesLength = Packets.length(payload);
+        }
         changesAt = payload.readerIndex();
         payload.skipBytes(changesLength);
     }
@@ -84,7 +88,7 @@ public final class OkPacket {
                 }
                 case SCHEMA -> changes.schema(Packets.readText(entry));
                 case UNNAMED -> changes.unnamed();
-                case CHARACTERISTICS -> changes.characteristics(Packets.readText(entry));
+                case CHARACTERISTICS -> changes.characteristics(Packets.readText(entry).replace("\0", ""));
                 case TRANSACTION_STATE -> changes.transaction(Packets.readText(entry));
                 default -> {
                 }

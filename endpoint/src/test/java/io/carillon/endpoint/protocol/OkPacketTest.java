@@ -100,6 +100,14 @@ class OkPacketTest {
     }
 
     @Test
+    void readsTheReportsOfASchemaWithWideCharacters() {
+        final byte[] payload = {0, 0, 0, 2, 0x40, 0, 0, 0, 0, 12, 1, 3, 2, 'd', '1', 4, 5, 4, 0, 'X', 0, 'A'};
+        final OkPacket ok = new OkPacket();
+        ok.read(Unpooled.wrappedBuffer(payload), 0, payload.length);
+        assertEquals(List.of("schema d1", "XA"), told(ok));
+    }
+
+    @Test
     void everyChangeIsTold() {
         final OkPacket ok = read(ok("", changes()));
         assertEquals(300, ok.affectedRows());
