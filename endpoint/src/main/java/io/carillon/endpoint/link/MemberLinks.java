@@ -54,11 +54,12 @@ public final class MemberLinks implements ServerLinks, PeerFeeds {
     @Override
     public Future<ServerLink> open(final ClusterMember member, final EventLoop loop, final ChannelInboundHandler handler) {
         final Promise<ServerLink> opened = loop.newPromise();
+        final PeerLink ready = loop.inEventLoop() && !member.isSelf() ? reserve(loop).take(member.endpoint()) : null;
         if (member.isSelf()) {
             server.connect(loop, handler, opened);
         } else if (member.endpoint().isEmpty()) {
             opened.setFailure(new ConnectException("no endpoint runs beside the server of '" + member.name() + "'"));
-        } else if (loop.inEventLoop() && reserve(loop).take(member.endpoint()) instanceof final PeerLink ready) {
+        } else if (ready != null) {
             ready.use(handler, opened);
         } else {
             resolve(member.endpoint(), loop, opened,
