@@ -88,7 +88,7 @@ final class SessionInquiry {
             insertId = String.valueOf(rows.getFirst().get(1));
             role = rows.getFirst().get(2);
         });
-        if (state.mayHaveHidden()) {
+        if (state.mayHaveHidden() || state.hasCalled()) { // CREATE TEMPORARY TABLE ... SELECT is not reported
             ask(OBJECTS, this::objects);
         }
         if (state.mayHaveOtherVariables()) {

@@ -325,7 +325,7 @@ final class SessionState implements SessionChanges {
     }
 
     private void noteEffects(final Command command, final byte @Nullable [] text) {
-        final boolean mayEnd = command.has(ENDS) && (objects.pin() != null || objects.made() > 0 || mayHaveHidden());
+        final boolean mayEnd = command.has(ENDS) && (objects.pin() != null || objects.made() > 0 || mayHaveHidden() || hasCalled);
         if (!command.has(SessionObjects.MAKES | SqlTraits.SEQUENCE) && !mayEnd && !setsClock && !setsCharset) {
             return;
         }
@@ -356,7 +356,7 @@ final class SessionState implements SessionChanges {
             }
             case LAST_VALUE -> sequences.asked();
             case FLUSH_STATUS -> {
-                pin = mayHaveHidden() ? HIDDEN : pin; // the server's counters would have told
+                pin = mayHaveHidden() || hasCalled ? HIDDEN : pin; // the server's counters would have told
                 objects.countAnew();
             }
             case COLLATE -> {
@@ -399,7 +399,9 @@ final class SessionState implements SessionChanges {
     /** Why the session cannot go on at another server although its own still answers; null: it can. */
     @Nullable String pinnedWhileAlive() {
         final String always = held();
-        return always == null && variables.recordsStatements() ? "optimizer trace or profiling" : always;
+        // Without autocommit such a write begins a transaction that the status does not show, and whose ROLLBACK warns.
+        return always != null ? always : wroteOutside() ? "write to a table without transactions"
+            : variables.recordsStatements() ? "optimizer trace or profiling" : null;
     }
 
     private @Nullable String held() {

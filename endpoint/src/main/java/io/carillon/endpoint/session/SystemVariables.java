@@ -22,6 +22,7 @@ final class SystemVariables {
     static final String COLLATION = "collation_connection";
     static final String SQL_MODE = "sql_mode";
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]+)?");
+    private static final Pattern MICROSECONDS = Pattern.compile("[0-9]+\\.(?!0{6})[0-9]{6}");
     /** Of one statement only, or not to be set. */
     private static final Set<String> NOT_KEPT = Set.of("last_gtid", "error_count", "warning_count", "in_transaction", "gtid_seq_no",
         "wsrep_gtid_seq_no");
@@ -79,6 +80,9 @@ final class SystemVariables {
     private static String literal(final String name, final String value) {
         if (value.isEmpty() && NULLABLE.contains(name)) {
             return "NULL";
+        }
+        if (TIMESTAMP.equals(name) && MICROSECONDS.matcher(value).matches()) {
+            return value + "3"; // the server makes a double of it and cuts that off, which may cost a microsecond
         }
         final boolean isKeyword = "system_versioning_asof".equals(name) && "DEFAULT".equals(value);
         return isKeyword || NUMBER.matcher(value).matches() ? value : Texts.quoted(value);

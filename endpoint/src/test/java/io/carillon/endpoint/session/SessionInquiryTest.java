@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +92,19 @@ final class SessionInquiryTest {
     void aVariableWithoutAScopeIsAskedFor() throws Exception {
         assertEquals(List.of("SET @@session.time_zone='+01:00'", "SELECT 1"), moved("SET @a = 1, @@time_zone := '+01:00', @@global.x = 1",
             Map.of(SessionInquiry.systemValues(List.of("time_zone")), MockAnswer.row("+01:00"))));
+    }
+
+    @Test
+    void aTemporaryTableOfAProcedureKeepsTheSession() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            final CountDownLatch asked = new CountDownLatch(1);
+            bed.server(1).answers(SessionInquiry.OBJECTS, MockAnswer.rows("1").then(to -> asked.countDown()));
+            client.query("CALL p()");
+            bed.cluster.shows(2, 1, 3);
+            asked.await();
+            assertEquals("[1]", client.query("SELECT 1"));
+            assertEquals("node1", bed.place());
+        }
     }
 
     @Test

@@ -118,7 +118,7 @@ final class SessionStateTest {
     @Test
     void doesNotStopAClockThatRuns() {
         run("SET timestamp = 5.5", "timestamp", "5.500000");
-        assertRestores("SET @@session.timestamp=5.500000");
+        assertRestores("SET @@session.timestamp=5.5000003");
         run("SET timestamp = DEFAULT", "timestamp", "1800000000.123456");
         assertRestores("SET @@session.timestamp=0");
         assertNull(state.pinned());
@@ -153,6 +153,14 @@ final class SessionStateTest {
         assertNull(state.pinnedWhileAlive());
         run("CALL counter.increase()");
         assertEquals("variables of packages", state.pinnedWhileAlive());
+    }
+
+    @Test
+    void staysUntilTheEndOfATransactionThatWroteToMyIsamOnly() {
+        state.transaction("I__w____");
+        assertEquals("write to a table without transactions", state.pinnedWhileAlive());
+        state.transaction("________");
+        assertNull(state.pinnedWhileAlive());
     }
 
     @Test
