@@ -76,6 +76,10 @@ final class SessionInquiry {
     }
 
     void begin() {
+        if (state.awaitsValues()) {
+            server.ping(done -> begin()); // answered behind them
+            return;
+        }
         if (!state.isInquiryDue()) {
             outcome.accept(state.following(state.literals()));
             return;

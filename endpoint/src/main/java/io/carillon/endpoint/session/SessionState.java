@@ -447,6 +447,11 @@ final class SessionState implements SessionChanges {
 
     // ---- for who asks its server
 
+    /** Tells whether {@link #trackAgain} still waits for its answers. */
+    boolean awaitsValues() {
+        return retracking > 0;
+    }
+
     /** Tells whether the server may know more than is kept here. */
     boolean isInquiryDue() {
         return isInquiryDue || unknown != null || mayHaveHidden() || mayHaveOtherVariables();

@@ -108,6 +108,19 @@ final class SessionInquiryTest {
     }
 
     @Test
+    void aMoveWaitsForValuesThatWereAskedFor() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.server(1).answers(SessionInquiry.systemValues(List.of("sql_mode")), to -> {
+                SessionBed.await("the move begins", () -> bed.sessions.list().getFirst().state().equals("changes its server"));
+                MockAnswer.row("ANSI").give(to);
+            });
+            client.query("SET @@sql_mode = 'ANSI'");
+            bed.cluster.shows(2, 1, 3);
+            bed.server(2).await("SET @@session.sql_mode='ANSI'");
+        }
+    }
+
+    @Test
     void aLockOfAProcedureIsNotLostInSilence() throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             bed.server(1).answers(Relocation.RELEASE_LOCKS, MockAnswer.rows("1"));
