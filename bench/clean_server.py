@@ -37,7 +37,9 @@ class CleanServer:
         return {name.removeprefix('mysql.'): checksum for name, checksum in found}
 
     def found_shape(self) -> tuple:
-        return (self.rows('show tables from mysql'), self.rows('select count(*) from information_schema.plugins'),
+        # An empty table has the same checksum whatever its definition.
+        definitions = [self.rows(f'show create table mysql.{name}') for name in self.tables if name.endswith('_stats')]
+        return (definitions, self.rows('show tables from mysql'), self.rows('select count(*) from information_schema.plugins'),
                 self.rows("show status like 'wsrep_local_state_comment'"), self.rows('xa recover'))
 
     def restore(self) -> None:
