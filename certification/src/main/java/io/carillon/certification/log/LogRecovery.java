@@ -167,7 +167,7 @@ final class LogRecovery {
         while (more) {
             block.clear();
             final int from = segment.end;
-            Segment.readFully(file, block, from);
+            readBlock(segment, file, from);
             final int length = block.position();
             block.clear();
             final int taken = take(segment, length);
@@ -182,6 +182,16 @@ final class LogRecovery {
         }
         if (copy != null) {
             copy.replace();
+        }
+    }
+
+    /** What cannot be read may have been acknowledged, and may be readable later: the log must not end before it. */
+    private void readBlock(final Segment segment, final FileChannel file, final int from) throws IOException {
+        try {
+            Segment.readFully(file, block, from);
+        } catch (final IOException e) {
+            throw new IOException(segment.path + " cannot be read behind byte " + (from + block.position()) + ": " + e.getMessage()
+                + ". After a failed write, unmount and mount the file system; otherwise check the disk", e);
         }
     }
 

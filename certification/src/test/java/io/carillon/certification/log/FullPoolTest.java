@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.carillon.group.EntryKind;
 import io.carillon.group.LogEntry;
@@ -152,6 +153,29 @@ final class FullPoolTest {
                 life.log.close();
                 life.state.close();
             }
+        }
+    }
+
+    /** With the default options of ext4, newer kernels refuse to read lost bytes until the next mount. */
+    @Test
+    void anUnreadableSegmentIsNamed(@TempDir final Path home) throws Exception {
+        try (ThinDisk disk = new ThinDisk(home, "defaults")) {
+            final Path path = disk.directory.resolve("node");
+            try (Life life = new Life(path, Durability.OS)) {
+                life.state.persist(RingState.fresh(new MemberId(1, 2)), () -> { });
+                life.append();
+                disk.fill();
+                life.append();
+                life.log.abandon();
+                life.state.abandon();
+            }
+            disk.writeBack();
+            disk.losePages(path);
+            disk.makeRoom();
+            assumeTrue(!disk.isReadable(path), "this kernel reads lost bytes as zeros");
+            assertThrows(UncheckedIOException.class, () -> new Life(path, Durability.OS)); // the failed write
+            final String said = assertThrows(UncheckedIOException.class, () -> new Life(path, Durability.OS)).getMessage();
+            assertTrue(said.startsWith(path.toString()) && said.contains("mount the file system"), said);
         }
     }
 }

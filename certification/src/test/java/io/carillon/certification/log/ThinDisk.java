@@ -35,6 +35,11 @@ final class ThinDisk implements AutoCloseable {
 
     /** Mounts it below {@code home}, or skips the test where that cannot be. */
     ThinDisk(final Path home) throws Exception {
+        this(home, "dioread_lock"); // so that lost bytes read as zeros on every kernel, which is the case that nothing else reports
+    }
+
+    /** The same with another {@code option} of ext4. */
+    ThinDisk(final Path home, final String option) throws Exception {
         pool = Files.createDirectory(home.resolve("pool"));
         directory = Files.createDirectory(home.resolve("disk"));
         image = pool.resolve("image");
@@ -45,7 +50,7 @@ final class ThinDisk implements AutoCloseable {
         write(image, IMAGE_MEGABYTES);
         final boolean isMounted = run("mkfs.ext4", "-q", "-m", "0", "-b", Integer.toString(PAGE_KILOBYTES << 10), "-E",
             "nodiscard,lazy_itable_init=1,lazy_journal_init=1", image.toString()) == 0
-            && run("mount", "-o", "loop,noinit_itable", image.toString(), directory.toString()) == 0;
+            && run("mount", "-o", "loop,noinit_itable," + option, image.toString(), directory.toString()) == 0;
         if (!isMounted) {
             run("umount", pool.toString());
         }
@@ -85,6 +90,11 @@ final class ThinDisk implements AutoCloseable {
         for (final Path file : all) {
             assertEquals(0, run("dd", "if=" + file, "iflag=nocache", "count=0", "status=none"));
         }
+    }
+
+    /** Tells whether all files can be read to their ends. */
+    boolean isReadable(final Path below) throws Exception {
+        return run("find", below.toString(), "-type", "f", "-exec", "cksum", "{}", "+") == 0;
     }
 
     /** Up to {@code megabytes}, until there is no room. */
