@@ -85,6 +85,7 @@ static void *walk(void *arg) {
         const int64_t seqno = i * THREADS + w->number + 1;
         struct waiter waiter = {0};
         while (monitor_wait(w->h, &waiter, seqno - 1, seqno % 7 ? PARK_FOREVER : now_ns() + 1000) != MONITOR_ENTERED) {
+            sched_yield(); // the deadline may pass before the thread parks, and it would spin while its predecessor has no processor
         }
         CHECK(*w->turn == seqno - 1);
         *w->turn = seqno;
