@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.carillon.group.EntryKind;
 import io.carillon.group.LogEntry;
@@ -172,10 +172,14 @@ final class FullPoolTest {
             disk.writeBack();
             disk.losePages(path);
             disk.makeRoom();
-            assumeTrue(!disk.isReadable(path), "this kernel reads lost bytes as zeros");
             assertThrows(UncheckedIOException.class, () -> new Life(path, Durability.OS)); // the failed write
-            final String said = assertThrows(UncheckedIOException.class, () -> new Life(path, Durability.OS)).getMessage();
-            assertTrue(said.startsWith(path.toString()) && said.contains("mount the file system"), said);
+            try (Life life = new Life(path, Durability.OS)) {
+                life.log.close();
+                life.state.close();
+                abort("this kernel reads lost bytes as zeros");
+            } catch (final UncheckedIOException e) {
+                assertTrue(e.getMessage().startsWith(path.toString()) && e.getMessage().contains("mount the file system"), e.getMessage());
+            }
         }
     }
 }

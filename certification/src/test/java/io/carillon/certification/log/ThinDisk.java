@@ -92,11 +92,6 @@ final class ThinDisk implements AutoCloseable {
         }
     }
 
-    /** Tells whether all files can be read to their ends. */
-    boolean isReadable(final Path below) throws Exception {
-        return run("find", below.toString(), "-type", "f", "-exec", "cksum", "{}", "+") == 0;
-    }
-
     /** Up to {@code megabytes}, until there is no room. */
     private static void write(final Path file, final int megabytes) throws IOException {
         final byte[] zeros = new byte[MEGABYTE];
