@@ -84,7 +84,12 @@ final class LocalMember {
 
     /** What endpoints need to know of the server. */
     Control.Serves serves() {
-        return new Control.Serves(reach.endpoint(), isDraining ? clients : -1, reach.isLost());
+        return new Control.Serves(reach.endpoint(), clientsLeft(), reach.isLost());
+    }
+
+    /** Clients of endpoints that a drained server still has; -1: it is not drained. */
+    int clientsLeft() {
+        return isDraining ? clients : -1;
     }
 
     /** Shows the application what this node is. */

@@ -254,17 +254,20 @@ final class LocalStateAnnouncer {
         if (servesUnderWay || node.state.protocol() < Control.Drain.SINCE) {
             return;
         }
-        final Control.Serves now = node.local.serves();
-        final boolean isOther = !now.endpoint().equals(self.endpoint()) || now.isLost() != self.isLost();
-        final boolean isDue = now.clients() <= 0 || self.clients() < 0 || node.now() - servesSaidNs >= CLIENTS_NS;
+        final boolean isOther = !node.local.reach.endpoint().equals(self.endpoint()) || node.local.reach.isLost() != self.isLost();
+        final int clients = node.local.clientsLeft();
         if (self.isDraining() != node.local.isDraining) {
             servesUnderWay = true;
             node.send(new Control.Drain(node.self(), node.local.isDraining), SubmissionQueue.NOBODY);
-        } else if (isOther || now.clients() != self.clients() && isDue) {
+        } else if (isOther || clients != self.clients() && isCountDue(clients, self)) {
             servesUnderWay = true;
             servesSaidNs = node.now();
-            node.send(now, SubmissionQueue.NOBODY);
+            node.send(node.local.serves(), SubmissionQueue.NOBODY);
         }
+    }
+
+    private boolean isCountDue(final int clients, final MemberState self) {
+        return clients <= 0 || self.clients() < 0 || node.now() - servesSaidNs >= CLIENTS_NS;
     }
 
     /** An own write set is stable. */

@@ -29,6 +29,8 @@ final class LogFlusher {
     private final DiskWorker sync;
     private final List<Segment> dirty = new ArrayList<>();
     private final SegmentSealer sealer;
+    /** Kept: the quick compiler calls into the JVM for each method reference that it makes. */
+    private final TailCache.SegmentMaker segmentMaker = this::prepare;
     private LongConsumer listener = index -> {
     };
     private long logged;
@@ -190,7 +192,7 @@ final class LogFlusher {
     private void writeAll(final long end) {
         requireDisk();
         try {
-            tail.write(0, this::prepare);
+            tail.write(0, segmentMaker);
             writtenIndex = end;
         } catch (final IOException e) {
             throw cannotWrite(e);
@@ -221,7 +223,7 @@ final class LogFlusher {
 
     private void spill(final int chunksLeft) {
         try {
-            tail.write(chunksLeft, this::prepare);
+            tail.write(chunksLeft, segmentMaker);
             spillFailed = false;
             sealFullSegments();
         } catch (final IOException e) {

@@ -14,7 +14,8 @@ import java.util.List;
 
 /** Configuration entries of the own log: the latest that is known stable, and every newer one. */
 final class ConfigurationHistory {
-    private final List<Configuration> entries = new ArrayList<>();
+    /** No {@link List}: it is read many times a pass, and the quick compiler inlines no calls through an interface. */
+    private final ArrayList<Configuration> entries = new ArrayList<>();
 
     /** The newest, or null. */
     Configuration latest() {

@@ -319,7 +319,8 @@ public final class GroupState implements TransferMembers {
     }
 
     private static MemberState find(final List<MemberState> members, final MemberId id) {
-        for (final MemberState member : members) {
+        for (int nth = 0; nth < members.size(); nth++) { // in every pass, so without an iterator
+            final MemberState member = members.get(nth);
             if (member.id.equals(id)) {
                 return member;
             }
