@@ -30,6 +30,8 @@ final class LocalLink implements ServerLink {
     private static final Logger LOG = LoggerFactory.getLogger(LocalLink.class);
     /** Index of {@link ChannelOutboundBuffer#setUserDefinedWritability} for bytes that are held back. */
     private static final int HELD = 1;
+    /** A buffer that is passed on is at most so many times as large as what it holds. */
+    private static final int ROOM_MAX = 8;
 
     /** Bytes that are held back, or, without a promise, the seqno that what follows waits for. */
     private record Held(long seqno, ByteBuf bytes, @Nullable ChannelPromise written) {
@@ -202,7 +204,19 @@ final class LocalLink implements ServerLink {
         @Override
         public void channelRead(final ChannelHandlerContext context, final Object bytes) {
             certified = cluster.certified();
-            context.fireChannelRead(bytes);
+            context.fireChannelRead(fitted((ByteBuf) bytes));
+        }
+
+        /** What waits for a slow client is limited by its bytes, so a few of them must not keep a large buffer. */
+        private static ByteBuf fitted(final ByteBuf read) {
+            if (read.readableBytes() >= read.capacity() / ROOM_MAX) {
+                return read;
+            }
+            try {
+                return read.alloc().ioBuffer(read.readableBytes()).writeBytes(read);
+            } finally {
+                read.release();
+            }
         }
 
         @Override

@@ -5,6 +5,7 @@ package io.carillon.endpoint.link;
 
 import io.carillon.endpoint.cluster.ClusterSource;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandler;
@@ -30,6 +31,9 @@ public final class LocalServer {
 
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_MS = 5;
+    /** Bytes of one read. Applications mix short answers with long ones, which would take several reads after each short one. */
+    private static final int READ_MIN = 16 << 10;
+    private static final int READ_MAX = 64 << 10;
     /** In the message of the exception, which has no other sign of it. */
     private static final String IS_BUSY = "error(" + Errors.ERRNO_EAGAIN_NEGATIVE + ")";
 
@@ -68,6 +72,7 @@ public final class LocalServer {
         new Bootstrap().group(loop).channel(EpollDomainSocketChannel.class)
             .option(ChannelOption.AUTO_READ, false) // the link begins to read when its owner has it
             .option(ChannelOption.WRITE_BUFFER_WATER_MARK, PeerStream.MARKS)
+            .option(ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator(READ_MIN, READ_MIN, READ_MAX))
             .handler(new ChannelInboundHandlerAdapter())
             .connect(new DomainSocketAddress(to.toString())).addListener((final ChannelFuture connected) -> {
                 if (connected.isSuccess()) {

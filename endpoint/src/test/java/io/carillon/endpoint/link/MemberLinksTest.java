@@ -101,6 +101,16 @@ class MemberLinksTest {
     }
 
     @Test
+    void aShortAnswerKeepsNoLargeBuffer() throws Exception {
+        final Opened opened = bed.open(Way.LOCAL, LIMITS);
+        try (SocketChannel server = bed.accept()) {
+            LinkBed.write(server, "ok");
+            opened.received().await(2);
+            assertEquals(2, opened.received().room());
+        }
+    }
+
+    @Test
     void aLinkInReserveTakesAConnectionOfTheServerOnlyWhenItIsUsed() throws Exception {
         final PeerServer peers = new PeerServer(LinkBed.loopback(), bed.server, null, bed.loops, LIMITS);
         final ClusterMember member = LinkBed.member(false, LinkBed.text(peers.address()));

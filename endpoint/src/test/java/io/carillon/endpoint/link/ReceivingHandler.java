@@ -23,6 +23,7 @@ final class ReceivingHandler extends ChannelInboundHandlerAdapter {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final List<Throwable> failures = new ArrayList<>();
     private final CountDownLatch ended = new CountDownLatch(1);
+    private long room;
     private Consumer<byte[]> onRead = any -> { };
 
     /** {@code action} runs with each piece, on the event loop. To be called there, before the first. */
@@ -33,6 +34,7 @@ final class ReceivingHandler extends ChannelInboundHandlerAdapter {
     @Override
     public synchronized void channelRead(final ChannelHandlerContext context, final Object read) {
         final byte[] piece = ByteBufUtil.getBytes((ByteBuf) read);
+        room += ((ByteBuf) read).capacity();
         ((ByteBuf) read).release();
         bytes.writeBytes(piece);
         onRead.accept(piece);
@@ -59,6 +61,11 @@ final class ReceivingHandler extends ChannelInboundHandlerAdapter {
         }
         assertTrue(failures.isEmpty(), failures::toString);
         return bytes.toByteArray();
+    }
+
+    /** Capacity of all buffers that came. */
+    synchronized long room() {
+        return room;
     }
 
     synchronized int size() {
