@@ -10,6 +10,7 @@ import io.carillon.endpoint.admin.EndpointStatus;
 import io.carillon.endpoint.cluster.ClusterFeed;
 import io.carillon.endpoint.cluster.ClusterSource;
 import io.carillon.endpoint.cluster.PeerFeeds;
+import io.carillon.endpoint.cluster.Routing;
 import io.carillon.endpoint.link.ClientAddressReader;
 import io.carillon.endpoint.link.LocalServer;
 import io.carillon.endpoint.link.MemberLinks;
@@ -18,6 +19,7 @@ import io.carillon.endpoint.link.PeerTls;
 import io.carillon.endpoint.link.TlsFiles;
 import io.carillon.endpoint.process.EndpointSettings.PeerFiles;
 import io.carillon.endpoint.session.ClientSessions;
+import io.carillon.endpoint.session.Rehearsal;
 import io.carillon.endpoint.session.SessionFigure;
 import io.carillon.endpoint.session.SessionSettings;
 import io.carillon.endpoint.session.SessionStatus;
@@ -45,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +63,7 @@ final class RunningEndpoint implements EndpointControl, AutoCloseable {
     private static final int LOOPS_MAX = 4;
     private static final String EVERYBODY = "rw-rw-rw-";
     private static final String OWNER = "rw-------";
+    private static final String SYSTEM_USER = System.getProperty("user.name");
     private static final long END_MS = 2000;
     private static final long LOOK_MS = 200;
     private static final long DRAINED_LOOK_NS = 10_000_000;
@@ -75,9 +79,7 @@ final class RunningEndpoint implements EndpointControl, AutoCloseable {
     private final ClusterSource cluster;
     private final Path state;
     /** Clients and servers; both legs of a session are on one. */
-    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
-        Math.clamp(Runtime.getRuntime().availableProcessors(), LOOPS_MIN, LOOPS_MAX), new DefaultThreadFactory("endpoint"),
-        EpollIoHandler.newFactory());
+    private final EventLoopGroup loops;
     /** Questions of operators, and files that are read again: nothing that a client waits for. */
     private final EventLoopGroup aside = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("endpoint-admin"),
         EpollIoHandler.newFactory());
@@ -108,9 +110,12 @@ final class RunningEndpoint implements EndpointControl, AutoCloseable {
         oneWriter = settings.oneWriter() && (peerTls != null || isForThisMachine(settings.peers()));
         links = peerTls == null ? new MemberLinks(server) : new MemberLinks(server, peerTls);
         sessions = new ClientSessions(new SessionSettings(oneWriter, settings.replays(), settings.holdMs(),
-            settings.connectionsMax(), System.getProperty("user.name"), Boolean.getBoolean("carillon.endpoint.moves_always")), cluster,
-            links,
+            settings.connectionsMax(), SYSTEM_USER, Boolean.getBoolean("carillon.endpoint.moves_always")), cluster, links,
             clientTls == null ? () -> null : clientTls);
+        final int processors = Runtime.getRuntime().availableProcessors();
+        final BooleanSupplier polls = processors > 1 ? sessions.loneClient()::isHere : () -> false;
+        loops = new MultiThreadIoEventLoopGroup(Math.clamp(processors, LOOPS_MIN, LOOPS_MAX), new DefaultThreadFactory("endpoint"),
+            EpollIoHandler.newFactory(0, () -> new BriefPolling(polls, System::nanoTime)));
     }
 
     /** Listens: for other endpoints first, for clients last. Throws {@link IOException} that names the address that cannot be had. */
@@ -210,6 +215,32 @@ final class RunningEndpoint implements EndpointControl, AutoCloseable {
             loop.scheduleWithFixedDelay(() -> links.refill((EventLoop) loop, cluster.view().members()), 0, 1, TimeUnit.SECONDS);
         }
         aside.scheduleWithFixedDelay(sessions::findSecrets, 1, 1, TimeUnit.SECONDS);
+        aside.execute(this::rehearse);
+    }
+
+    /** As soon as this machine's server takes statements, and sessions have another one to move to. */
+    private void rehearse() {
+        final PeerServer listening = peers;
+        if (listening == null) {
+            return;
+        }
+        final ClusterView view = cluster.view();
+        final ClusterMember reader = Routing.reader(view);
+        if (reader == null || !reader.isSelf() || view.members().size() == 1) {
+            aside.schedule(this::rehearse, LOOK_MS, TimeUnit.MILLISECONDS);
+            return;
+        }
+        final InetSocketAddress bound = listening.address();
+        final InetSocketAddress own = bound.getAddress().isAnyLocalAddress()
+            ? new InetSocketAddress(InetAddress.getLoopbackAddress(), bound.getPort()) : bound;
+        Rehearsal.begin(SYSTEM_USER, cluster, links, NetUtil.toSocketAddressString(own), loops.next()).addListener(over -> {
+            if (over.isSuccess()) {
+                LOG.info("The endpoint has rehearsed {} moves of a session", over.getNow());
+            } else {
+                LOG.info("The first drain or failover holds clients for longer, since the endpoint could not rehearse it: {}",
+                    over.cause().getMessage());
+            }
+        });
     }
 
     /** Address for other endpoints; empty where they cannot, or it is not known yet. */

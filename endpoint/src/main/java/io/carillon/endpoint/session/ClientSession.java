@@ -289,7 +289,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     private void end(final String why, final boolean isTold) {
         if (!isEnded) {
             sessions.count(SessionFigure.LOST);
-            LOG.info("Session {} of {} ends: {}", Integer.toUnsignedString(id), client, why);
+            sessions.log().ended(this, client, why);
             channel.writeAndFlush(isTold ? new ErrorPacket(ErrorPacket.CONNECTION_KILLED, ErrorPacket.LINK_FAILURE,
                 "The endpoint ends this session: " + why).encode(channel.alloc(), 1) : Unpooled.EMPTY_BUFFER)
                 .addListener(ChannelFutureListener.CLOSE);
@@ -480,6 +480,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     private void send(final Command command, final @Nullable PreparedStatement statement, final ByteBuf bytes,
         final ServerConnection present) {
         sessions.count(SessionFigure.STATEMENTS);
+        sessions.loneClient().statement(id);
         final ByteBuf out = CommandType.namesStatement(command.type) ? statements.send(command, statement, bytes, present) : bytes;
         if (!isInTransaction()) {
             present.await(sessions.neededAt(present.member));
@@ -572,7 +573,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         if (userChange != null && command.type == CommandType.CHANGE_USER) {
             userChange.asked(in.slice(index, length));
         }
-        channel.write(in.retainedSlice(index, length));
+        channel.write(in.retainedSlice(index, length), channel.voidPromise());
     }
 
     @Override

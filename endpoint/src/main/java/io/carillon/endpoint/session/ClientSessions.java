@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * All clients' sessions, and what they share.
@@ -43,7 +44,8 @@ public final class ClientSessions {
     private final SessionDirectory directory;
     private final AcknowledgedWrites writes = new AcknowledgedWrites();
     private final LoginQueue logins = new LoginQueue();
-    private final SessionLog log = new SessionLog();
+    private final LoneClient loneClient = new LoneClient();
+    private final SessionLog log;
     private final ReplayBudget budget = new ReplayBudget();
     private final Set<ClientSession> open = ConcurrentHashMap.newKeySet();
     private final Map<SessionFigure, LongAdder> figures = new EnumMap<>(SessionFigure.class);
@@ -52,7 +54,13 @@ public final class ClientSessions {
     /** {@code tls} gives the context for each new client; null: none is offered. */
     public ClientSessions(final SessionSettings settings, final ClusterSource cluster, final ServerLinks links,
         final Supplier<@Nullable SslContext> tls) {
+        this(settings, cluster, links, tls, new SessionLog(LoggerFactory.getLogger(SessionLog.class)));
+    }
+
+    ClientSessions(final SessionSettings settings, final ClusterSource cluster, final ServerLinks links,
+        final Supplier<@Nullable SslContext> tls, final SessionLog log) {
         this.settings = settings;
+        this.log = log;
         this.cluster = cluster;
         this.links = links;
         this.tls = tls;
@@ -144,6 +152,10 @@ public final class ClientSessions {
             open.stream().filter(session -> secrets.isNew(session.credentials())).findAny()
                 .ifPresent(session -> secrets.readAhead(session.credentials(), member, session.loop()));
         }
+    }
+
+    public LoneClient loneClient() {
+        return loneClient;
     }
 
     // ---- for the sessions

@@ -68,9 +68,13 @@ final class ServerLogin implements ServerConnection.Login {
     /** Logs in as {@code user}, whom the server takes from this process without a password. */
     static void beginSystem(final ServerLinks links, final ClusterMember member, final EventLoop loop, final String user,
         final BiConsumer<@Nullable ServerConnection, String> done) {
-        final LoginPacket login = new LoginPacket(SYSTEM_CAPABILITIES, PACKET_MAX, UTF8MB4, 0, user.getBytes(StandardCharsets.UTF_8), NONE,
-            NONE, Credentials.NATIVE, NONE);
-        begin(links, member, loop, new ServerLogin(login, NONE, null, done));
+        begin(links, member, loop, new ServerLogin(systemLogin(user), NONE, null, done));
+    }
+
+    /** What {@link #beginSystem} sends. */
+    static LoginPacket systemLogin(final String user) {
+        return new LoginPacket(SYSTEM_CAPABILITIES, PACKET_MAX, UTF8MB4, 0, user.getBytes(StandardCharsets.UTF_8), NONE, NONE,
+            Credentials.NATIVE, NONE);
     }
 
     /** Capabilities of a connection that {@link #beginSystem} made. */

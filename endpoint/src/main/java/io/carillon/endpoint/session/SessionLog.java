@@ -15,7 +15,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tells operators what clients were spared, and what not. A statement is shown up to its first value only.
@@ -23,7 +22,6 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threading:</b> the session's event loop, of any session.
  */
 final class SessionLog {
-    private static final Logger LOG = LoggerFactory.getLogger(SessionLog.class);
     /** Of each kind: a hot row must not crowd out a loss. */
     private static final int LINES_PER_SECOND = 10;
     private static final int STATEMENTS_MAX = 8;
@@ -31,9 +29,19 @@ final class SessionLog {
     /** Keywords and names; no literal begins like these. */
     private static final Pattern NAMES = Pattern.compile("(?:[A-Za-z_][A-Za-z0-9_]*+|[\\s,.*`])*+");
 
+    private final Logger log;
     private final Lines replays = new Lines();
     private final Lines moves = new Lines();
     private final Lines losses = new Lines();
+
+    SessionLog(final Logger log) {
+        this.log = log;
+    }
+
+    /** Each of these is written. */
+    void ended(final ClientSession session, final String client, final String why) {
+        log.info("Session {} of {} ends: {}", Integer.toUnsignedString(session.id()), client, why);
+    }
 
     void replayed(final ClientSession session, final List<Command> unanswered, final String cause) {
         replays.add(session, () -> "repeats a transaction " + cause + ": " + statements(session, unanswered));
@@ -69,7 +77,7 @@ final class SessionLog {
     }
 
     /** Lines of one kind, of which so many are written in a second. */
-    private static final class Lines {
+    private final class Lines {
         private long second;
         private int written;
         private int leftOut;
@@ -82,7 +90,7 @@ final class SessionLog {
                 leftOut++;
                 return;
             }
-            LOG.info("Session {} {}{}", Integer.toUnsignedString(session.id()), what.get(),
+            log.info("Session {} {}{}", Integer.toUnsignedString(session.id()), what.get(),
                 leftOut == 0 ? "" : " (" + leftOut + " such lines were left out)");
             leftOut = 0;
         }

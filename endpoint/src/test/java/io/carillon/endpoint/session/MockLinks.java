@@ -46,7 +46,11 @@ final class MockLinks implements ServerLinks {
     }
 
     void add(final MockServer server) {
-        sockets.put(server.name, server.socket);
+        add(server.name, server);
+    }
+
+    void add(final String member, final MockServer server) {
+        sockets.put(member, server.socket);
     }
 
     @Override

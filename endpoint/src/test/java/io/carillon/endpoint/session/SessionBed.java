@@ -13,6 +13,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -88,6 +89,10 @@ final class SessionBed implements AutoCloseable {
         public void channelActive(final ChannelHandlerContext context) {
             sessions.begin(context.channel(), new InetSocketAddress(InetAddress.getLoopbackAddress(), 4711), false);
         }
+    }
+
+    EventLoop loop() {
+        return loops.next();
     }
 
     MockServer server(final int number) {
