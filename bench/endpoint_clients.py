@@ -11,15 +11,17 @@ from contextlib import contextmanager
 
 import pymysql
 
-from endpoint_rig import Endpoint, endpoints, options_of_servers, program, state_directory
+from endpoint_rig import Endpoint, endpoints, options_of_servers, program, state_directory, warm_up
 from external import AS_MYSQL, External
 from rig import Cluster, require, until
 
 CLIENTS, ACCOUNTS, BALANCE = 32, 1000, 1000
 # Longest that a client may wait for an answer, in ms.
 KILLED_MS, DRAINED_MS, STOPPED_MS = 500, 100, 4000
-# Transactions of each client before and after what happens; rows that the clients of `conflicts` want, and how often they must collide.
-AROUND, HOT_ROWS, LEAST_CONFLICTS = 200, 100, 20
+# Transactions of each client before and after what happens.
+AROUND = 50
+# Of `conflicts`: transactions of each client, rows that they want, and how often they must collide.
+CONTENDED, HOT_ROWS, LEAST_CONFLICTS = 400, 100, 20
 
 
 class Client(threading.Thread):
@@ -106,6 +108,12 @@ class Clients:
         aims = [client.committed + count for client in self.all]
         until(lambda: all(client.error or client.committed >= aim for client, aim in zip(self.all, aims)), what, 120)
 
+    def rate(self, count: int) -> float:
+        """Transactions a second, while each client commits so many more."""
+        began, before = time.monotonic(), sum(client.committed for client in self.all)
+        self.await_commits(count, 'clients commit')
+        return (sum(client.committed for client in self.all) - before) / (time.monotonic() - began)
+
     def longest_ms(self) -> float:
         return max(client.longest for client in self.all) * 1000
 
@@ -157,21 +165,23 @@ def writer(running: list[Endpoint], former: str = '') -> str:
     return names.pop()
 
 
-def unnoticed(place: str, rest_ms: float, what: str, most_ms: float, happens: Callable[[Cluster, int], None]) -> None:
+def unnoticed(place: str, share: float, what: str, most_ms: float, happens: Callable[[Cluster, int], None]) -> None:
     """Something happens to the writer, while clients transfer money: none gets an error, or waits for long."""
     with services(place) as (cluster, running):
         name = writer(running)
         node = int(name.removeprefix('n'))
         with Clients(running, transfer) as clients:
-            clients.await_commits(AROUND, 'clients commit at first')
+            warm_up(running, lambda: clients.await_commits(AROUND, 'clients commit at first'))
+            most = clients.rate(AROUND)
             for client in clients.all:
-                client.rest = rest_ms / 1000
+                client.rest = CLIENTS / most / share if share < 1 else 0
+            clients.await_commits(2, 'clients slow down')
             clients.forget_longest()
-            clients.await_commits(AROUND // 2, 'clients commit before')
+            print(f'        {clients.rate(AROUND // 2):.0f} transactions a second, {most:.0f} without rest', flush=True)
             usual = clients.longest_ms()
             clients.forget_longest()
             happens(cluster, node)
-            clients.await_commits(AROUND // 2, 'clients commit afterwards')
+            clients.await_commits(AROUND, 'clients commit afterwards')
         clients.require_no_error()
         writer(running, former=name)
         clients.require_kept(cluster, next(other for other in cluster.nodes if other != node), ACCOUNTS * BALANCE)
@@ -182,11 +192,11 @@ def unnoticed(place: str, rest_ms: float, what: str, most_ms: float, happens: Ca
 
 
 def killed(place: str, options: argparse.Namespace) -> None:
-    unnoticed(place, options.rest, "the writer's server is killed", KILLED_MS, lambda cluster, node: cluster.do('kill', node))
+    unnoticed(place, options.share, "the writer's server is killed", KILLED_MS, lambda cluster, node: cluster.do('kill', node))
 
 
 def stopped(place: str, options: argparse.Namespace) -> None:
-    unnoticed(place, options.rest, "the writer's server stands still", STOPPED_MS, lambda cluster, node: cluster.do('pause', node))
+    unnoticed(place, options.share, "the writer's server stands still", STOPPED_MS, lambda cluster, node: cluster.do('pause', node))
 
 
 def drain(cluster: Cluster, node: int, *options: str) -> None:
@@ -197,7 +207,7 @@ def drain(cluster: Cluster, node: int, *options: str) -> None:
 
 
 def drained(place: str, options: argparse.Namespace) -> None:
-    unnoticed(place, options.rest, 'the writer is drained', DRAINED_MS, drain)
+    unnoticed(place, options.share, 'the writer is drained', DRAINED_MS, drain)
 
 
 def conflicts(place: str, _: argparse.Namespace) -> None:
@@ -209,7 +219,7 @@ def conflicts(place: str, _: argparse.Namespace) -> None:
         create_tables(cluster)
         with endpoints(cluster, writers='all') as running:
             with Clients(running, token) as clients:
-                clients.await_commits(AROUND * 2, 'clients commit')
+                clients.await_commits(CONTENDED, 'clients commit')
             replayed, given_up = (sum(endpoint.figure(name) for endpoint in running) for name in ('replayed', 'replays_given_up'))
             print(f'        {replayed} transactions repeated after a conflict, {given_up} given up', flush=True)
             clients.require_no_error()

@@ -5,17 +5,20 @@ import json
 import os
 import re
 import subprocess
-from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+import time
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager, suppress
 from types import TracebackType
 
 import pymysql
 
 from external import AS_MYSQL
 from plain_server import certificate
-from rig import Cluster, Failure, require, until
+from rig import TICKS, Cluster, Failure, require, until
 
 HOST = '127.0.0.1'
+# Share of a processor below which an endpoint's optimising compiler is done; longest wait for that in seconds.
+COMPILED, COMPILING_SECONDS = 0.02, 180
 # The account by which an endpoint logs in at its server; Debian's installation makes it.
 OWN_ACCOUNT = ('create user if not exists mysql@localhost identified via unix_socket',
                'grant all on *.* to mysql@localhost with grant option')
@@ -65,6 +68,7 @@ class Endpoint:
         self.configuration, self.log = f'{self.directory}/endpoint.conf', f'{self.directory}/endpoint.log'
         self.process: subprocess.Popen[bytes] | None = None
         self.refusal = 'nothing'
+        self.has_own_session = True  # Linux shares out the processors by session, as by unit
 
     def command(self, *arguments: str) -> list[str]:
         return [*AS_MYSQL, self.program, 'endpoint', *arguments, '--config', self.configuration]
@@ -75,7 +79,7 @@ class Endpoint:
             file.writelines(f'{name} = {value}\n' for name, value in self.options.items())
         with open(self.log, 'w', encoding='utf-8') as log:
             self.process = subprocess.Popen(self.command(), env={**os.environ, **self.environment}, stdin=subprocess.DEVNULL, stdout=log,
-                                            stderr=log, start_new_session=True)
+                                            stderr=log, start_new_session=self.has_own_session)
         try:
             until(self.takes_clients, f'the endpoint of n{self.node} takes clients', 30)
         except BaseException:
@@ -125,11 +129,33 @@ class Endpoint:
         self.require_alive()
         return self.process.pid if self.process else 0
 
+    def compiler_seconds(self) -> float:
+        """Processor time of the optimising compiler so far."""
+        total = 0
+        for thread in os.scandir(f'/proc/{self.pid()}/task'):
+            with suppress(FileNotFoundError, ProcessLookupError), open(f'{thread.path}/stat', encoding='utf-8') as file:  # threads end
+                name, rest = file.read().rsplit(')', 1)
+                total += sum(map(int, rest.split()[11:13])) if 'C2 Compiler' in name else 0
+        return total / TICKS
+
     def memory(self) -> int:
         """Resident memory in KiB."""
         with open(f'/proc/{self.pid()}/status', encoding='utf-8') as file:
             found = re.search(r'VmRSS:\s+(\d+)', file.read())
         return int(found[1]) if found else 0
+
+
+def warm_up(running: list[Endpoint], load: Callable[[], object]) -> None:
+    """Repeats `load` until the endpoints' code is compiled, as it is for all of their lives but the first minute."""
+    began = time.monotonic()
+    while True:
+        since, before = time.monotonic(), [endpoint.compiler_seconds() for endpoint in running]
+        load()
+        now = time.monotonic()
+        if all(endpoint.compiler_seconds() - used < COMPILED * (now - since) for endpoint, used in zip(running, before)):
+            print(f'        the code is compiled after {now - began:.0f} s of load', flush=True)
+            return
+        require(now - began < COMPILING_SECONDS, f'an endpoint still compiles after {COMPILING_SECONDS} s of load')
 
 
 @contextmanager

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 import pymysql
 
-from endpoint_rig import HOST, Endpoint, options_of_servers
+from endpoint_rig import HOST, Endpoint, options_of_servers, warm_up
 from plain_server import PlainServer
 from relay import Relay
 from rig import HERE, TICKS, Cluster, Failure, require
@@ -26,8 +26,8 @@ TABLES, ROWS = 4, 10000
 # What must hold: throughput as a share of HAProxy's, KiB of an idle session, growth of other nodes' 99th percentile.
 LEAST_THROUGHPUT, MOST_SESSION_KIB, MOST_GROWTH = 0.9, 16, 0.1
 IDLE_SESSIONS, LOGINS_BEFORE = 400, 3000
-# Of each workload, until the endpoint's code is compiled.
-WARM_UP_SECONDS = 15
+# Of each workload and number of connections, in each round of the warm-up.
+WARM_UP_SECONDS = 2
 
 
 class Run(NamedTuple):
@@ -91,9 +91,9 @@ def compare(sides: dict[str, Side], workload: str, connections: int, options: ar
     runs: dict[str, list[Run]] = {name: [] for name in sides}
     for name, side in sides.items():
         measure(side, WORKLOADS[workload], connections, 1)
-    for _ in range(options.rounds):
-        for name, side in sides.items():
-            runs[name].append(measure(side, WORKLOADS[workload], connections, options.seconds))
+    for turn in range(options.rounds):
+        for name in reversed(sides) if turn % 2 else sides:
+            runs[name].append(measure(sides[name], WORKLOADS[workload], connections, options.seconds))
     return {name: medians(found) for name, found in runs.items()}
 
 
@@ -165,10 +165,11 @@ def children_on(processors: set[int]) -> Iterator[None]:
         os.sched_setaffinity(0, usual)
 
 
-def others_commits(cluster: Cluster, endpoint: Endpoint, options: argparse.Namespace) -> tuple[float, float]:
+def others_commits(cluster: Cluster, endpoint: Endpoint, server: int, options: argparse.Namespace) -> list[float]:
     """
-    99th percentile in ms of commits at the second node, while the endpoint of the first is idle and while it forwards all that it can. The
-    first node, its endpoint and its clients have a processor of their own, as they would have a machine.
+    99th percentile in ms of commits at the second node: while the first is idle, while clients read all that they can from its port
+    `server`, and while they do so through its endpoint. The first node, its endpoint and its clients have a processor of their own, as they
+    would have a machine.
     """
     processors = os.sched_getaffinity(0)
     own, others = {min(processors)}, processors - {min(processors)}
@@ -176,19 +177,20 @@ def others_commits(cluster: Cluster, endpoint: Endpoint, options: argparse.Names
     first = [int(cluster.do('pid', 1)), int(cluster.do('sidecar', 1)), endpoint.pid()]
     pin(first, own)
     pin((pid for pid in cluster.processes() if pid not in first), others)
-    idle, busy = [], []
-    for _ in range(options.rounds):
-        idle.append(commits(cluster, others, options.seconds))
+
+    def beside_reads(port: int) -> float:
         with children_on(own):
-            load = subprocess.Popen(command_of(endpoint.port, 'oltp_point_select', '--threads=16', f'--time={options.seconds + 5}', 'run'),
+            load = subprocess.Popen(command_of(port, 'oltp_point_select', '--threads=16', f'--time={options.seconds + 5}', 'run'),
                                     stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
         with load:
             try:
-                busy.append(commits(cluster, others, options.seconds))
-                require(load.poll() is None, 'the load through the endpoint ended too early')
+                percentile = commits(cluster, others, options.seconds)
+                require(load.poll() is None, f'the load at port {port} ended too early')
+                return percentile
             finally:
                 load.terminate()
-    return statistics.median(idle), statistics.median(busy)
+    rounds = [(commits(cluster, others, options.seconds), beside_reads(server), beside_reads(endpoint.port)) for _ in range(options.rounds)]
+    return [statistics.median(values) for values in zip(*rounds)]
 
 
 def commits(cluster: Cluster, processors: set[int], seconds: int) -> float:
@@ -227,24 +229,27 @@ def with_endpoint(place: str, options: argparse.Namespace) -> tuple[list[dict], 
         server = int(cluster.do('base')) + 1
         with ExitStack() as running:
             # All clients at the server beside it, as for the other sides.
-            endpoint = running.enter_context(Endpoint(cluster, 1, writers='all'))
+            endpoint = Endpoint(cluster, 1, writers='all')
+            endpoint.has_own_session = False  # as HAProxy
+            running.enter_context(endpoint)
             relay = running.enter_context(Relay(place, server + 90, f'{HOST}:{server}'))
             session = idle_session(endpoint)  # before the load, whose peak would hide it
             print(f'idle session: {session:.1f} KiB', flush=True)
             ways = {DIRECT: Side(server, cluster.processes), HAPROXY: Side(relay.port, lambda: [*cluster.processes(), relay.pid]),
                     ENDPOINT: Side(endpoint.port, lambda: [*cluster.processes(), endpoint.pid()])}
-            for workload in WORKLOADS.values():
-                measure(ways[ENDPOINT], workload, 4, WARM_UP_SECONDS)
+            warm_up([endpoint], lambda: [measure(ways[ENDPOINT], workload, connections, WARM_UP_SECONDS)
+                                         for workload in WORKLOADS.values() for connections in CONNECTIONS[1:]])
             figures, missed = measure_all({name: ways[name] for name in options.sides}, options)
-            idle, busy = others_commits(cluster, endpoint, options)
-            print(f'\ncommits of another node, 99 %: {idle:.2f} ms, and {busy:.2f} while this endpoint forwards all it can')
+            idle, direct, busy = others_commits(cluster, endpoint, server, options)
+            print(f'\ncommits of another node, 99 %: {idle:.2f} ms; {direct:.2f} while clients read all they can from this node, '
+                  f'and {busy:.2f} while they do so through its endpoint')
     finally:
         cluster.do('down', check=False)
     if session > MOST_SESSION_KIB:
         missed.append(f'an idle session takes {session:.1f} KiB, not {MOST_SESSION_KIB}')
-    if busy > idle * (1 + MOST_GROWTH):
-        missed.append(f"other nodes' commits take {busy / idle:.2f} times as long while this endpoint is busy")
-    return [*figures, {'idle session KiB': session, "others' commits ms": [idle, busy]}], missed
+    if busy > direct * (1 + MOST_GROWTH):
+        missed.append(f"other nodes' commits take {busy / direct:.2f} times as long where this node has its load through the endpoint")
+    return [*figures, {'idle session KiB': session, "others' commits ms": [idle, direct, busy]}], missed
 
 
 def speed(place: str, options: argparse.Namespace) -> None:
