@@ -34,6 +34,7 @@ public final class LocalServer {
     /** Bytes of one read. Applications mix short answers with long ones, which would take several reads after each short one. */
     private static final int READ_MIN = 16 << 10;
     private static final int READ_MAX = 64 << 10;
+    private static final int READS = 16;
     /** In the message of the exception, which has no other sign of it. */
     private static final String IS_BUSY = "error(" + Errors.ERRNO_EAGAIN_NEGATIVE + ")";
 
@@ -72,7 +73,8 @@ public final class LocalServer {
         new Bootstrap().group(loop).channel(EpollDomainSocketChannel.class)
             .option(ChannelOption.AUTO_READ, false) // the link begins to read when its owner has it
             .option(ChannelOption.WRITE_BUFFER_WATER_MARK, PeerStream.MARKS)
-            .option(ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator(READ_MIN, READ_MIN, READ_MAX))
+            .option(ChannelOption.RECVBUF_ALLOCATOR,
+                new AdaptiveRecvByteBufAllocator(READ_MIN, READ_MIN, READ_MAX).maxMessagesPerRead(READS))
             .handler(new ChannelInboundHandlerAdapter())
             .connect(new DomainSocketAddress(to.toString())).addListener((final ChannelFuture connected) -> {
                 if (connected.isSuccess()) {

@@ -113,7 +113,7 @@ final class RunningEndpoint implements EndpointControl, AutoCloseable {
             settings.connectionsMax(), SYSTEM_USER, Boolean.getBoolean("carillon.endpoint.moves_always")), cluster, links,
             clientTls == null ? () -> null : clientTls);
         final int processors = Runtime.getRuntime().availableProcessors();
-        final BooleanSupplier polls = processors > 1 ? sessions.loneClient()::isHere : () -> false;
+        final BooleanSupplier polls = processors > 1 ? sessions.loneClient()::isAwaited : () -> false;
         loops = new MultiThreadIoEventLoopGroup(Math.clamp(processors, LOOPS_MIN, LOOPS_MAX), new DefaultThreadFactory("endpoint"),
             EpollIoHandler.newFactory(0, () -> new BriefPolling(polls, System::nanoTime)));
     }

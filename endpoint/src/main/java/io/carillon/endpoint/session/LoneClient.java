@@ -12,10 +12,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoneClient {
     static final int STATEMENTS = 32;
+    /** Of the event loop, after each statement: for an answer in two pieces, and for the next statement. */
+    static final int WAITS = 3;
 
     private volatile int session;
     private volatile int statements;
     private volatile @Nullable Thread thread;
+    private volatile int waits;
 
     /** On the thread of the session {@code id}. */
     void statement(final int id) {
@@ -26,11 +29,18 @@ public final class LoneClient {
         } else if (before < STATEMENTS) {
             thread = Thread.currentThread();
             statements = before + 1;
+        } else {
+            waits = WAITS;
         }
     }
 
-    /** Tells whether there is such a session, and the caller's thread serves it. */
-    public boolean isHere() {
-        return statements == STATEMENTS && Thread.currentThread().equals(thread);
+    /** The caller's event loop is about to wait. Tells whether that is for such a session. */
+    public boolean isAwaited() {
+        final int left = waits;
+        if (left == 0 || statements < STATEMENTS || !Thread.currentThread().equals(thread)) {
+            return false;
+        }
+        waits = left - 1;
+        return true;
     }
 }

@@ -39,6 +39,8 @@ public final class Rehearsal {
     static final int MOVES = 24;
     /** Between two moves; together enough for the quick compiler. */
     private static final int STATEMENTS = 8 * TRANSACTION.size();
+    /** Leaves room for those that are sent while a login for the next move is under way. */
+    private static final int SENT_MAX = 20 * MOVES * STATEMENTS;
     private static final long LAG_MS = 5;
     private static final long HOLD_MS = 1000;
     private static final long LIMIT_S = 60;
@@ -99,6 +101,10 @@ public final class Rehearsal {
         final ServerConnection server = session.serverOrNull();
         if (done.isDone() || session.isEnded() || server == null) {
             end("its session has ended");
+            return;
+        }
+        if (cluster.isDrained() || sent == SENT_MAX) {
+            end(sent == SENT_MAX ? "its session does not move" : "the server is drained");
             return;
         }
         sentSinceMove = server.isAt(cluster.writer()) ? sentSinceMove + 1 : 0;

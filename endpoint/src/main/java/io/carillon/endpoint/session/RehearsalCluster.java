@@ -47,6 +47,12 @@ final class RehearsalCluster implements ClusterSource {
         return members.get((int) (view.number() % members.size()));
     }
 
+    /** Tells whether the real server is drained: it would count the rehearsal as a client that is left. */
+    boolean isDrained() {
+        final ClusterMember self = real.view().self();
+        return self != null && self.isDraining();
+    }
+
     /** Makes the other member the writer. */
     void changeWriter() {
         view = view(view.number() + 1);

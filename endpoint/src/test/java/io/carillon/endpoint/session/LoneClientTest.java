@@ -21,17 +21,26 @@ final class LoneClientTest {
     @Test
     void aSessionIsAloneUntilAnotherOneSendsAStatement() {
         sends(1, LoneClient.STATEMENTS - 1);
-        assertFalse(lone.isHere());
+        assertFalse(lone.isAwaited());
         sends(1, 2);
-        assertTrue(lone.isHere());
+        assertTrue(lone.isAwaited());
         sends(2, 1);
         sends(1, 1);
-        assertFalse(lone.isHere());
+        assertFalse(lone.isAwaited());
+    }
+
+    @Test
+    void aSessionThatRestsIsNotAwaited() {
+        sends(1, LoneClient.STATEMENTS + 1);
+        for (int wait = 0; wait < LoneClient.WAITS; wait++) {
+            assertTrue(lone.isAwaited());
+        }
+        assertFalse(lone.isAwaited());
     }
 
     @Test
     void otherThreadsDoNotServeIt() {
-        sends(1, LoneClient.STATEMENTS);
-        assertFalse(CompletableFuture.supplyAsync(lone::isHere, task -> Thread.ofPlatform().start(task)).join());
+        sends(1, LoneClient.STATEMENTS + 1);
+        assertFalse(CompletableFuture.supplyAsync(lone::isAwaited, task -> Thread.ofPlatform().start(task)).join());
     }
 }

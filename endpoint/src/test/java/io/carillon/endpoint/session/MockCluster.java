@@ -28,6 +28,8 @@ final class MockCluster implements ClusterSource {
     final List<UUID> asked = new CopyOnWriteArrayList<>();
     /** The member beside the endpoint, from the next view on; 0: none. */
     volatile int self;
+    /** The member that is drained, from the next view on; 0: none. */
+    volatile int drained;
     /** Whether its server has what is asked for. */
     volatile CompletableFuture<Boolean> released = CompletableFuture.completedFuture(true);
     private final Map<UUID, CompletableFuture<WriteSetFates>> fates = new ConcurrentHashMap<>();
@@ -43,7 +45,7 @@ final class MockCluster implements ClusterSource {
         final List<ClusterMember> all = new ArrayList<>();
         for (final int member : members) {
             all.add(new ClusterMember("id" + member, session(member), "node" + member, "", 0, 1, NodeState.SYNCED, "Synced", member == self,
-                "mock", false));
+                "mock", member == drained));
         }
         view = new ClusterView(new UUID(3, 4), view.number() + 1, !all.isEmpty(), all, all.isEmpty() ? "" : all.getFirst().id());
         listeners.forEach(Runnable::run);

@@ -51,6 +51,19 @@ final class RehearsalTest {
     }
 
     @Test
+    void itEndsWhenTheServerIsDrained() throws Exception {
+        try (SessionBed bed = new SessionBed(directory)) {
+            bed.cluster.self = 1;
+            bed.server(1).answers("SELECT 1", to -> {
+                bed.cluster.drained = 1;
+                bed.cluster.shows(2, 1);
+                MockAnswer.rows("1").give(to);
+            });
+            assertEquals("the server is drained", rehearse(bed).cause().getMessage());
+        }
+    }
+
+    @Test
     void itEndsWithTheServer() throws Exception {
         try (SessionBed bed = new SessionBed(directory)) {
             bed.server(1).answers("SELECT 1", MockAnswer.rows("1"), bed.death(1));
