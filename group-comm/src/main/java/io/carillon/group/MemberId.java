@@ -25,6 +25,17 @@ public record MemberId(long msb, long lsb) implements Comparable<MemberId> {
         return new MemberId(msb, random.nextLong() >>> 2 | 1L << 63);
     }
 
+    /** Written out: a record's own goes through method handles, which the quick compiler does not inline, and each pass compares ids. */
+    @Override
+    public boolean equals(final Object other) {
+        return other instanceof final MemberId id && msb == id.msb && lsb == id.lsb;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(msb) + Long.hashCode(lsb);
+    }
+
     @Override
     public int compareTo(final MemberId other) {
         final int upper = Long.compareUnsigned(msb, other.msb);
