@@ -382,7 +382,7 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
             return;
         }
         final LoginPacket first = LoginPacket.read(in).asOffered();
-        if (LoginGate.namesEndpoint(first, sessions)) {
+        if (LoginGate.namesEndpoint(first, sessions.settings().systemUser())) {
             refuse(LoginGate.denied(first.userName(), ""));
             return;
         }

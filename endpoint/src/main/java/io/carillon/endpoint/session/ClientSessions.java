@@ -206,12 +206,6 @@ public final class ClientSessions {
         return isDraining;
     }
 
-    /** Tells whether a client may have that name. */
-    boolean mayLogIn(final String user) {
-        // Servers take a name in quotes for the name itself.
-        return !user.replace("'", "").equalsIgnoreCase(settings.systemUser());
-    }
-
     ClientLimits limits() {
         return limits;
     }

@@ -44,8 +44,9 @@ final class LoginGate extends OwnCommands {
     }
 
     /** Tells whether a server may take the name in {@code login} for that of the endpoint's process, which needs no password. */
-    static boolean namesEndpoint(final LoginPacket login, final ClientSessions sessions) {
-        return !sessions.mayLogIn(login.userName()) || login.charset() == FILE_NAMES;
+    static boolean namesEndpoint(final LoginPacket login, final String systemUser) {
+        // Servers take a name in quotes for the name itself.
+        return login.userName().replace("'", "").equalsIgnoreCase(systemUser) || login.charset() == FILE_NAMES;
     }
 
     static ErrorPacket denied(final String user, final String why) {

@@ -5,7 +5,6 @@ package io.carillon.endpoint.session;
 
 import io.carillon.wsrep.ClusterMember;
 import java.util.function.BiConsumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +14,6 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> the client's event loop.
  */
 final class SecondLogin {
-    /** No access to the schema, wrong password, no such schema, no such account, account blocked or locked. */
-    private static final Pattern DENIED = Pattern.compile("error (1044|1045|1049|1698|4150|4151):");
-
     private final ClientSession session;
     private final ClusterMember member;
     private final BiConsumer<@Nullable ServerConnection, String> done;
@@ -28,11 +24,6 @@ final class SecondLogin {
         this.session = session;
         this.member = member;
         this.done = done;
-    }
-
-    /** Tells whether further logins would fail alike, and only count against the account. */
-    static boolean isDenied(final String trouble) {
-        return trouble.contains(AccountSecrets.CHANGED) || DENIED.matcher(trouble).find();
     }
 
     void begin() {
@@ -63,7 +54,7 @@ final class SecondLogin {
     }
 
     private void failed(final String trouble) {
-        if (hasWaited || !isDenied(trouble)) {
+        if (hasWaited || !ServerLogin.isDenied(trouble)) {
             done.accept(null, trouble);
             return;
         }

@@ -160,7 +160,7 @@ final class ServerChange {
         lastFailure = member.name() + ": " + trouble;
         isTrying = false;
         failedNs = System.nanoTime();
-        if (canStay || SecondLogin.isDenied(trouble)) {
+        if (canStay || ServerLogin.isDenied(trouble)) {
             fail(lastFailure);
         }
     }

@@ -21,6 +21,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,8 @@ final class ServerLogin implements ServerConnection.Login {
     private static final int PATIENCE_S = 5;
     private static final int UTF8MB4 = 45;
     private static final byte[] NONE = {};
+    /** No access to the schema, wrong password, no such schema, no such account, account blocked or locked. */
+    private static final Pattern DENIED = Pattern.compile("error (1044|1045|1049|1698|4150|4151):");
 
     private final LoginPacket login;
     private final byte[] header;
@@ -69,6 +72,11 @@ final class ServerLogin implements ServerConnection.Login {
     static void beginSystem(final ServerLinks links, final ClusterMember member, final EventLoop loop, final String user,
         final BiConsumer<@Nullable ServerConnection, String> done) {
         begin(links, member, loop, new ServerLogin(systemLogin(user), NONE, null, done));
+    }
+
+    /** Tells whether further logins would fail alike, and only count against the account. */
+    static boolean isDenied(final String trouble) {
+        return trouble.contains(AccountSecrets.CHANGED) || DENIED.matcher(trouble).find();
     }
 
     /** What {@link #beginSystem} sends. */

@@ -240,7 +240,7 @@ final class SessionRoute {
     /** No other server took the session. */
     void stays(final String why) {
         movesFromNs = System.nanoTime() + REST_NS;
-        denied = SecondLogin.isDenied(why) ? session.credentials() : null;
+        denied = ServerLogin.isDenied(why) ? session.credentials() : null;
         if (needsWriter) {
             session.end("a named lock needs the writer, which does not take the session: " + why);
         } else {

@@ -61,7 +61,7 @@ final class SystemQueries {
         ask(member, IS_READY, afterSeqno, loop, answer -> {
             final ClusterView view = cluster.view();
             told.accept(view.isPrimary() && !Routing.isLost(view, member.session())
-                && (List.of(List.of("1")).equals(answer.rows) || SecondLogin.isDenied(answer.trouble)));
+                && (List.of(List.of("1")).equals(answer.rows) || ServerLogin.isDenied(answer.trouble)));
         });
     }
 

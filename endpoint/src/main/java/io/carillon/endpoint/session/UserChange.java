@@ -60,7 +60,7 @@ final class UserChange {
                 throw new IndexOutOfBoundsException("longer than any name and password");
             }
             final UserChange change = new UserChange(command, session.credentials());
-            if (!LoginGate.namesEndpoint(change.login, session.sessions())) {
+            if (!LoginGate.namesEndpoint(change.login, session.sessions().settings().systemUser())) {
                 return change;
             }
             if (session.channel().isWritable()) {
