@@ -4,8 +4,15 @@
 package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.cluster.Routing;
+import io.carillon.endpoint.command.Conflicts;
+import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.link.ClientAddressReader;
 import io.carillon.endpoint.link.ServerLink;
+import io.carillon.endpoint.login.CertificateProof;
+import io.carillon.endpoint.login.Credentials;
+import io.carillon.endpoint.login.LoginGate;
+import io.carillon.endpoint.login.ServerLogin;
+import io.carillon.endpoint.login.Transport;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.Greeting;

@@ -4,6 +4,13 @@
 package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.cluster.Routing;
+import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.Conflicts;
+import io.carillon.endpoint.command.PreparedStatement;
+import io.carillon.endpoint.command.PreparedStatements;
+import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.command.TransactionJournal;
+import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.CommandReader;
 import io.carillon.endpoint.protocol.CommandType;
@@ -16,6 +23,7 @@ import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.protocol.SqlScanner;
 import io.carillon.endpoint.protocol.SqlTraits;
 import io.carillon.endpoint.protocol.WantedChanges;
+import io.carillon.endpoint.state.SessionState;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

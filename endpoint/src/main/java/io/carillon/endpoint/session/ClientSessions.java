@@ -5,8 +5,12 @@ package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.cluster.ClusterSource;
 import io.carillon.endpoint.cluster.Routing;
+import io.carillon.endpoint.command.ReplayBudget;
 import io.carillon.endpoint.link.ProxyHeader;
 import io.carillon.endpoint.link.ServerLinks;
+import io.carillon.endpoint.login.AccountSecrets;
+import io.carillon.endpoint.login.LoginQueue;
+import io.carillon.endpoint.login.SystemQueries;
 import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;

@@ -6,6 +6,8 @@ package io.carillon.endpoint.session;
 import io.carillon.endpoint.cluster.Routing;
 import io.carillon.endpoint.cluster.WriteSetFates;
 import io.carillon.endpoint.cluster.WriteSetFates.WriteSetFate;
+import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.SqlTraits;
 import java.util.ArrayList;

@@ -3,6 +3,9 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.PreparedStatement;
+import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.Packets;

@@ -4,7 +4,11 @@
 package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.cluster.ClusterSource;
+import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.link.ServerLinks;
+import io.carillon.endpoint.login.Credentials;
+import io.carillon.endpoint.login.ServerLogin;
+import io.carillon.endpoint.login.Transport;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.protocol.ServerStatus;

@@ -3,6 +3,8 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.state.SessionInquiry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

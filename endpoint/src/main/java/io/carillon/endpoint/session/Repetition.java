@@ -3,6 +3,8 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.TransactionJournal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -3,6 +3,9 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.login.Credentials;
+import io.carillon.endpoint.login.ServerLogin;
 import io.carillon.wsrep.ClusterMember;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;

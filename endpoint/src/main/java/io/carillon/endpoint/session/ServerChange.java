@@ -3,6 +3,10 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.Conflicts;
+import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.login.ServerLogin;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.wsrep.ClusterMember;
 import io.netty.buffer.Unpooled;

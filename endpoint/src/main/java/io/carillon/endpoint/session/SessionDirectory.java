@@ -4,6 +4,7 @@
 package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.cluster.ClusterSource;
+import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.link.ServerLinks;
 import io.carillon.wsrep.ClusterMember;
 import io.netty.channel.EventLoop;

@@ -3,6 +3,7 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Packets;
 import java.nio.charset.StandardCharsets;

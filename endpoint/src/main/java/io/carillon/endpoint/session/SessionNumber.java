@@ -3,6 +3,7 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.command.ServerConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

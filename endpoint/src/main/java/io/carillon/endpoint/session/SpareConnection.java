@@ -3,6 +3,9 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.login.Credentials;
+import io.carillon.endpoint.login.LoginQueue;
 import io.carillon.wsrep.ClusterMember;
 import java.util.Objects;
 import java.util.function.Consumer;

@@ -3,6 +3,9 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.login.Credentials;
+import io.carillon.endpoint.login.LoginGate;
+import io.carillon.endpoint.login.Transport;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Greeting;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.endpoint.cluster.WriteSetFates.WriteSetFate;
+import io.carillon.endpoint.login.SystemQueries;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ServerStatus;
 import io.netty.buffer.Unpooled;

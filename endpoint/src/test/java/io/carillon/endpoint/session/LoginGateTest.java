@@ -5,6 +5,7 @@ package io.carillon.endpoint.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.carillon.endpoint.login.LoginGate;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Damage;

@@ -3,6 +3,7 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;

@@ -3,6 +3,8 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.state.SessionInquiry;
+import io.carillon.endpoint.state.SessionState;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

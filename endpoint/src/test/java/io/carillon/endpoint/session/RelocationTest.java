@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ServerStatus;
+import io.carillon.endpoint.state.SessionInquiry;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.nio.charset.StandardCharsets;

@@ -6,6 +6,7 @@ package io.carillon.endpoint.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.state.SessionInquiry;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.nio.charset.StandardCharsets;

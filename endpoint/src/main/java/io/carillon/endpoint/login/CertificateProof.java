@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.login;
 
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Shows a client that a self-signed certificate belongs to somebody who knows the hash of its password, as MariaDB does from 11.4 on: the
  * OK of the login has a digest of that hash, the scramble and the certificate. The server's own proof is for another certificate.
  */
-final class CertificateProof {
+public final class CertificateProof {
     private static final byte[] NONE = {};
     private static final Pattern NATIVE = Pattern.compile(" '\\*([0-9A-Fa-f]{40})'");
     private static final Pattern ED25519 = Pattern.compile("ed25519 USING '([A-Za-z0-9+/]{43})'");
@@ -32,7 +32,7 @@ final class CertificateProof {
     }
 
     /** For the certificate that the client of {@code channel} was shown; null: none, or one that an authority vouches for. */
-    static @Nullable CertificateProof of(final Channel channel) {
+    public static @Nullable CertificateProof of(final Channel channel) {
         final SslHandler tls = channel.pipeline().get(SslHandler.class);
         final Certificate[] shown = tls == null ? null : tls.engine().getSession().getLocalCertificates();
         return shown != null && shown.length > 0 && shown[0] instanceof final X509Certificate own
@@ -40,7 +40,7 @@ final class CertificateProof {
     }
 
     /** The OK's text for a client that logged into {@code account} by {@code plugin}; empty: there is no proof for it. */
-    byte[] text(final String account, final String plugin, final Credentials credentials, final byte[] scramble) {
+    public byte[] text(final String account, final String plugin, final Credentials credentials, final byte[] scramble) {
         final Optional<byte[]> hash = "client_ed25519".equals(plugin)
             ? ED25519.matcher(account).results().map(key -> Base64.getDecoder().decode(key.group(1))).findFirst()
             : NATIVE.matcher(account).results().map(its -> HexFormat.of().parseHex(its.group(1))).filter(credentials::fits).findFirst();

@@ -1,8 +1,10 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.state;
 
+import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.protocol.SessionChanges;
@@ -25,11 +27,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> the client's event loop.
  */
-final class SessionState implements SessionChanges {
+public final class SessionState implements SessionChanges {
     /** Makes a server report what is kept here. */
-    static final String TRACK = "SET session_track_system_variables='*', session_track_schema=1, session_track_state_change=1,"
+    public static final String TRACK = "SET session_track_system_variables='*', session_track_schema=1, session_track_state_change=1,"
         + " session_track_transaction_info='CHARACTERISTICS'";
-    static final String HIDDEN = "state that the server does not name";
+    public static final String HIDDEN = "state that the server does not name";
     private static final String SET_TRANSACTION = "SET TRANSACTION ";
     private static final int PARSE_ERROR = 1064;
     private static final int LITERALS_MAX = 64;
@@ -86,7 +88,7 @@ final class SessionState implements SessionChanges {
     /** What keeps the session until it is reset. */
     private @Nullable String pin;
 
-    SessionState(final WantedChanges wanted) {
+    public SessionState(final WantedChanges wanted) {
         this.wanted = wanted;
     }
 
@@ -167,27 +169,27 @@ final class SessionState implements SessionChanges {
     }
 
     /** The {@code SET TRANSACTION} that holds for the open transaction, or else for the next one; empty: none. */
-    String characteristics() {
+    public String characteristics() {
         return characteristics;
     }
 
     /** Tells whether the client has declared all its transactions to be read-only. */
-    boolean isReadOnly() {
+    public boolean isReadOnly() {
         return variables.isOn("tx_read_only") || variables.isOn("transaction_read_only");
     }
 
     /** Tells whether the open transaction wrote to a table that has none. */
-    boolean wroteOutside() {
+    public boolean wroteOutside() {
         return letters.length() > 3 && letters.charAt(3) == 'w';
     }
 
     /** Tells whether the client changed what its server reports, which the endpoint needs whole. */
-    boolean resetsTracking() {
+    public boolean resetsTracking() {
         return resetsTracking;
     }
 
     /** Asks for what went unreported, and has all reported again. {@code tracked} hears when that is so. */
-    void trackAgain(final ServerConnection server, final Runnable tracked) {
+    public void trackAgain(final ServerConnection server, final Runnable tracked) {
         final List<String> names = unreported;
         resetsTracking = false;
         unreported = List.of();
@@ -218,7 +220,7 @@ final class SessionState implements SessionChanges {
     }
 
     /** The client's character set as {@link SqlScanner#scan} takes it, where that of its login was {@code first}. */
-    int charset(final int first) {
+    public int charset(final int first) {
         final String name = variables.get("character_set_client");
         return name == null ? first : SqlScanner.charset(name);
     }
@@ -226,7 +228,7 @@ final class SessionState implements SessionChanges {
     // ---- the client's commands
 
     /** A command was answered, be it with an error. {@code text}: the packet with its statement; null: not known. */
-    void done(final Command command, final byte @Nullable [] text) {
+    public void done(final Command command, final byte @Nullable [] text) {
         if (isReported) {
             hasHidden |= isUnnamed && (isReportDue || command.has(SqlTraits.CALLS) || !isNamed && !command.has(UNNAMED));
             isReportDue = false;
@@ -379,7 +381,7 @@ final class SessionState implements SessionChanges {
     }
 
     /** Tells whether a command asks for the last value of a sequence, and an earlier server had that. */
-    boolean asksForLostValue(final Command command, final byte @Nullable [] text) {
+    public boolean asksForLostValue(final Command command, final byte @Nullable [] text) {
         if (text == null || !command.isStatement() || !command.has(SqlTraits.SEQUENCE) || !command.has(SqlTraits.LOOKS_BACK)) {
             return false;
         }
@@ -397,7 +399,7 @@ final class SessionState implements SessionChanges {
     // ---- for another server
 
     /** Why the session cannot go on at another server although its own still answers; null: it can. */
-    @Nullable String pinnedWhileAlive() {
+    public @Nullable String pinnedWhileAlive() {
         final String always = held();
         // Without autocommit such a write begins a transaction that the status does not show, and whose ROLLBACK warns.
         return always != null ? always : wroteOutside() ? "write to a table without transactions"
@@ -410,18 +412,18 @@ final class SessionState implements SessionChanges {
     }
 
     /** The same when its server is gone. */
-    @Nullable String pinned() {
+    public @Nullable String pinned() {
         final String always = held();
         return always != null ? always : unknown != null ? unknown : mayHaveHidden() || retracking > 0 ? HIDDEN : null;
     }
 
     /** The default schema for a login; null: that of the first one. */
-    @Nullable String schema() {
+    public @Nullable String schema() {
         return role.isEmpty() || schema == null ? schema : ""; // perhaps only the role may use it
     }
 
     /** Statements after which another server's session is the same, but for user variables. */
-    List<String> restoring() {
+    public List<String> restoring() {
         final String use = role.isEmpty() || schema == null || schema.isEmpty() ? "" : "USE " + Texts.name(schema);
         final List<String> statements = new ArrayList<>(List.of(TRACK, role, use, variables.statement(), characteristics));
         statements.removeIf(String::isEmpty);
@@ -429,17 +431,17 @@ final class SessionState implements SessionChanges {
     }
 
     /** The command that last allowed or forbade several statements in one text; null: none did. */
-    byte @Nullable [] option() {
+    public byte @Nullable [] option() {
         return option;
     }
 
     /** Statements that set the user variables again, as far as they were literals. */
-    List<String> literals() {
+    public List<String> literals() {
         return literals;
     }
 
     /** The session goes on at another server. */
-    void serverChanged() {
+    public void serverChanged() {
         objects.countAnew();
         sequences.serverChanged();
         hasCalled = false;
@@ -481,7 +483,7 @@ final class SessionState implements SessionChanges {
     }
 
     /** Tells whether a stored program ran at this server. */
-    boolean hasCalled() {
+    public boolean hasCalled() {
         return hasCalled;
     }
 
@@ -512,13 +514,13 @@ final class SessionState implements SessionChanges {
     }
 
     /** Another user has it, and the schema and role are those of his login. */
-    void forgetSchema() {
+    public void forgetSchema() {
         schema = null;
         role = "";
     }
 
     /** The session begins anew, with the user and the role that it has. */
-    void reset() {
+    public void reset() {
         variables.clear();
         objects.clear();
         sequences.clear();

@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.command;
 
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Packets;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> the client's event loop.
  */
-final class PreparedStatements {
+public final class PreparedStatements {
     static final int NUMBER_OFFSET = Packets.HEADER_LENGTH + 1;
     /** No server gives a statement this number. */
     static final int NO_NUMBER = 0;
@@ -40,7 +40,8 @@ final class PreparedStatements {
     private boolean isRenumbered;
 
     /** A server prepared what {@code prepare} says, in {@code schema}; the number for the client. */
-    int add(final Command prepare, final String schema, final ServerConnection server, final int serverNumber, final int parameters) {
+    public int add(final Command prepare, final String schema, final ServerConnection server, final int serverNumber,
+        final int parameters) {
         if (all.isEmpty()) {
             all = new HashMap<>(4);
         }
@@ -74,7 +75,7 @@ final class PreparedStatements {
     }
 
     /** A statement has got another number at a server. */
-    void renumbered() {
+    public void renumbered() {
         isRenumbered = true;
     }
 
@@ -82,7 +83,7 @@ final class PreparedStatements {
      * The one that a command names; null: an unknown one, which the server will say, or what a command before it is preparing at
      * {@code present}.
      */
-    @Nullable PreparedStatement of(final ByteBuf command, final @Nullable ServerConnection present) {
+    public @Nullable PreparedStatement of(final ByteBuf command, final @Nullable ServerConnection present) {
         final int number = number(command);
         return number != CommandType.LAST_PREPARED ? all.get(number)
             : present != null && present.preparing() != null ? null : all.get(last);
@@ -94,7 +95,8 @@ final class PreparedStatements {
     }
 
     /** The client's {@code command}, which names {@code statement}, goes to {@code present}: keeps what follows, and gives the bytes. */
-    ByteBuf send(final Command command, final @Nullable PreparedStatement statement, final ByteBuf bytes, final ServerConnection present) {
+    public ByteBuf send(final Command command, final @Nullable PreparedStatement statement, final ByteBuf bytes,
+        final ServerConnection present) {
         final boolean isValue = command.type == CommandType.STMT_SEND_LONG_DATA;
         if (statement == null) {
             command.namesNext = number(bytes) == CommandType.LAST_PREPARED && present.preparing() != null;
@@ -112,7 +114,7 @@ final class PreparedStatements {
     }
 
     /** Takes over {@code bytes} of a command that names a statement, and gives them as {@code present} needs them. */
-    ByteBuf forServer(final Command command, final ByteBuf bytes, final ServerConnection present) {
+    public ByteBuf forServer(final Command command, final ByteBuf bytes, final ServerConnection present) {
         if (command.statement != null) {
             return command.statement.forServer(command, bytes, present);
         }
@@ -128,12 +130,12 @@ final class PreparedStatements {
     }
 
     /** Text of what {@code command} executes, in the packet that prepared it; null: that is not known. */
-    byte @Nullable [] text(final Command command) {
+    public byte @Nullable [] text(final Command command) {
         return command.statement == null ? null : command.statement.prepare.packet;
     }
 
     /** An execution uses up the values that were sent ahead of it. Rows that it leaves at the server keep the session there. */
-    void answered(final Command command, final boolean isInTransaction) {
+    public void answered(final Command command, final boolean isInTransaction) {
         final int status = command.status == Command.NOT_SAID ? 0 : command.status;
         final PreparedStatement statement = command.statement;
         if (command.type == CommandType.STMT_PREPARE) {
@@ -150,7 +152,7 @@ final class PreparedStatements {
     }
 
     /** The client closes {@code statement}, whose executions {@code journal} may have. */
-    void close(final PreparedStatement statement, final TransactionJournal journal) {
+    public void close(final PreparedStatement statement, final TransactionJournal journal) {
         all.remove(statement.number);
         pin(statement, false);
         statement.close();
@@ -164,7 +166,7 @@ final class PreparedStatements {
     }
 
     /** The server has forgotten them all. */
-    void clear() {
+    public void clear() {
         all = Map.of();
         closed.clear();
         closedBytes = 0;
@@ -172,7 +174,7 @@ final class PreparedStatements {
     }
 
     /** Why no other server can go on; null: one can. */
-    @Nullable String pinned() {
+    public @Nullable String pinned() {
         return pinned.isEmpty() && !isNextPinned ? null : "cursor, or values sent ahead";
     }
 }

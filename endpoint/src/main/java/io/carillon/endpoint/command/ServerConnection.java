@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.command;
 
 import io.carillon.endpoint.link.ServerLink;
 import io.carillon.endpoint.protocol.Capability;
@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> the client's event loop.
  */
-final class ServerConnection extends ChannelInboundHandlerAdapter implements ReplyReader.Replies {
+public final class ServerConnection extends ChannelInboundHandlerAdapter implements ReplyReader.Replies {
     /** Takes what a server sends before its session is ready. */
-    interface Login {
+    public interface Login {
         /** A whole packet, with its header; valid during the call. */
         void packet(ServerConnection from, ByteBuf in);
 
@@ -40,7 +40,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     }
 
     /** Takes the answers to the client's commands. The methods are as those of {@link ReplyReader.Replies}. */
-    interface Client {
+    public interface Client {
         @Nullable ByteBuf ok(Command command, OkPacket ok, int sequence);
 
         @Nullable ByteBuf error(Command command, ByteBuf in, int packet, int payloadLength);
@@ -71,13 +71,13 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
 
     private static final int LOGIN_PACKET_MAX = 1 << 20;
 
-    final ClusterMember member;
+    public final ClusterMember member;
     /** The number by which the server knows the connection. */
-    int id;
-    /** See {@link LoginGate#mapsSystemUsers}. */
-    boolean mapsSystemUsers;
-    /** Of a {@link SpareConnection}: {@link SessionState#schema} when it was last used. */
-    @Nullable String schema;
+    public int id;
+    /** An account of this server can name the system user whom it lets in. */
+    public boolean mapsSystemUsers;
+    /** Of a spare connection: its session's schema when it was last used. */
+    public @Nullable String schema;
     private final ArrayDeque<Command> open = new ArrayDeque<>();
     private final OkPacket ok = new OkPacket();
     private final Checksum checksum = new Checksum();
@@ -92,19 +92,19 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     private boolean isKilled;
     private long awaited = -1;
 
-    ServerConnection(final ClusterMember member, final Login login) {
+    public ServerConnection(final ClusterMember member, final Login login) {
         this.member = member;
         this.login = login;
     }
 
-    void link(final ServerLink opened) {
+    public void link(final ServerLink opened) {
         link = opened;
         if (isClosed) {
             opened.close();
         }
     }
 
-    ServerLink link() {
+    public ServerLink link() {
         final ServerLink opened = link;
         if (opened == null) {
             throw new IllegalStateException("not connected");
@@ -113,7 +113,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     }
 
     /** The login is over: commands may be sent. */
-    void ready(final int capabilities, final Client its) {
+    public void ready(final int capabilities, final Client its) {
         login = null;
         client = its;
         hasNoEof = (capabilities & Capability.DEPRECATE_EOF) != 0;
@@ -121,25 +121,25 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     }
 
     /** Commands that are not answered. */
-    ArrayDeque<Command> open() {
+    public ArrayDeque<Command> open() {
         return open;
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return isClosed;
     }
 
     /** Tells whether the server ended it: by a KILL or a timeout, or since it ends itself or leaves the cluster. */
-    boolean isKilled() {
+    public boolean isKilled() {
         return isKilled;
     }
 
-    boolean isAt(final @Nullable ClusterMember other) {
+    public boolean isAt(final @Nullable ClusterMember other) {
         return other != null && member.session().equals(other.session());
     }
 
     /** What is sent from here on waits until the server has committed {@code seqno}. */
-    void await(final long seqno) {
+    public void await(final long seqno) {
         if (seqno > awaited) {
             awaited = seqno;
             link().awaitReleased(seqno);
@@ -147,7 +147,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     }
 
     /** Tells whether a command of the client's other than a PREPARE has no answer yet, or the {@link #ping} that tells what it left. */
-    boolean runsStatement() {
+    public boolean runsStatement() {
         if (open.isEmpty()) {
             return false;
         }
@@ -160,7 +160,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     }
 
     /** Sends a command, or its beginning; takes over {@code bytes}. */
-    void send(final Command command, final ByteBuf bytes) {
+    public void send(final Command command, final ByteBuf bytes) {
         // The later the better: the log is kept for a while only.
         final long answered = link().certified();
         command.sentAfter = answered < 0 || client == null ? answered : Math.max(answered, client.certified());
@@ -172,7 +172,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     }
 
     /** Sends a statement of the endpoint's own; {@code answered} hears how it went. */
-    void query(final String text, final Consumer<Command> answered) {
+    public void query(final String text, final Consumer<Command> answered) {
         final byte[] statement = text.getBytes(StandardCharsets.UTF_8);
         final ByteBuf out = link().channel().alloc().buffer(Packets.HEADER_LENGTH + 1 + statement.length);
         final int start = Packets.begin(out, 0);
@@ -183,7 +183,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     }
 
     /** The same for one that returns rows: {@code answered} gets them, or null where it failed. */
-    void rows(final String text, final Consumer<@Nullable List<List<@Nullable String>>> answered) {
+    public void rows(final String text, final Consumer<@Nullable List<List<@Nullable String>>> answered) {
         query(text, done -> {
             final TextRows rows = done.rows;
             answered.accept(done.errorCode != 0 || rows == null ? null : rows.rows(!hasNoEof));
@@ -192,7 +192,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     }
 
     /** Asks for nothing but the status bits. */
-    void ping(final Consumer<Command> answered) {
+    public void ping(final Consumer<Command> answered) {
         send(new Command(CommandType.PING, null, 0, answered), bare(CommandType.PING));
         link().flush();
     }
@@ -277,7 +277,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     }
 
     /** Gives it up, and says so. */
-    void end(final String why) {
+    public void end(final String why) {
         if (isClosed) {
             return;
         }
@@ -292,7 +292,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     }
 
     /** Ends it in order, without a word to anybody. */
-    void leave() {
+    public void leave() {
         // A statement that waits for a lock ends with its connection, unless the server finds something left to read there.
         if (!isClosed && link != null && open.stream().allMatch(command -> command.internal != null)) {
             link.write(bare(CommandType.QUIT));
@@ -435,7 +435,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     }
 
     /** The last of the client's commands without an answer that prepares a statement; null: none does. */
-    @Nullable Command preparing() {
+    public @Nullable Command preparing() {
         final Iterator<Command> latestFirst = open.descendingIterator();
         while (latestFirst.hasNext()) {
             final Command command = latestFirst.next();
@@ -447,7 +447,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Rep
     }
 
     /** Takes what was not answered from a connection that is gone. */
-    List<Command> takeOpen() {
+    public List<Command> takeOpen() {
         final Command first = open.peek();
         if (first != null && checksum.length() > first.given) {
             first.given = checksum.length();

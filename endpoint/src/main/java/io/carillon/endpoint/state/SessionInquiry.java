@@ -1,8 +1,9 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.state;
 
+import io.carillon.endpoint.command.ServerConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,21 +22,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> the client's event loop.
  */
-final class SessionInquiry {
+public final class SessionInquiry {
     private static final int USER_VARIABLES_MAX = 1000;
     /** The server's list cuts longer names. */
     private static final int NAME_LENGTH_MAX = 63;
     /** Variables that change without a report, once they were set. */
     private static final String[] DRIFTING = {SystemVariables.INSERT_ID, "rand_seed1", "rand_seed2"};
 
-    static final String FACTS = select("", "@@in_transaction", "LAST_INSERT_ID()", "CURRENT_ROLE()");
-    static final String USER_VARIABLES = select(" FROM information_schema.USER_VARIABLES", "VARIABLE_NAME", "VARIABLE_TYPE");
-    static final String SETTINGS = select("", "@@insert_id", "@@rand_seed1", "@@rand_seed2", "@@collation_connection", "@@timestamp");
+    public static final String FACTS = select("", "@@in_transaction", "LAST_INSERT_ID()", "CURRENT_ROLE()");
+    public static final String USER_VARIABLES = select(" FROM information_schema.USER_VARIABLES", "VARIABLE_NAME", "VARIABLE_TYPE");
+    public static final String SETTINGS = select("", "@@insert_id", "@@rand_seed1", "@@rand_seed2", "@@collation_connection",
+        "@@timestamp");
     static final String CLOCK = select("", "@@timestamp");
     /** Servers count these also within stored programs. */
-    static final String OBJECTS = select(" FROM information_schema.SESSION_STATUS WHERE VARIABLE_NAME IN"
+    public static final String OBJECTS = select(" FROM information_schema.SESSION_STATUS WHERE VARIABLE_NAME IN"
         + " (_utf8'COM_CREATE_TEMPORARY_TABLE', _utf8'COM_CREATE_SEQUENCE', _utf8'COM_PREPARE_SQL', _utf8'COM_HA_OPEN')", "VARIABLE_VALUE");
-    static final String OWN_VARIABLES = select(" FROM information_schema.SYSTEM_VARIABLES WHERE VARIABLE_SCOPE = _utf8'SESSION'"
+    public static final String OWN_VARIABLES = select(" FROM information_schema.SYSTEM_VARIABLES WHERE VARIABLE_SCOPE = _utf8'SESSION'"
         + " AND READ_ONLY = _utf8'NO' AND NOT (SESSION_VALUE <=> GLOBAL_VALUE) ORDER BY VARIABLE_NAME", "VARIABLE_NAME", "SESSION_VALUE");
     /** These belong to the node, the schema or the endpoint, or a session cannot set them. */
     private static final Pattern NOT_OWN = Pattern.compile(
@@ -52,7 +54,7 @@ final class SessionInquiry {
     private int open;
 
     /** {@code outcome} gets statements that are to follow {@link SessionState#restoring}; null: the session has to stay. */
-    SessionInquiry(final SessionState state, final ServerConnection server, final Consumer<@Nullable List<String>> outcome) {
+    public SessionInquiry(final SessionState state, final ServerConnection server, final Consumer<@Nullable List<String>> outcome) {
         this.state = state;
         this.server = server;
         this.outcome = outcome;
@@ -64,18 +66,18 @@ final class SessionInquiry {
     }
 
     /** The query for these user variables: their list has neither all of a long value nor its collation. */
-    static String values(final List<String> names) {
+    public static String values(final List<String> names) {
         return select("", names.stream().map(name -> "@" + Texts.name(name)).<String>mapMulti((name, columns) -> List.of(
             "ISNULL(" + name + ")", "HEX(CAST(" + name + " AS BINARY))", "COLLATION(" + name + ")").forEach(columns))
             .toArray(String[]::new));
     }
 
     /** The query for these system variables. */
-    static String systemValues(final List<String> names) {
+    public static String systemValues(final List<String> names) {
         return select("", names.stream().map(name -> "@@session." + Texts.name(name)).toArray(String[]::new));
     }
 
-    void begin() {
+    public void begin() {
         if (state.awaitsValues()) {
             server.ping(done -> begin()); // answered behind them
             return;

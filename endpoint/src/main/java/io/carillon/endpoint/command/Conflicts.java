@@ -1,12 +1,12 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.command;
 
 import io.carillon.endpoint.protocol.ErrorPacket;
 
 /** Which errors say that the cluster, and not the client, is in the way. */
-final class Conflicts {
+public final class Conflicts {
     private static final int UNKNOWN_COMMAND = 1047; // also: the server is not in the primary component
     private static final int SHUTDOWN = 1053;
     private static final int NORMAL_SHUTDOWN = 1077;
@@ -17,36 +17,36 @@ final class Conflicts {
     }
 
     /** The group, or a lock, refused the transaction. */
-    static boolean isConflict(final int code) {
+    public static boolean isConflict(final int code) {
         return code == ErrorPacket.DEADLOCK || code == ErrorPacket.RECORD_CHANGED;
     }
 
     /** The server does not take the statement, or has ended the session. */
-    static boolean isUnavailable(final int code) {
+    public static boolean isUnavailable(final int code) {
         return code == UNKNOWN_COMMAND || code == SHUTDOWN || code == NORMAL_SHUTDOWN || code == ERROR_DURING_COMMIT
             || code == ErrorPacket.CONNECTION_KILLED;
     }
 
     /** Such a server did nothing of the statement. The other errors also follow what the group has committed. */
-    static boolean isUndone(final int code) {
+    public static boolean isUndone(final int code) {
         return code == UNKNOWN_COMMAND;
     }
 
-    static boolean isShutdown(final int code) {
+    public static boolean isShutdown(final int code) {
         return code == SHUTDOWN || code == NORMAL_SHUTDOWN;
     }
 
-    static boolean isRepeatable(final int code) {
+    public static boolean isRepeatable(final int code) {
         return isConflict(code) || isUnavailable(code);
     }
 
     /** The server has rolled the transaction back. */
-    static boolean endsTransaction(final int code) {
+    public static boolean endsTransaction(final int code) {
         return code == ErrorPacket.DEADLOCK;
     }
 
     /** The server may have rolled it back, by its version and settings. */
-    static boolean mayEndTransaction(final int code) {
+    public static boolean mayEndTransaction(final int code) {
         return code == ErrorPacket.RECORD_CHANGED || code == LOCK_WAIT_TIMEOUT || isUnavailable(code);
     }
 }

@@ -1,8 +1,9 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.login;
 
+import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.link.EncryptedLink;
 import io.carillon.endpoint.link.ServerLink;
 import io.carillon.endpoint.link.ServerLinks;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> the event loop that it is given.
  */
-final class ServerLogin implements ServerConnection.Login {
+public final class ServerLogin implements ServerConnection.Login {
     private static final int SYSTEM_CAPABILITIES = Capability.PROTOCOL_41 | Capability.SECURE_CONNECTION | Capability.PLUGIN_AUTH
         | Capability.SESSION_TRACK | Capability.DEPRECATE_EOF;
     private static final int PACKET_MAX = 1 << 30;
@@ -60,7 +61,7 @@ final class ServerLogin implements ServerConnection.Login {
      * Logs in as a client did, whose address {@code header} tells. {@code done} gets the connection, whose {@link ServerConnection#ready}
      * is the caller's to say, or null and the reason.
      */
-    static void begin(final ServerLinks links, final ClusterMember member, final EventLoop loop, final Credentials credentials,
+    public static void begin(final ServerLinks links, final ClusterMember member, final EventLoop loop, final Credentials credentials,
         final byte[] header, final @Nullable String schema, final BiConsumer<@Nullable ServerConnection, String> done) {
         final LoginPacket first = credentials.login;
         final LoginPacket login = first.with(first.capabilities() | Capability.PLUGIN_AUTH,
@@ -69,24 +70,24 @@ final class ServerLogin implements ServerConnection.Login {
     }
 
     /** Logs in as {@code user}, whom the server takes from this process without a password. */
-    static void beginSystem(final ServerLinks links, final ClusterMember member, final EventLoop loop, final String user,
+    public static void beginSystem(final ServerLinks links, final ClusterMember member, final EventLoop loop, final String user,
         final BiConsumer<@Nullable ServerConnection, String> done) {
         begin(links, member, loop, new ServerLogin(systemLogin(user), NONE, null, done));
     }
 
     /** Tells whether further logins would fail alike, and only count against the account. */
-    static boolean isDenied(final String trouble) {
+    public static boolean isDenied(final String trouble) {
         return trouble.contains(AccountSecrets.CHANGED) || DENIED.matcher(trouble).find();
     }
 
     /** What {@link #beginSystem} sends. */
-    static LoginPacket systemLogin(final String user) {
+    public static LoginPacket systemLogin(final String user) {
         return new LoginPacket(SYSTEM_CAPABILITIES, PACKET_MAX, UTF8MB4, 0, user.getBytes(StandardCharsets.UTF_8), NONE, NONE,
             Credentials.NATIVE, NONE);
     }
 
     /** Capabilities of a connection that {@link #beginSystem} made. */
-    static int systemCapabilities() {
+    public static int systemCapabilities() {
         return SYSTEM_CAPABILITIES;
     }
 
@@ -160,7 +161,7 @@ final class ServerLogin implements ServerConnection.Login {
     }
 
     /** Answers a server's greeting: with TLS if, and only if, the client has it and the server offers it. */
-    static void send(final ServerConnection to, final Greeting greeting, final byte[] header, final LoginPacket login,
+    public static void send(final ServerConnection to, final Greeting greeting, final byte[] header, final LoginPacket login,
         final Transport transport) {
         to.mapsSystemUsers = LoginGate.mapsSystemUsers(greeting);
         final int tls = transport == Transport.TLS ? greeting.capabilities() & Capability.SSL : 0;

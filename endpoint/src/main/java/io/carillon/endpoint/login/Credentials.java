@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.login;
 
 import io.carillon.endpoint.protocol.Greeting;
 import io.carillon.endpoint.protocol.LoginPacket;
@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * How a client logged in, for a login at another server in its name. With {@code mysql_native_password} the client's own answer gives the
  * secret for that, once the hash is known that servers store; it stays here, and is overwritten at the end.
  */
-final class Credentials {
-    static final String NATIVE = "mysql_native_password";
+public final class Credentials {
+    public static final String NATIVE = "mysql_native_password";
     private static final int HASH_LENGTH = 20;
 
-    final LoginPacket login;
-    final Transport transport;
+    public final LoginPacket login;
+    public final Transport transport;
     private final byte[] scramble;
     private final byte[] proof;
     private final boolean isNative;
@@ -29,7 +29,8 @@ final class Credentials {
      * {@code proof} is what the client made of the password with {@code scramble}, by {@link #NATIVE} if {@code isNative}; empty: there is
      * no password.
      */
-    Credentials(final LoginPacket login, final Transport transport, final byte[] scramble, final byte[] proof, final boolean isNative) {
+    public Credentials(final LoginPacket login, final Transport transport, final byte[] scramble, final byte[] proof,
+        final boolean isNative) {
         this.transport = transport;
         this.isNative = isNative;
         this.login = login;
@@ -43,7 +44,7 @@ final class Credentials {
     }
 
     /** Tells whether another server can ever be logged into. */
-    boolean isReusable() {
+    public boolean isReusable() {
         return isNative;
     }
 
@@ -81,7 +82,7 @@ final class Credentials {
     }
 
     /** The session ends. */
-    void forget() {
+    public void forget() {
         Arrays.fill(proof, (byte) 0);
         if (secret != null) {
             Arrays.fill(secret, (byte) 0);

@@ -1,8 +1,9 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.state;
 
+import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.protocol.SqlEffect;
 import io.carillon.endpoint.protocol.SqlTraits;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.command;
 
 import io.carillon.endpoint.protocol.OkPacket;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /** Stands for the client at a connection that only the endpoint uses. */
-abstract class OwnCommands implements ServerConnection.Client {
+public abstract class OwnCommands implements ServerConnection.Client {
     private static IllegalStateException none() {
         return new IllegalStateException("no client has this connection");
     }

@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.command;
 
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;
@@ -12,58 +12,58 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One command at a server, and how it was answered. */
-final class Command {
-    static final int NOT_SAID = -1;
+public final class Command {
+    public static final int NOT_SAID = -1;
 
     /** What may commit within a transaction. */
     private static final int COMMITS = SqlTraits.COMMIT | SqlTraits.IMPLICIT_COMMIT | SqlTraits.BEGIN | SqlTraits.CALLS | SqlTraits.MULTIPLE
         | SqlTraits.XA | SqlTraits.TEXT_PREPARE;
 
-    final int type;
+    public final int type;
     /** With its header, as the client sent it; null: longer than what is kept. */
-    final byte @Nullable [] packet;
+    public final byte @Nullable [] packet;
     /** {@link io.carillon.endpoint.protocol.SqlTraits} of its text. */
-    final int traits;
+    public final int traits;
     /** Of a command of the endpoint's own: told when it is answered. Null: the client's. */
-    final @Nullable Consumer<Command> internal;
+    public final @Nullable Consumer<Command> internal;
     /** Seqno certified beside the server before it got this. */
-    long sentAfter = -1;
+    public long sentAfter = -1;
     /** A server said that it did nothing of it. */
-    boolean isRefused;
+    public boolean isRefused;
     /** The last connection that got it; null: none did. */
-    @Nullable ServerConnection sentTo;
+    public @Nullable ServerConnection sentTo;
     /** Bytes of rows that the client has of an answer that broke off, and their checksum. */
-    long given;
+    public long given;
     long givenChecksum;
     /** The client was given something that cannot be continued, such as the request for a file. */
-    boolean isBegun;
+    public boolean isBegun;
     /** Some values of this execution were sent ahead of it, and are not kept. */
     boolean lacksValues;
     /** The prepared statement that it names, and the types that hold for its values. */
-    @Nullable PreparedStatement statement;
+    public @Nullable PreparedStatement statement;
     byte @Nullable [] types;
     /** It names what a command before it prepares, which has no answer yet. */
     boolean namesNext;
     /** The error of an internal command. Of the client's: why its server lacks the statement that it names. */
-    @Nullable ErrorPacket refusal;
+    public @Nullable ErrorPacket refusal;
     /** Times that it was repeated. */
-    int attempts;
+    public int attempts;
 
     /** Number of an error; 0: none. */
-    int errorCode;
+    public int errorCode;
     /** That error as the server wrote it, whole, while the client has not got it. */
-    byte @Nullable [] error;
+    public byte @Nullable [] error;
     /** Status bits behind the last result, or {@link #NOT_SAID}. */
-    int status = NOT_SAID;
-    long affectedRows;
-    long insertId;
+    public int status = NOT_SAID;
+    public long affectedRows;
+    public long insertId;
     /** Of the rows and their definitions. */
     long checksum;
-    long bodyLength;
+    public long bodyLength;
     /** What rows an internal command got, where it asked for them. */
     @Nullable TextRows rows;
 
-    Command(final int type, final byte @Nullable [] packet, final int traits, final @Nullable Consumer<Command> internal) {
+    public Command(final int type, final byte @Nullable [] packet, final int traits, final @Nullable Consumer<Command> internal) {
         this.type = type;
         this.packet = packet;
         this.traits = traits;
@@ -71,7 +71,7 @@ final class Command {
     }
 
     /** The same once more. */
-    Command again() {
+    public Command again() {
         final Command next = new Command(type, packet, traits, internal);
         next.attempts = attempts + 1;
         next.statement = statement;
@@ -85,38 +85,38 @@ final class Command {
     }
 
     /** Tells whether a second run goes on where an answer broke off: it only reads, and what the client has are rows. */
-    boolean isContinuable() {
+    public boolean isContinuable() {
         return !isBegun && (given == 0 || has(SqlTraits.SELECTS));
     }
 
-    boolean has(final int trait) {
+    public boolean has(final int trait) {
         return (traits & trait) != 0;
     }
 
     /** Tells whether it can make a write set that commits; {@code isAlone}: it is a transaction of its own. */
-    boolean mayCommit(final boolean isAlone) {
+    public boolean mayCommit(final boolean isAlone) {
         return isStatement() && (isAlone ? !has(SqlTraits.SELECTS | SqlTraits.SHOWS | SqlTraits.ONLY_ALONE) : has(COMMITS));
     }
 
     /** Tells whether it commits the open transaction, and then may write on its own, as a data definition does. */
-    boolean isDefinition() {
+    public boolean isDefinition() {
         return has(SqlTraits.IMPLICIT_COMMIT) && traits != (SqlTraits.IMPLICIT_COMMIT | SqlTraits.SETS_SESSION);
     }
 
     /** Tells whether its text may have {@code word}, which is in lower case. */
-    boolean mentions(final String word) {
+    public boolean mentions(final String word) {
         return packet == null || type != CommandType.QUERY
             || new String(packet, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT).contains(word);
     }
 
     /** Tells whether a client cannot tell the answers apart. */
-    boolean isAnsweredLike(final Command other) {
+    public boolean isAnsweredLike(final Command other) {
         return errorCode == other.errorCode && affectedRows == other.affectedRows && insertId == other.insertId
             && bodyLength == other.bodyLength && checksum == other.checksum;
     }
 
     /** Tells whether it leaves nothing in the session or the database that a rollback would not undo, and only statements do. */
-    boolean isStatement() {
+    public boolean isStatement() {
         return type == CommandType.QUERY || type == CommandType.STMT_EXECUTE || type == CommandType.STMT_BULK_EXECUTE;
     }
 }

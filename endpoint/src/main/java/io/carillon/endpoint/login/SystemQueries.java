@@ -1,10 +1,12 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.login;
 
 import io.carillon.endpoint.cluster.ClusterSource;
 import io.carillon.endpoint.cluster.Routing;
+import io.carillon.endpoint.command.OwnCommands;
+import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.link.ServerLinks;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
@@ -25,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> any thread; answers come on the caller's event loop.
  */
-final class SystemQueries {
-    static final String IS_READY = "SELECT VARIABLE_VALUE = 'ON' AND @@wsrep_reject_queries = 'NONE' FROM information_schema.GLOBAL_STATUS"
-        + " WHERE VARIABLE_NAME = 'WSREP_READY'";
+public final class SystemQueries {
+    public static final String IS_READY = "SELECT VARIABLE_VALUE = 'ON' AND @@wsrep_reject_queries = 'NONE'"
+        + " FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'WSREP_READY'";
 
     private static final int PATIENCE_S = 15;
 
@@ -47,7 +49,7 @@ final class SystemQueries {
     /** Questions at a server, each with those who wait for its next round. */
     private final Map<Question, List<Asker>> open = new HashMap<>();
 
-    SystemQueries(final ClusterSource cluster, final ServerLinks links, final String user) {
+    public SystemQueries(final ClusterSource cluster, final ServerLinks links, final String user) {
         this.cluster = cluster;
         this.links = links;
         this.user = user;
@@ -57,7 +59,7 @@ final class SystemQueries {
      * Tells whether the server takes statements, once it has committed {@code afterSeqno}. One that denies the account lives, too. The view
      * must agree: a server hears late that its group is gone.
      */
-    void isReady(final ClusterMember member, final long afterSeqno, final EventLoop loop, final Consumer<Boolean> told) {
+    public void isReady(final ClusterMember member, final long afterSeqno, final EventLoop loop, final Consumer<Boolean> told) {
         ask(member, IS_READY, afterSeqno, loop, answer -> {
             final ClusterView view = cluster.view();
             told.accept(view.isPrimary() && !Routing.isLost(view, member.session())

@@ -1,8 +1,9 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.login;
 
+import io.carillon.endpoint.state.Texts;
 import io.carillon.wsrep.ClusterMember;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threading:</b> the caller's event loop.
  */
-final class AccountSecrets {
+public final class AccountSecrets {
     static final String CHANGED = "the account or its password has changed, or has no password of " + Credentials.NATIVE;
 
     private static final Logger LOG = LoggerFactory.getLogger(AccountSecrets.class);
@@ -33,12 +34,12 @@ final class AccountSecrets {
     private final SystemQueries queries;
     private final Map<String, List<byte[]>> byUser = new ConcurrentHashMap<>();
 
-    AccountSecrets(final SystemQueries queries) {
+    public AccountSecrets(final SystemQueries queries) {
         this.queries = queries;
     }
 
     /** Asks {@code member}'s server where it must. {@code found} gets an empty text, or why it cannot be. */
-    void find(final Credentials credentials, final ClusterMember member, final EventLoop loop, final Consumer<String> found) {
+    public void find(final Credentials credentials, final ClusterMember member, final EventLoop loop, final Consumer<String> found) {
         final String user = literal(credentials);
         if (credentials.isKnown() || byUser.getOrDefault(user, List.of()).stream().anyMatch(credentials::accept)) {
             found.accept("");
@@ -60,12 +61,12 @@ final class AccountSecrets {
     }
 
     /** Tells whether nobody has tried to read that user's accounts; from any thread. */
-    boolean isNew(final Credentials credentials) {
+    public boolean isNew(final Credentials credentials) {
         return byUser.size() < USERS_MAX && !byUser.containsKey(literal(credentials));
     }
 
     /** Tries it once, on the session's {@code loop}; from any thread. */
-    void readAhead(final Credentials credentials, final ClusterMember member, final EventLoop loop) {
+    public void readAhead(final Credentials credentials, final ClusterMember member, final EventLoop loop) {
         byUser.putIfAbsent(literal(credentials), List.of());
         loop.execute(() -> find(credentials, member, loop, trouble -> LOG.debug("an account was read ahead: {}", trouble)));
     }

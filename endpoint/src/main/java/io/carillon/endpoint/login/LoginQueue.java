@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.login;
 
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
@@ -11,19 +11,19 @@ import java.util.ArrayDeque;
  *
  * <p><b>Threading:</b> any thread.
  */
-final class LoginQueue {
+public final class LoginQueue {
     /** At most one for each session; the first is under way. */
     private final ArrayDeque<Runnable> logins = new ArrayDeque<>();
 
     /** {@code login} runs on {@code loop} in its turn, and has to call {@link #next} when it is over. */
-    synchronized void add(final EventLoop loop, final Runnable login) {
+    public synchronized void add(final EventLoop loop, final Runnable login) {
         logins.add(() -> loop.execute(login));
         if (logins.size() == 1) {
             logins.element().run();
         }
     }
 
-    synchronized void next() {
+    public synchronized void next() {
         logins.remove();
         if (!logins.isEmpty()) {
             logins.element().run();

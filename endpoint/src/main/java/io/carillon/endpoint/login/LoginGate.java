@@ -1,8 +1,12 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.login;
 
+import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.Conflicts;
+import io.carillon.endpoint.command.OwnCommands;
+import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.Greeting;
@@ -17,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> the client's event loop.
  */
-final class LoginGate extends OwnCommands {
+public final class LoginGate extends OwnCommands {
     /** Fails where a secure transport is required. A SET, since an account whose password has expired may run nothing else. */
-    static final String TRANSPORT = "SET session_track_schema=IF(@@global.require_secure_transport,2,1)";
+    public static final String TRANSPORT = "SET session_track_schema=IF(@@global.require_secure_transport,2,1)";
     /** Needs no privilege. */
-    static final String ACCOUNT = "SHOW CREATE USER";
+    public static final String ACCOUNT = "SHOW CREATE USER";
     private static final int UNKNOWN_VARIABLE = 1193;
     private static final int WRONG_VALUE = 1231;
     private static final int WITHOUT_GRANT_TABLES = 1290;
@@ -32,7 +36,7 @@ final class LoginGate extends OwnCommands {
     private final ServerConnection.Login login;
 
     /** Takes over {@code server}, which has accepted {@code credentials}. {@code login} hears if it is lost. */
-    LoginGate(final ServerConnection server, final Credentials credentials, final ServerConnection.Login login) {
+    public LoginGate(final ServerConnection server, final Credentials credentials, final ServerConnection.Login login) {
         this.server = server;
         this.login = login;
         server.ready(credentials.login.capabilities() | Capability.SESSION_TRACK, this);
@@ -44,17 +48,17 @@ final class LoginGate extends OwnCommands {
     }
 
     /** Tells whether a server may take the name in {@code login} for that of the endpoint's process, which needs no password. */
-    static boolean namesEndpoint(final LoginPacket login, final String systemUser) {
+    public static boolean namesEndpoint(final LoginPacket login, final String systemUser) {
         // Servers take a name in quotes for the name itself.
         return login.userName().replace("'", "").equalsIgnoreCase(systemUser) || login.charset() == FILE_NAMES;
     }
 
-    static ErrorPacket denied(final String user, final String why) {
+    public static ErrorPacket denied(final String user, final String why) {
         return new ErrorPacket(ErrorPacket.ACCESS_DENIED, "28000", "Access denied for user '" + user + "' through the endpoint" + why);
     }
 
     /** {@code judged} gets the refusal, or null. */
-    void judgeTransport(final Credentials credentials, final Consumer<@Nullable ErrorPacket> judged) {
+    public void judgeTransport(final Credentials credentials, final Consumer<@Nullable ErrorPacket> judged) {
         if (credentials.transport != Transport.CLEAR) {
             judged.accept(null);
             return;
@@ -75,7 +79,7 @@ final class LoginGate extends OwnCommands {
     }
 
     /** {@code read} gets the definition of the session's account. Empty: the server has no accounts; null: it does not tell. */
-    static void readAccount(final ServerConnection server, final Consumer<@Nullable String> read) {
+    public static void readAccount(final ServerConnection server, final Consumer<@Nullable String> read) {
         final Command[] asked = new Command[1];
         server.rows(ACCOUNT, rows -> {
             if (rows != null && !rows.isEmpty()) {
@@ -90,7 +94,7 @@ final class LoginGate extends OwnCommands {
     }
 
     /** {@code judged} gets the refusal of the account that {@code user} has at {@code server}, or null. */
-    static void judgeAccount(final ServerConnection server, final String user, final Consumer<@Nullable ErrorPacket> judged) {
+    public static void judgeAccount(final ServerConnection server, final String user, final Consumer<@Nullable ErrorPacket> judged) {
         if (server.mapsSystemUsers) {
             readAccount(server, account -> judged.accept(refusal(user, account)));
         } else {
@@ -99,7 +103,7 @@ final class LoginGate extends OwnCommands {
     }
 
     /** The refusal of an account, as {@link #readAccount} gave it, that may have let in an endpoint's process; null: it has not. */
-    static @Nullable ErrorPacket refusal(final String user, final @Nullable String account) {
+    public static @Nullable ErrorPacket refusal(final String user, final @Nullable String account) {
         if (account == null) {
             return denied(user, ": the server does not show the account. If its password has expired, change it at the server's own port");
         }

@@ -1,8 +1,9 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.state;
 
+import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.protocol.SqlEffect;
@@ -14,7 +15,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Texts of statements. */
-final class Texts {
+public final class Texts {
     /** In an execution: behind the command, the statement's number, flags and a count. */
     private static final int NULLS_OFFSET = Packets.HEADER_LENGTH + 10;
     private static final int TYPE_VARCHAR = 15;
@@ -70,7 +71,7 @@ final class Texts {
             : new String(packet, at + 1, length, StandardCharsets.ISO_8859_1);
     }
 
-    static String hexadecimal(final byte[] bytes, final String charset) {
+    public static String hexadecimal(final byte[] bytes, final String charset) {
         return "_" + charset + " X'" + HexFormat.of().formatHex(bytes) + "'";
     }
 }

@@ -1,12 +1,12 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.command;
 
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Memory for all sessions' open transactions together. */
-final class ReplayBudget {
+public final class ReplayBudget {
     private static final long BYTES_MAX = 64 << 20;
 
     private final AtomicLong used = new AtomicLong();

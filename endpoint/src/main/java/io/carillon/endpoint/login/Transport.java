@@ -1,9 +1,9 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.login;
 
 /** How a client reaches the endpoint. Its server sees a Unix socket in any case. */
-enum Transport {
+public enum Transport {
     CLEAR, UNIX_SOCKET, TLS
 }

@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.command;
 
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ServerStatus;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> the client's event loop.
  */
-final class TransactionJournal {
+public final class TransactionJournal {
     private static final int LENGTH_MAX = 1 << 20;
     /** What may have an effect that a rollback leaves behind, or that nobody can repeat. */
     private static final int UNREPEATABLE = SqlTraits.SETS_USER_VARIABLE | SqlTraits.TEMPORARY_TABLE | SqlTraits.NAMED_LOCK
@@ -27,12 +27,12 @@ final class TransactionJournal {
     private int length;
     private @Nullable String obstacle;
 
-    TransactionJournal(final ReplayBudget budget) {
+    public TransactionJournal(final ReplayBudget budget) {
         this.budget = budget;
     }
 
     /** The transaction goes on behind this command. */
-    void add(final Command command) {
+    public void add(final Command command) {
         if (obstacle != null) {
             return;
         }
@@ -67,7 +67,7 @@ final class TransactionJournal {
     }
 
     /** Why a command cannot be repeated; null: it can. */
-    static @Nullable String obstacle(final Command command) {
+    public static @Nullable String obstacle(final Command command) {
         if (command.packet == null) {
             return "a statement of more than 1 MiB";
         }
@@ -89,13 +89,13 @@ final class TransactionJournal {
     }
 
     /** The transaction cannot be repeated. */
-    void forbid(final String why) {
+    public void forbid(final String why) {
         obstacle = why;
         drop();
     }
 
     /** The transaction is over. */
-    void clear() {
+    public void clear() {
         obstacle = null;
         drop();
     }
@@ -109,15 +109,15 @@ final class TransactionJournal {
     }
 
     /** Why the transaction cannot be repeated; null: it can. */
-    @Nullable String obstacle() {
+    public @Nullable String obstacle() {
         return obstacle;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return commands.isEmpty() && obstacle == null;
     }
 
-    List<Command> commands() {
+    public List<Command> commands() {
         return commands;
     }
 }

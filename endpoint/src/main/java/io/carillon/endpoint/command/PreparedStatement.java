@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.session;
+package io.carillon.endpoint.command;
 
 import io.carillon.endpoint.link.ServerLink;
 import io.carillon.endpoint.protocol.CommandType;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> the client's event loop.
  */
-final class PreparedStatement {
+public final class PreparedStatement {
     /** Behind the header: type and number of the statement, flags, count. */
     private static final int EXECUTE_VALUES = Packets.HEADER_LENGTH + 10;
     private static final int WRONG_ARGUMENTS = 1210;
@@ -40,9 +40,9 @@ final class PreparedStatement {
     }
 
     /** The command that prepared it. */
-    final Command prepare;
+    public final Command prepare;
     /** Where its tables are, whatever the session uses later; empty: it had none. */
-    final String schema;
+    public final String schema;
     /** The number that the client knows. */
     final int number;
     private final int parameters;
@@ -57,12 +57,12 @@ final class PreparedStatement {
         this.parameters = parameters;
     }
 
-    void prepared(final ServerConnection server, final int serverNumber) {
+    public void prepared(final ServerConnection server, final int serverNumber) {
         add(new Handle(server, serverNumber, null));
     }
 
     /** The next command for it at {@code server} is answered with {@code why}. */
-    void refused(final ServerConnection server, final ErrorPacket why) {
+    public void refused(final ServerConnection server, final ErrorPacket why) {
         add(new Handle(server, PreparedStatements.NO_NUMBER, why));
     }
 
@@ -72,7 +72,7 @@ final class PreparedStatement {
     }
 
     /** Tells whether {@code server} has prepared or refused it. */
-    boolean isKnownAt(final ServerConnection server) {
+    public boolean isKnownAt(final ServerConnection server) {
         return at(server) != null;
     }
 
