@@ -205,6 +205,10 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         return isHeld && !isEnded && turn == its;
     }
 
+    boolean isHeld() {
+        return isHeld;
+    }
+
     /** They go on. */
     void resume() {
         if (isHeld && !isEnded) {

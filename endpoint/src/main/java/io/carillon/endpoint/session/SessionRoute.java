@@ -204,7 +204,7 @@ final class SessionRoute {
         }
         lookLater();
         if (!spare.isAt(target)) {
-            if (!session.isPinnedWhileAlive()) {
+            if (!session.isPinnedWhileAlive() && !session.isHeld()) { // a move under way has taken the spare connection
                 prepare(target);
             }
         } else if (session.canMove(present) && session.idleNs() >= REST_NS) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.state.SessionInquiry;
+import io.carillon.endpoint.state.SessionState;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.nio.charset.StandardCharsets;
@@ -66,6 +67,21 @@ final class RelocationTest {
                 + " @@session.max_statement_time=1.500000", "SET @`a` = CAST(5 AS SIGNED)",
                 "SET last_insert_id=7", "PREPARE UPDATE t SET a = ?, b = ?", "EXECUTE UPDATE t SET a = ?, b = ? [1, 2]",
                 "PREPARE SELECT ?", "EXECUTE SELECT ? [3]", "EXECUTE UPDATE t SET a = ?, b = ? [4, 5]"), bed.server(2).received());
+        }
+    }
+
+    @Test
+    void aViewDuringTheMoveOpensNoFurtherConnection() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            final MockAnswer view = to -> bed.cluster.shows(2, 1, 3);
+            bed.server(2).answers(SessionState.TRACK, view.then(MockAnswer.ok()));
+            bed.server(2).answers("SET last_insert_id=7", view.then(MockAnswer.ok()));
+            bed.server(1).answers(SessionInquiry.FACTS, MockAnswer.row("0", "7", null));
+            assertEquals("ok", client.query("UPDATE t SET a = 1"));
+            bed.cluster.shows(2, 1, 3);
+            movesTo(bed, 2);
+            assertEquals("ok", client.query("UPDATE t SET a = 2"));
+            assertEquals(3, bed.links.channels.size(), "one at each server, and one that read the account");
         }
     }
 
