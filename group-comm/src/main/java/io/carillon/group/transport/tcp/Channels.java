@@ -41,6 +41,7 @@ public final class Channels {
     private final Dialer dialer;
     private final Redial redial;
     private final List<Connection> handshaking = new ArrayList<>();
+    private final SharedReadBuffer readBuffer = new SharedReadBuffer();
 
     Channels(final TcpMesh mesh, final Links links, final Arrivals arrivals, final Dialer dialer, final Redial redial) {
         this.mesh = mesh;
@@ -152,6 +153,9 @@ public final class Channels {
     }
 
     private Connection attach(final Channel channel, final boolean initiator, final AddressEntry entry) {
+        if (mesh.security() == ChannelSecurity.NONE) {
+            channel.config().setRecvByteBufAllocator(readBuffer);
+        }
         final Connection c = new Connection(mesh, channel, initiator, entry, mesh.nowNs());
         channel.pipeline().addLast("carillon", c);
         handshaking.add(c);

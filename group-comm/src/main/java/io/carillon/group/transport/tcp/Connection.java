@@ -18,6 +18,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.unix.Errors.NativeIoException;
 import io.netty.channel.unix.Errors;
+import io.netty.channel.unix.Socket;
+import io.netty.channel.unix.UnixChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
@@ -79,6 +81,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements LinkFrame
     boolean answeredInClear;
     private SSLSession session;
 
+    /** Null where every byte has to pass the pipeline: with TLS, or without epoll. */
+    private final Socket socket;
     private final LinkFrameReader reader;
     private final UnsafeBuffer inView = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer outView = new UnsafeBuffer(0, 0);
@@ -95,6 +99,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LinkFrame
         phase = initiator ? Phase.HELLO_SENT : Phase.AWAITS_HELLO;
         deadlineNs = nowNs + mesh.config().handshakeNs();
         lastReadNs = nowNs;
+        socket = mesh.security() == ChannelSecurity.NONE && channel instanceof UnixChannel unix && unix.fd() instanceof Socket s ? s : null;
         reader = new LinkFrameReader(channel.alloc(), LinkFrames.HANDSHAKE_LENGTH_MAX, this);
     }
 
@@ -180,7 +185,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LinkFrame
             packetsLost++;
             return;
         }
-        if (out != null) {
+        if (outEnd > 0) {
             handOver();
         } else if (unflushed == 0) {
             mesh.flushLater(this);
@@ -216,12 +221,35 @@ final class Connection extends ChannelInboundHandlerAdapter implements LinkFrame
 
     /** Hands what was added to the socket. */
     void flush() {
-        if (out != null) {
+        if (outEnd > 0 && isFirstInLine()) {
+            sendDirectly();
+        }
+        if (outEnd > 0) {
             handOver();
         }
         if (unflushed > 0) {
             unflushed = 0;
             channel.flush();
+        }
+    }
+
+    private boolean isFirstInLine() {
+        return socket != null && out.hasMemoryAddress() && out.capacity() == OUT_LENGTH && channel.isActive() && pendingBytes() == outEnd;
+    }
+
+    /** Nearly always the socket takes all, which saves the pipeline's queue and a new buffer. What it leaves goes that way. */
+    private void sendDirectly() {
+        try {
+            final int sent = socket.sendAddress(out.memoryAddress(), 0, outEnd);
+            if (sent == outEnd) {
+                outEnd = 0;
+            } else {
+                out.setIndex(sent, outEnd);
+            }
+            bytesOut += sent;
+        } catch (final IOException e) {
+            discard();
+            channel.pipeline().fireExceptionCaught(e);
         }
     }
 
@@ -256,8 +284,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements LinkFrame
     }
 
     private void room(final int length) {
-        if (out != null && out.capacity() - outEnd < length) {
+        if (outEnd > 0 && out.capacity() - outEnd < length) {
             handOver();
+        } else if (out != null && out.capacity() < length) {
+            out.release();
+            out = null;
         }
         if (out == null) {
             out = channel.alloc().directBuffer(Math.max(OUT_LENGTH, length));
@@ -266,6 +297,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements LinkFrame
             } else {
                 outView.wrap(out.nioBuffer(0, out.capacity()));
             }
+        }
+        if (outEnd == 0) {
             mesh.flushLater(this);
         }
     }

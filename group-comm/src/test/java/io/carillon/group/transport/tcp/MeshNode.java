@@ -34,7 +34,7 @@ public final class MeshNode implements MeshListener, Closeable {
     final LinkedBlockingQueue<String> events = new LinkedBlockingQueue<>();
     final int[] handleById = new int[256];
     /** Of all packets that came, in their order. */
-    private final CRC32C received = new CRC32C();
+    final CRC32C received = new CRC32C();
     private boolean closed;
 
     MeshNode(final int number, final String cluster, final TransportConfig config) {

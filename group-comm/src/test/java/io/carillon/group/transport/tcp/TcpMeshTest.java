@@ -14,10 +14,13 @@ import io.carillon.group.transport.TransportConfig;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -46,6 +49,32 @@ class TcpMeshTest {
             MeshNode c = new MeshNode(3, "c", MeshNode.loopback()).start(a)) {
             a.until(() -> a.mesh.peerCount() == 2);
             a.tellAll(b, c);
+        }
+    }
+
+    @Test
+    void whatAFullSocketLeavesArrivesWholeAndInOrder() throws Exception {
+        try (MeshNode a = new MeshNode(1, "c", MeshNode.loopback()).start();
+            MeshNode b = new MeshNode(2, "c", MeshNode.loopback()).start(a)) {
+            a.await("up 2");
+            b.await("up 1");
+            final CompletableFuture<Void> reads = new CompletableFuture<>();
+            b.loop.execute(reads::join);
+            final CRC32C sent = new CRC32C();
+            int packets = 0;
+            try {
+                while (a.on(() -> a.mesh.links().getFirst().unsentBytes()) < 100_000) {
+                    final String text = (packets++ + " ").repeat(10_007).substring(0, 10_007);
+                    a.send(b, text, TrafficClass.BULK);
+                    sent.update(text.getBytes(StandardCharsets.UTF_8));
+                }
+            } finally {
+                reads.complete(null);
+            }
+            for (int nth = 0; nth < packets; nth++) {
+                assertEquals("packet of 10007", b.next());
+            }
+            assertEquals(sent.getValue(), b.on(b.received::getValue));
         }
     }
 
