@@ -35,7 +35,7 @@ final class CatchingUp {
 
     /** To be called whenever the application said something, and between. */
     boolean needsHelp(final long nowNs) {
-        if (!node.isActive() || node.local.state != NodeState.JOINED || node.local.isSlow || node.progress.released < 0) {
+        if (!node.isActive() || node.local.state() != NodeState.JOINED || node.local.isSlow || node.progress.released < 0) {
             measures = false;
             lags = false;
             return false;

@@ -126,7 +126,7 @@ final class DeliveryControl implements Delivery.Listener {
      * node may have the others wait.
      */
     boolean isCaughtUp() {
-        if (node.local.state != NodeState.JOINED || !delivery.isComplete(node.progress.stateCursor)) {
+        if (node.local.state() != NodeState.JOINED || !delivery.isComplete(node.progress.stateCursor)) {
             return false;
         }
         if (node.progress.inStepAt < 0) {

@@ -26,9 +26,6 @@ final class LocalMember {
     ServerFacts server = ServerFacts.UNKNOWN;
     /** What the application is from the next connect on; null: what it is. */
     @Nullable UUID nextSession;
-    /** Own state as the order says, but kept over a change of view. */
-    NodeState state = NodeState.UNDEFINED;
-    int desyncCount;
     /** How often the server desynced in this membership and has not resynced. */
     int serverDesync;
     /** In sync no more, since its server does not keep up and enough others do. */
@@ -39,10 +36,21 @@ final class LocalMember {
     int clients;
     /** Own write sets ordered a second, lately. */
     int writeRate;
+    private NodeState state = NodeState.UNDEFINED;
+    private int desyncCount;
     private NodeState shown = NodeState.UNDEFINED;
 
     LocalMember(final ReplicatorContext node) {
         this.node = node;
+    }
+
+    /** Own state as the order says, but kept over a change of view. */
+    NodeState state() {
+        return state;
+    }
+
+    int desyncCount() {
+        return desyncCount;
     }
 
     /** Tells whether this node has the group's data, perhaps behind. */
@@ -58,6 +66,34 @@ final class LocalMember {
         desyncCount = desync;
         if (isNew && session != null) {
             node.group.info(info());
+        }
+    }
+
+    /** This node is as good as empty. The caller tells the group. */
+    void forget() {
+        isSlow = false;
+        state = NodeState.UNDEFINED;
+        desyncCount = 0;
+    }
+
+    /**
+     * Cut off: whoever was in sync may fall behind. A desync ends, as with Galera: the server takes statements again only when
+     * it is told that it is in sync, which must not wait for whoever desynced it before.
+     */
+    void primaryLost() {
+        desyncCount = Math.max(0, desyncCount - serverDesync);
+        serverDesync = 0;
+        if (state == NodeState.SYNCED || state == NodeState.DONOR && desyncCount == 0) {
+            state = NodeState.JOINED;
+            node.progress.inStepAt = -1;
+        }
+    }
+
+    /** A server that is back is desynced as it was. The caller tells the group. */
+    void restoreDesync() {
+        if (serverDesync > desyncCount) {
+            state = NodeState.DONOR;
+            desyncCount = serverDesync;
         }
     }
 

@@ -60,9 +60,7 @@ final class LocalStateAnnouncer {
     }
 
     private void forget() {
-        node.local.isSlow = false;
-        node.local.state = NodeState.UNDEFINED;
-        node.local.desyncCount = 0;
+        node.local.forget();
         anew();
     }
 
@@ -77,19 +75,6 @@ final class LocalStateAnnouncer {
         promoteAskedNs = node.now() - PROMOTE_AGAIN_NS;
     }
 
-    /**
-     * Cut off: whoever was in sync may fall behind. A desync ends, as with Galera: the server takes statements again only when
-     * it is told that it is in sync, which must not wait for whoever desynced it before.
-     */
-    void primaryLost() {
-        node.local.desyncCount = Math.max(0, node.local.desyncCount - node.local.serverDesync);
-        node.local.serverDesync = 0;
-        if (node.local.state == NodeState.SYNCED || node.local.state == NodeState.DONOR && node.local.desyncCount == 0) {
-            node.local.state = NodeState.JOINED;
-            node.progress.inStepAt = -1;
-        }
-    }
-
     /** The data is not the group's, or not reachable: this node is as good as empty. */
     void lost() {
         begin();
@@ -98,10 +83,7 @@ final class LocalStateAnnouncer {
 
     /** The application is back, and has what it had, desync included. */
     void reattach() {
-        if (node.local.serverDesync > node.local.desyncCount) {
-            node.local.state = NodeState.DONOR;
-            node.local.desyncCount = node.local.serverDesync;
-        }
+        node.local.restoreDesync();
         node.group.info(node.local.info());
     }
 
@@ -117,7 +99,7 @@ final class LocalStateAnnouncer {
     /** The node is in {@code view}: if that says that it has data and it has none (the log was given up after it said so), corrects it. */
     void entered(final RingView view) {
         for (final RingMember member : view.members()) {
-            if (member.id().equals(node.self()) && node.local.state == NodeState.UNDEFINED && MemberState.of(member).hasData()) {
+            if (member.id().equals(node.self()) && node.local.state() == NodeState.UNDEFINED && MemberState.of(member).hasData()) {
                 sayEmpty();
             }
         }
@@ -174,15 +156,15 @@ final class LocalStateAnnouncer {
         }
         switch (control) {
             case Control.Transfer(TransferMessage.Joined c) when c.endsDonation() -> node.local.resynced();
-            case Control.Transfer(TransferMessage.Joined c) -> node.local.be(node.local.hasData() ? node.local.state : NodeState.JOINED,
-                node.local.desyncCount);
+            case Control.Transfer(TransferMessage.Joined c) -> node.local.be(node.local.hasData() ? node.local.state() : NodeState.JOINED,
+                node.local.desyncCount());
             case Control.Desync c when isDesync && !c.on() -> node.local.resynced();
             case Control.Desync c when isDesync -> node.local.desynced();
             // What was ordered before the primary view was lost, and is stable only now, makes nobody synced: the application
             // was told of the loss, so it must be told again that it is in sync.
-            case Control.Synced c when counted && node.lifecycle.primary && node.local.state == NodeState.JOINED ->
+            case Control.Synced c when counted && node.lifecycle.primary && node.local.state() == NodeState.JOINED ->
                 synced();
-            case Control.Behind c when counted && node.local.state == NodeState.SYNCED -> fallsBehind();
+            case Control.Behind c when counted && node.local.state() == NodeState.SYNCED -> fallsBehind();
             case Control.Behind c -> flow.slowServer().stays();
             case null, default -> {
             }
@@ -201,14 +183,14 @@ final class LocalStateAnnouncer {
     private void synced() {
         node.local.isSlow = false;
         flow.slowServer().begin();
-        node.local.be(NodeState.SYNCED, node.local.desyncCount);
+        node.local.be(NodeState.SYNCED, node.local.desyncCount());
     }
 
     private void fallsBehind() {
         LOG.warn("This server applies less than the others write, and is {} write sets behind: flow control excludes it. Until it has"
             + " caught up, it rejects reads that wait for other nodes (wsrep_sync_wait)", node.behind());
         node.local.isSlow = true;
-        node.local.be(NodeState.JOINED, node.local.desyncCount);
+        node.local.be(NodeState.JOINED, node.local.desyncCount());
         node.local.showState();
         node.syncPoints.fail();
     }
@@ -238,10 +220,10 @@ final class LocalStateAnnouncer {
             node.group.promote();
         }
         if (!self.hasData()) {
-            say(node.local.state == NodeState.UNDEFINED || node.local.state == NodeState.JOINER ? Control.Transfer.COMPLETE
-                : new Control.StateIs(node.local.state, node.local.desyncCount));
-        } else if (self.desyncCount() != node.local.desyncCount || self.state() != node.local.state) {
-            say(new Control.StateIs(node.local.state, node.local.desyncCount));
+            say(node.local.state() == NodeState.UNDEFINED || node.local.state() == NodeState.JOINER ? Control.Transfer.COMPLETE
+                : new Control.StateIs(node.local.state(), node.local.desyncCount()));
+        } else if (self.desyncCount() != node.local.desyncCount() || self.state() != node.local.state()) {
+            say(new Control.StateIs(node.local.state(), node.local.desyncCount()));
         } else if (self.state() == NodeState.JOINED && isCaughtUp) {
             say(new Control.Synced());
         } else if (self.isSlow != node.local.isSlow && node.state.protocol() >= Control.Behind.SINCE) {

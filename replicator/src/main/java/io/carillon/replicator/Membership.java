@@ -289,7 +289,7 @@ final class Membership {
         node.lifecycle.primary = false;
         if (was) {
             positionWhenLost = feed.delivery().position();
-            ownState.primaryLost();
+            node.local.primaryLost();
             sender.primaryLost();
             flow.clear(node.now());
             node.eviction.primaryLost();

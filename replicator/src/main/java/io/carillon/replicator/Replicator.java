@@ -286,7 +286,7 @@ public final class Replicator implements ReplicationEngine {
 
     /** What this node is, as its server is told. */
     public NodeState state() {
-        return node.local.state;
+        return node.local.state();
     }
 
     @Override

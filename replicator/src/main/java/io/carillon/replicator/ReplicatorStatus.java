@@ -81,11 +81,11 @@ final class ReplicatorStatus {
         }
         // Text, these and all that follow, as with Galera.
         sink.add(Metric.CLUSTER_WEIGHT, Long.toString(node.lifecycle.primary ? weight : 0));
-        sink.add(Metric.DESYNC_COUNT, Integer.toString(node.local.desyncCount));
+        sink.add(Metric.DESYNC_COUNT, Integer.toString(node.local.desyncCount()));
         sink.add(Metric.EVS_DELAYED, "");
         sink.add(Metric.EVS_EVICT_LIST, "");
         sink.add(Metric.EVS_REPL_LATENCY, sender.latency().toString());
-        sink.add(Metric.EVS_STATE, node.lifecycle.primary || node.local.state != NodeState.UNDEFINED ? "OPERATIONAL" : "GATHER");
+        sink.add(Metric.EVS_STATE, node.lifecycle.primary || node.local.state() != NodeState.UNDEFINED ? "OPERATIONAL" : "GATHER");
         // As views have it, and the server's table of members.
         sink.add(Metric.GCOMM_UUID, node.local.session.session().toString());
         sink.add(Metric.GMCAST_SEGMENT, Integer.toString(node.config.segment()));

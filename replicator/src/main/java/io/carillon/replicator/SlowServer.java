@@ -59,7 +59,7 @@ final class SlowServer {
         }
         final int part = part(backlog, nowNs);
         asks = part > 0;
-        press(part >= most && node.local.state == NodeState.SYNCED, nowNs);
+        press(part >= most && node.local.state() == NodeState.SYNCED, nowNs);
         if (part == 0 || nowNs - nextNs < 0) {
             return 0;
         }
@@ -76,10 +76,10 @@ final class SlowServer {
         // As Galera: the more members write, the more each has to take.
         final double scale = limits.grows() ? Math.sqrt(Math.max(1, node.state.members().size())) : 1;
         final double upper = limits.limit() * scale + 0.5;
-        if (node.logIsAlmostFull && node.local.state != NodeState.DONOR) {
+        if (node.logIsAlmostFull && node.local.state() != NodeState.DONOR) {
             return backlog > 0 ? PERIOD_MS : 0; // what waits here cannot be purged
         }
-        final boolean isInStep = node.local.state == NodeState.SYNCED || node.local.state == NodeState.DONOR && limits.syncDonor();
+        final boolean isInStep = node.local.state() == NodeState.SYNCED || node.local.state() == NodeState.DONOR && limits.syncDonor();
         final double over = backlog - upper * limits.factor();
         if (over <= 0 || !isInStep && !needsHelp) {
             return 0;
