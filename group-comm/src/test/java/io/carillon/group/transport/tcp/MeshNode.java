@@ -112,6 +112,9 @@ public final class MeshNode implements MeshListener, Closeable {
 
     /** Long packets for all peers, between short ones, several a pass: all arrive whole and in order. */
     void tellAll(final MeshNode... peers) throws Exception {
+        for (final MeshNode peer : peers) {
+            peer.until(() -> peer.mesh.peerCount() == peers.length); // or the news of a link comes between two packets
+        }
         final CRC32C sent = new CRC32C();
         final int[] lengths = {101, 15_000, 17_000, 32_768, 200_000, 1_000_000};
         for (int round = 0; round < 20; round++) {
@@ -136,7 +139,8 @@ public final class MeshNode implements MeshListener, Closeable {
             for (final MeshNode peer : peers) {
                 for (final int length : lengths) {
                     peer.await("packet of " + length);
-                    assertTrue(peer.next().startsWith("packet "));
+                    final String event = peer.next();
+                    assertTrue(event.startsWith("packet "), event);
                 }
             }
         }
