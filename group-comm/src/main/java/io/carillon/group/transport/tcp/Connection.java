@@ -221,7 +221,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LinkFrame
 
     /** Hands what was added to the socket. */
     void flush() {
-        if (outEnd > 0 && isFirstInLine()) {
+        if (outEnd > 0 && maySendDirectly()) {
             sendDirectly();
         }
         if (outEnd > 0) {
@@ -233,7 +233,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements LinkFrame
         }
     }
 
-    private boolean isFirstInLine() {
+    /** Not before what is queued; and not from a buffer made for one long packet, which would be kept. */
+    private boolean maySendDirectly() {
         return socket != null && out.hasMemoryAddress() && out.capacity() == OUT_LENGTH && channel.isActive() && pendingBytes() == outEnd;
     }
 
