@@ -16,7 +16,7 @@ import pymysql
 from endpoint_rig import HOST, Endpoint, options_of_servers, warm_up
 from plain_server import PlainServer
 from relay import Relay
-from rig import HERE, TICKS, Cluster, Failure, require
+from rig import TICKS, Cluster, Failure, live_heap, require
 
 DIRECT, HAPROXY, ENDPOINT = 'direct', 'haproxy', 'endpoint'
 SIDES = [DIRECT, HAPROXY, ENDPOINT]
@@ -117,18 +117,6 @@ def misses(workload: str, connections: int, cell: dict[str, Run]) -> list[str]:
     return [f'{where}: {share:.2f} of the throughput of HAProxy, not {LEAST_THROUGHPUT}'] if share < LEAST_THROUGHPUT else []
 
 
-def live_heap(endpoint: Endpoint) -> float:
-    """KiB of objects that are still used; a full collection finds them."""
-    # The JDK of the build: the distribution's own runtime has no tools.
-    jdk = subprocess.run([f'{HERE}/../sidecar/src/main/dist/bin/carillon', '--java-home'], stdout=subprocess.PIPE, text=True, check=True)
-    said = subprocess.run([f'{jdk.stdout.strip()}/bin/jcmd', str(endpoint.pid()), 'GC.class_histogram'], stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, text=True, check=False).stdout
-    total = re.search(r'^Total\s+\d+\s+(\d+)', said, re.MULTILINE)
-    if not total:
-        raise Failure(f'the endpoint does not tell what is on its heap: {said[-300:]}')
-    return int(total[1]) / 1024
-
-
 def idle_session(endpoint: Endpoint) -> float:
     """
     KiB that an idle session takes: on the heap, where there is room for it before, and in what the process grows by. The logins before
@@ -136,12 +124,12 @@ def idle_session(endpoint: Endpoint) -> float:
     """
     for _ in range(LOGINS_BEFORE):
         endpoint.connect().close()
-    heap, resident = live_heap(endpoint), endpoint.memory()
+    heap, resident = live_heap(endpoint.pid()), endpoint.memory()
     sessions: list[pymysql.Connection] = []
     try:
         for _ in range(IDLE_SESSIONS):
             sessions.append(endpoint.connect())
-        return (live_heap(endpoint) - heap + max(endpoint.memory() - resident, 0)) / IDLE_SESSIONS
+        return ((live_heap(endpoint.pid()) - heap) / 1024 + max(endpoint.memory() - resident, 0)) / IDLE_SESSIONS
     finally:
         for session in sessions:
             session.close()

@@ -35,12 +35,25 @@ def until(condition, what, seconds=30, pause=0.02):
         time.sleep(pause)
 
 
-def collect(pid):
-    """A full collection in a sidecar, asked for by the JDK, as its own runtime has no such tool; tells whether there was one."""
+def jcmd(pid, command):
+    """By the JDK, as the distribution's own runtime has no such tool."""
     home = subprocess.run([f'{HERE}/../sidecar/src/main/dist/bin/carillon', '--java-home'], check=True, stdout=subprocess.PIPE, text=True)
-    done = subprocess.run([f'{home.stdout.strip()}/bin/jcmd', str(pid), 'GC.run'], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
-                          check=False)
-    return done.returncode == 0
+    return subprocess.run([f'{home.stdout.strip()}/bin/jcmd', str(pid), command], stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                          text=True, check=False)
+
+
+def collect(pid):
+    """A full collection in a sidecar; tells whether there was one."""
+    return jcmd(pid, 'GC.run').returncode == 0
+
+
+def live_heap(pid):
+    """Bytes that a full collection leaves. What a process says of its heap afterwards includes what it has allocated since."""
+    said = jcmd(pid, 'GC.class_histogram').stdout
+    total = re.search(r'^Total\s+\d+\s+(\d+)', said, re.MULTILINE)
+    require(total, f'process {pid} does not tell what is on its heap: {said[-300:]}')
+    # The collector leaves some dead objects in place, and counts them under this name.
+    return int(total[1]) - sum(map(int, re.findall(r'(\d+)\s+\S*jdk\.internal\.vm\.Filler', said)))
 
 
 def iptables(*arguments, check=True):
