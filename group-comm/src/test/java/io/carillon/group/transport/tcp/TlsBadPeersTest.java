@@ -69,13 +69,13 @@ class TlsBadPeersTest extends BesideALink {
         a.until(() -> a.loop.allocator().pinnedDirectMemory() <= pinned);
     }
 
-    /** It is let in by its certificate, and says nothing more. */
+    /** It is let in by its certificate, and says nothing more. At the patient node, as its TLS handshake has to succeed. */
     @Test
     void whoIsSilentAfterItsHandshakeIsClosedInTime() throws Exception {
-        try (Socket socket = client.connect(a.port())) {
+        try (Socket socket = client.connect(b.port())) {
             socket.getOutputStream().write(new byte[] {10, 0, 0});
             assertClosedByPeer(socket);
         }
-        assertTrue(a.describe().contains("did not finish its handshake in time"), a::describe);
+        assertTrue(b.describe().contains("did not finish its handshake in time"), b::describe);
     }
 }
