@@ -116,6 +116,6 @@ class Runner:
         elif verdict == STOPPED:
             said = re.findall(r'At line \d+.*\n|failed(?: with wrong errno|:) .*\n', read(errors))
             # After a program that failed, errno is whatever mariadb-test's last system call left.
-            output += re.sub(r'(, status: \d+), errno: \d+', r'\1', ''.join(said)).replace(str(self.port), 'PORT')
+            output += re.sub(rf'\b{self.port}\b', 'PORT', re.sub(r'(, status: \d+), errno: \d+', r'\1', ''.join(said)))
         output = re.sub(r'PLACE/\S+\.sock', 'SOCKET', output.replace(str(self.place), 'PLACE'))
         return Result(verdict, time.monotonic() - start, output)
