@@ -107,7 +107,11 @@
           <configuration>
             <release>${java.release}</release>
             <parameters>true</parameters>
+            <!-- The compiler, like Maven (.mvn/jvm.config), ends before optimised code would pay. -->
+            <fork>true</fork>
             <compilerArgs>
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseSerialGC</arg>
               <arg>-Xlint:all,-path,-processing,-serial,-exports,-requires-automatic</arg>
               <arg>-Werror</arg>
             </compilerArgs>
