@@ -4,6 +4,8 @@
 // The commit order, and the end of a transaction.
 #include "provider.h"
 
+#include <stdlib.h>
+
 static wsrep_status_t enter_local(struct provider *p, struct trx *trx) {
     debug_sync(&p->debug_sync, DEBUG_SYNC_BEFORE_LOCAL_COMMIT_MONITOR_ENTER);
     debug_sync(&p->debug_sync, DEBUG_SYNC_COMMIT_MONITOR_MASTER_ENTER);
@@ -146,4 +148,23 @@ wsrep_status_t provider_release(wsrep_t *w, wsrep_ws_handle_t *handle) {
     trx_release(p, trx);
     handle->opaque = NULL;
     return WSREP_OK;
+}
+
+void provider_committed(struct provider *p, struct trx *trx) {
+    atomic_fetch_add_explicit(&p->counters.local_commits, 1, memory_order_relaxed);
+    trx_leave_order(p, trx);
+    trx_release(p, trx);
+}
+
+void provider_hand_over(struct provider *p, struct trx *trx) {
+    conflict_tell(p, trx);
+    wsrep_trx_meta_t meta;
+    trx_meta(p, trx, &meta);
+    struct event *event = own_event(&trx->ws, &meta, trx->flags, trx->state == TRX_FAILED);
+    if (!event) {
+        abort(); // a hole in the order would stop the node for ever, silently
+    }
+    monitor_leave(&p->commit, trx->seqno); // it changes no data, and all appliers may be waiting behind it
+    feed_push_early(p, event);
+    trx_release(p, trx);
 }

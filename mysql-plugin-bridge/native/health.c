@@ -73,6 +73,10 @@ uint32_t health_read(uint32_t *known) {
         *known |= FRAME_HEALTH_ACCEPTS;
         set &= ~(uint32_t)FRAME_HEALTH_ACCEPTS;
     }
+    if (has_plugin()) {
+        *known |= FRAME_HEALTH_READY | FRAME_HEALTH_REJECTS | FRAME_HEALTH_DONOR_REJECTS;
+        set |= plugin_traits.health();
+    }
     // bool wsrep_ready_get(): the variable behind it is hidden.
     bool (*ready)(void) = (bool (*)(void))dlsym(RTLD_DEFAULT, "_Z15wsrep_ready_getv");
     if (ready) {

@@ -9,6 +9,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+struct plugin_traits plugin_traits;
+
 void provider_log(const struct provider *p, wsrep_log_level_t level, const char *format, ...) {
     char text[1024];
     va_list args;

@@ -24,6 +24,16 @@
 #define MS 1000000LL
 #define SECOND 1000000000LL
 
+// What a plugin that is the server's half of wsrep (mysql/) says of its server, before init(). The provider finds out the same of a server
+// with wsrep patches by that one's symbols.
+struct plugin_traits {
+    uint32_t (*health)(void); // FRAME_HEALTH_READY, _REJECTS and _DONOR_REJECTS. NULL: there is no plugin
+};
+extern struct plugin_traits plugin_traits;
+
+// A plugin ends the connection of a client whose outcome is unknown, and looks after locks that appliers wait for.
+static inline bool has_plugin(void) { return plugin_traits.health != NULL; }
+
 // ---- views.c
 
 void views_read(struct provider *p, const struct event *event);

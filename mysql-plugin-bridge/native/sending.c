@@ -131,10 +131,14 @@ static enum send_result send_certify(struct provider *p, struct trx *trx, uint32
         length += ws_sections_length(&trx->ws);
     }
     int64_t last_seen = monitor_reached(&p->apply);
+    if (last_seen > trx->seen_at_most) {
+        last_seen = trx->seen_at_most;
+    }
     if (last_seen < trx->previous_seqno) {
         last_seen = trx->previous_seqno;
     }
-    const struct ws_header header = {.flags = flags | (shield_holds(&p->shield, last_seen) ? 0 : WS_FLAG_UNSHIELDED),
+    const bool is_shielded = !trx->is_unshielded && shield_holds(&p->shield, last_seen);
+    const struct ws_header header = {.flags = flags | (is_shielded ? 0 : WS_FLAG_UNSHIELDED),
                                      .trx_id = trx->id,
                                      .connection_id = trx->connection_id,
                                      .last_seen = last_seen,

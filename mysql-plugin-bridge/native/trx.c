@@ -90,6 +90,8 @@ struct trx *trx_new(struct provider *p, uint64_t id, bool listed) {
     trx->id = id;
     trx->connection_id = 0;
     trx->previous_seqno = WSREP_SEQNO_UNDEFINED;
+    trx->seen_at_most = INT64_MAX;
+    trx->is_unshielded = false;
     trx->listed = listed;
     trx_begin_again(trx);
     if (listed) {

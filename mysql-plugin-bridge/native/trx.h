@@ -42,6 +42,8 @@ struct trx {
     int64_t depends_on;
     uint64_t order; // the place `seqno` is of the order that began as this one
     int64_t previous_seqno; // of the fragment before
+    int64_t seen_at_most;   // it may not have seen what the server committed after this seqno
+    bool is_unshielded;     // no lock keeps it from overwriting what it has not seen of this server's own
     uint64_t ticket;
     struct call call;
     struct waiter commit_waiter;
@@ -96,6 +98,10 @@ wsrep_status_t provider_commit_order_enter(wsrep_t *w, const wsrep_ws_handle_t *
 wsrep_status_t provider_commit_order_leave(wsrep_t *w, const wsrep_ws_handle_t *handle, const wsrep_trx_meta_t *meta,
                                            const wsrep_buf_t *error);
 wsrep_status_t provider_release(wsrep_t *w, wsrep_ws_handle_t *handle);
+// For a server that does not enter the commit order. Both end the transaction, which has its verdict. The first one says that the server
+// has committed it. The second leaves its place in the order to an applier, who gets it like another node's write set.
+void provider_committed(struct provider *p, struct trx *trx);
+void provider_hand_over(struct provider *p, struct trx *trx);
 wsrep_status_t provider_replay_trx(wsrep_t *w, const wsrep_ws_handle_t *handle, void *trx_ctx);
 wsrep_status_t provider_abort_certification(wsrep_t *w, wsrep_seqno_t bf_seqno, wsrep_trx_id_t victim, wsrep_seqno_t *victim_seqno);
 wsrep_status_t provider_rollback(wsrep_t *w, wsrep_trx_id_t id, const wsrep_buf_t *data);

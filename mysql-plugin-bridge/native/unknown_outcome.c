@@ -20,7 +20,7 @@ static disconnect_thread *find_disconnect(current_thread **current) {
 
 bool client_can_end(void) {
     current_thread *current;
-    return find_disconnect(&current) != NULL;
+    return has_plugin() || find_disconnect(&current) != NULL;
 }
 
 wsrep_status_t client_outcome_unknown(struct provider *p, const struct trx *trx, uint32_t flags) {

@@ -65,7 +65,7 @@ void watch_enter(struct provider *p, struct applier *applier) {
     if (applier->thread && !watch->started && !watch->stop) { // a server that shows nobody's locks needs no thread
         watch->started = thread_start(&watch->thread, watch_main, p) == 0;
     }
-    const bool is_blind = !applier->thread && !watch->blindness_said;
+    const bool is_blind = !applier->thread && !has_plugin() && !watch->blindness_said;
     watch->blindness_said |= is_blind;
     pthread_mutex_unlock(&watch->lock);
     if (is_blind) {
