@@ -1,23 +1,25 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: GPL-2.0-or-later
 #
-# make: build/libcarillon.so.  make test: unit tests under ASan and UBSan, the threads under TSan.
+# make: build/libcarillon.so and build/libcarillon_mysql.so.  make test: unit tests under ASan and UBSan, the threads under TSan.
 # make asan, make tsan: the library so built.
 CC ?= gcc
 SOURCES := $(wildcard *.c)
 HEADERS := $(wildcard *.h)
+MYSQL_SOURCES := $(wildcard mysql/*.c) $(filter-out loader.c,$(SOURCES))
+MYSQL_HEADERS := $(wildcard mysql/*.h)
 DOUBLES := test/check.h $(wildcard test/fake_*.[ch] test/mock_*.[ch])
 DRIVER := test/driver.c test/check.h $(wildcard test/toy_*.[ch])
 TESTS := $(basename $(notdir $(wildcard test/test_*.c)))
 WARN := -Wall -Wextra -Werror -Wshadow -Wstrict-prototypes -Wno-clobbered
-CFLAGS_ALL := -std=c11 -D_GNU_SOURCE -fPIC -fvisibility=hidden -pthread $(WARN) $(CFLAGS)
+CFLAGS_ALL := -std=c11 -D_GNU_SOURCE -fPIC -fvisibility=hidden -pthread -I. $(WARN) $(CFLAGS)
 LDFLAGS_ALL := -shared -pthread -Wl,-z,nodelete -Wl,-z,now -Wl,-z,relro -Wl,-z,noexecstack -Wl,--no-undefined $(LDFLAGS)
 ASAN := -O1 -g -fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer
 TSAN := -O1 -g -fsanitize=thread -fno-omit-frame-pointer
 
 .PHONY: all asan tsan tests test clean
 .SECONDARY:
-all: build/libcarillon.so
+all: build/libcarillon.so build/libcarillon_mysql.so
 asan: build/asan/libcarillon.so
 tsan: build/tsan/libcarillon.so
 
@@ -26,6 +28,10 @@ build/libcarillon.so: $(SOURCES:%.c=build/release/%.o)
 build/release/%.o: %.c $(HEADERS) Makefile
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS_ALL) -O2 -g -c -o $@ $<
+
+build/libcarillon_mysql.so: $(MYSQL_SOURCES:%.c=build/release/%.o)
+	$(CC) $(LDFLAGS_ALL) -o $@ $^
+$(foreach kind,release asan tsan,$(patsubst %.c,build/$(kind)/%.o,$(wildcard mysql/*.c))): $(MYSQL_HEADERS)
 
 build/asan/libcarillon.so: $(SOURCES:%.c=build/asan/%.o)
 	$(CC) -shared -pthread $(ASAN) -Wl,-z,nodelete -o $@ $^
@@ -40,34 +46,34 @@ build/tsan/%.o: %.c $(HEADERS) Makefile
 
 # Tests are linked with the sources themselves, so that they reach what the library hides, and can export what a server does.
 build/asan/test_%: test/test_%.c $(DOUBLES) $(SOURCES:%.c=build/asan/%.o)
-	$(CC) $(CFLAGS_ALL) $(ASAN) -rdynamic -I. -o $@ $(filter %.c %.o,$^)
+	$(CC) $(CFLAGS_ALL) $(ASAN) -rdynamic -o $@ $(filter %.c %.o,$^)
 build/tsan/test_%: test/test_%.c $(DOUBLES) $(SOURCES:%.c=build/tsan/%.o)
-	$(CC) $(CFLAGS_ALL) $(TSAN) -rdynamic -I. -o $@ $(filter %.c %.o,$^)
+	$(CC) $(CFLAGS_ALL) $(TSAN) -rdynamic -o $@ $(filter %.c %.o,$^)
 
 # Garbage for the decoders: build/asan/fuzz_frames [FRAMES [SEED]].
 build/asan/fuzz_frames: test/check.h $(wildcard test/fuzz*.[ch]) $(SOURCES:%.c=build/asan/%.o)
-	$(CC) $(CFLAGS_ALL) $(ASAN) -I. -o $@ $(filter %.c %.o,$^)
+	$(CC) $(CFLAGS_ALL) $(ASAN) -o $@ $(filter %.c %.o,$^)
 
 # 32 clients on several providers of one process, each with a real sidecar: test/with-sidecars.
 build/release/driver: $(DRIVER) $(SOURCES:%.c=build/release/%.o)
-	$(CC) $(CFLAGS_ALL) -O2 -g -I. -o $@ $(filter %.c %.o,$^)
+	$(CC) $(CFLAGS_ALL) -O2 -g -o $@ $(filter %.c %.o,$^)
 build/asan/driver: $(DRIVER) $(SOURCES:%.c=build/asan/%.o)
-	$(CC) $(CFLAGS_ALL) $(ASAN) -I. -o $@ $(filter %.c %.o,$^)
+	$(CC) $(CFLAGS_ALL) $(ASAN) -o $@ $(filter %.c %.o,$^)
 build/tsan/driver: $(DRIVER) $(SOURCES:%.c=build/tsan/%.o)
-	$(CC) $(CFLAGS_ALL) $(TSAN) -I. -o $@ $(filter %.c %.o,$^)
+	$(CC) $(CFLAGS_ALL) $(TSAN) -o $@ $(filter %.c %.o,$^)
 
 # What a commit costs: test/with-sidecars 2 0 build/release/cost 5 32.
 build/release/cost: test/cost.c test/bare_server.c test/bare_server.h $(SOURCES:%.c=build/release/%.o)
-	$(CC) $(CFLAGS_ALL) -O2 -g -I. -o $@ $(filter %.c %.o,$^)
+	$(CC) $(CFLAGS_ALL) -O2 -g -o $@ $(filter %.c %.o,$^)
 
 # What is left of connections: test/with-sidecars 1 0 build/asan/connects 10000.
 build/asan/connects: test/connects.c test/bare_server.c test/bare_server.h $(SOURCES:%.c=build/asan/%.o)
-	$(CC) $(CFLAGS_ALL) $(ASAN) -I. -o $@ $(filter %.c %.o,$^)
+	$(CC) $(CFLAGS_ALL) $(ASAN) -o $@ $(filter %.c %.o,$^)
 
 # Whatever a tool reads from a provider: build/release/same_as_galera LIBRARY GALERA DIRECTORY.
 build/release/same_as_galera: test/same_as_galera.c wsrep_abi.h
 	@mkdir -p $(@D)
-	$(CC) $(CFLAGS_ALL) -O2 -g -I. -o $@ $< -ldl
+	$(CC) $(CFLAGS_ALL) -O2 -g -o $@ $< -ldl
 
 tests: $(TESTS:%=build/asan/%) $(TESTS:%=build/tsan/%) build/asan/fuzz_frames build/asan/driver build/tsan/driver \
 	build/release/same_as_galera

@@ -1,0 +1,205 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Stock MySQL servers on loopback, each started by a plain mysqld with a my.cnf, and groups of them with Carillon's plugin."""
+import os
+import shutil
+import signal
+import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from typing import Any
+
+import pymysql
+
+from rig import HERE, Cluster, Failure, require, until
+
+PLACE = Path(os.environ.get('RIG', '/var/tmp/carillon-bench'), 'mysql')
+# Another server than the one of build/fetch-mysql: the directory that has its bin/mysqld.
+HOME = Path(os.environ.get('MYSQL_BASEDIR', PLACE / '8.0.33'))
+BASE = int(os.environ.get('BASE', 26100))
+NOT_FETCHED = 3
+# Small, so that several servers fit beside each other. Commits survive a killed server, not a loss of power.
+SMALL = {'innodb_buffer_pool_size': '128M', 'innodb_redo_log_capacity': '128M', 'innodb_flush_log_at_trx_commit': 2, 'sync_binlog': 0,
+         'innodb_doublewrite': 'OFF', 'innodb_use_native_aio': 'OFF', 'mysqlx': 'OFF', 'skip_name_resolve': 'ON', 'max_connections': 300,
+         'local_infile': 'ON'}
+
+Settings = dict[str, object]
+
+
+def fetch(only_local: bool) -> bool:
+    """Tells whether the server is there."""
+    PLACE.mkdir(parents=True, exist_ok=True)
+    code = subprocess.run([f'{HERE}/../build/fetch-mysql', *(['--local'] if only_local else []), HOME], check=False).returncode
+    require(code in (0, NOT_FETCHED), 'MySQL could not be fetched')
+    return code == 0
+
+
+def stage() -> None:
+    """Puts the build where user mysql can read it, and the plugin beside the server's own."""
+    subprocess.run([f'{HERE}/stage-dist', PLACE], check=True)
+    shutil.rmtree(PLACE / 'plugins', ignore_errors=True)
+    (PLACE / 'plugins').mkdir()
+    for plugin in (PLACE / 'dist/lib/libcarillon_mysql.so', *HOME.glob('lib/plugin/*.so')):
+        (PLACE / 'plugins' / plugin.name).symlink_to(plugin)
+
+
+def initialize(data: Path, *options: str) -> None:
+    done = subprocess.run([HOME / 'bin/mysqld', '--no-defaults', '--initialize-insecure', '--user=mysql', f'--datadir={data}',
+                           '--innodb-redo-log-capacity=8M', *options], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                          check=False)
+    require(done.returncode == 0, f'mysqld --initialize failed: {done.stdout[-500:]}')
+
+
+def copy_empty_data(data: Path) -> None:
+    empty = PLACE / f'empty-{HOME.name}'
+    if not empty.exists():
+        shutil.rmtree(f'{empty}.new', ignore_errors=True)
+        initialize(Path(f'{empty}.new'))
+        Path(f'{empty}.new/auto.cnf').unlink()  # the server's uuid
+        Path(f'{empty}.new').rename(empty)
+    subprocess.run(['cp', '-aT', empty, data], check=True)
+
+
+class Servers(Cluster):
+    """Servers that know nothing of each other. `settings` go into the my.cnf of all, `own[N]` into that of server N."""
+
+    def __init__(self, label: str, count: int = 3, base: int = BASE, **settings: object) -> None:
+        super().__init__('mysql', label, NODES=str(count))
+        self.place, self.base, self.common = PLACE / label, base, settings
+        self.own: dict[int, Settings] = {}
+        self.started: dict[int, subprocess.Popen[bytes]] = {}
+        shutil.rmtree(self.place, ignore_errors=True)
+
+    def directory(self, node: int) -> Path:
+        return self.place / f'n{node}'
+
+    def socket(self, node: int) -> str:
+        return str(self.directory(node) / 's.sock')
+
+    def replication(self, node: int) -> Settings:
+        return {'gtid_mode': 'ON', 'enforce_gtid_consistency': 'ON'}
+
+    def launch(self, node: int, *options: str) -> None:
+        place = self.directory(node)
+        place.mkdir(parents=True, exist_ok=True)
+        shutil.chown(place, 'mysql', 'mysql')
+        if not (place / 'data/mysql').exists():
+            copy_empty_data(place / 'data')
+        settings = {'user': 'mysql', 'datadir': place / 'data', 'socket': self.socket(node), 'pid_file': place / 'pid',
+                    'log_error': self.log_file(node), 'port': self.base + node, 'bind_address': '127.0.0.1', 'server_id': node,
+                    'plugin_dir': PLACE / 'plugins', **SMALL, **self.replication(node), **self.common, **self.own.get(node, {})}
+        (place / 'my.cnf').write_text('[mysqld]\n' + ''.join(f'{name} = "{value}"\n' for name, value in settings.items()), encoding='utf-8')
+        with open(place / 'out.log', 'ab') as out:
+            self.started[node] = subprocess.Popen([HOME / 'bin/mysqld', f'--defaults-file={place}/my.cnf', *options],
+                                                  stdin=subprocess.DEVNULL, stdout=out, stderr=out, start_new_session=True)
+
+    def is_up(self, node: int) -> bool:
+        return bool(self.sql(node, 'select 1'))
+
+    def await_up(self, node: int, seconds: int = 180) -> None:
+        def is_up() -> bool:
+            if self.started[node].poll() is not None:
+                raise Failure(f'{self.label}: n{node} has ended:\n{self.log_since(node, 0)[-1500:]}')
+            with suppress(pymysql.OperationalError):  # it starts, or restarts with a snapshot
+                return self.is_up(node)
+            return False
+        until(is_up, f'{self.label}: n{node} is up, see {self.log_file(node)}', seconds, 0.1)
+
+    def start(self, node: int, *options: str) -> None:
+        self.launch(node, *options)
+        self.await_up(node)
+
+    def up(self) -> None:
+        for node in self.nodes:
+            self.start(node)
+
+    def await_end(self, node: int, seconds: int = 90) -> int:
+        """Its exit status."""
+        try:
+            return self.started[node].wait(seconds)
+        except subprocess.TimeoutExpired as late:
+            raise Failure(f'{self.label}: n{node} still runs after {seconds} s, see {self.log_file(node)}') from late
+
+    def stop(self, node: int) -> None:
+        self.started[node].terminate()
+        require(self.await_end(node) == 0, f'{self.label}: n{node} did not end in order, see {self.log_file(node)}')
+
+    def kill(self, *nodes: int) -> None:
+        for node in nodes:
+            self.started[node].kill()
+        for node in nodes:
+            self.await_end(node)
+
+    def children(self, node: int) -> list[int]:
+        """The sidecar, where there is one."""
+        found = subprocess.run(['pgrep', '-P', str(self.started[node].pid)], stdout=subprocess.PIPE, text=True, check=False)
+        return [int(pid) for pid in found.stdout.split()]
+
+    def processes(self) -> list[int]:
+        return [pid for node, server in self.started.items() if server.poll() is None for pid in (server.pid, *self.children(node))]
+
+    def freeze(self) -> None:
+        for pid in self.processes():
+            os.kill(pid, signal.SIGSTOP)
+
+    def thaw(self) -> None:
+        for pid in self.processes():
+            os.kill(pid, signal.SIGCONT)
+
+    def drained(self, node: int) -> None:
+        """A server by itself has all that it was given."""
+
+    def value(self, node: int, *statements: str) -> Any:
+        return self.sql(node, *statements)[0][0]
+
+    def client(self, program: str, node: int, *arguments: str, given: bytes = b'') -> subprocess.CompletedProcess[bytes]:
+        """Runs one of MySQL's own clients."""
+        return subprocess.run([HOME / 'bin' / program, '--no-defaults', '-uroot', '-S', self.socket(node), *arguments], input=given,
+                              capture_output=True, check=False)
+
+    @contextmanager
+    def running(self) -> Iterator[Any]:
+        try:
+            self.up()
+            yield self
+        finally:
+            self.kill(*self.started)
+
+
+class Group(Servers):
+    """With Carillon's plugin. Beside the five lines that users need, my.cnf has ports of its own for each node."""
+
+    def port(self, node: int) -> int:
+        return self.base + 100 + 10 * node
+
+    def replication(self, node: int) -> Settings:
+        members = ','.join(f'127.0.0.1:{self.port(member)}' for member in self.nodes)
+        return {**super().replication(node), 'plugin_load_add': 'libcarillon_mysql.so;mysql_clone.so', 'wsrep': 'FORCE_PLUS_PERMANENT',
+                'wsrep_cluster_address': f'gcomm://{members}', 'wsrep_node_name': f'n{node}',
+                'wsrep_node_address': f'127.0.0.1:{self.port(node)}', 'wsrep_sst_receive_address': f'127.0.0.1:{self.port(node) + 5}',
+                'wsrep_provider_options': f'base_port={self.port(node)};gmcast.listen_addr=tcp://127.0.0.1:{self.port(node)};'
+                                          f'carillon.http=127.0.0.1:{self.port(node) + 7}'}
+
+    def is_up(self, node: int) -> bool:
+        return self.status(node, 'wsrep_ready') == 'ON'
+
+    def up(self) -> None:
+        self.start(1, '--wsrep-new-cluster')
+        for node in self.nodes[1:]:
+            self.launch(node)
+        for node in self.nodes[1:]:
+            self.await_up(node)
+
+    def drained(self, node: int) -> None:
+        self.sql(node, 'set session wsrep_sync_wait = 1', 'select count(*) from mysql.plugin')
+
+    def snapshots(self, node: int) -> int:
+        return self.log_since(node, 0).count('Cloning the donor')
+
+    def require_same_gtids(self) -> None:
+        def same() -> bool:
+            return len({self.value(node, 'select @@global.gtid_executed') for node in self.nodes}) == 1
+        until(same, f'{self.label}: gtid_executed is the same on all nodes')
+        executed = self.value(1, 'select @@global.gtid_executed')
+        require(executed.count(':') == 1, f'{self.label}: gtid_executed has holes, or GTIDs of one server: {executed}')

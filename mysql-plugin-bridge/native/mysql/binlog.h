@@ -1,0 +1,112 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Events of the binary log, without checksums, as a server's caches and so the write sets have them. All readers check all lengths.
+#ifndef CARILLON_MYSQL_BINLOG_H
+#define CARILLON_MYSQL_BINLOG_H
+
+#include "text.h"
+
+#include <stdint.h>
+
+enum { EVENT_TYPE_OFFSET = 4, EVENT_LENGTH_OFFSET = 9, EVENT_HEADER = 19, ROWS_FLAGS_OFFSET = 25, ROWS_END_STATEMENT = 1 };
+enum { NAME_BYTES = 256, COLUMNS_MAX = 4096 };
+
+enum binlog_type {
+    BINLOG_QUERY = 2,
+    BINLOG_FORMAT = 15,
+    BINLOG_XID = 16,
+    BINLOG_TABLE_MAP = 19,
+    BINLOG_IGNORABLE = 28,
+    BINLOG_ROWS_QUERY = 29,
+    BINLOG_INSERT = 30,
+    BINLOG_UPDATE = 31,
+    BINLOG_DELETE = 32,
+    BINLOG_XA_PREPARE = 38,
+    BINLOG_PARTIAL_UPDATE = 39,
+    BINLOG_COMPRESSED = 40
+};
+
+struct bytes {
+    const uint8_t *at;
+    size_t length;
+};
+
+static inline enum binlog_type binlog_type(struct bytes event) { return event.at[EVENT_TYPE_OFFSET]; }
+static inline bool binlog_is_rows(struct bytes event) { return binlog_type(event) >= BINLOG_INSERT && binlog_type(event) <= BINLOG_DELETE; }
+
+// Takes the first event from `rest`. False: that has no whole one.
+bool binlog_next(struct bytes *rest, struct bytes *event);
+// The header of an event with `body` more bytes.
+void binlog_add_header(struct text *to, enum binlog_type type, size_t body);
+// The event that tells a server how to read the others.
+void binlog_add_format(struct text *to);
+
+// ---- rows
+enum column_kind { COLUMN_PLAIN, COLUMN_REAL, COLUMN_STRING, COLUMN_PADDED_STRING };
+
+struct column {
+    enum column_kind kind;
+    uint8_t length_bytes; // before a value; 0: all have `length`
+    uint32_t length;      // of a padded string: with its padding, which events leave out
+};
+
+struct table_map {
+    uint64_t id;
+    char database[NAME_BYTES];
+    char name[NAME_BYTES];
+    size_t column_count;
+    const uint8_t *types;
+    struct bytes metadata;
+};
+
+struct rows {
+    uint64_t table_id;
+    size_t column_count;
+    const uint8_t *present[2]; // a bit for each column; the second is of an update's new rows
+    struct bytes images;
+};
+
+enum value_state { VALUE_ABSENT, VALUE_NULL, VALUE_GIVEN };
+
+struct value {
+    enum value_state state;
+    struct bytes bytes;
+};
+
+bool binlog_read_table_map(struct bytes event, struct table_map *map);
+// False: a type is unknown.
+bool binlog_read_columns(const struct table_map *map, struct column *columns);
+bool binlog_read_rows(struct bytes event, struct rows *rows);
+// Takes the next row from `rows`, with a value for each column. `side` is 1 for an update's new row.
+bool binlog_read_row(struct rows *rows, int side, const struct column *columns, struct value *values);
+
+// ---- statements
+enum { SETTING_ABSENT = -1 };
+
+struct query {
+    uint32_t seconds;
+    uint32_t microseconds;
+    uint32_t options;
+    uint64_t sql_mode;
+    uint32_t auto_increment_increment;
+    uint32_t auto_increment_offset;
+    uint32_t client_charset;
+    uint32_t connection_collation;
+    uint32_t server_collation;
+    uint32_t database_collation; // 0: the database's own
+    uint32_t utf8mb4_collation;  // 0: not said
+    uint32_t locale;
+    int explicit_timestamps;
+    int requires_primary_key;
+    int encrypts_tables;
+    char time_zone[NAME_BYTES];
+    char user[NAME_BYTES];
+    char host[NAME_BYTES];
+    char database[NAME_BYTES];
+    struct bytes text;
+};
+
+bool binlog_read_query(struct bytes event, struct query *query);
+
+#endif

@@ -1,0 +1,26 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Makes a write set of what a transaction is about to write to the binary log.
+#ifndef CARILLON_MYSQL_CHANGES_H
+#define CARILLON_MYSQL_CHANGES_H
+
+#include "keys.h"
+#include "provider.h"
+
+struct changes {
+    struct keys keys;
+    const struct spill_place *spills;
+    struct text tables;      // struct table *, which the write set has rows of
+    bool is_definition;
+    enum server_error error; // not 0: the transaction is refused
+    char reason[400];
+};
+
+// `changes` is all zero but for keys.ws and spills.
+void changes_collect(struct changes *changes, const struct observed *observed);
+// Whether another node has a turn for one of the tables, or of their parents.
+bool changes_are_held(const struct changes *changes);
+void changes_free(struct changes *changes);
+
+#endif

@@ -1,0 +1,76 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "errand.h"
+
+static pthread_mutex_t one_at_a_time = PTHREAD_MUTEX_INITIALIZER;
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static pthread_cond_t changed = PTHREAD_COND_INITIALIZER;
+static struct sql_thread runner;
+static bool is_open;
+static errand *wanted;
+static void *wanted_context;
+static bool succeeded;
+
+static void serve(struct sql *sql, void *context) {
+    (void)context;
+    sql_run(sql, "DO 0"); // takes its place among max_connections while there is one; an errand that finds none says so
+    pthread_mutex_lock(&lock);
+    while (is_open || wanted) {
+        if (wanted) {
+            const uint32_t before = sql->id;
+            succeeded = wanted(sql, wanted_context);
+            if (!succeeded && before != 0 && sql->id != before) { // somebody had killed the idle session
+                succeeded = wanted(sql, wanted_context);
+            }
+            wanted = NULL;
+            pthread_cond_broadcast(&changed);
+        } else {
+            pthread_cond_wait(&changed, &lock);
+        }
+    }
+    pthread_mutex_unlock(&lock);
+}
+
+static void set_open(bool open) {
+    pthread_mutex_lock(&lock);
+    is_open = open;
+    pthread_cond_broadcast(&changed);
+    pthread_mutex_unlock(&lock);
+}
+
+bool errands_start(void) {
+    set_open(true);
+    const bool started = sql_thread_start(&runner, serve, NULL);
+    set_open(started);
+    return started;
+}
+
+void errands_stop(void) {
+    set_open(false);
+    sql_thread_join(&runner);
+}
+
+bool errand_run(errand *work, void *context) {
+    pthread_mutex_lock(&one_at_a_time);
+    pthread_mutex_lock(&lock);
+    bool result = false;
+    if (is_open) {
+        wanted = work;
+        wanted_context = context;
+        pthread_cond_broadcast(&changed);
+        while (wanted) {
+            pthread_cond_wait(&changed, &lock);
+        }
+        result = succeeded;
+    }
+    pthread_mutex_unlock(&lock);
+    pthread_mutex_unlock(&one_at_a_time);
+    return result;
+}
+
+static bool disconnect(struct sql *sql, void *context) {
+    return sql_run(sql, "KILL %u", *(uint32_t *)context) || sql->error == ER_NO_SUCH_THREAD;
+}
+
+bool errand_disconnect(uint32_t thread_id) { return errand_run(disconnect, &thread_id); }

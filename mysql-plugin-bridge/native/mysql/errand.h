@@ -1,0 +1,19 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// A thread that runs short statements for others. A client's thread is in the midst of its own statement, and can run none.
+#ifndef CARILLON_MYSQL_ERRAND_H
+#define CARILLON_MYSQL_ERRAND_H
+
+#include "sql.h"
+
+typedef bool errand(struct sql *, void *context);
+
+bool errands_start(void);
+void errands_stop(void);
+// Waits for the result. False, too, where the thread does not run.
+bool errand_run(errand *work, void *context);
+// Ends that connection.
+bool errand_disconnect(uint32_t thread_id);
+
+#endif

@@ -1,0 +1,202 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Waits for a donor's word, and clones that server. The server then restarts with the donor's data, and joins from the log.
+#include "ending.h"
+#include "errand.h"
+#include "membership.h"
+#include "node.h"
+#include "position.h"
+#include "snapshot.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/random.h>
+#include <sys/socket.h>
+
+#define WORD_PATIENCE (5 * SECOND)
+
+enum { LOOK_MS = 100, WORD_BYTES_MAX = 1 << 20 };
+
+struct cloning {
+    struct sql_thread thread;
+    struct address donor;
+    _Atomic bool is_over;
+    unsigned error;
+    char message[512];
+};
+
+static struct sql_thread joiner;
+static struct snapshot_request request;
+static int listener = -1;
+
+static bool make_secret(char secret[SECRET_DIGITS + 1]) {
+    uint8_t bytes[SECRET_DIGITS / 2];
+    if (getrandom(bytes, sizeof bytes, 0) != sizeof bytes) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof bytes; i++) {
+        snprintf(secret + 2 * i, 3, "%02x", bytes[i]);
+    }
+    return true;
+}
+
+static bool is_readable(int fd) { return poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, LOOK_MS) > 0; }
+
+// The greeting, the donor's address, its GTIDs, and a zero. False: whoever has connected is no donor.
+static bool read_word(int fd, struct text *word) {
+    const int64_t until = now_ns() + WORD_PATIENCE;
+    while (now_ns() < until && !node_is_stopping() && word->length < WORD_BYTES_MAX && !word->failed) {
+        char piece[4096];
+        if (is_readable(fd)) {
+            const ssize_t length = recv(fd, piece, sizeof piece, 0);
+            if (length <= 0) {
+                return false;
+            }
+            text_add(word, piece, (size_t)length);
+            if (piece[length - 1] == 0) {
+                return !word->failed && word->length > SECRET_DIGITS && memcmp(word->at, request.greeting, SECRET_DIGITS) == 0;
+            }
+        }
+    }
+    return false;
+}
+
+// A snapshot would destroy what only this server has.
+static bool has_nothing_to_lose(struct sql *sql, const char *donors_gtids) {
+    struct text foreign = {0};
+    struct text theirs = {0};
+    text_quote(&theirs, '\'', donors_gtids);
+    char *lost = position_add_foreign(sql, &foreign) && !foreign.failed && !theirs.failed
+                     ? sql_value(sql, "SELECT REPLACE(GTID_SUBTRACT('%s', %s), CHAR(10), '')", foreign.at, theirs.at)
+                     : NULL;
+    const bool ok = lost && !*lost;
+    if (!lost) {
+        node_fail("its GTIDs cannot be compared with the donor's: %s", sql->message);
+    } else if (!ok) {
+        node_fail("it has transactions that the cluster lacks (%.300s), and a snapshot would destroy them. To give them up, start the "
+                  "server once with --wsrep-cluster-address= and run %s", lost,
+                  server.version < 80200 ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS");
+    }
+    free(lost);
+    text_free(&foreign);
+    text_free(&theirs);
+    return ok;
+}
+
+static void run_clone(struct sql *sql, void *context) {
+    struct cloning *cloning = context;
+    struct text host = {0};
+    struct text listed = {0};
+    text_quote(&host, '\'', cloning->donor.host);
+    text_format(&listed, "CONCAT(%s, ':%u')", host.failed ? "" : host.at, cloning->donor.port);
+    if (sql_run(sql, "SET GLOBAL clone_valid_donor_list = %s", listed.failed ? "" : listed.at)) {
+        sql_run(sql, "CLONE INSTANCE FROM '" SNAPSHOT_ACCOUNT "%.*s'@%s:%u IDENTIFIED BY '%s'", SNAPSHOT_ACCOUNT_DIGITS, request.greeting,
+                host.at, cloning->donor.port, request.password);
+    }
+    text_free(&host);
+    text_free(&listed);
+    cloning->error = sql->error;
+    memcpy(cloning->message, sql->message, sizeof cloning->message);
+    cloning->is_over = true;
+}
+
+// A clone that has all files shuts the server down itself, before its statement returns.
+static void end_clone(struct sql *sql, uint32_t session_id) {
+    char *has_all = sql_value(sql, "SELECT 1 FROM performance_schema.clone_progress WHERE stage = 'FILE SYNC' AND state = 'Completed'");
+    if (!has_all || !*has_all) {
+        errand_disconnect(session_id);
+    }
+    free(has_all);
+}
+
+// The clone plugin would wait for minutes for a donor that is gone. Tells whether that hung up.
+static bool await_clone(struct sql *sql, struct cloning *cloning, int fd) {
+    bool is_gone = false;
+    while (!cloning->is_over) {
+        is_gone |= is_readable(is_gone ? -1 : fd);
+        if ((is_gone || node_is_stopping()) && !cloning->is_over && cloning->thread.sql.id) {
+            end_clone(sql, cloning->thread.sql.id);
+        }
+    }
+    sql_thread_join(&cloning->thread);
+    return is_gone || is_readable(fd);
+}
+
+// Tells whether another donor is to be waited for.
+static bool take_snapshot(struct sql *sql, int fd, const char *word) {
+    struct cloning cloning = {0};
+    char address[HOST_BYTES] = "";
+    int gtids = 0;
+    if (sscanf(word + SECRET_DIGITS, " %255s%n", address, &gtids) != 1 || !address_parse(address, &(struct address){0}, &cloning.donor)) {
+        node_fail("its donor has the address '%s'. Correct wsrep_node_incoming_address there", address);
+        return false;
+    }
+    if (!has_nothing_to_lose(sql, word + SECRET_DIGITS + gtids)) {
+        return false;
+    }
+    const wsrep_uuid_t history = membership_now().state.uuid;
+    server_log(WSREP_LOG_INFO, "Cloning the donor at %s", cloning.donor.text);
+    if (!position_clones(&history) || !sql_thread_start(&cloning.thread, run_clone, &cloning)) {
+        node_fail("it cannot begin the snapshot, for the reason above");
+        return false;
+    }
+    const bool is_gone = await_clone(sql, &cloning, fd);
+    if (cloning.error == ER_RESTART_SERVER_FAILED) {
+        ending_restarts();
+    }
+    if (!cloning.error || cloning.error == ER_RESTART_SERVER_FAILED) {
+        server_log(WSREP_LOG_INFO, "The snapshot is complete, and the server restarts with it");
+        (void)!send(fd, &(char){SNAPSHOT_DONE}, 1, MSG_NOSIGNAL); // a donor that misses it takes the end of the connection
+        return false;
+    }
+    if (is_gone) {
+        server_log(WSREP_LOG_WARN, "The donor at %s is gone; waiting for another one", cloning.donor.text);
+    } else {
+        node_fail("the clone of %s failed with error %u: %s", cloning.donor.text, cloning.error, cloning.message);
+    }
+    return is_gone;
+}
+
+static void join(struct sql *sql, void *context) {
+    (void)context;
+    bool waits = true;
+    while (waits && !node_is_stopping()) {
+        const int fd = is_readable(listener) ? accept4(listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK) : -1;
+        if (fd >= 0) {
+            struct text word = {0};
+            waits = !read_word(fd, &word) || take_snapshot(sql, fd, word.at);
+            text_free(&word);
+            while (!waits && node_pause(SECOND)) { // the donor would take a closed connection for a failure, and another be asked
+            }
+            close(fd);
+        }
+    }
+    close(listener);
+}
+
+wsrep_cb_status_t snapshot_request(void *context, void **bytes, size_t *length) {
+    (void)context;
+    request.address = *address_for_donors();
+    const char *reason = "the system gives no random numbers";
+    if (joiner.is_started || !make_secret(request.greeting) || !make_secret(request.password) ||
+        (listener = address_listen(&request.address, &reason)) < 0) {
+        server_log(WSREP_LOG_ERROR, "This server needs a snapshot, and cannot wait for its donor at %s (%s). Set wsrep_sst_receive_address",
+                   request.address.text, joiner.is_started ? "it waits there already" : reason);
+        return WSREP_CB_FAILURE;
+    }
+    memcpy(request.password, "Aa.1", 4); // whatever validate_password asks for
+    struct text text = {0};
+    snapshot_add_request(&request, &text);
+    if (text.failed || !sql_thread_start(&joiner, join, NULL)) {
+        text_free(&text);
+        return WSREP_CB_FAILURE;
+    }
+    *bytes = text.at;
+    *length = text.length;
+    return WSREP_CB_SUCCESS;
+}
+
+void joiner_stop(void) { sql_thread_join(&joiner); }

@@ -1,0 +1,26 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// What the group says of this node: the provider's call-backs for views, and the latest view.
+#ifndef CARILLON_MYSQL_MEMBERSHIP_H
+#define CARILLON_MYSQL_MEMBERSHIP_H
+
+#include "wsrep_abi.h"
+
+struct membership {
+    bool is_connected;
+    bool is_primary;
+    wsrep_gtid_t state;
+    int64_t view;
+    int size;
+    int index;
+};
+
+wsrep_cb_status_t membership_connected(void *context, const wsrep_view_info_t *view);
+wsrep_cb_status_t membership_view(void *context, void *applier, const wsrep_view_info_t *view, const char *state, size_t length);
+wsrep_cb_status_t membership_synced(void *context);
+
+struct membership membership_now(void);
+bool membership_is_synced(void);
+
+#endif

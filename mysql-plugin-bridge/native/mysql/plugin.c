@@ -1,0 +1,88 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// What the server finds in libcarillon_mysql.so: the plugin "wsrep", and an audit plugin by which that one hears of statements.
+#include "admission.h"
+#include "catalog.h"
+#include "commits.h"
+#include "ending.h"
+#include "node.h"
+#include "settings.h"
+#include "shown.h"
+
+#include <stdlib.h>
+
+EXPORT const struct outcome_service *rpl_transaction_ctx_service = (void *)0x0100;
+EXPORT const struct session_service *srv_session_service = (void *)0x0100;
+EXPORT const struct session_info_service *srv_session_info_service = (void *)0x0100;
+EXPORT const struct security_service *security_context_service = (void *)0x0101;
+EXPORT const struct command_service *command_service = (void *)0x0100;
+
+// The server waits for all sessions before it unloads plugins, so the plugin's own must end here.
+static int before_shutdown(void *parameters) {
+    (void)parameters;
+    node_stop();
+    return 0;
+}
+
+static struct transaction_observer transactions = {.length = sizeof transactions,
+                                                   .begin = admission_begin,
+                                                   .before_dml = admission_write,
+                                                   .before_commit = commits_before,
+                                                   .after_commit = commits_after,
+                                                   .after_rollback = commits_rolled_back};
+static struct state_observer states = {.length = sizeof states, .before_shutdown = before_shutdown};
+
+// A server may go on without a plugin whose start fails, and would then take writes that no other node gets.
+static _Noreturn void refuse_start(void) { _exit(EXIT_FAILURE); }
+
+static int start(void *plugin) {
+    server.outcome = rpl_transaction_ctx_service;
+    server.session = srv_session_service;
+    server.session_info = srv_session_info_service;
+    server.security = security_context_service;
+    server.command = command_service;
+    if (!server_bind(plugin)) {
+        refuse_start();
+    }
+    settings.is_on = settings.cluster_address && *settings.cluster_address;
+    if (!settings.is_on) {
+        server_log(WSREP_LOG_WARN, "wsrep_cluster_address is empty: this server is no node, and replicates nothing");
+        return 0;
+    }
+    server_log(WSREP_LOG_INFO, "Carillon " CARILLON_VERSION " in MySQL %s", server.version_text);
+    ending_prepare();
+    if (server.observe_transactions(&transactions, plugin) || server.observe_state(&states, plugin) || !node_start()) {
+        server_log(WSREP_LOG_ERROR, "The server does not let the plugin observe its transactions");
+        refuse_start();
+    }
+    return 0;
+}
+
+// A start that is given up, as for a port in use, comes here without a shutdown.
+static int stop(void *plugin) {
+    if (settings.is_on) {
+        node_stop();
+        server.ignore_state(&states, plugin);
+        server.ignore_transactions(&transactions, plugin);
+        node_free();
+        catalog_forget();
+    }
+    return 0;
+}
+
+static int replication = REPLICATION_INTERFACE_VERSION;
+static struct audit_descriptor audit = {AUDIT_INTERFACE_VERSION, admission_release, admission_audit,
+                                        {[AUDIT_COMMAND] = AUDIT_COMMAND_END, [AUDIT_QUERY] = AUDIT_QUERY_START | AUDIT_QUERY_END}};
+
+#define AUTHOR "The Carillon authors"
+#define ONLY_AT_START (PLUGIN_NO_INSTALL | PLUGIN_NO_UNINSTALL)
+
+EXPORT int _mysql_plugin_interface_version_ = PLUGIN_INTERFACE_VERSION;
+EXPORT int _mysql_sizeof_struct_st_plugin_ = sizeof(struct plugin_descriptor);
+EXPORT struct plugin_descriptor _mysql_plugin_declarations_[] = {
+    {PLUGIN_REPLICATION, &replication, "wsrep", AUTHOR, "Synchronous multi-master replication by Carillon", PLUGIN_LICENSE_GPL, start, NULL,
+     stop, 0x0001, shown_status, settings_variables, NULL, ONLY_AT_START},
+    {PLUGIN_AUDIT, &audit, "carillon_statements", AUTHOR, "Tells the plugin wsrep of statements", PLUGIN_LICENSE_GPL, NULL, NULL, NULL,
+     0x0001, NULL, NULL, NULL, ONLY_AT_START},
+    {0}};

@@ -1,0 +1,70 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "requirements.h"
+
+#include "node.h"
+
+#include <stdlib.h>
+
+static const struct {
+    const char *condition;
+    const char *remedy;
+} required[] = {
+    {"@@log_bin", "it has no binary log. Remove skip-log-bin from my.cnf"},
+    {"@@gtid_mode = 'ON'", "gtid_mode is not ON. Set gtid_mode=ON and enforce_gtid_consistency=ON in my.cnf"},
+    {"@@global.binlog_format = 'ROW'", "binlog_format is not ROW. Remove it from my.cnf"},
+    {"@@global.binlog_row_image = 'FULL'", "binlog_row_image is not FULL. Remove it from my.cnf"},
+    {"@@global.binlog_row_value_options = ''", "binlog_row_value_options is set. Remove it from my.cnf"},
+    {"NOT @@global.binlog_transaction_compression", "binlog_transaction_compression is ON. Remove it from my.cnf"},
+    {"@@binlog_error_action = 'ABORT_SERVER'", "binlog_error_action is not ABORT_SERVER. Remove it from my.cnf"},
+    {"NOT @@super_read_only", "super_read_only is ON, which also refuses what other nodes write. Use read_only"},
+    {"@@performance_schema", "performance_schema is OFF, so nobody sees who is in the way of a write set. Remove that from my.cnf"},
+    {"(SELECT enabled = 'YES' FROM performance_schema.setup_instruments WHERE name = 'wait/lock/metadata/sql/mdl')",
+     "the instrument wait/lock/metadata/sql/mdl is off, so nobody sees who is in the way of a write set. Remove that from my.cnf"},
+    {"EXISTS (SELECT 1 FROM information_schema.plugins WHERE plugin_name = 'clone' AND plugin_status = 'ACTIVE')",
+     "it lacks the clone plugin, by which nodes give each other snapshots. Set plugin-load-add=mysql_clone.so in my.cnf"},
+    {"NOT EXISTS (SELECT 1 FROM information_schema.plugins WHERE plugin_name = 'group_replication' AND plugin_status = 'ACTIVE')",
+     "it has the plugin group_replication. Uninstall that, or set group_replication=OFF in my.cnf"},
+};
+
+static void on_log_status(void *context, const char *const *fields) { *(bool *)context = *fields[2] || *fields[3]; }
+
+bool requirements_hold(struct sql *sql) {
+    for (size_t i = 0; i < sizeof required / sizeof *required; i++) {
+        char *holds = sql_value(sql, "SELECT %s", required[i].condition);
+        const bool ok = holds && strcmp(holds, "1") == 0;
+        if (!ok) {
+            node_fail("%s", holds ? required[i].remedy : sql->message);
+        }
+        free(holds);
+        if (!ok) {
+            return false;
+        }
+    }
+    bool is_filtered = false;
+    // Without that option each statement takes a global lock to keep the observers loaded.
+    if (!sql_select(sql, on_log_status, &is_filtered, server.version < 80200 ? "SHOW MASTER STATUS" : "SHOW BINARY LOG STATUS") ||
+        !sql_run(sql, "SET GLOBAL replication_optimize_for_static_plugin_config = ON")) {
+        node_fail("%s", sql->message);
+        return false;
+    }
+    if (is_filtered) {
+        node_fail("binlog-do-db or binlog-ignore-db would hide changes from the other nodes. Remove them from my.cnf");
+    }
+    return !is_filtered;
+}
+
+bool requirements_hold_for_data(struct sql *sql) {
+    char *table = sql_value(sql, "SELECT CONCAT(table_schema, '.', table_name, ' is ', engine) FROM information_schema.tables WHERE "
+                                 "engine <> 'InnoDB' AND table_schema NOT IN ('mysql', 'performance_schema') LIMIT 1");
+    const bool ok = table && !*table;
+    if (!table) {
+        node_fail("%s", sql->message);
+    } else if (!ok) {
+        node_fail("table %s, and other nodes would get no rows of it. Start the server with --wsrep-cluster-address=, and convert all "
+                  "such tables with ALTER TABLE ... ENGINE=InnoDB", table);
+    }
+    free(table);
+    return ok;
+}

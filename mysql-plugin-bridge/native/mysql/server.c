@@ -1,0 +1,135 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "server.h"
+
+#include <dlfcn.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+struct server server;
+
+// Before 8.0.27 a clone stops all data definition at its donor, and so its appliers.
+static const struct series known[] = {{80027, 80099, 40, 64}, {80400, 80499, 96, 160}};
+
+static const struct {
+    const char *name;
+    void *slot;
+} symbols[] = {
+    {"mysqld_server_started", &server.has_started},
+    {"lower_case_table_names", &server.folds_names},
+    {"mysqld_port", &server.port},
+    {"register_trans_observer", &server.observe_transactions},
+    {"unregister_trans_observer", &server.ignore_transactions},
+    {"register_server_state_observer", &server.observe_state},
+    {"unregister_server_state_observer", &server.ignore_state},
+    {"_Z10kill_mysqlv", &server.shut_down},
+    {"_Z15my_printf_errorjPKciz", &server.raise},
+    {"_ZN16Security_context11skip_grantsEPKcS1_", &server.skip_grants},
+    {"_Z19thd_get_current_thdv", &server.current_thread},
+    {"thd_killed", &server.is_killed},
+    {"_Z17thd_binlog_formatPK3THD", &server.binlog_format},
+    {"thd_tx_isolation", &server.isolation},
+    {"thd_test_options", &server.options},
+    {"thd_mark_transaction_to_rollback", &server.roll_back_all},
+    {"_Z9thd_allocP3THDm", &server.allocate},
+    {"_Z21ha_default_handlertonP3THD", &server.default_engine},
+    {"_Z30ha_resolve_storage_engine_namePK10handlerton", &server.engine_name},
+    {"_ZNK29IO_CACHE_binlog_cache_storage6lengthEv", &server.cache_length},
+    {"_ZN29IO_CACHE_binlog_cache_storage5beginEPPhPy", &server.cache_begin},
+    {"_ZN29IO_CACHE_binlog_cache_storage4nextEPPhPy", &server.cache_next},
+    {"_Z11get_charsetji", &server.charset},
+    {"_Z19innobase_casedn_strPc", &server.to_lower},
+    {"_Z10my_convertPcmPK12CHARSET_INFOPKcmS2_Pj", &server.convert},
+};
+
+const struct series *server_series(const char *version_text, int *version) {
+    int major = 0;
+    int minor = 0;
+    int patch = 0;
+    if (sscanf(version_text, "%2d.%2d.%2d", &major, &minor, &patch) != 3) {
+        return NULL;
+    }
+    *version = major * 10000 + minor * 100 + patch;
+    for (size_t i = 0; i < sizeof known / sizeof *known; i++) {
+        if (*version >= known[i].first && *version <= known[i].last) {
+            return &known[i];
+        }
+    }
+    return NULL;
+}
+
+// Keys rest on this function, which is found by its place in a table of the server.
+static bool hashes_by_collation(void) {
+    const CHARSET *charset = server.charset(COLLATION_UTF8MB4, 0);
+    if (!charset || charset->number != COLLATION_UTF8MB4) {
+        return false;
+    }
+    const uint64_t hash = server_collation_hash(charset, (const uint8_t *)"Abc", 3);
+    return hash == server_collation_hash(charset, (const uint8_t *)"\303\241BC", 4) &&
+           hash != server_collation_hash(charset, (const uint8_t *)"Abd", 3);
+}
+
+bool server_bind(void *plugin) {
+    const char *version = dlsym(RTLD_DEFAULT, "server_version");
+    server.plugin = plugin;
+    server.version_text = version ? version : "of unknown version";
+    server.series = server_series(server.version_text, &server.version);
+    if (!server.series) {
+        server_log(WSREP_LOG_ERROR, "Carillon does not know MySQL %s: use 8.0 from 8.0.27 on, or 8.4", server.version_text);
+        return false;
+    }
+    for (size_t i = 0; i < sizeof symbols / sizeof *symbols; i++) {
+        void *address = dlsym(RTLD_DEFAULT, symbols[i].name);
+        if (!address) {
+            server_log(WSREP_LOG_ERROR, "This build of MySQL %s does not export %s, which Carillon needs: use Oracle's build", version,
+                       symbols[i].name);
+            return false;
+        }
+        memcpy(symbols[i].slot, &address, sizeof address);
+    }
+    if (!hashes_by_collation()) {
+        server_log(WSREP_LOG_ERROR, "This build of MySQL %s compares texts otherwise than Carillon expects: use Oracle's build", version);
+        return false;
+    }
+    return true;
+}
+
+// The server's own service would drop notes unless log_error_verbosity is raised, and the way into a group is told in notes.
+void server_log(wsrep_log_level_t level, const char *format, ...) {
+    char text[1536];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    struct timespec now;
+    struct tm parts;
+    char stamp[32];
+    clock_gettime(CLOCK_REALTIME, &now);
+    strftime(stamp, sizeof stamp, "%Y-%m-%dT%H:%M:%S", gmtime_r(&now.tv_sec, &parts));
+    const char *label = level <= WSREP_LOG_ERROR ? "ERROR" : level == WSREP_LOG_WARN ? "Warning" : "Note";
+    fprintf(stderr, "%s.%06ldZ 0 [%s] [MY-000000] [WSREP] %s\n", stamp, now.tv_nsec / 1000, label, text);
+    fflush(stderr);
+}
+
+void server_raise(enum server_error error, const char *format, ...) {
+    char text[512];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    server.raise(error, "%s", 0, text);
+}
+
+uint64_t server_collation_hash(const CHARSET *charset, const uint8_t *text, size_t length) {
+    // The older collations' hash is weak: short texts such as "a1" and "b0" often meet. They hardly do from two starts.
+    uint64_t first = 1;
+    uint64_t first_step = 4;
+    uint64_t second = 0x9E3779B97F4A7C15;
+    uint64_t second_step = 0xC2B2AE3D27D4EB4F;
+    charset->collation->hash(charset, text, length, &first, &first_step);
+    charset->collation->hash(charset, text, length, &second, &second_step);
+    return first * 0xFF51AFD7ED558CCD + second;
+}

@@ -1,0 +1,83 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// The server that has loaded the plugin: its functions, its error log, and errors for its clients.
+#ifndef CARILLON_MYSQL_SERVER_H
+#define CARILLON_MYSQL_SERVER_H
+
+#include "server_abi.h"
+#include "wsrep_abi.h"
+
+// Versions that describe a transaction alike. A wrong offset would crash the server, so a series is added with its binary at hand.
+struct series {
+    int first;
+    int last;
+    size_t gtid;
+    size_t caches;
+};
+
+struct server {
+    void *plugin;
+    const char *version_text;
+    int version; // 80033
+    const struct series *series;
+    const bool *has_started;
+    const unsigned *folds_names;
+    const unsigned *port;
+
+    const struct outcome_service *outcome;
+    const struct session_service *session;
+    const struct session_info_service *session_info;
+    const struct security_service *security;
+    const struct command_service *command;
+
+    int (*observe_transactions)(struct transaction_observer *, void *plugin);
+    int (*ignore_transactions)(struct transaction_observer *, void *plugin);
+    int (*observe_state)(struct state_observer *, void *plugin);
+    int (*ignore_state)(struct state_observer *, void *plugin);
+    void (*shut_down)(void);
+    void (*raise)(unsigned error, const char *format, int flags, ...);
+    void (*skip_grants)(void *context, const char *user, const char *host);
+
+    THD *(*current_thread)(void);
+    int (*is_killed)(const THD *);
+    int (*binlog_format)(const THD *);
+    int (*isolation)(const THD *);
+    long long (*options)(const THD *, long long mask);
+    void (*roll_back_all)(THD *, int all);
+    void *(*allocate)(THD *, size_t); // until the statement ends
+    const void *(*default_engine)(THD *);
+    const char *(*engine_name)(const void *engine);
+
+    unsigned long long (*cache_length)(const void *storage);
+    bool (*cache_begin)(void *storage, unsigned char **at, unsigned long long *length);
+    bool (*cache_next)(void *storage, unsigned char **at, unsigned long long *length);
+
+    const CHARSET *(*charset)(unsigned collation, int flags);
+    void (*to_lower)(char *name);
+    size_t (*convert)(char *to, size_t room, const CHARSET *to_charset, const char *from, size_t length, const CHARSET *from_charset,
+                      unsigned *errors);
+};
+
+extern struct server server;
+
+// Fills in all but the services. False: the plugin cannot work in this server, and the log says why.
+bool server_bind(void *plugin);
+// NULL: the plugin does not know that version.
+const struct series *server_series(const char *version_text, int *version);
+
+void server_log(wsrep_log_level_t level, const char *format, ...) __attribute__((format(printf, 2, 3)));
+// The error of the statement that the calling thread runs. Of several the first counts.
+void server_raise(enum server_error error, const char *format, ...) __attribute__((format(printf, 2, 3)));
+// The same for all texts that the collation takes for equal.
+uint64_t server_collation_hash(const CHARSET *charset, const uint8_t *text, size_t length);
+
+static inline const struct observed_gtid *observed_gtid(const struct observed *observed) {
+    return (const void *)((const char *)observed + server.series->gtid);
+}
+
+static inline const struct observed_caches *observed_caches(const struct observed *observed) {
+    return (const void *)((const char *)observed + server.series->caches);
+}
+
+#endif

@@ -1,0 +1,298 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// The binary interface between a stock MySQL server and its plugins on 64-bit Linux, as far as this plugin needs it.
+#ifndef CARILLON_MYSQL_SERVER_ABI_H
+#define CARILLON_MYSQL_SERVER_ABI_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+typedef struct server_thread THD;
+typedef struct server_charset CHARSET;
+
+// ---- the descriptor of a plugin
+enum { PLUGIN_INTERFACE_VERSION = 0x010B, PLUGIN_AUDIT = 5, PLUGIN_REPLICATION = 6, PLUGIN_LICENSE_GPL = 1, PLUGIN_NO_INSTALL = 1 };
+enum { PLUGIN_NO_UNINSTALL = 2, AUDIT_INTERFACE_VERSION = 0x0401, REPLICATION_INTERFACE_VERSION = 0x0400 };
+
+struct plugin_descriptor {
+    int type;
+    void *info;
+    const char *name;
+    const char *author;
+    const char *description;
+    int license;
+    int (*init)(void *plugin);
+    int (*check_uninstall)(void *plugin);
+    int (*deinit)(void *plugin);
+    unsigned version;
+    struct shown *status;
+    void **variables;
+    void *reserved;
+    unsigned long flags;
+};
+
+// ---- status variables
+enum { SHOWN_TEXT = 5, SHOWN_ARRAY = 7, SHOWN_FUNCTION = 8, SHOWN_GLOBAL = 1 };
+
+struct shown {
+    const char *name;
+    void *value;
+    int type;
+    int scope;
+};
+
+// ---- system variables
+enum {
+    VARIABLE_BOOL = 1,
+    VARIABLE_NUMBER = 4 | 0x80, // 64 bits without a sign
+    VARIABLE_TEXT = 5,
+    VARIABLE_ENUM = 6,
+    VARIABLE_OF_SESSION = 0x100,
+    VARIABLE_READ_ONLY = 0x200,
+    VARIABLE_HIDDEN = 0x400,
+    VARIABLE_NO_OPTION = 0x800,
+    VARIABLE_VALUE_OPTIONAL = 0x2000
+};
+
+enum { ASSIGNED_TEXT = 0 };
+
+struct assigned {
+    int (*type)(struct assigned *);
+    const char *(*text)(struct assigned *, char *buffer, int *length);
+    int (*real)(struct assigned *, double *);
+    int (*integer)(struct assigned *, long long *);
+};
+
+struct variable_head {
+    int flags;
+    const char *name;
+    const char *comment;
+    int (*check)(THD *, void *variable, void *checked, struct assigned *);
+    void (*update)(THD *, void *variable, void *value, const void *checked);
+};
+
+struct bool_variable {
+    struct variable_head head;
+    bool *value;
+    bool fallback;
+};
+
+struct text_variable {
+    struct variable_head head;
+    char **value;
+    const char *fallback;
+};
+
+struct number_variable {
+    struct variable_head head;
+    uint64_t *value;
+    uint64_t fallback, least, most, step;
+};
+
+struct enum_names {
+    size_t count;
+    const char *name;
+    const char **names;
+    unsigned *lengths;
+};
+
+struct enum_variable {
+    struct variable_head head;
+    unsigned long *value;
+    unsigned long fallback;
+    struct enum_names *names;
+};
+
+// The server fills in `offset` and `resolve`.
+struct session_variable {
+    struct variable_head head;
+    int offset;
+    uint64_t fallback, least, most, step;
+    uint64_t *(*resolve)(THD *, int offset);
+};
+
+// ---- observers. What follows the beginning of a transaction's description differs between series: struct series.
+enum { OBSERVED_WHOLE = 1, GTID_AUTOMATIC = 0, ENGINE_INNODB = 12, CACHE_STORAGE_OFFSET = 16 };
+
+struct observed {
+    uint32_t server_id;
+    const char *server_uuid;
+    uint32_t thread_id;
+    uint32_t flags;
+};
+
+struct observed_gtid {
+    unsigned long kind;
+    int source;
+    int64_t number;
+};
+
+struct observed_caches {
+    char *transaction;
+    char *statement;
+    uint64_t limit;
+    bool is_definition;
+    const struct observed_table *tables;
+    unsigned table_count;
+};
+
+struct observed_table {
+    const char *name;
+    unsigned primary_key_parts;
+    int engine;
+    bool cascades;
+};
+
+struct transaction_observer {
+    uint32_t length;
+    int (*before_dml)(struct observed *, int *refusals);
+    int (*before_commit)(struct observed *);
+    int (*before_rollback)(struct observed *);
+    int (*after_commit)(struct observed *);
+    int (*after_rollback)(struct observed *);
+    int (*begin)(struct observed *, int *error);
+};
+
+struct state_observer {
+    uint32_t length;
+    int (*before_connections)(void *);
+    int (*before_recovery)(void *);
+    int (*after_engine_recovery)(void *);
+    int (*after_recovery)(void *);
+    int (*before_shutdown)(void *);
+    int (*after_shutdown)(void *);
+    int (*after_dictionary_upgrade)(void *);
+};
+
+// ---- audit events
+enum { AUDIT_COMMAND = 8, AUDIT_QUERY = 9, AUDIT_CLASSES = 13, AUDIT_COMMAND_END = 2, AUDIT_QUERY_START = 1 | 2, AUDIT_QUERY_END = 4 | 8 };
+
+struct audit_descriptor {
+    int version;
+    void (*release)(THD *);
+    int (*notify)(THD *, int event_class, const void *event);
+    unsigned long wanted[AUDIT_CLASSES];
+};
+
+struct audit_query {
+    int subclass;
+    int status;
+    unsigned long thread_id;
+    int command;
+    const char *text;
+    size_t length;
+    const CHARSET *charset;
+};
+
+// ---- services. A plugin exports a pointer whose value is the version that it wants, and the server replaces it.
+struct transaction_outcome {
+    unsigned long thread_id;
+    unsigned flags;
+    bool rolls_back;
+    bool has_gtid;
+    int source;
+    int64_t number;
+};
+
+struct outcome_service {
+    int (*set)(struct transaction_outcome);
+};
+
+struct session_service {
+    int (*init_thread)(const void *plugin);
+    void (*deinit_thread)(void);
+    void *(*open)(void (*failed)(void *context, unsigned error, const char *message), void *context);
+    int (*detach)(void *session);
+    int (*close)(void *session);
+    int (*is_available)(void);
+};
+
+struct session_info_service {
+    THD *(*thread)(void *session);
+    uint32_t (*id)(void *session);
+};
+
+struct security_service {
+    char (*get)(THD *, void **context);
+};
+
+enum { COMMAND_QUERY = 3, RESULTS_AS_TEXT = 1 };
+
+struct command_query {
+    const char *text;
+    unsigned length;
+    void *parameters;
+    unsigned long parameter_count;
+    char rest_of_union[64];
+};
+
+struct command_callbacks {
+    int (*begin_columns)(void *, unsigned count, unsigned flags, const CHARSET *);
+    int (*column)(void *, const void *, const CHARSET *);
+    int (*end_columns)(void *, unsigned status, unsigned warnings);
+    int (*begin_row)(void *);
+    int (*end_row)(void *);
+    void (*abort_row)(void *);
+    unsigned long (*capabilities)(void *);
+    int (*null)(void *);
+    int (*integer)(void *, long long);
+    int (*long_integer)(void *, long long, unsigned is_unsigned);
+    int (*decimal)(void *, const void *);
+    int (*real)(void *, double, uint32_t decimals);
+    int (*date)(void *, const void *);
+    int (*time)(void *, const void *, unsigned decimals);
+    int (*datetime)(void *, const void *, unsigned decimals);
+    int (*text)(void *, const char *, size_t, const CHARSET *);
+    void (*ok)(void *, unsigned status, unsigned warnings, unsigned long long rows, unsigned long long id, const char *message);
+    void (*error)(void *, unsigned error, const char *message, const char *state);
+    void (*shutdown)(void *, int is_server);
+    bool (*is_alive)(void *);
+};
+
+struct command_service {
+    int (*run)(void *session, int command, const struct command_query *, const CHARSET *, const struct command_callbacks *, int results,
+               void *context);
+};
+
+// ---- collations
+struct collation_functions {
+    void *others[10];
+    void (*hash)(const CHARSET *, const uint8_t *text, size_t length, uint64_t *hash, uint64_t *step);
+};
+
+struct server_charset {
+    unsigned number;
+    char others[188];
+    const struct collation_functions *collation;
+};
+
+enum { COLLATION_BINARY = 63, COLLATION_UTF8MB4 = 255 };
+
+// ---- facts of a session
+enum { BINLOG_FORMAT_ROW = 2, BINLOG_OFF = 3, OPTION_IN_TRANSACTION = 1 << 19 | 1 << 20, ISOLATION_REPEATABLE_READ = 2 };
+
+enum server_error {
+    ER_UNKNOWN_COM_ERROR = 1047,
+    ER_BAD_DB_ERROR = 1049,
+    ER_NO_SUCH_THREAD = 1094,
+    ER_UNKNOWN_ERROR = 1105,
+    ER_ERROR_DURING_COMMIT = 1180,
+    ER_LOCK_WAIT_TIMEOUT = 1205,
+    ER_LOCK_DEADLOCK = 1213,
+    ER_WRONG_VALUE_FOR_VAR = 1231,
+    ER_NOT_SUPPORTED_YET = 1235,
+    ER_OPTION_PREVENTS_STATEMENT = 1290,
+    ER_QUERY_INTERRUPTED = 1317,
+    ER_BINLOG_UNSAFE_ROUTINE = 1418,
+    ER_SESSION_WAS_KILLED = 3169,
+    ER_RESTART_SERVER_FAILED = 3707
+};
+
+_Static_assert(sizeof(struct plugin_descriptor) == 112 && sizeof(struct variable_head) == 40, "descriptors");
+_Static_assert(offsetof(struct observed, thread_id) == 16 && offsetof(struct observed_caches, tables) == 32, "transactions");
+_Static_assert(sizeof(struct observed_table) == 24 && sizeof(struct transaction_outcome) == 32, "transactions");
+_Static_assert(offsetof(struct audit_query, text) == 24 && offsetof(struct server_charset, collation) == 192, "statements");
+
+#endif

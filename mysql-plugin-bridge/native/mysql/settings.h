@@ -1,0 +1,41 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// The system variables wsrep_*, under the names that servers with wsrep patches have.
+#ifndef CARILLON_MYSQL_SETTINGS_H
+#define CARILLON_MYSQL_SETTINGS_H
+
+#include "server.h"
+
+enum { REJECT_NONE, REJECT_ALL, APPLIERS_MAX = 64 };
+
+struct settings {
+    char *cluster_address;
+    char *cluster_name;
+    char *node_name;
+    char *node_address;
+    char *node_incoming_address;
+    char *provider_options;
+    char *sst_donor;
+    char *sst_receive_address;
+    uint64_t appliers;
+    unsigned long reject_queries;
+    bool is_on; // there is a cluster's address; without one the server works as if it had no plugin
+    bool new_cluster;
+    bool auto_increment_control;
+    bool snapshot_isolation;
+    bool desync;
+    bool donor_rejects_queries;
+};
+
+extern struct settings settings;
+extern void *settings_variables[];
+
+// Of a client's session: wsrep_sync_wait, and what the plugin remembers from one hook to another.
+enum session_value { SESSION_SYNC_WAIT, SESSION_BEGAN_AT, SESSION_LOST_AT };
+uint64_t *session_value(THD *thread, enum session_value which);
+
+// From now on wsrep_provider_options shows all options in force.
+void settings_show_options(void);
+
+#endif

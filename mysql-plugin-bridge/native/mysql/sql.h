@@ -1,0 +1,53 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Sessions within the server. They have all rights, and neither a connection nor an account.
+#ifndef CARILLON_MYSQL_SQL_H
+#define CARILLON_MYSQL_SQL_H
+
+#include "server.h"
+#include "text.h"
+
+#include <pthread.h>
+#include <stdatomic.h>
+
+enum { SQL_FIELDS_MAX = 8 };
+
+struct sql {
+    void *session;
+    _Atomic uint32_t id; // as in the process list
+    unsigned error;      // of the latest statement
+    char message[512];
+    struct text statement;
+};
+
+// A field that is NULL is empty.
+typedef void sql_row(void *context, const char *const *fields);
+
+struct sql_thread {
+    pthread_t thread;
+    bool is_started;
+    void (*run)(struct sql *, void *context);
+    void *context;
+    struct sql sql;
+};
+
+// A thread with a session. False: there is none, and the log says why.
+bool sql_thread_start(struct sql_thread *thread, void (*run)(struct sql *, void *context), void *context);
+void sql_thread_join(struct sql_thread *thread);
+// The observers let such threads pass.
+bool sql_is_own_thread(void);
+
+// The first statement opens the session, and so does the first one after it was killed. All return false where `error` is set.
+bool sql_run_text(struct sql *sql, const char *text, size_t length);
+bool sql_run(struct sql *sql, const char *format, ...) __attribute__((format(printf, 2, 3)));
+bool sql_select(struct sql *sql, sql_row *row, void *context, const char *format, ...) __attribute__((format(printf, 4, 5)));
+// The first field of the last row, to be freed; empty without a row, NULL after an error.
+char *sql_value(struct sql *sql, const char *format, ...) __attribute__((format(printf, 2, 3)));
+// Has CURRENT_USER() be that account; the rights stay. NULL: the plugin's own name.
+void sql_act_as(struct sql *sql, const char *user, const char *host);
+// Gives the variables by which statements are read the values of a new session again.
+bool sql_reset(struct sql *sql);
+void sql_close(struct sql *sql);
+
+#endif

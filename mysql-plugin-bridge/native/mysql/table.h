@@ -1,0 +1,58 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// What the keys of a table's rows are made of. A description does not change; who holds one counts in `holders`.
+#ifndef CARILLON_MYSQL_TABLE_H
+#define CARILLON_MYSQL_TABLE_H
+
+#include "binlog.h"
+#include "server.h"
+
+#include <stdatomic.h>
+
+enum { KEY_PARTS_MAX = 16 };
+
+enum key_role {
+    KEY_IDENTITY,   // the primary key, or a unique one without NULL in its stead
+    KEY_UNIQUE,
+    KEY_REFERENCED, // columns that a foreign key of some table refers to
+    KEY_PARENT      // columns that refer to a row of some table
+};
+
+struct key_part {
+    size_t column;
+    const CHARSET *collation; // NULL: equal values have equal bytes
+    size_t prefix;            // characters that count; 0: all
+    bool is_utf8;
+    bool is_nullable;
+    bool ignores_no_blanks;   // CHAR drops trailing blanks where VARCHAR keeps them, and one may refer to the other
+};
+
+struct key {
+    enum key_role role;
+    bool is_primary;
+    bool cascades_delete;
+    bool cascades_update;
+    char database[NAME_BYTES]; // of the table whose row the key names
+    char table[NAME_BYTES];
+    size_t part_count;
+    struct key_part parts[KEY_PARTS_MAX];
+};
+
+struct table {
+    uint64_t id; // the server gives a table a new one whenever it reads its definition
+    char database[NAME_BYTES];
+    char name[NAME_BYTES];
+    size_t column_count;
+    struct column *columns;
+    size_t key_count;
+    struct key *keys;
+    bool has_identity;
+    bool is_opaque;           // its rows do not show all that must be unique
+    struct text cascaded;     // names, as in statement.h, of the tables that cascades from here may change
+    struct text cascaded_parents; // those of them that have children
+    _Atomic int holders;
+    struct table *next;
+};
+
+#endif

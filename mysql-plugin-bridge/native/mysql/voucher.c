@@ -1,0 +1,81 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "voucher.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+static const char NAME[] = "carillon.state";
+static const char GRASTATE[] = "grastate.dat";
+static const char NONE[] = "none";
+
+static void read_none(char *text) {
+    if (strcmp(text, NONE) == 0) {
+        *text = 0;
+    }
+}
+
+struct voucher voucher_read(const char *directory) {
+    char path[PATH_MAX];
+    snprintf(path, sizeof path, "%s/%s", directory, NAME);
+    struct voucher voucher = {0};
+    FILE *file = fopen(path, "re");
+    if (!file) {
+        return voucher;
+    }
+    if (fscanf(file, "version: 1 history: %36s others: %16" SCNx64 " boot: %36s cloned: %36s %18" SCNd64, voucher.history,
+               &voucher.others, voucher.boot, voucher.cloned, &voucher.cloned_at) != 5) {
+        voucher = (struct voucher){0};
+    }
+    fclose(file);
+    read_none(voucher.history);
+    read_none(voucher.boot);
+    read_none(voucher.cloned);
+    return voucher;
+}
+
+// NULL removes the file.
+static bool replace(const char *directory, const char *name, const char *content) {
+    char next[NAME_MAX];
+    snprintf(next, sizeof next, "%s.tmp", name);
+    const int place = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    const int fd = place >= 0 && content ? openat(place, next, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0640) : -1;
+    bool ok = place >= 0;
+    if (ok && content) {
+        ok = fd >= 0 && dprintf(fd, "%s", content) == (int)strlen(content) && fsync(fd) == 0 && renameat(place, next, place, name) == 0;
+    } else if (ok) {
+        ok = unlinkat(place, name, 0) == 0 || errno == ENOENT;
+    }
+    ok = ok && fsync(place) == 0;
+    const int error = errno;
+    if (fd >= 0) {
+        close(fd);
+    }
+    if (place >= 0) {
+        close(place);
+    }
+    errno = error;
+    return ok;
+}
+
+static const char *or_none(const char *text) { return *text ? text : NONE; }
+
+bool voucher_write(const char *directory, const struct voucher *voucher) {
+    char content[256];
+    snprintf(content, sizeof content, "version: 1\nhistory: %s\nothers: %016" PRIx64 "\nboot: %s\ncloned: %s %" PRId64 "\n",
+             or_none(voucher->history), voucher->others, or_none(voucher->boot), or_none(voucher->cloned), voucher->cloned_at);
+    return replace(directory, NAME, content);
+}
+
+bool voucher_write_grastate(const char *directory, const char *history) {
+    char content[160];
+    snprintf(content, sizeof content, "# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   -1\nsafe_to_bootstrap: 0\n",
+             history ? history : "");
+    return replace(directory, GRASTATE, history ? content : NULL);
+}
