@@ -8,6 +8,7 @@ import io.carillon.jepsen.cluster.Cluster;
 import io.carillon.jepsen.cluster.EndpointCluster;
 import io.carillon.jepsen.cluster.GivenCluster;
 import io.carillon.jepsen.cluster.MariaDbCluster;
+import io.carillon.jepsen.cluster.MySqlCluster;
 import io.carillon.jepsen.environment.ContainerEnvironment;
 import io.carillon.jepsen.environment.Environment;
 import io.carillon.jepsen.environment.LoopbackEnvironment;
@@ -77,6 +78,10 @@ final class RunCommand implements Callable<Integer> {
         @Option(names = "--provider", paramLabel = "FILE", description = "MariaDB servers with this wsrep provider, a .so that user mysql"
             + " can read: Carillon's or another one.")
         private Path provider;
+
+        @Option(names = "--mysql", paramLabel = "DIR", description = "Stock MySQL servers from the directory that has bin/mysqld, with the"
+            + " plugin of this distribution. User mysql must be able to read both.")
+        private Path mysql;
 
         @Option(names = "--hosts", split = ",", paramLabel = "HOST:PORT", description = "Servers that run already, of any kind that speaks"
             + " MySQL's protocol; without faults.")
@@ -258,7 +263,7 @@ final class RunCommand implements Callable<Integer> {
 
     private void requirePossibleEndpoints(final Schedule events) {
         if (tested.provider == null) {
-            throw new IllegalStateException("--endpoints needs servers that the suite starts: give --provider");
+            throw new IllegalStateException("--endpoints needs MariaDB servers that the suite starts: give --provider");
         }
         if (where == Where.CONTAINERS) {
             throw new IllegalStateException("the suite runs no endpoints in containers: give --where namespaces");
@@ -289,12 +294,15 @@ final class RunCommand implements Callable<Integer> {
         if (tested.hosts != null && events.includes(fault -> true)) {
             throw new IllegalStateException("faults need a cluster that the suite has started: leave them out with --hosts");
         }
+        if (tested.mysql != null) {
+            MySqlCluster.requireFiles(tested.mysql, DISTRIBUTION);
+        }
         final boolean isGalera = tested.provider != null && tested.provider.endsWith(GALERA);
         if (where == Where.PROCESSES && isGalera && events.includes(Fault::isOfNetwork)) {
             throw new IllegalStateException("Galera's connections come from any address, and so cannot be cut on one network card: choose"
                 + " another place with --where");
         }
-        final boolean needsRoot = tested.provider != null || where != Where.PROCESSES
+        final boolean needsRoot = tested.provider != null || tested.mysql != null || where != Where.PROCESSES
             || events.includes(fault -> fault.isOfNetwork() || fault.isOfDisk());
         if (tested.hosts == null && needsRoot && !ShellCommands.isRoot()) {
             throw new IllegalStateException("servers, places of their own, and faults of networks and disks need root: be that, or use"
@@ -326,6 +334,9 @@ final class RunCommand implements Callable<Integer> {
 
     /** What nodes in containers need of this machine: their data, and the programs under test. */
     private List<Path> shared() {
+        if (tested.mysql != null) {
+            return List.of(directory, tested.mysql.toAbsolutePath(), DISTRIBUTION);
+        }
         return tested.embedded ? List.of(directory, Path.of(System.getProperty("java.home")), DISTRIBUTION)
             : List.of(directory, tested.provider.toAbsolutePath().getParent().getParent());
     }
@@ -333,6 +344,9 @@ final class RunCommand implements Callable<Integer> {
     private Cluster cluster(final Machines machines) {
         if (tested.hosts != null) {
             return new GivenCluster(tested.hosts, login, session);
+        }
+        if (tested.mysql != null) {
+            return new MySqlCluster(machines, directory, tested.mysql.toAbsolutePath(), DISTRIBUTION, settings, session);
         }
         if (endpoints != null) {
             return new EndpointCluster(machines, directory, tested.provider.toAbsolutePath(), settings, session, endpoints);

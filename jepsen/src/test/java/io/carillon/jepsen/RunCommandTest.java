@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +31,19 @@ class RunCommandTest {
         assertRefused(ENDPOINTS + " --where containers", "no endpoints in containers");
         assertRefused(ENDPOINTS + " --faults replace", "leave out the faults");
         assertRefused(ENDPOINTS + " --faults power-off", "leave out the faults");
+    }
+
+    @Test
+    void mySqlNeedsTheServerAndBothPlugins() throws IOException {
+        final String mysql = "--mysql " + directory;
+        assertRefused(mysql + " --endpoints one", "needs MariaDB servers");
+        for (final String name : List.of("bin/mysqld", "lib/plugin/mysql_clone.so")) {
+            final Path file = directory.resolve(name);
+            assertRefused(mysql, "there is no " + file);
+            Files.createDirectories(file.getParent());
+            Files.createFile(file);
+        }
+        assertRefused(mysql, "libcarillon_mysql.so");
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The configuration file of a MariaDB node. Where nothing else is asked for it has what {@code ./quickstart} writes: what
+ * The configuration file of a node. Where nothing else is asked for, MariaDB's has what {@code ./quickstart} writes: what
  * is tested is what users are told to use.
  */
 final class ServerSettings {
@@ -27,6 +27,22 @@ final class ServerSettings {
         "wsrep_on", "ON",
         "wsrep_sst_method", "rsync",
         "wsrep_slave_threads", "4",
+        "skip_name_resolve", "ON");
+
+    static final String MYSQL_PLUGIN = "libcarillon_mysql.so";
+    static final String CLONE_PLUGIN = "mysql_clone.so";
+
+    /** The same promises from stock MySQL. */
+    private static final Map<String, String> MYSQL_DEFAULTS = Map.of(
+        "plugin_load_add", MYSQL_PLUGIN + ";" + CLONE_PLUGIN,
+        "wsrep", "FORCE_PLUS_PERMANENT",
+        "gtid_mode", "ON",
+        "enforce_gtid_consistency", "ON",
+        "wsrep_snapshot_isolation", "ON",
+        "innodb_flush_log_at_trx_commit", "1",
+        "sync_binlog", "1",
+        "innodb_buffer_pool_size", "128M",
+        "mysqlx", "OFF", // it would listen on all addresses
         "skip_name_resolve", "ON");
 
     private static final String LOGS = "logs";
@@ -65,9 +81,25 @@ final class ServerSettings {
         return directory.resolveSibling(LOGS).resolve(directory.getFileName() + ".log");
     }
 
-    /** The file's text; {@code more} replaces defaults or adds to them. */
+    /** The file's text for MariaDB; {@code more} replaces defaults or adds to them. */
     static String text(final Place own, final List<Place> all, final Path directory, final Path provider, final Map<String, String> more) {
-        final Map<String, String> settings = new TreeMap<>(DEFAULTS);
+        final Map<String, String> defaults = new TreeMap<>(DEFAULTS);
+        defaults.put("wsrep_provider", provider.toString());
+        return "[mariadb]\n" + lines(own, all, directory, defaults, more) + "[sst]\nsst-syslog=-1\nsst-log-archive=0\n";
+    }
+
+    /** The same for stock MySQL, which finds both plugins in the directory {@code plugins}. */
+    static String mySqlText(final Place own, final List<Place> all, final Path directory, final Path plugins,
+        final Map<String, String> more) {
+        final Map<String, String> defaults = new TreeMap<>(MYSQL_DEFAULTS);
+        defaults.put("plugin_dir", plugins.toString());
+        defaults.put("server_id", Integer.toString(all.indexOf(own) + 1));
+        return "[mysqld]\n" + lines(own, all, directory, defaults, more);
+    }
+
+    private static String lines(final Place own, final List<Place> all, final Path directory, final Map<String, String> defaults,
+        final Map<String, String> more) {
+        final Map<String, String> settings = new TreeMap<>(defaults);
         settings.putAll(Map.of(
             "user", "mysql",
             "datadir", directory.resolve("data").toString(),
@@ -78,12 +110,11 @@ final class ServerSettings {
             "port", "3306"));
         final int nth = all.indexOf(own);
         settings.putAll(Map.of(
-            "wsrep_provider", provider.toString(),
             "wsrep_cluster_name", "carillon-jepsen",
             "wsrep_cluster_address", "gcomm://" + all.stream().map(Place::address).collect(Collectors.joining(",")),
             "wsrep_node_name", own.name(),
             "wsrep_node_address", own.address(),
-            // Its script listens on all addresses.
+            // MariaDB's script listens on all addresses.
             "wsrep_sst_receive_address", own.address() + ":" + (4440 + nth)));
         settings.putAll(more);
         final Path tls = directory.resolveSibling(CERTIFICATES);
@@ -93,6 +124,6 @@ final class ServerSettings {
         settings.merge("wsrep_provider_options", options, (given, ours) -> ours + ";" + given);
         settings.computeIfPresent("wsrep_provider_options", (name, value) -> '"' + value + '"');
         return settings.entrySet().stream().map(setting -> setting.getKey() + " = " + setting.getValue() + "\n")
-            .collect(Collectors.joining("", "[mariadb]\n", "[sst]\nsst-syslog=-1\nsst-log-archive=0\n"));
+            .collect(Collectors.joining());
     }
 }

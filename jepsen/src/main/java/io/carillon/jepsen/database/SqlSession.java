@@ -17,6 +17,9 @@ public final class SqlSession implements Session {
     /** Deadlock, which also stands for a failed certification; changed since the snapshot: the whole transaction is rolled back. */
     private static final Set<Integer> ROLLED_BACK = Set.of(1213, 1020);
 
+    /** The column to add is there, or the one to drop is not: the table is as it was asked to be. */
+    private static final Set<Integer> DEFINED_ALREADY = Set.of(1060, 1091);
+
     private static final int NOT_READY = 1047;
 
     /** What does not return a value. */
@@ -117,6 +120,9 @@ public final class SqlSession implements Session {
         try (Statement statement = connection.createStatement()) {
             statement.execute(definition);
         } catch (final SQLException e) {
+            if (DEFINED_ALREADY.contains(e.getErrorCode())) {
+                return;
+            }
             rollbackAfterError();
             throw new Refusal(ROLLED_BACK.contains(e.getErrorCode()) ? Refusal.Outcome.FAILED : Refusal.Outcome.UNKNOWN, words(e));
         }

@@ -58,8 +58,9 @@ public final class DisturbedWorkload implements Workload {
         if (weight == Weight.SIZE) {
             return random.nextInt(3) == 0 ? LOOK : new Task(WRITE, List.of(versions.getAndIncrement(), (long)random.nextInt(LENGTH_MAX)));
         }
+        // Only MariaDB reads these comments; MySQL has no such clauses.
         return new Task(DEFINE, "ALTER TABLE " + small.tables().get(random.nextInt(small.tables().size()))
-            + (random.nextBoolean() ? " ADD COLUMN IF NOT EXISTS more INT DEFAULT 7" : " DROP COLUMN IF EXISTS more"));
+            + (random.nextBoolean() ? " ADD COLUMN /*M! IF NOT EXISTS */ more INT DEFAULT 7" : " DROP COLUMN /*M! IF EXISTS */ more"));
     }
 
     @Override

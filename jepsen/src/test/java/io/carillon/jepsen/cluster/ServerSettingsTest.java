@@ -4,6 +4,7 @@
 package io.carillon.jepsen.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.jepsen.environment.Place;
@@ -36,5 +37,18 @@ class ServerSettingsTest {
         assertTrue(text.contains("\ninnodb_snapshot_isolation = OFF\n"), text);
         assertTrue(text.contains("\nwsrep_cluster_address = gcomm://10.0.0.1,10.0.0.2\n"), text);
         assertTrue(text.contains("ist.recv_addr=10.0.0.2;gcs.fc_limit=7\"\n"), text);
+    }
+
+    @Test
+    void mySqlGetsThePluginsAndNothingThatOnlyMariaDbKnows() {
+        final String text = ServerSettings.mySqlText(PLACES.get(1), PLACES, Path.of("/d"), Path.of("/plugins"), Map.of("sync_binlog", "0"));
+        assertTrue(text.startsWith("[mysqld]\n"), text);
+        for (final String line : List.of("plugin_dir = /plugins", "plugin_load_add = libcarillon_mysql.so;mysql_clone.so", "server_id = 2",
+            "wsrep_snapshot_isolation = ON", "wsrep_cluster_address = gcomm://10.0.0.1,10.0.0.2", "sync_binlog = 0")) {
+            assertTrue(text.contains("\n" + line + "\n"), line + " in " + text);
+        }
+        for (final String unknown : List.of("wsrep_provider =", "wsrep_on", "innodb_snapshot_isolation", "[sst]")) {
+            assertFalse(text.contains(unknown), text);
+        }
     }
 }
