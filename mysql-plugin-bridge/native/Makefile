@@ -11,6 +11,9 @@ MYSQL_HEADERS := $(wildcard mysql/*.h)
 DOUBLES := test/check.h $(wildcard test/fake_*.[ch] test/mock_*.[ch])
 DRIVER := test/driver.c test/check.h $(wildcard test/toy_*.[ch])
 TESTS := $(basename $(notdir $(wildcard test/test_*.c)))
+MYSQL_TESTS := $(patsubst test/%.c,build/asan/%,$(wildcard test/mysql/test_*.c test/mysql/fuzz_*.c)) build/tsan/mysql/test_threads
+MYSQL_TESTED := $(filter-out mysql/plugin.c mysql/shown.c mysql/admission.c,$(MYSQL_SOURCES)) \
+	test/mysql/fake_server.c test/mysql/samples.c test/fake_sidecar.c test/fake_answers.c
 WARN := -Wall -Wextra -Werror -Wshadow -Wstrict-prototypes -Wno-clobbered
 CFLAGS_ALL := -std=c11 -D_GNU_SOURCE -fPIC -fvisibility=hidden -pthread -I. $(WARN) $(CFLAGS)
 LDFLAGS_ALL := -shared -pthread -Wl,-z,nodelete -Wl,-z,now -Wl,-z,relro -Wl,-z,noexecstack -Wl,--no-undefined $(LDFLAGS)
@@ -54,6 +57,14 @@ build/tsan/test_%: test/test_%.c $(DOUBLES) $(SOURCES:%.c=build/tsan/%.o)
 build/asan/fuzz_frames: test/check.h $(wildcard test/fuzz*.[ch]) $(SOURCES:%.c=build/asan/%.o)
 	$(CC) $(CFLAGS_ALL) $(ASAN) -o $@ $(filter %.c %.o,$^)
 
+# The plugin for MySQL with a fake server. Garbage for its readers: build/asan/mysql/fuzz_readers [CASES [SEED]].
+$(filter build/asan/%,$(MYSQL_TESTS)): build/asan/%: build/asan/test/%.o $(MYSQL_TESTED:%.c=build/asan/%.o)
+	$(CC) $(CFLAGS_ALL) $(ASAN) -o $@ $^
+$(filter build/tsan/%,$(MYSQL_TESTS)): build/tsan/%: build/tsan/test/%.o $(MYSQL_TESTED:%.c=build/tsan/%.o)
+	$(CC) $(CFLAGS_ALL) $(TSAN) -o $@ $^
+$(foreach kind,asan tsan,$(patsubst %.c,build/$(kind)/%.o,$(wildcard test/mysql/*.c test/fake_*.c))): \
+	$(MYSQL_HEADERS) $(wildcard test/mysql/*.h) test/check.h test/fake_sidecar.h
+
 # 32 clients on several providers of one process, each with a real sidecar: test/with-sidecars.
 build/release/driver: $(DRIVER) $(SOURCES:%.c=build/release/%.o)
 	$(CC) $(CFLAGS_ALL) -O2 -g -o $@ $(filter %.c %.o,$^)
@@ -76,9 +87,9 @@ build/release/same_as_galera: test/same_as_galera.c wsrep_abi.h
 	$(CC) $(CFLAGS_ALL) -O2 -g -o $@ $< -ldl
 
 tests: $(TESTS:%=build/asan/%) $(TESTS:%=build/tsan/%) build/asan/fuzz_frames build/asan/driver build/tsan/driver \
-	build/release/same_as_galera
+	build/release/same_as_galera $(MYSQL_TESTS)
 test: tests
-	@for t in $(TESTS:%=build/asan/%) $(TESTS:%=build/tsan/%) build/asan/fuzz_frames; do echo "$$t"; ./$$t || exit 1; done
+	@for t in $(TESTS:%=build/asan/%) $(TESTS:%=build/tsan/%) build/asan/fuzz_frames $(MYSQL_TESTS); do echo "$$t"; ./$$t || exit 1; done
 
 clean:
 	rm -rf build

@@ -1,0 +1,188 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// From a write set to statements, and from the server's GTIDs to its position.
+#include "samples.h"
+
+#include "mysql/position.h"
+#include "mysql/replay.h"
+#include "mysql/settings.h"
+#include "mysql/voucher.h"
+
+#define TAKES "SET gtid_next = '" HISTORY ":9'; "
+#define AUTOMATIC "SET gtid_next = AUTOMATIC; "
+#define RESET "SET NAMES utf8mb4*; "
+
+static char directory[SCRATCH_LENGTH];
+static struct sql sql;
+static struct replayer replayer;
+static struct text events;
+
+// As at a start. -1: it is unknown; -2: the server shuts down.
+static int64_t position(void) {
+    wsrep_gtid_t found;
+    if (!position_find(&sql, directory, &found)) {
+        return -2;
+    }
+    CHECK(found.seqno < 0 || found.uuid.data[15] == 0xAB);
+    return found.seqno;
+}
+
+static void enter(void) {
+    wsrep_uuid_t history;
+    CHECK(gtids_parse_uuid(HISTORY, &history) && position_enter(&sql, &history));
+}
+
+static FILE *open_file(const char *name, const char *mode) {
+    char path[2 * SCRATCH_LENGTH];
+    snprintf(path, sizeof path, "%s/%s", directory, name);
+    return fopen(path, mode);
+}
+
+static bool has_grastate(void) {
+    FILE *file = open_file("grastate.dat", "r");
+    return file && fclose(file) == 0;
+}
+
+static void vouchers(void) {
+    const struct voucher written = {HISTORY, UINT64_MAX, "boot", HISTORY, 1700000000000};
+    CHECK(!*voucher_read(directory).history && voucher_write(directory, &written) && !voucher_write("/dev/null/none", &written));
+    const struct voucher read = voucher_read(directory);
+    CHECK(!strcmp(read.history, HISTORY) && read.others == UINT64_MAX && !strcmp(read.boot, "boot") && !strcmp(read.cloned, HISTORY));
+    CHECK(read.cloned_at == written.cloned_at);
+    FILE *cut = open_file("carillon.state", "w");
+    CHECK(cut && fputs("version: 1\nhistory: " HISTORY "\nothers: 00", cut) > 0 && fclose(cut) == 0);
+    CHECK(!*voucher_read(directory).history);
+}
+
+static void positions(void) {
+    executed_reset("f:1-3");
+    executed_add(1, 5);
+    CHECK(position() == -1); // GTIDs alone do not say that the data was a node's
+    script_rows("SELECT IF(@@innodb_flush_log_at_trx_commit*", "2");
+    enter();
+    executed_add(7, 8);
+    CHECK(position() == 5);
+    executed_add(6, 6);
+    CHECK(position() == 8); // a killed server has lost nothing
+
+    struct voucher voucher = voucher_read(directory);
+    CHECK(*voucher.boot && voucher_write_grastate(directory, HISTORY));
+    snprintf(voucher.boot, sizeof voucher.boot, "an-earlier-one");
+    CHECK(voucher_write(directory, &voucher) && position() == -1 && !has_grastate());
+    position_closed();
+    CHECK(!*voucher_read(directory).boot && position() == 8);
+
+    executed_reset("f:1-4"); // somebody wrote while it was no node
+    executed_add(1, 8);
+    CHECK(position() == -1);
+    script_rows("SELECT IF(@@innodb_flush_log_at_trx_commit*", "0");
+    CHECK(ran(NULL) && position() == -1 && ran("*SET GLOBAL innodb_flush_log_at_trx_commit = 2;*"));
+    script_rows("SELECT IF(@@innodb_flush_log_at_trx_commit*", "1");
+}
+
+static void snapshots(void) {
+    wsrep_uuid_t history;
+    CHECK(gtids_parse_uuid(HISTORY, &history) && position_clones(&history) && position() == -1);
+    settings.new_cluster = true;
+    CHECK(shutdowns == 0 && position() == -2 && shutdowns == 1); // half of a snapshot begins no cluster
+    settings.new_cluster = false;
+    script_rows("*clone_status*", "1");
+    script_rows("*FROM mysql.user*", "DROP USER `carillon.sst.1`");
+    CHECK(ran(NULL) && position() == 8 && ran("*SET sql_log_bin = 0; DROP USER `carillon.sst.1`; SET sql_log_bin = 1;*"));
+    CHECK(has_grastate() && !*voucher_read(directory).cloned && !*voucher_read(directory).boot && position() == 8);
+}
+
+// Takes `events`.
+static bool replays(void) {
+    ran(NULL);
+    const bool ok = replay(&replayer, &sql, bytes_of(&events), 9);
+    text_clear(&events);
+    if (!ok) {
+        const unsigned error = sql.error;
+        replay_undo(&replayer, &sql);
+        sql.error = error;
+    }
+    return ok;
+}
+
+static void rows(void) {
+    CHECK(replays() && ran("BINLOG format; " TAKES "BEGIN; COMMIT; "));
+    add_change(&events, "+t 1|a");
+    add_map(&events, "parent");
+    add_map(&events, "child");
+    add_rows(&events, "parent", BINLOG_INSERT, "1|1", NULL, false);
+    add_rows(&events, "child", BINLOG_INSERT, "1|1", NULL, false);
+    CHECK(replays() && ran(TAKES "BEGIN; BINLOG map t rows. map parent map child rows rows.; COMMIT; ") && !replayer.has_defined);
+}
+
+// The fake server fails where a piece lacks its maps, or ends no statement.
+static void pieces(void) {
+    add_map(&events, "parent");
+    add_map(&events, "child");
+    for (int i = 0; i < 3; i++) {
+        static const char values[600 << 10];
+        binlog_add_header(&events, BINLOG_INSERT, sizeof values);
+        text_add(&events, values, sizeof values);
+    }
+    add_rows(&events, "child", BINLOG_INSERT, "1|1", NULL, true);
+    add_change(&events, "+t 1|a");
+    CHECK(replays());
+    CHECK(ran(TAKES "BEGIN; BINLOG map parent map child rows rows.; BINLOG map parent map child rows rows. map t rows.; COMMIT; "));
+}
+
+static void failures(void) {
+    add_rows(&events, "t", BINLOG_INSERT, "1|a", NULL, true);
+    CHECK(!replays() && ran(TAKES "BEGIN; ROLLBACK; " AUTOMATIC RESET));
+    add_change(&events, "+t 1|a");
+    add_change(&events, "+t 2|a");
+    events.length--;
+    CHECK(!replays() && ran(TAKES "BEGIN; ROLLBACK; " AUTOMATIC RESET));
+    add_change(&events, "+t 1|a");
+    add_change(&events, "DROP TABLE t");
+    CHECK(!replays() && ran(TAKES "BEGIN; ROLLBACK; " AUTOMATIC RESET));
+    add_change(&events, "+t 1|a");
+    script_error("BINLOG*", ER_SESSION_WAS_KILLED);
+    CHECK(!replays() && sql.error == ER_SESSION_WAS_KILLED && !sql.session);
+    add_change(&events, "+heap 1|1");
+    CHECK(replays() && ran(RESET "BINLOG format; " TAKES "BEGIN; BINLOG map heap rows.; COMMIT; "));
+}
+
+static void definitions(void) {
+    text_add(&events, sample(SAMPLE_ALTER).at, sample(SAMPLE_ALTER).length);
+    CHECK(replays() && replayer.has_defined);
+    CHECK(ran(AUTOMATIC "USE `d`; SET timestamp = 1700000000.250000, sql_mode = 4, foreign_key_checks = 0, unique_checks = 1, "
+              "auto_increment_increment = 3, auto_increment_offset = 2, lc_time_names = 4, time_zone = '+02:00', character_set_client = 8, "
+              "*sql_require_primary_key = 1; " TAKES "alter table \"t\" add made datetime(3) default now(3); " AUTOMATIC RESET));
+    const struct bytes copy = sample(SAMPLE_CREATE_SELECT);
+    text_add(&events, event_at(copy, 1).at, (size_t)(event_at(copy, 4).at - event_at(copy, 1).at));
+    CHECK(replays() && ran("*" TAKES "CREATE TABLE `copy` * START TRANSACTION; BINLOG map copy rows.; COMMIT; " AUTOMATIC RESET));
+    add_change(&events, "CREATE DATABASE d");
+    script_error("USE*", ER_BAD_DB_ERROR);
+    CHECK(replays() && ran("*USE `d`; SET timestamp*; " TAKES "CREATE DATABASE d; " AUTOMATIC RESET));
+    add_change(&events, "ALTER EVENT e ENABLE");
+    CHECK(replays() && ran("*" TAKES "ALTER EVENT e  DISABLE ON SLAVE ; *"));
+    add_change(&events, "CREATE FUNCTION f");
+    script_error("CREATE FUNCTION f", ER_LOCK_DEADLOCK);
+    script_error("CREATE FUNCTION f", ER_BINLOG_UNSAFE_ROUTINE);
+    CHECK(!replays() && sql.error == ER_LOCK_DEADLOCK && ran("*creators = ON; " TAKES "CREATE FUNCTION f; *creators = OFF; *"));
+}
+
+int main(void) {
+    fake_server_start();
+    scratch_directory(directory);
+    vouchers();
+    positions();
+    snapshots();
+    enter();
+    rows();
+    pieces();
+    failures();
+    definitions();
+    replay_free(&replayer);
+    sql_close(&sql);
+    directory_empty(directory);
+    CHECK(rmdir(directory) == 0);
+    puts("applying: ok");
+    return 0;
+}
