@@ -13,21 +13,23 @@
 
 #include <stdlib.h>
 
-// For the winner of a conflict. It may be a long statement, and the session's next transaction may have nothing to do with it.
-#define WINNER_PATIENCE SECOND
+// Appliers may be at a long statement, with which the session's next transaction has nothing to do.
+#define CATCH_UP_PATIENCE SECOND
 
 static bool replicates(const THD *thread) { return !sql_is_own_thread() && server.binlog_format(thread) != BINLOG_OFF; }
 
 static bool takes_clients(void) {
-    return node_is_ready() && settings.reject_queries == REJECT_NONE && !(settings.donor_rejects_queries && status_desynced(node_provider()));
+    return node_is_ready() && settings.reject_queries == REJECT_NONE &&
+           !(settings.donor_rejects_queries && status_desynced(node_provider()));
 }
 
-// Tried again before the winner is applied here, a transaction would lose to it again.
-static void await_winner(THD *thread) {
-    uint64_t *lost_at = session_value(thread, SESSION_LOST_AT);
-    if (*lost_at) {
-        monitor_wait(&node_provider()->apply, &(struct waiter){0}, (int64_t)*lost_at, now_ns() + WINNER_PATIENCE);
-        *lost_at = 0;
+// Behind a conflict the session would lose to the same winner again. Behind a commit this is what slows a server's clients down to its
+// appliers' pace, as the commit order does with MariaDB; here they hold no locks.
+static void catch_up(THD *thread) {
+    uint64_t *seqno = session_value(thread, SESSION_CATCHES_UP_TO);
+    if (*seqno) {
+        monitor_wait(&node_provider()->apply, &(struct waiter){0}, (int64_t)*seqno, now_ns() + CATCH_UP_PATIENCE);
+        *seqno = 0;
     }
 }
 
@@ -42,9 +44,14 @@ int admission_begin(struct observed *observed, int *error) {
         *error = ER_UNKNOWN_COM_ERROR;
         return 0;
     }
-    await_winner(thread);
+    if (server.has_transaction(thread)) {
+        return 0; // with autocommit=0 the server comes here again behind the first statement
+    }
+    catch_up(thread);
     if (*session_value(thread, SESSION_SYNC_WAIT) && provider_sync_wait(node_wsrep(), NULL, -1, NULL) != WSREP_OK) {
         *error = ER_LOCK_WAIT_TIMEOUT;
+    } else if (node_is_stopping()) { // then what it has waited for may have been left unapplied
+        *error = ER_UNKNOWN_COM_ERROR;
     }
     if (settings.snapshot_isolation) {
         *session_value(thread, SESSION_BEGAN_AT) = (uint64_t)monitor_reached(&node_provider()->commit);
@@ -110,7 +117,9 @@ static bool admit_definition(THD *thread, const struct audit_query *query, enum 
     struct text converted = {0};
     const struct statement statement = names_readable((struct bytes){(const uint8_t *)query->text, query->length}, query->charset, 0,
                                                       &converted);
-    const bool ok = kind != STATEMENT_TABLE || may_define(thread, &statement);
+    struct statement literal = statement; // nothing tells the session's sql_mode, so both readings must pass
+    literal.sql_mode = MODE_NO_BACKSLASH_ESCAPES;
+    const bool ok = kind != STATEMENT_TABLE || (may_define(thread, &statement) && may_define(thread, &literal));
     struct default_database database = {query->thread_id, NULL};
     if (ok && node_is_ready() && errand_run(find_database, &database)) { // without a turn it is certified all the same
         struct text names = {0};

@@ -10,8 +10,6 @@
 #include "settings.h"
 #include "turns.h"
 
-#include <stdlib.h>
-
 #define REFUSAL_PAUSE (200 * MS)
 
 struct worker {
@@ -39,11 +37,18 @@ static bool awaits_another_try(struct sql *sql, int64_t seqno, bool *is_said) {
         server_log(WSREP_LOG_WARN, "Write set %lld waits until the server lets an applier work: %s", (long long)seqno, sql->message);
     }
     *is_said = true;
-    if (!node_pause(REFUSAL_PAUSE)) {
-        // Nothing is wrong with the data, and the write set comes again after the next start.
-        server_log(WSREP_LOG_ERROR, "The server ends without write set %lld, which it still refuses", (long long)seqno);
-        _exit(EXIT_FAILURE);
+    node_pause(REFUSAL_PAUSE);
+    return true;
+}
+
+// A server that shuts down runs no more statements of a plugin. Nothing is wrong with its data: the write set comes again after a start.
+static bool is_left_for_next_start(int64_t seqno) {
+    if (!node_is_stopping() && server.session->is_available()) {
+        return false;
     }
+    node_stop(); // first: no client may count on having seen it
+    position_freeze();
+    feed_lose(node_provider(), seqno);
     return true;
 }
 
@@ -53,7 +58,14 @@ static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
     applied_seqno = seqno;
     bool is_said = false;
     bool ok;
-    while (!(ok = replay(&worker->replayer, sql, events, seqno)) && awaits_another_try(sql, seqno, &is_said)) {
+    while (!(ok = replay(&worker->replayer, sql, events, seqno))) {
+        ok = is_left_for_next_start(seqno);
+        if (ok) {
+            sql_close(sql); // with its locks
+        }
+        if (ok || !awaits_another_try(sql, seqno, &is_said)) {
+            break;
+        }
         replay_undo(&worker->replayer, sql);
     }
     if (!ok) {

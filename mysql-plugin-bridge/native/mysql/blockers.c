@@ -6,6 +6,7 @@
 #include "apply.h"
 #include "commits.h"
 #include "node.h"
+#include "settings.h"
 
 #include <stdlib.h>
 
@@ -19,6 +20,7 @@ enum { BLOCKERS_MAX = 1024 };
 struct blocker {
     uint32_t id;
     int64_t since;
+    bool waits; // for a row lock itself
 };
 
 struct blocker_list {
@@ -28,7 +30,8 @@ struct blocker_list {
 
 // A row that was locked by writing it shows the waiting thread as the lock's owner, so the transaction's number is asked, too.
 static const char ROW_LOCKS[] =
-    "SELECT IFNULL(t.trx_mysql_thread_id, b.processlist_id) FROM performance_schema.data_lock_waits w "
+    "SELECT IFNULL(t.trx_mysql_thread_id, b.processlist_id), t.trx_state = 'LOCK WAIT' "
+    "FROM performance_schema.data_lock_waits w "
     "JOIN performance_schema.threads a ON a.thread_id = w.requesting_thread_id "
     "LEFT JOIN performance_schema.threads b ON b.thread_id = w.blocking_thread_id AND b.thread_id <> a.thread_id "
     "LEFT JOIN information_schema.innodb_trx t ON t.trx_id = w.blocking_engine_transaction_id WHERE a.processlist_id IN";
@@ -43,7 +46,7 @@ static const char METADATA_LOCKS[] =
     "AND (h.lock_type IN " STRONG " OR h.lock_type = 'SHARED' AND h.object_name IS NULL OR h.lock_status = 'GRANTED' AND "
     "(w.lock_type IN " STRONG " OR w.lock_type = 'SHARED_UPGRADABLE' AND h.lock_type = w.lock_type)) AND a.processlist_id IN";
 
-// A backup stops the whole node on purpose, and may, unless the server shuts down.
+// A backup stops the whole node on purpose, and may.
 static const char NO_BACKUP[] = "AND w.object_type NOT IN ('GLOBAL', 'COMMIT', 'BACKUP LOCK')";
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
@@ -82,7 +85,7 @@ static void on_blocker(void *context, const char *const *fields) {
     struct blocker_list *found = context;
     const uint32_t id = (uint32_t)strtoul(fields[0], NULL, 10);
     if (id && found->count < BLOCKERS_MAX && !find(found, id)) {
-        found->all[found->count++] = (struct blocker){id, now_ns()};
+        found->all[found->count++] = (struct blocker){id, now_ns(), *fields[1] == '1'};
     }
 }
 
@@ -98,13 +101,15 @@ static void publish(struct blocker_list *found) {
     pthread_mutex_unlock(&lock);
 }
 
-// Whoever waits for a verdict lets go when it comes.
+// Whoever waits for a verdict lets go when it comes. Where commits keep the order, one that waits for a lock may wait for a commit that
+// waits for the applier, and time does not mend that.
 static void disconnect_stubborn(struct sql *sql, const struct blocker_list *found) {
     for (size_t i = 0; i < found->count; i++) {
         const uint32_t id = found->all[i].id;
-        if (now_ns() - found->all[i].since >= GRACE && !appliers_include(id) && !commits_include(id) && blockers_must_yield(id) &&
+        const int64_t grace = found->all[i].waits && settings.snapshot_isolation ? LOOK_PERIOD : GRACE;
+        if (now_ns() - found->all[i].since >= grace && !appliers_include(id) && !commits_include(id) && blockers_must_yield(id) &&
             sql_run(sql, "KILL %u", id)) {
-            server_log(WSREP_LOG_INFO, "Connection %u is closed: for a second it has held a lock that a write set of another node needs", id);
+            server_log(WSREP_LOG_INFO, "Connection %u is closed: it keeps a lock that a write set of another node needs", id);
         }
     }
 }
@@ -120,8 +125,8 @@ static void watch(struct sql *sql, void *context) {
         text_clear(&slow);
         const bool looks = appliers_add_slow(now_ns() - SLOW, &slow);
         if (looks && !(sql_select(sql, on_blocker, &found, "%s (%s)", ROW_LOCKS, slow.at) &&
-                       sql_select(sql, on_blocker, &found, "%s (%s) %s", METADATA_LOCKS, slow.at, node_is_stopping() ? "" : NO_BACKUP)) &&
-            said != sql->error) {
+                       sql_select(sql, on_blocker, &found, "%s (%s) %s", METADATA_LOCKS, slow.at, NO_BACKUP)) &&
+            said != sql->error && !node_is_stopping()) {
             said = sql->error;
             server_log(WSREP_LOG_WARN, "Cannot see who is in the way of a write set: %s", sql->message);
         }

@@ -16,7 +16,7 @@ enum { BUCKETS = 1024 };
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct table *buckets[BUCKETS]; // at most one description of each name
-static uint64_t changes;
+static _Atomic uint64_t changes;
 
 struct lookup {
     const struct table_map *map;
@@ -90,6 +90,8 @@ void catalog_give_back(struct table *table) {
         describe_free(table);
     }
 }
+
+uint64_t catalog_changes(void) { return changes; }
 
 void catalog_forget(void) {
     pthread_mutex_lock(&lock);

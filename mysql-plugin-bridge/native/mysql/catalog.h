@@ -12,5 +12,7 @@ struct table *catalog_take(const struct table_map *map, char *reason, size_t siz
 void catalog_give_back(struct table *table);
 // Some definition has changed. Through foreign keys that concerns tables which the server does not read anew.
 void catalog_forget(void);
+// How often that has happened.
+uint64_t catalog_changes(void);
 
 #endif

@@ -164,6 +164,7 @@ void changes_collect(struct changes *changes, const struct observed *observed) {
                "the replica of another server");
         return;
     }
+    changes->described_at = catalog_changes();
     read_cache(changes, caches->statement, false, false);
     read_cache(changes, caches->transaction, true, caches->is_definition);
     if (changes->keys.is_partial) {
@@ -181,6 +182,10 @@ bool changes_are_held(const struct changes *changes) {
         }
     }
     return held;
+}
+
+bool changes_are_outdated(const struct changes *changes) {
+    return changes->keys.is_serial && table_count(changes) > 0 && changes->described_at != catalog_changes();
 }
 
 void changes_free(struct changes *changes) {

@@ -12,6 +12,7 @@ struct changes {
     struct keys keys;
     const struct spill_place *spills;
     struct text tables;      // struct table *, which the write set has rows of
+    uint64_t described_at;   // catalog_changes() before the first of them was taken
     bool is_definition;
     enum server_error error; // not 0: the transaction is refused
     char reason[400];
@@ -21,6 +22,8 @@ struct changes {
 void changes_collect(struct changes *changes, const struct observed *observed);
 // Whether another node has a turn for one of the tables, or of their parents.
 bool changes_are_held(const struct changes *changes);
+// Whether its keys may lack a table that a cascade has come to reach since.
+bool changes_are_outdated(const struct changes *changes);
 void changes_free(struct changes *changes);
 
 #endif

@@ -86,7 +86,7 @@ static bool await_turns(struct trx *trx, const struct changes *changes, THD *thr
             error_not_ready();
             return false;
         }
-        if (blockers_must_yield(thread_id)) {
+        if (blockers_must_yield(thread_id) || changes_are_outdated(changes)) {
             error_conflict();
             return false;
         }
@@ -183,6 +183,7 @@ int commits_before(struct observed *observed) {
     }
     *commit = (struct commit){.thread_id = observed->thread_id, .trx = trx};
     if (certify(commit, observed)) {
+        *session_value(server.current_thread(), SESSION_CATCHES_UP_TO) = (uint64_t)trx->seqno;
         await_order(trx->seqno, observed->thread_id);
         return server.outcome->set((struct transaction_outcome){
             .thread_id = observed->thread_id, .has_gtid = true, .source = position_source(), .number = trx->seqno});
@@ -191,7 +192,7 @@ int commits_before(struct observed *observed) {
     if (trx->seqno < 0) {
         trx_release(p, trx);
     } else {
-        *session_value(server.current_thread(), SESSION_LOST_AT) = (uint64_t)(trx->call.value > 0 ? trx->call.value : 0);
+        *session_value(server.current_thread(), SESSION_CATCHES_UP_TO) = (uint64_t)(trx->call.value > 0 ? trx->call.value : 0);
         provider_hand_over(p, trx);
     }
     return roll_back(observed);

@@ -83,7 +83,7 @@ wsrep_cb_status_t snapshot_donate(void *context, void *applier, const wsrep_buf_
     (void)context, (void)applier, (void)state, (void)bypass;
     sql_thread_join(&donor);
     if (!snapshot_read_request(asked->ptr, asked->len, &request)) {
-        server_log(WSREP_LOG_ERROR, "SST failed: the joiner is no stock MySQL server, and this one gives snapshots by the clone plugin only");
+        server_log(WSREP_LOG_ERROR, "SST failed: the joiner is no stock MySQL server, and this one gives only clones");
         return WSREP_CB_FAILURE;
     }
     began_at = *state_id;

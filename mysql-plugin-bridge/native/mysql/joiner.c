@@ -103,22 +103,13 @@ static void run_clone(struct sql *sql, void *context) {
     cloning->is_over = true;
 }
 
-// A clone that has all files shuts the server down itself, before its statement returns.
-static void end_clone(struct sql *sql, uint32_t session_id) {
-    char *has_all = sql_value(sql, "SELECT 1 FROM performance_schema.clone_progress WHERE stage = 'FILE SYNC' AND state = 'Completed'");
-    if (!has_all || !*has_all) {
-        errand_disconnect(session_id);
-    }
-    free(has_all);
-}
-
 // The clone plugin would wait for minutes for a donor that is gone. Tells whether that hung up.
-static bool await_clone(struct sql *sql, struct cloning *cloning, int fd) {
+static bool await_clone(struct cloning *cloning, int fd) {
     bool is_gone = false;
     while (!cloning->is_over) {
         is_gone |= is_readable(is_gone ? -1 : fd);
-        if ((is_gone || node_is_stopping()) && !cloning->is_over && cloning->thread.sql.id) {
-            end_clone(sql, cloning->thread.sql.id);
+        if (is_gone && !cloning->is_over && cloning->thread.sql.id) {
+            errand_disconnect(cloning->thread.sql.id);
         }
     }
     sql_thread_join(&cloning->thread);
@@ -143,7 +134,7 @@ static bool take_snapshot(struct sql *sql, int fd, const char *word) {
         node_fail("it cannot begin the snapshot, for the reason above");
         return false;
     }
-    const bool is_gone = await_clone(sql, &cloning, fd);
+    const bool is_gone = await_clone(&cloning, fd);
     if (cloning.error == ER_RESTART_SERVER_FAILED) {
         ending_restarts();
     }

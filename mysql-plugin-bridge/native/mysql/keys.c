@@ -73,14 +73,40 @@ static void add_zeros(struct text *to, size_t count) {
     }
 }
 
+// Without the last characters that weigh as a blank or as nothing. Collations without padding are all of UTF-8.
+static size_t trimmed_length(const CHARSET *collation, struct bytes text) {
+    const uint64_t blank = server_collation_hash(collation, (const uint8_t *)" ", 1);
+    const uint64_t nothing = server_collation_hash(collation, text.at, 0);
+    for (size_t start = text.length; start > 0;) {
+        if ((text.at[--start] & 0xC0) != 0x80) {
+            const uint64_t last = server_collation_hash(collation, text.at + start, text.length - start);
+            if (last != blank && last != nothing) {
+                break;
+            }
+            text.length = start;
+        }
+    }
+    return text.length;
+}
+
+// Of the shortest beginning that equals the text. A collation's hash leaves out trailing blanks, but not all that compares like them.
+static size_t unpadded_length(const CHARSET *collation, struct bytes text) {
+    enum { CHARACTER_BYTES_MAX = 4 };
+    for (size_t cut = 1; cut <= CHARACTER_BYTES_MAX && cut <= text.length; cut++) {
+        if (collation->collation->compare(collation, text.at, text.length - cut, text.at, text.length) == 0) {
+            text.length -= cut;
+            cut = 0;
+        }
+    }
+    return text.length;
+}
+
 // Equal for all values that the server takes for equal.
 static void add_value(struct text *to, const struct key_part *part, const struct column *column, struct bytes value) {
     value.length = prefix_length(part, value);
     if (part->collation) {
-        while (part->ignores_no_blanks && value.length > 0 && value.at[value.length - 1] == ' ') {
-            value.length--;
-        }
-        const uint64_t hash = server_collation_hash(part->collation, value.at, value.length);
+        const size_t length = part->ignores_no_blanks ? value.length : unpadded_length(part->collation, value);
+        const uint64_t hash = server_collation_hash(part->collation, value.at, length);
         text_add(to, &hash, sizeof hash);
     } else if (column->kind == COLUMN_REAL && is_negative_zero(value)) {
         add_zeros(to, value.length);
@@ -104,7 +130,11 @@ static void add_row_key(struct keys *keys, const struct table *table, const stru
             keys->is_partial |= value->state == VALUE_ABSENT;
             return;
         }
-        add_value(&keys->scratch, part, &table->columns[part->column], value->bytes);
+        struct bytes bytes = value->bytes;
+        if (is_foreign && part->collation && part->ignores_no_blanks) { // CHAR, which drops blanks, may refer to VARCHAR
+            bytes.length = trimmed_length(part->collation, bytes);
+        }
+        add_value(&keys->scratch, part, &table->columns[part->column], bytes);
     }
     keys->failed |= keys->scratch.failed;
     add(keys, key->database, key->table, (struct bytes){(const uint8_t *)keys->scratch.at, keys->scratch.length}, type);

@@ -145,7 +145,6 @@ static void keep(struct sql *sql, void *context) {
     }
     appliers_join();
     snapshot_stop();
-    position_keep(sql);
     blockers_stop();
     errands_stop();
 }
@@ -173,10 +172,10 @@ void node_stop(void) {
     is_stopping = true;
     syscall(SYS_futex, &is_stopping, FUTEX_WAKE_PRIVATE, INT_MAX, NULL, NULL, 0);
     end_connect();
-    sql_thread_join(&keeper);
 }
 
 void node_free(void) {
+    sql_thread_join(&keeper);
     provider = NULL;
     provider_free(&wsrep);
 }

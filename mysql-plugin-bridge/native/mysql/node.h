@@ -9,8 +9,10 @@
 #include "sql.h"
 
 bool node_start(void);
-// Leaves the group, and ends all sessions of the plugin. May be called twice.
+// Has the node leave its group, and the plugin's threads close their sessions. It does not wait for them: an applier may wait for a lock
+// until the server ends that lock's client. May be called again.
 void node_stop(void);
+// Waits for the threads.
 void node_free(void);
 // Logs why the server cannot be a node, and shuts it down with exit status 1.
 void node_fail(const char *format, ...) __attribute__((format(printf, 1, 2)));

@@ -63,9 +63,9 @@ static int start(void *plugin) {
 static int stop(void *plugin) {
     if (settings.is_on) {
         node_stop();
+        node_free();
         server.ignore_state(&states, plugin);
         server.ignore_transactions(&transactions, plugin);
-        node_free();
         catalog_forget();
     }
     return 0;

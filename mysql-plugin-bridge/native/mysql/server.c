@@ -29,6 +29,11 @@ static const struct {
     {"_Z15my_printf_errorjPKciz", &server.raise},
     {"_ZN16Security_context11skip_grantsEPKcS1_", &server.skip_grants},
     {"_Z19thd_get_current_thdv", &server.current_thread},
+    {"_Z25thd_is_transaction_activeP3THD", &server.has_transaction},
+    {"key_thread_one_connection", &server.connection_instrument},
+    {"_Z17pfs_new_thread_vcjjPKvy", &server.new_instrumented},
+    {"_Z17pfs_set_thread_vcP10PSI_thread", &server.set_instrumented},
+    {"_Z28pfs_delete_current_thread_vcv", &server.end_instrumented},
     {"thd_killed", &server.is_killed},
     {"_Z17thd_binlog_formatPK3THD", &server.binlog_format},
     {"thd_tx_isolation", &server.isolation},
@@ -61,7 +66,7 @@ const struct series *server_series(const char *version_text, int *version) {
     return NULL;
 }
 
-// Keys rest on this function, which is found by its place in a table of the server.
+// Keys rest on two functions, which are found by their places in a table of the server.
 static bool hashes_by_collation(void) {
     const CHARSET *charset = server.charset(COLLATION_UTF8MB4, 0);
     if (!charset || charset->number != COLLATION_UTF8MB4) {
@@ -69,7 +74,8 @@ static bool hashes_by_collation(void) {
     }
     const uint64_t hash = server_collation_hash(charset, (const uint8_t *)"Abc", 3);
     return hash == server_collation_hash(charset, (const uint8_t *)"\303\241BC", 4) &&
-           hash != server_collation_hash(charset, (const uint8_t *)"Abd", 3);
+           hash != server_collation_hash(charset, (const uint8_t *)"Abd", 3) &&
+           charset->collation->compare(charset, (const uint8_t *)"a", 1, (const uint8_t *)"A", 1) == 0;
 }
 
 bool server_bind(void *plugin) {

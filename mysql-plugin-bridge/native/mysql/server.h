@@ -39,7 +39,13 @@ struct server {
     void (*raise)(unsigned error, const char *format, int flags, ...);
     void (*skip_grants)(void *context, const char *user, const char *host);
 
+    const unsigned *connection_instrument;
+    void *(*new_instrumented)(unsigned instrument, unsigned number, const void *identity, unsigned long long session_id);
+    void (*set_instrumented)(void *instrumented);
+    void (*end_instrumented)(void);
+
     THD *(*current_thread)(void);
+    bool (*has_transaction)(THD *); // an engine has taken part
     int (*is_killed)(const THD *);
     int (*binlog_format)(const THD *);
     int (*isolation)(const THD *);

@@ -258,7 +258,9 @@ struct command_service {
 
 // ---- collations
 struct collation_functions {
-    void *others[10];
+    void *first[3];
+    int (*compare)(const CHARSET *, const uint8_t *a, size_t a_length, const uint8_t *b, size_t b_length); // pads where it does
+    void *others[6];
     void (*hash)(const CHARSET *, const uint8_t *text, size_t length, uint64_t *hash, uint64_t *step);
 };
 

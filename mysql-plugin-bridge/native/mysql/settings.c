@@ -88,7 +88,7 @@ static int check_desync(THD *thread, void *variable, void *checked, struct assig
 static struct session_variable of_session[] = {
     [SESSION_SYNC_WAIT] = OF_SESSION("sync_wait", 0, 15, "Not 0: a transaction first waits for all that was committed on any node"),
     [SESSION_BEGAN_AT] = OF_SESSION("began_at", VARIABLE_HIDDEN | VARIABLE_NO_OPTION, UINT64_MAX, ""),
-    [SESSION_LOST_AT] = OF_SESSION("lost_at", VARIABLE_HIDDEN | VARIABLE_NO_OPTION, UINT64_MAX, ""),
+    [SESSION_CATCHES_UP_TO] = OF_SESSION("catches_up_to", VARIABLE_HIDDEN | VARIABLE_NO_OPTION, UINT64_MAX, ""),
 };
 
 uint64_t *session_value(THD *thread, enum session_value which) { return of_session[which].resolve(thread, of_session[which].offset); }
@@ -117,5 +117,5 @@ void *settings_variables[] = {
     TRUTH("sst_donor_rejects_queries", 0, settings.donor_rejects_queries, false, "A donor answers clients with error 1047"),
     &of_session[SESSION_SYNC_WAIT],
     &of_session[SESSION_BEGAN_AT],
-    &of_session[SESSION_LOST_AT],
+    &of_session[SESSION_CATCHES_UP_TO],
     NULL};

@@ -32,7 +32,7 @@ extern struct settings settings;
 extern void *settings_variables[];
 
 // Of a client's session: wsrep_sync_wait, and what the plugin remembers from one hook to another.
-enum session_value { SESSION_SYNC_WAIT, SESSION_BEGAN_AT, SESSION_LOST_AT };
+enum session_value { SESSION_SYNC_WAIT, SESSION_BEGAN_AT, SESSION_CATCHES_UP_TO };
 uint64_t *session_value(THD *thread, enum session_value which);
 
 // From now on wsrep_provider_options shows all options in force.

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-// What the server's own threads have: its checks of the stack's depth count on that.
+// More than the server's own threads have: its checks of the stack's depth count on that.
 enum { STACK_BYTES = 8 << 20 };
 
 static _Thread_local bool is_own_thread;
@@ -94,8 +94,8 @@ static bool is_alive(void *context) { return true; }
 #pragma GCC diagnostic pop
 
 static const struct command_callbacks callbacks = {
-    on_begin_columns, on_column, on_end_columns, on_begin_row, on_end_row, on_abort_row, capabilities, on_null,  on_integer,  on_long_integer,
-    on_other,         on_real,   on_other,       on_time,      on_time,    on_text,      on_ok,        on_error, on_shutdown, is_alive};
+    on_begin_columns, on_column, on_end_columns, on_begin_row, on_end_row, on_abort_row, capabilities, on_null, on_integer,
+    on_long_integer, on_other, on_real, on_other, on_time, on_time, on_text, on_ok, on_error, on_shutdown, is_alive};
 
 static bool execute(struct sql *sql, const char *text, size_t length, sql_row *row, void *context) {
     struct result result = {.sql = sql, .row = row, .context = context};
@@ -206,6 +206,8 @@ bool sql_is_own_thread(void) { return is_own_thread; }
 static void *thread_main(void *argument) {
     struct sql_thread *thread = argument;
     is_own_thread = true;
+    // Else the performance schema does not show for whose locks the thread waits.
+    server.set_instrumented(server.new_instrumented(*server.connection_instrument, 0, thread, 0));
     if (server.session->init_thread(server.plugin)) {
         server_log(WSREP_LOG_ERROR, "The server refuses a thread of the plugin, which cannot work without it");
         abort();
@@ -214,6 +216,7 @@ static void *thread_main(void *argument) {
     sql_close(&thread->sql);
     text_free(&thread->sql.statement);
     server.session->deinit_thread();
+    server.end_instrumented();
     return NULL;
 }
 

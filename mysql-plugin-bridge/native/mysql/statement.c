@@ -6,7 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
-enum { MODE_ANSI_QUOTES = 1 << 2, MODE_NO_BACKSLASH_ESCAPES = 1 << 20, VERSION_DIGITS = 5 };
+enum { VERSION_DIGITS = 5 };
 
 enum token_kind { TOKEN_END, TOKEN_WORD, TOKEN_QUOTED, TOKEN_SIGN };
 
@@ -128,7 +128,7 @@ static bool is(struct token token, const char *choices) {
         return false;
     }
     for (const char *at = choices; *at; at = strchr(at, ' ') + 1) {
-        if ((*at | 0x20) == (*token.at | 0x20) && strncasecmp(at, token.at, token.length) == 0 && at[token.length] == ' ') {
+        if ((*at | 0x20) == (*token.at | 0x20) && strcspn(at, " ") == token.length && strncasecmp(at, token.at, token.length) == 0) {
             return true;
         }
     }
@@ -167,8 +167,8 @@ static enum statement_kind kind_of_assignment(struct lexer *lexer) {
     if (is(peek(*lexer), "PASSWORD DEFAULT ")) {
         return STATEMENT_DEFINITION;
     }
-    while (advance(lexer)) {
-        if (is(lexer->token, "= : ") && is(unquoted(lexer->before), "GTID_PURGED ")) {
+    for (int signs = 0; advance(lexer); signs = is(lexer->token, "@ ") ? signs + 1 : 0) { // one @ begins a user's variable
+        if (signs != 1 && is(unquoted(lexer->token), "GTID_PURGED ") && is(peek(*lexer), "= : ")) {
             return STATEMENT_CHANGES_GTIDS;
         }
     }
@@ -229,6 +229,16 @@ static void add_table(struct lexer lexer, const char *database, struct text *nam
     add_name(names, lexer.token);
 }
 
+// A parent without a database is in that of its child, which the same statement may move to another.
+static void add_in_each_database(struct lexer parent, struct text *names) {
+    for (struct lexer lexer = first_token(parent.statement); advance(&lexer);) {
+        if (is_name(lexer.token) && is(lexer.before, "TABLE EXISTS RENAME TO AS ") && is(peek(lexer), ". ")) {
+            add_name(names, lexer.token);
+            add_name(names, parent.token);
+        }
+    }
+}
+
 void statement_add_tables(const struct statement *statement, const char *database, struct text *names) {
     const enum statement_kind kind = statement_kind(statement);
     struct lexer lexer = first_token(statement);
@@ -242,6 +252,9 @@ void statement_add_tables(const struct statement *statement, const char *databas
             text_add(names, "", 1);
         } else if (is(lexer.before, "TABLE TABLES EXISTS ON REFERENCES TO AS RENAME TRUNCATE ") || (has_list && is(lexer.before, ", "))) {
             add_table(lexer, database, names);
+            if (is(lexer.before, "REFERENCES ") && !is(peek(lexer), ". ")) {
+                add_in_each_database(lexer, names);
+            }
         }
     }
 }
@@ -280,7 +293,8 @@ struct table_options statement_table_options(const struct statement *statement) 
             struct lexer value = lexer;
             advance(&value);
             options.names_engine = true;
-            options.foreign = foreign_engine(is(value.token, "= ") ? peek(value) : value.token);
+            const char *foreign = foreign_engine(is(value.token, "= ") ? peek(value) : value.token);
+            options.foreign = foreign ? foreign : options.foreign;
         }
     }
     return options;

@@ -22,6 +22,8 @@ enum statement_kind {
     STATEMENT_CHANGES_GTIDS  // RESET MASTER, SET GLOBAL gtid_purged
 };
 
+enum { MODE_ANSI_QUOTES = 1 << 2, MODE_NO_BACKSLASH_ESCAPES = 1 << 20 };
+
 // In UTF-8, or another character set in which a byte below 128 is always that character.
 struct statement {
     const char *text;

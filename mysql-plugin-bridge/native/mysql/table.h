@@ -25,7 +25,7 @@ struct key_part {
     size_t prefix;            // characters that count; 0: all
     bool is_utf8;
     bool is_nullable;
-    bool ignores_no_blanks;   // CHAR drops trailing blanks where VARCHAR keeps them, and one may refer to the other
+    bool ignores_no_blanks;   // NO PAD
 };
 
 struct key {

@@ -158,7 +158,8 @@ static bool is_claimed(uint64_t number) {
 bool turns_hear(struct bytes events, const wsrep_uuid_t *origin) {
     struct word word;
     const size_t head = EVENT_HEADER + sizeof word;
-    if (events.length < head || binlog_type(events) != BINLOG_IGNORABLE || memcmp(events.at + EVENT_HEADER, MAGIC, sizeof word.magic)) {
+    if (events.length < head || binlog_type(events) != BINLOG_IGNORABLE ||
+        memcmp(events.at + EVENT_HEADER, MAGIC, sizeof word.magic) != 0) {
         return false;
     }
     memcpy(&word, events.at + EVENT_HEADER, sizeof word);

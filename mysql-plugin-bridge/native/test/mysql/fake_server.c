@@ -63,9 +63,13 @@ static void hash_text(const CHARSET *charset, const uint8_t *text, size_t length
     }
 }
 
+static int compare_texts(const CHARSET *charset, const uint8_t *a, size_t a_length, const uint8_t *b, size_t b_length) {
+    return server_collation_hash(charset, a, a_length) != server_collation_hash(charset, b, b_length);
+}
+
 static const CHARSET *charset_of(unsigned collation, int flags) {
     (void)flags;
-    static const struct collation_functions functions = {.hash = hash_text};
+    static const struct collation_functions functions = {.compare = compare_texts, .hash = hash_text};
     static const CHARSET latin1 = {.number = COLLATION_LATIN1, .collation = &functions};
     static const CHARSET utf8 = {.number = COLLATION_UTF8MB4, .collation = &functions};
     return collation == COLLATION_LATIN1 ? &latin1 : collation <= COLLATION_UTF8MB4 ? &utf8 : NULL;
@@ -334,7 +338,15 @@ void executed_add(int64_t first, int64_t last) {
 
 uint32_t executed_by(int64_t seqno) { return executed[seqno]; }
 
+static void *new_instrumented(unsigned instrument, unsigned number, const void *identity, unsigned long long session_id) {
+    (void)instrument, (void)number, (void)session_id;
+    return (void *)identity;
+}
+
+static void set_instrumented(void *instrumented) { CHECK(instrumented); }
+
 void fake_server_start(void) {
+    static const unsigned instrument = 1;
     static const unsigned port = 3306;
     static const struct outcome_service outcome = {set_outcome};
     static const struct session_service session = {init_thread, deinit_thread, open_session, NULL, close_session, is_available};
@@ -345,7 +357,8 @@ void fake_server_start(void) {
                              .session_info = &session_info, .security = &security, .command = &command, .shut_down = shut_down,
                              .raise = raise_error, .skip_grants = skip_grants, .current_thread = current_thread, .is_killed = is_killed,
                              .cache_length = cache_length, .cache_begin = cache_begin, .cache_next = cache_next, .charset = charset_of,
-                             .to_lower = to_lower, .convert = convert};
+                             .to_lower = to_lower, .convert = convert, .connection_instrument = &instrument,
+                             .new_instrumented = new_instrumented, .set_instrumented = set_instrumented, .end_instrumented = deinit_thread};
     server.series = server_series(server.version_text, &server.version);
     CHECK(server.series->gtid == offsetof(THD, gtid) && server.series->caches == offsetof(THD, caches));
     int offset = 0;

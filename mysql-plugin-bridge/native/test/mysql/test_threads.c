@@ -194,7 +194,8 @@ static void all_at_once(void) {
         for (int open = CLIENTS, i = 0; open > 0; i = (i + 1) % CLIENTS) {
             AWAIT(clients[0].has_returned || clients[1].has_returned || clients[2].has_returned || clients[3].has_returned);
             if (clients[i].has_returned) {
-                CHECK(finish(&clients[i]) > 0);
+                // A cascade fails where a definition may have given it another table meanwhile.
+                CHECK(finish(&clients[i]) > 0 || (*changes[i] == '-' && clients[i].thread.error == ER_LOCK_DEADLOCK));
                 clients[i].has_returned = false;
                 open--;
             }
