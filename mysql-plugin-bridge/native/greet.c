@@ -198,6 +198,7 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     s->released_sent = released;
     s->consumed_sent = 0;
     s->takes_health = takes_health;
+    s->takes_product = takes & FRAME_WELCOME_TAKES_PRODUCT;
     s->takes_server = takes & FRAME_WELCOME_TAKES_SERVER;
     const bool again = describe_server(p, fd) && (!s->ever_up || send_connect_again(p, fd));
     const bool ok = again && repeat_calls(p, fd);

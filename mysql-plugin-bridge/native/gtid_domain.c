@@ -6,6 +6,7 @@
 #include "incoming.h"
 
 #include <dlfcn.h>
+#include <stdio.h>
 #include <sys/uio.h>
 
 static _Atomic bool is_guess; // from the settings, which may differ between servers
@@ -52,16 +53,32 @@ bool on_gtid_domain(struct incoming *f) {
     return true;
 }
 
+enum { SERVER_BODY = 6, PRODUCT_MAX = 64 };
+
+// As a str, without what a packager has added to the version. Its length; 0: the server does not say.
+static size_t put_product(uint8_t *at) {
+    const char *version = dlsym(RTLD_DEFAULT, "server_version");
+    if (!version) {
+        return 0;
+    }
+    const char *kind = strstr(version, "MariaDB") ? "MariaDB" : has_plugin() ? "MySQL" : "MySQL-wsrep";
+    const int length = snprintf((char *)at + 4, PRODUCT_MAX, "%s %.*s", kind, (int)(strspn(version, "0123456789.") % 32), version);
+    put_u32(at, (uint32_t)length);
+    return 4 + (size_t)length;
+}
+
 bool describe_server(struct provider *p, int fd) {
     const uint32_t *domain = domain_of_server();
-    uint8_t frame[FRAME_HEADER_LENGTH + 6];
-    frame_header(frame, sizeof frame, FRAME_SERVER, 0);
+    uint8_t frame[FRAME_HEADER_LENGTH + SERVER_BODY + 4 + PRODUCT_MAX];
+    size_t length = FRAME_HEADER_LENGTH + SERVER_BODY;
+    length += p->session.takes_product ? put_product(frame + length) : 0;
+    frame_header(frame, (uint32_t)length, FRAME_SERVER, 0);
     put_u16(frame + 6, FRAME_SERVER_TAKES_WANTED);
     uint8_t *body = frame + FRAME_HEADER_LENGTH;
     body[0] = (uint8_t)(p->args.proto_ver > 0 && p->args.proto_ver < 255 ? p->args.proto_ver : 4);
     put_u32(body + 1, domain ? *domain : 0);
     body[5] = domain && *domain != 0 && !atomic_load(&is_guess);
-    struct iovec iov = {.iov_base = frame, .iov_len = sizeof frame};
+    struct iovec iov = {.iov_base = frame, .iov_len = length};
     return !p->session.takes_server || session_write(&p->session, fd, &iov, 1);
 }
 

@@ -105,7 +105,8 @@ static bool is_percona(void) { return dlsym(RTLD_DEFAULT, "pxc_strict_mode") || 
 
 EXPORT int wsrep_loader(wsrep_t *w) {
     if (is_percona()) {
-        say_early("Carillon does not work with Percona XtraDB Cluster, whose interface to providers is another one: use MariaDB");
+        say_early("Carillon does not work with Percona XtraDB Cluster, whose interface to providers is another one: use "
+                  "MariaDB, or stock MySQL with the plugin libcarillon_mysql.so");
         return 1;
     }
     *w = (wsrep_t){

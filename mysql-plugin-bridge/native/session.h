@@ -48,6 +48,7 @@ struct session {
     uint64_t consumed_sent;   // under write_lock
     _Atomic int64_t wanted;   // somebody beside the sidecar waits until this is released; -1: nobody
     bool takes_health;        // under write_lock: the sidecar knows HEALTH
+    bool takes_product;       // under write_lock: SERVER may end with the server's kind and version
     bool takes_server;        // under write_lock: the sidecar knows SERVER
     struct posts posts;
     int64_t progress_at;      // under write_lock: when PROGRESS was sent

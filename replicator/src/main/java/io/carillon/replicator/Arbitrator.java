@@ -87,7 +87,7 @@ public final class Arbitrator implements GroupListener {
     private byte[] info() {
         final MemberId self = group.self();
         return new MemberInfo(new UUID(self.msb(), self.lsb()), name, "", NodeState.UNDEFINED, 0, segment, -1, 0, cursor,
-            ServerFacts.NO_SERVER, RoutingFacts.UNKNOWN).encode();
+            ServerFacts.NO_SERVER, RoutingFacts.UNKNOWN, "").encode();
     }
 
     /** The cluster as the order says. */

@@ -24,6 +24,7 @@ final class LocalMember {
     @SuppressWarnings("NullAway.Init") // before the first application attaches nobody asks
     NodeSession session;
     ServerFacts server = ServerFacts.UNKNOWN;
+    String product = "";
     /** What the application is from the next connect on; null: what it is. */
     @Nullable UUID nextSession;
     /** How often the server desynced in this membership and has not resynced. */
@@ -115,7 +116,7 @@ final class LocalMember {
         final RoutingFacts routing = new RoutingFacts(reach.endpoint(), isDraining, reach.isLost(), self == null ? -1 : self.inSyncSince(),
             self == null ? MemberId.NONE : node.state.writer());
         return new MemberInfo(session.session(), session.name(), session.incoming(), state, desyncCount, node.config.segment(),
-            node.progress.released, writeRate, node.progress.stateCursor, server, routing).encode();
+            node.progress.released, writeRate, node.progress.stateCursor, server, routing, product).encode();
     }
 
     /** What endpoints need to know of the server. */

@@ -13,6 +13,7 @@ import io.carillon.group.MemberId;
 import io.carillon.group.ViewReader;
 import io.carillon.group.ring.RingResult;
 import io.carillon.replicator.members.MemberState;
+import io.carillon.replicator.members.MemberInfo;
 import io.carillon.replicator.members.ServerFacts;
 import io.carillon.replicator.message.Control;
 import io.carillon.replicator.submission.RepeatableCalls;
@@ -149,6 +150,7 @@ public final class Replicator implements ReplicationEngine {
         }
         if (!sameSession) {
             node.local.server = ServerFacts.UNKNOWN;
+            node.local.product = "";
             node.local.reach.begin();
             node.repeatable.clear();
             ownState.forgetWishes();
@@ -247,6 +249,12 @@ public final class Replicator implements ReplicationEngine {
     @Override
     public void identify(final UUID member) {
         node.local.nextSession = member;
+    }
+
+    @Override
+    public void describeProduct(final String product) {
+        node.local.product = MemberInfo.printable(product);
+        tellOthers();
     }
 
     @Override

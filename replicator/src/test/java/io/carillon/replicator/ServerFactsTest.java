@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.carillon.group.RingMember;
 import io.carillon.replicator.members.MemberInfo;
 import io.carillon.replicator.members.ServerFacts;
+import io.carillon.wsrep.ClusterMember;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What all servers of a group must have alike. */
@@ -47,6 +49,15 @@ class ServerFactsTest {
         final ToyServer b = enters("b", "gcomm://a", new ServerFacts(4, 300, true));
         assertEquals(new ServerFacts(4, 300, true), said(b));
         assertEquals(new ServerFacts(4, 300, true), said(enters("c", "gcomm://a", new ServerFacts(4, 200, false))));
+    }
+
+    @Test
+    void allMembersKnowWhatEachServerIs() {
+        final ToyServer a = enters("a", "gcomm://", null);
+        a.replicator.describeProduct("MySQL 8.0.33\u001b[2J" + "x".repeat(100));
+        final ToyServer b = enters("b", "gcomm://a", null);
+        assertEquals(List.of("", "MySQL 8.0.33?[2J" + "x".repeat(48)),
+            b.replicator.view().members().stream().map(ClusterMember::product).sorted().toList());
     }
 
     @Test

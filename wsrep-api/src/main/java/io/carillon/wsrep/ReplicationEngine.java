@@ -84,6 +84,10 @@ public interface ReplicationEngine {
      */
     void describe(int protocol, int gtidDomain, boolean isSure);
 
+    /** The application's kind and version, for people, as {@code MySQL 8.0.33}; before it connects. */
+    default void describeProduct(final String product) {
+    }
+
     /** Sets options from text as in {@code wsrep_provider_options}. */
     void setOptions(long call, String text);
 }

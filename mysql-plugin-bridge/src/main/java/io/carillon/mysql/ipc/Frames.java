@@ -84,6 +84,8 @@ public final class Frames {
     public static final int WELCOME_TAKES_HEALTH = 1;
     /** WELCOME flag: the sidecar knows SERVER. */
     public static final int WELCOME_TAKES_SERVER = 2;
+    /** WELCOME flag: SERVER may end with the server's kind and version. */
+    public static final int WELCOME_TAKES_PRODUCT = 4;
     /** SERVER flag: the provider knows RELEASED_WANTED. */
     public static final int SERVER_TAKES_WANTED = 1;
     /** CONNECT flag: the connection broke, and the server takes itself for a member still. */

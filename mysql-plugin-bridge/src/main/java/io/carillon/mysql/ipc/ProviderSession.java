@@ -132,7 +132,7 @@ public final class ProviderSession {
     /** WELCOME comes before every event that attaching caused, so it does not go through {@link #out}. */
     private void welcome(final WsrepStatus status, final String message, final String options, final String version) {
         final FrameWriter first = new FrameWriter(channel, flush -> () -> { });
-        first.begin(Frames.WELCOME, Frames.WELCOME_TAKES_HEALTH | Frames.WELCOME_TAKES_SERVER, 0)
+        first.begin(Frames.WELCOME, Frames.WELCOME_TAKES_HEALTH | Frames.WELCOME_TAKES_SERVER | Frames.WELCOME_TAKES_PRODUCT, 0)
             .i32(status.code()).str(message).str(options).str(version).end();
         first.flush();
     }
@@ -203,9 +203,11 @@ public final class ProviderSession {
         final int protocol = frame.u8();
         final int gtidDomain = frame.i32();
         final boolean isSure = frame.u8() != 0;
+        final String product = frame.remaining() > 0 ? frame.str() : "";
         frame.end();
         feed.takeGtidDomain();
         takesWanted = (frame.flags() & Frames.SERVER_TAKES_WANTED) != 0;
+        engine.describeProduct(product);
         engine.describe(protocol, gtidDomain, isSure);
     }
 

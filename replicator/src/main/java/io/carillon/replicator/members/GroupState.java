@@ -286,7 +286,7 @@ public final class GroupState implements TransferMembers {
         for (final MemberState member : members) {
             seen.add(new ClusterMember(member.id.toString(), member.session(), member.name(), member.incoming(), member.segment(),
                 member.weight, member.state, member.comment(), member.id.equals(self), member.endpoint,
-                member.isDraining, member.isLost));
+                member.isDraining, member.isLost, member.info.product()));
         }
         return new ClusterView(history, view == null ? -1 : view.number(), isPrimary, seen,
             isPrimary && !writer.equals(MemberId.NONE) ? writer.toString() : "");

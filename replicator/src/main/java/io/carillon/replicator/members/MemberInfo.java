@@ -8,7 +8,7 @@ import io.carillon.group.TwoPartInfo;
 import io.carillon.replicator.message.FlatReader;
 import io.carillon.replicator.message.FlatWriter;
 import io.carillon.wsrep.NodeState;
-import java.util.Arrays;
+import java.io.ByteArrayOutputStream;
 import java.util.UUID;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -26,17 +26,25 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param asOf index of the order up to which it had heard when it said so.
  * @param server what its server can.
  * @param routing what endpoints go by.
+ * @param product its server's kind and version, for people; empty: it does not say.
  */
 public record MemberInfo(UUID session, String name, String incoming, NodeState state, int desyncCount, int segment, long released,
-    int writeRate, long asOf, ServerFacts server, RoutingFacts routing) {
+    int writeRate, long asOf, ServerFacts server, RoutingFacts routing, String product) {
     private static final int VERSION = 2;
     private static final int NAME_MAX = 256;
     private static final int INCOMING_MAX = 1024;
+    private static final int PRODUCT_MAX = 64;
 
     /** A member that says nothing of its server. */
     public MemberInfo(final UUID session, final String name, final String incoming, final NodeState state, final int desyncCount,
         final int segment, final long released, final int writeRate, final long asOf) {
-        this(session, name, incoming, state, desyncCount, segment, released, writeRate, asOf, ServerFacts.UNKNOWN, RoutingFacts.UNKNOWN);
+        this(session, name, incoming, state, desyncCount, segment, released, writeRate, asOf, ServerFacts.UNKNOWN, RoutingFacts.UNKNOWN,
+            "");
+    }
+
+    /** As much of {@code product} as a view carries and a terminal may be given. */
+    public static String printable(final String product) {
+        return product.substring(0, Math.min(product.length(), PRODUCT_MAX)).replaceAll("[^ -~]", "?");
     }
 
     /** The bytes that ride in a view. */
@@ -47,14 +55,19 @@ public record MemberInfo(UUID session, String name, String incoming, NodeState s
     }
 
     private byte[] later() {
-        if (routing.equals(RoutingFacts.UNKNOWN)) {
+        if (routing.equals(RoutingFacts.UNKNOWN) && product.isEmpty()) {
             return server.equals(ServerFacts.UNKNOWN) ? new byte[0] : server.encode();
         }
-        final byte[] first = server.encode();
-        final byte[] second = routing.encode();
-        final byte[] both = Arrays.copyOf(first, first.length + second.length);
-        System.arraycopy(second, 0, both, first.length, second.length);
-        return both;
+        final ByteArrayOutputStream all = new ByteArrayOutputStream();
+        all.writeBytes(server.encode());
+        all.writeBytes(routing.encode());
+        all.writeBytes(product.isEmpty() ? new byte[0] : new FlatWriter().str(product).copy());
+        return all.toByteArray();
+    }
+
+    private static String productOf(final byte[] later, final int offset) {
+        return later.length <= offset ? ""
+            : printable(new FlatReader().wrap(new UnsafeBuffer(later), offset, later.length - offset).str(PRODUCT_MAX));
     }
 
     /** Reads a member's bytes; a member that says nothing readable counts as one without a server. */
@@ -76,11 +89,12 @@ public record MemberInfo(UUID session, String name, String incoming, NodeState s
             final long asOf = in.i64();
             in.end();
             final byte[] later = TwoPartInfo.second(member.info());
+            final RoutingFacts routing = later.length <= ServerFacts.LENGTH ? RoutingFacts.UNKNOWN
+                : RoutingFacts.of(later, ServerFacts.LENGTH);
             final boolean known = state <= NodeState.ERROR.code() && desyncCount >= 0 && writeRate >= 0;
             return known
                 ? new MemberInfo(session, name, incoming, NodeState.of(state), desyncCount, segment, released, writeRate, asOf,
-                    ServerFacts.of(later), later.length <= ServerFacts.LENGTH ? RoutingFacts.UNKNOWN
-                        : RoutingFacts.of(later, ServerFacts.LENGTH))
+                    ServerFacts.of(later), routing, productOf(later, ServerFacts.LENGTH + routing.encode().length))
                 : unknown(member);
         } catch (final FlatReader.Malformed e) {
             return unknown(member);

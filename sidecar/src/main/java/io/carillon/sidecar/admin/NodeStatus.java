@@ -38,8 +38,9 @@ record NodeStatus(String node, String version, long pid, long serverPid, String 
      * @param endpoint where other members' endpoints reach its server; empty: they do not.
      * @param draining whether endpoints send its clients to other servers.
      * @param clients of endpoints at its server, said while it drains; else -1.
+     * @param server its kind and version; empty: it does not say.
      */
     record MemberStatus(String name, String id, String session, String incoming, int weight, String state, boolean self, String endpoint,
-        boolean draining, int clients) {
+        boolean draining, int clients, String server) {
     }
 }

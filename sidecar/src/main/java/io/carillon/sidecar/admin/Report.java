@@ -133,7 +133,7 @@ public abstract class Report {
         final List<NodeStatus.MemberStatus> all = new ArrayList<>();
         for (final ClusterMember one : cluster.members()) {
             all.add(new NodeStatus.MemberStatus(one.name(), one.id(), one.session().toString(), one.incoming(), one.weight(),
-                one.comment(), one.isSelf(), one.endpoint(), one.isDraining(), clients(one.id())));
+                one.comment(), one.isSelf(), one.endpoint(), one.isDraining(), clients(one.id()), one.product()));
         }
         return all;
     }

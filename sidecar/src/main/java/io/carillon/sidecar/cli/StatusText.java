@@ -32,9 +32,9 @@ public final class StatusText {
         out.append("members\n");
         for (final JsonNode member : status.path("members")) {
             out.append("  ").append(member.path("self").asBoolean() ? "* " : "  ")
-                .append(String.format("%-16s %-8s weight %-3s %-22s %s%s%n", text(member, "name"), text(member, "state"),
+                .append(String.format("%-16s %-8s weight %-3s %-22s %s%s%s%n", text(member, "name"), text(member, "state"),
                     text(member, "weight"),
-                    text(member, "incoming"), text(member, "id"), role(status, member)));
+                    text(member, "incoming"), text(member, "id"), server(member), role(status, member)));
         }
         values(out, "positions", status.path("positions"));
         values(out, "queues", status.path("queues"));
@@ -44,6 +44,11 @@ public final class StatusText {
     }
 
     /** What endpoints make of a member. */
+    private static String server(final JsonNode member) {
+        final String server = member.path("server").asText("");
+        return server.isEmpty() ? "" : "  " + server;
+    }
+
     private static String role(final JsonNode status, final JsonNode member) {
         final int clients = member.path("clients").asInt(-1);
         final String drains = !member.path("draining").asBoolean() ? ""
