@@ -3,9 +3,8 @@
 """Stock MySQL servers on loopback, each started by a plain mysqld with a my.cnf, and groups of them with Carillon's plugin."""
 import os
 import shutil
-import signal
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
@@ -22,7 +21,7 @@ NOT_FETCHED = 3
 # Small, so that several servers fit beside each other. Commits survive a killed server, not a loss of power.
 SMALL = {'innodb_buffer_pool_size': '128M', 'innodb_redo_log_capacity': '128M', 'innodb_flush_log_at_trx_commit': 2, 'sync_binlog': 0,
          'innodb_doublewrite': 'OFF', 'innodb_use_native_aio': 'OFF', 'mysqlx': 'OFF', 'skip_name_resolve': 'ON', 'max_connections': 300,
-         'local_infile': 'ON'}
+         'local_infile': 'ON', 'character_set_server': 'utf8mb4', 'collation_server': 'utf8mb4_0900_ai_ci'}
 
 Settings = dict[str, object]
 
@@ -86,9 +85,10 @@ class Servers(Cluster):
         shutil.chown(place, 'mysql', 'mysql')
         if not (place / 'data/mysql').exists():
             copy_empty_data(place / 'data')
+        own = self.own.get(node, {})
         settings = {'user': 'mysql', 'datadir': place / 'data', 'socket': self.socket(node), 'pid_file': place / 'pid',
                     'log_error': self.log_file(node), 'port': self.base + node, 'bind_address': '127.0.0.1', 'server_id': node,
-                    'plugin_dir': PLACE / 'plugins', **SMALL, **self.replication(node), **self.common, **self.own.get(node, {})}
+                    'plugin_dir': PLACE / 'plugins', **SMALL, **self.replication(node), **self.common, **own}
         (place / 'my.cnf').write_text('[mysqld]\n' + ''.join(f'{name} = "{value}"\n' for name, value in settings.items()), encoding='utf-8')
         with open(place / 'out.log', 'ab') as out:
             self.started[node] = subprocess.Popen([HOME / 'bin/mysqld', f'--defaults-file={place}/my.cnf', *options],
@@ -97,14 +97,14 @@ class Servers(Cluster):
     def is_up(self, node: int) -> bool:
         return bool(self.sql(node, 'select 1'))
 
-    def await_up(self, node: int, seconds: int = 180) -> None:
-        def is_up() -> bool:
+    def await_up(self, node: int, is_up: Callable[[], bool] | None = None) -> None:
+        def answers() -> bool:
             if self.started[node].poll() is not None:
                 raise Failure(f'{self.label}: n{node} has ended:\n{self.log_since(node, 0)[-1500:]}')
             with suppress(pymysql.OperationalError):  # it starts, or restarts with a snapshot
-                return self.is_up(node)
+                return is_up() if is_up else self.is_up(node)
             return False
-        until(is_up, f'{self.label}: n{node} is up, see {self.log_file(node)}', seconds, 0.1)
+        until(answers, f'{self.label}: n{node} is up, see {self.log_file(node)}', 180, 0.1)
 
     def start(self, node: int, *options: str) -> None:
         self.launch(node, *options)
@@ -135,17 +135,6 @@ class Servers(Cluster):
         """The sidecar, where there is one."""
         found = subprocess.run(['pgrep', '-P', str(self.started[node].pid)], stdout=subprocess.PIPE, text=True, check=False)
         return [int(pid) for pid in found.stdout.split()]
-
-    def processes(self) -> list[int]:
-        return [pid for node, server in self.started.items() if server.poll() is None for pid in (server.pid, *self.children(node))]
-
-    def freeze(self) -> None:
-        for pid in self.processes():
-            os.kill(pid, signal.SIGSTOP)
-
-    def thaw(self) -> None:
-        for pid in self.processes():
-            os.kill(pid, signal.SIGCONT)
 
     def drained(self, node: int) -> None:
         """A server by itself has all that it was given."""
@@ -192,6 +181,7 @@ class Group(Servers):
             self.await_up(node)
 
     def drained(self, node: int) -> None:
+        until(lambda: 'behind' not in self.status(node, 'wsrep_local_state_comment'), f'{self.label}: n{node} has caught up', 60)
         self.sql(node, 'set session wsrep_sync_wait = 1', 'select count(*) from mysql.plugin')
 
     def snapshots(self, node: int) -> int:
