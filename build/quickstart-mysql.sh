@@ -1,0 +1,94 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=bash disable=SC2034,SC2154 # ./quickstart has the variables, and uses these
+#
+# What ./quickstart --mysql does otherwise than with MariaDB.
+dir=${QUICKSTART_DIR:-/var/tmp/carillon-quickstart-mysql}
+base=${QUICKSTART_PORT:-23400}
+packages=(gcc libc6-dev make libxxhash-dev maven openssl)
+[ -z "${PROVIDER:-}" ] || die "stock MySQL loads no other provider: leave out PROVIDER or --mysql"
+
+has_endpoints() { false; }
+sql() { "$dir/mysql/bin/mysql" --no-defaults -uroot -S "$dir/n$1/mysqld.sock" -N -B -e "$2"; }
+shown() { sql "$1" "show status like '$2'" 2>/dev/null | cut -f2; }
+state_of() { [ "$(shown "$1" wsrep_ready)" != ON ] || shown "$1" wsrep_local_state_comment; }
+
+write_config() {
+    local d=$dir/n$1 tls=$dir/tls group options
+    group=$(group_port "$1")
+    options="base_port=$group;gmcast.listen_addr=tcp://127.0.0.1:$group;carillon.http=127.0.0.1:$(health_port "$1")"
+    options+=";socket.ssl=yes;socket.ssl_cert=$tls/n$1/cert.pem;socket.ssl_key=$tls/n$1/key.pem;socket.ssl_ca=$tls/ca.pem"
+    cat >"$d/my.cnf" <<END
+# Node $1 of ./quickstart --mysql.
+[mysqld]
+user                      = mysql
+datadir                   = $d/data
+socket                    = $d/mysqld.sock
+pid_file                  = $d/mysqld.pid
+log_error                 = $d/error.log
+bind_address              = 127.0.0.1
+port                      = $(sql_port "$1")
+skip_name_resolve         = ON
+mysqlx                    = OFF
+
+# These five lines, with your own addresses, make a cluster of your own servers.
+plugin_load_add           = "libcarillon_mysql.so;mysql_clone.so"
+wsrep                     = FORCE_PLUS_PERMANENT
+wsrep_cluster_address     = gcomm://$(group_members)
+gtid_mode                 = ON
+enforce_gtid_consistency  = ON
+
+# Ports for three nodes on one machine, and TLS between them.
+wsrep_cluster_name        = quickstart
+wsrep_node_name           = n$1
+wsrep_node_address        = 127.0.0.1:$group
+wsrep_sst_receive_address = 127.0.0.1:$((group + 5))
+wsrep_provider_options    = "$options"
+END
+}
+
+prepare_node() {
+    local d=$dir/n$1
+    build/fetch-mysql "$dir/mysql" || exit 1
+    ln -sf "$dir/dist/lib/libcarillon_mysql.so" "$dir/mysql/lib/plugin/"
+    install -d -o mysql -g mysql -m 700 "$d" || die "cannot make $d" # root has no password, so nobody else may reach the socket
+    write_config "$1"
+    [ -d "$d/data/mysql" ] && return
+    "$dir/mysql/bin/mysqld" --no-defaults --initialize-insecure --user=mysql --datadir="$d/data" >"$d/install.log" 2>&1 \
+        || die "mysqld --initialize failed, see $d/install.log"
+}
+
+start_node() { # start_node N [--wsrep-new-cluster]
+    touch "$dir/n$1/started"
+    install -o mysql -m 640 /dev/null "$dir/n$1/out.log"
+    setsid "$dir/mysql/bin/mysqld" --defaults-file="$dir/n$1/my.cnf" "${@:2}" </dev/null >>"$dir/n$1/out.log" 2>&1 &
+    echo $! >"$dir/n$1/starting.pid"
+}
+
+status() {
+    for i in "${nodes[@]}"; do
+        if pid_of "$i" >/dev/null; then
+            echo "n$i pid $(pid_of "$i"), port $(sql_port "$i"): $(sql "$i" "show status where variable_name in
+                ('wsrep_cluster_size', 'wsrep_cluster_status', 'wsrep_local_state_comment', 'wsrep_last_committed')" 2>&1 | tr '\t\n' '= ')"
+        else
+            echo "n$i is not running"
+        fi
+    done
+}
+
+explain() {
+    cat <<END
+
+    Connect    $dir/mysql/bin/mysql -h 127.0.0.1 -P $(sql_port 1) -u demo -p quickstart
+               (ports $(sql_port 1) to $(sql_port 3); password: $dir/demo.password)
+    Servers    $dir/mysql/bin/mysql -S $dir/n1/mysqld.sock    (as root; n2, n3 likewise)
+    Look       $dir/dist/bin/carillon status --dir $dir/n1/data.carillon
+               ./quickstart --mysql status, and each node's $dir/n1/error.log and my.cnf
+    Stop       ./quickstart --mysql stop       (./quickstart --mysql starts them again; ./quickstart --mysql wipe removes all of it)
+END
+}
+
+if [ "${1:-up}" = up ] && [ "$(id -u)" = 0 ] && ! id mysql >/dev/null 2>&1; then
+    say "Adding the system user mysql, as whom the servers run"
+    useradd --system --user-group --no-create-home --shell /bin/false mysql || die "cannot add the user mysql"
+fi
