@@ -234,10 +234,10 @@ int main(void) {
     all_at_once();
     without_a_majority();
     const int64_t last = ordered();
-    cluster_stop(&sidecar);
     for (int64_t seqno = 101; seqno <= last; seqno++) {
-        CHECK(executed_by(seqno)); // each seqno is a GTID
+        AWAIT(executed_by(seqno)); // each seqno is a GTID
     }
+    cluster_stop(&sidecar);
     CHECK(!executed_by(last + 1));
     puts("threads: ok");
     return 0;

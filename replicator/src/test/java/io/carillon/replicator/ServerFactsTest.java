@@ -56,6 +56,7 @@ class ServerFactsTest {
         final ToyServer a = enters("a", "gcomm://", null);
         a.replicator.describeProduct("MySQL 8.0.33\u001b[2J" + "x".repeat(100));
         final ToyServer b = enters("b", "gcomm://a", null);
+        b.replicator.onPassEnd();
         assertEquals(List.of("", "MySQL 8.0.33?[2J" + "x".repeat(48)),
             b.replicator.view().members().stream().map(ClusterMember::product).sorted().toList());
     }
