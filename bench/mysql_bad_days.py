@@ -6,6 +6,7 @@ import shutil
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
+from pathlib import Path
 
 from mysql_clients import DEADLOCK, NOT_READY, Writers, error_of, fresh
 from mysql_rig import Group, Servers, initialize
@@ -144,5 +145,19 @@ def diverged(group: Group) -> str:
     group.stop(3)
     group.start(3)
     group.require_equal('g')
+    group.require_same_gtids()
+    return ''
+
+
+def failed_flush(group: Group) -> str:
+    """A node that cannot carry out another one's FLUSH stays a node."""
+    position, log = group.log_position(3), Path(group.log_file(3))
+    log.chmod(0o440)
+    try:
+        group.sql(1, 'flush error logs')
+        group.drained(3)
+    finally:
+        log.chmod(0o640)
+    require('is left out' in group.log_since(3, position), 'the statement has not failed')
     group.require_same_gtids()
     return ''

@@ -69,6 +69,8 @@ insert into child values (4, 'none');
 create table early (id int primary key, foreign key (id) references late (id));
 create table late (id int primary key);
 set foreign_key_checks = 1;
+/*!80400 set restrict_fk_on_non_standard_key = 0 */;
+create table loose (id int primary key, v int, key (v), w int, foreign key (w) references loose (v));
 
 create view v as select id, monthname(made) as month from copy;
 alter view v as select id from copy;

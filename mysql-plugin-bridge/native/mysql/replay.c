@@ -149,6 +149,16 @@ static bool run_trusted(struct replayer *replayer, struct sql *sql, const struct
     return ok;
 }
 
+// It changes no data, so this server is as good a node without it.
+static bool may_be_left_out(struct sql *sql, const struct query *query) {
+    const struct statement statement = {(const char *)query->text.at, query->text.length, query->sql_mode, server.version};
+    const bool may = sql->session && sql->error != ER_SESSION_WAS_KILLED && statement_kind(&statement) == STATEMENT_MAINTENANCE;
+    if (may) {
+        server_log(WSREP_LOG_WARN, "Another node's FLUSH, ANALYZE or OPTIMIZE has failed here, and is left out: %s", sql->message);
+    }
+    return may;
+}
+
 // CREATE TABLE ... SELECT comes as a statement that ends with START TRANSACTION, and its rows.
 static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes event, struct bytes rows, int64_t seqno) {
     struct query query;
@@ -161,7 +171,11 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
     }
     if (!run_definition(replayer, sql, &query, seqno) &&
         (sql->error != ER_BINLOG_UNSAFE_ROUTINE || !run_trusted(replayer, sql, &query, seqno))) {
-        return false;
+        if (!may_be_left_out(sql, &query)) {
+            return false;
+        }
+        replay_undo(replayer, sql);
+        return replay(replayer, sql, (struct bytes){0}, seqno);
     }
     static const char opens[] = " START TRANSACTION";
     const size_t length = sizeof opens - 1;

@@ -124,7 +124,8 @@ bool sql_reset(struct sql *sql) {
         "transaction_isolation = 'READ-COMMITTED', transaction_read_only = 0, max_execution_time = 0, sql_select_limit = 1 << 62, "
         "sql_big_selects = 1, lock_wait_timeout = 31536000, innodb_lock_wait_timeout = 31536000, innodb_strict_mode = 0, "
         "foreign_key_checks = 1, unique_checks = 1, default_storage_engine = InnoDB"
-        "/*!80030 , sql_generate_invisible_primary_key = 0, show_gipk_in_create_table_and_information_schema = 1 */";
+        "/*!80030 , sql_generate_invisible_primary_key = 0, show_gipk_in_create_table_and_information_schema = 1 */"
+        "/*!80400 , restrict_fk_on_non_standard_key = 0 */";
     sql_act_as(sql, NULL, NULL);
     return !sql->session || execute(sql, settings, sizeof settings - 1, NULL, NULL);
 }
