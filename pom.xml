@@ -49,6 +49,7 @@
     <zero-allocation-hashing.version>0.27ea1</zero-allocation-hashing.version>
     <!-- Agrona reads jdk.internal.misc.Unsafe; Netty loads native code. -->
     <jvm.opens>--add-opens java.base/jdk.internal.misc=ALL-UNNAMED --enable-native-access=ALL-UNNAMED</jvm.opens>
+    <test.jvm/>
   </properties>
 
   <dependencyManagement>
@@ -107,8 +108,8 @@
           <configuration>
             <release>${java.release}</release>
             <parameters>true</parameters>
-            <!-- The compiler, like Maven (.mvn/jvm.config), ends before optimised code would pay. -->
-            <fork>true</fork>
+            <!-- The compiler, like Maven (.mvn/jvm.config), ends before optimised code would pay. It has a process of its own, and
+                 these two options, only where Maven runs on another JDK. -->
             <compilerArgs>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
@@ -122,7 +123,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${jvm.opens} -XX:+UseSerialGC</argLine>
+            <argLine>${jvm.opens} -XX:+UseSerialGC ${test.jvm}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
