@@ -28,6 +28,7 @@ public final class Certifier implements AutoCloseable {
     private final CertifierConfig config;
     private final KeyIndex index;
     private final OriginIds origins = new OriginIds();
+    private final KeySchemes schemes = new KeySchemes();
     private final KeyProbe probe = new KeyProbe();
     private final LargeKeySet large;
     private final VerdictWindow verdicts;
@@ -63,6 +64,7 @@ public final class Certifier implements AutoCloseable {
         Check.that(seqno >= 0, "reset to no seqno", seqno, 0);
         index.reset(seqno);
         origins.clear();
+        schemes.clear();
         verdicts.reset(seqno);
         position = seqno;
         lastUnsafe = seqno;
@@ -215,6 +217,7 @@ public final class Certifier implements AutoCloseable {
         } else {
             index.test(keys, probe);
         }
+        schemes.test(writeSet.flags(), index.floor(), probe);
     }
 
     private void pass(final long seqno, final int origin, final WriteSetFlyweight writeSet, final KeySource keys, final int tables,
@@ -229,6 +232,7 @@ public final class Certifier implements AutoCloseable {
         } else {
             index.put(keys, writeSet.keyCount(), reference);
         }
+        schemes.put(flags, reference);
         verdict.reason = Verdict.Reason.PASSED;
         verdict.dependsOn = dependsOn(seqno, flags, writeSet);
         if ((flags & WriteSetFlags.PA_UNSAFE) != 0) {

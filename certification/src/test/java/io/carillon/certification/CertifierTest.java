@@ -47,6 +47,19 @@ final class CertifierTest {
         assertTrue(certify(4, A, WriteSetFlags.UNSHIELDED, 2, EXCLUSIVE).commits(), "all were seen");
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 131072", "131072, 0", "0, 262144", "262144, 0", "131072, 262144", "262144, 131072"})
+    void keysOfTwoSchemesConflictUnlessSeenOrOwn(final int before, final int after) {
+        assertTrue(TestWriteSet.of(B, before, 0, Map.of(1L, EXCLUSIVE)).preload(certifier, 1, true).commits());
+        assertTrue(TestWriteSet.of(A, before, 0, Map.of(2L, EXCLUSIVE)).certify(certifier, 2).commits());
+        assertEquals(2, certify(3, B, after, 1, EXCLUSIVE).conflictSeqno);
+        assertEquals(1, certify(4, A, after, 0, EXCLUSIVE).conflictSeqno, "behind its own");
+        final Verdict own = certify(5, A, after, 1, EXCLUSIVE);
+        assertTrue(own.commits());
+        assertEquals(2, own.dependsOn);
+        assertTrue(TestWriteSet.of(B, after, 2, Map.of(3L, EXCLUSIVE)).certify(certifier, 6).commits(), "all were seen");
+    }
+
     /** Rows and columns of the reference's table. */
     @ParameterizedTest
     @CsvSource({

@@ -20,6 +20,10 @@ public final class WriteSetFlags {
      * own write sets count as well.
      */
     public static final int UNSHIELDED = 1 << 16;
+    /** Not of the API: the keys are those of the plugin for stock MySQL. Without this and the next flag they are the server's own. */
+    public static final int PLUGIN_KEYS = 1 << 17;
+    /** Not of the API: the keys are those on which MySQL and MariaDB agree. */
+    public static final int MIXED_KEYS = 1 << 18;
 
     private WriteSetFlags() {
     }
