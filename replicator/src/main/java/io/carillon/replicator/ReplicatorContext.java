@@ -156,8 +156,9 @@ public final class ReplicatorContext {
         while (ownIndex >= 0 && !members.get(ownIndex).id().equals(local.session.session())) {
             ownIndex--;
         }
-        final int protocol = ServerFacts.protocolOf(view.members().stream().map(MemberInfo::of).toList());
-        return new View(stateId, view.primary() ? view.number() : -1, status, ownIndex, protocol, members);
+        final List<MemberInfo> infos = view.members().stream().map(MemberInfo::of).toList();
+        return new View(stateId, view.primary() ? view.number() : -1, status, ownIndex, ServerFacts.protocolOf(infos), members,
+            MemberInfo.areMixed(infos));
     }
 
     /** Answers {@code call}, if somebody waits for it. */

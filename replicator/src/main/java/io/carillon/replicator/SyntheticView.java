@@ -47,7 +47,7 @@ final class SyntheticView {
         final Member self = new Member(standIn, node.local.session.name(), node.local.session.incoming());
         add(self);
         final List<Member> all = List.copyOf(members.values());
-        return new View(position, next.number(), View.Status.PRIMARY, all.indexOf(self), shown.protocol(), all);
+        return new View(position, next.number(), View.Status.PRIMARY, all.indexOf(self), shown.protocol(), all, shown.isMixed());
     }
 
     private void add(final Member member) {

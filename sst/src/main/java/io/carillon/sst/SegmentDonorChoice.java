@@ -12,7 +12,7 @@ import java.util.List;
  * Donor choice by Galera's rules: the names of {@code wsrep_sst_donor} first, in their order; then, unless the list
  * says that nobody else will do, whoever is synced: of the joiner's segment before others.
  *
- * <p>A list that does not end with a comma allows nobody else. Only a synced member is taken, named or not; the
+ * <p>A list that does not end with a comma allows nobody else. Only a synced member of the joiner's kind is taken, named or not; the
  * joiner asks again later. Among several, whose clients write least: the others' writes wait while a donor blocks its own. Ties go to the
  * member that has released most, then to the greatest id: the lowest id is whom the ring prefers for its own work.
  */
@@ -34,8 +34,16 @@ public final class SegmentDonorChoice implements DonorChoice {
     @Override
     public boolean isHopeless(final List<? extends TransferMember> members, final MemberId joiner, final String donors) {
         final List<String> names = names(donors);
-        return !isAnybodyAllowed(names, donors)
-            && members.stream().noneMatch(member -> !member.id().equals(joiner) && member.hasServer() && names.contains(member.name()));
+        final TransferMember asks = find(members, joiner);
+        final List<? extends TransferMember> others = members.stream()
+            .filter(member -> !member.id().equals(joiner) && member.hasServer()).toList();
+        final boolean isAnybodyAllowed = isAnybodyAllowed(names, donors);
+        return !(isAnybodyAllowed && others.isEmpty())
+            && others.stream().noneMatch(member -> isOfKind(member, asks) && (isAnybodyAllowed || names.contains(member.name())));
+    }
+
+    private static boolean isOfKind(final TransferMember member, final TransferMember asks) {
+        return asks == null || member.isStockMySql() == asks.isStockMySql();
     }
 
     private static boolean isAnybodyAllowed(final List<String> names, final String donors) {
@@ -56,7 +64,7 @@ public final class SegmentDonorChoice implements DonorChoice {
     final String name) {
         TransferMember best = null;
         for (final TransferMember member : members) {
-            final boolean isFit = !member.id().equals(joiner) && member.state() == NodeState.SYNCED
+            final boolean isFit = !member.id().equals(joiner) && member.state() == NodeState.SYNCED && isOfKind(member, asks)
                 && (name == null || member.name().equals(name));
             if (isFit && (best == null || isBetter(member, best, asks == null ? 0 : asks.segment()))) {
                 best = member;

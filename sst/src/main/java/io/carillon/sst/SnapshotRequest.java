@@ -196,6 +196,10 @@ public final class SnapshotRequest {
 
     /** As Galera says it, whose operators look for these words. */
     private String nobodyNamed() {
+        if (node.members().isHopeless(node.self(), "")) {
+            return "State transfer request failed unrecoverably: 113 (No route to host). This server needs a snapshot, and no member is of"
+                + " its kind. It is ready for carillon-copy, which brings the data. Keep its state directory, and see migrate-mysql.md";
+        }
         final String others = node.members().members().stream().filter(other -> !other.id().equals(node.self())).map(TransferMember::name)
             .collect(Collectors.joining(", "));
         return "State transfer request failed unrecoverably: 113 (No route to host). It is impossible to select State Transfer donor from '"

@@ -30,6 +30,8 @@ public final class StateTransfer {
     private final Donation donation;
     private final IncrementalTransfer missed;
     private RingView joinView;
+    /** Not null: the position of an application that needs a snapshot, and is asked for it when the verdicts are here. */
+    private Gtid lacking;
     private Gtid target = Gtid.UNDEFINED;
     private boolean connectedShown;
     private boolean fed;
@@ -134,6 +136,7 @@ public final class StateTransfer {
     /** The first primary view with this node is stable; {@code position} is the application's. */
     public void entered(final RingView view, final boolean founded, final Gtid position) {
         joinView = view;
+        lacking = null;
         final boolean sameHistory = position.isDefined() && position.uuid().equals(view.group()) && position.seqno() < view.seqno();
         if (founded && !position.uuid().equals(view.group())) {
             startFromLog(new Gtid(view.group(), view.seqno() - 1));
@@ -180,6 +183,12 @@ public final class StateTransfer {
 
     private void needSnapshot(final Gtid position) {
         missed.end();
+        if (!verdicts.isAnswered() && node.members().isHopeless(node.self(), "")) {
+            lacking = position;
+            node.enter(NodePhase.AWAIT_VERDICTS, "no member is of this server's kind, and data that is copied will need the verdicts");
+            verdicts.ask();
+            return;
+        }
         LOG.info("State transfer required: group state {}:{}, local state {}", joinView.group(), joinView.seqno(), position);
         target = Gtid.UNDEFINED;
         if (!connectedShown) {
@@ -302,7 +311,17 @@ public final class StateTransfer {
 
     /** Verdicts for this node. */
     public void verdictsCame(final TransferMessage.Verdicts answer) {
-        if (verdicts.answered(answer) && isIn(NodePhase.AWAIT_VERDICTS)) {
+        if (!verdicts.answered(answer)) {
+            return;
+        }
+        if (isIn(NodePhase.AWAIT_SNAPSHOT)) {
+            verdicts.keepAnswer();
+        } else if (isIn(NodePhase.AWAIT_VERDICTS) && lacking != null) {
+            final Gtid position = lacking;
+            lacking = null;
+            verdicts.keepAnswer();
+            needSnapshot(position);
+        } else if (isIn(NodePhase.AWAIT_VERDICTS)) {
             proceed();
         }
     }

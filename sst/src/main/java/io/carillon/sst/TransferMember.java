@@ -24,6 +24,11 @@ public interface TransferMember {
     /** Tells whether it is more than an arbitrator. */
     boolean hasServer();
 
+    /** Tells whether its server is stock MySQL. Such a one gives snapshots to its like only, and takes them from these. */
+    default boolean isStockMySql() {
+        return false;
+    }
+
     /** Tells whether it has the group's data, perhaps behind. */
     boolean hasData();
 

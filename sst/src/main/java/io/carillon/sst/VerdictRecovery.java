@@ -96,6 +96,21 @@ public final class VerdictRecovery {
         return true;
     }
 
+    /**
+     * Keeps the answer for the next process. Some snapshots come only with a restart of the server, and by then the group's verdicts may
+     * not reach back to theirs.
+     */
+    void keepAnswer() {
+        final long epoch = remote == null ? -1 : epochAt(node.log(), remote.position());
+        if (file != null && epoch >= 0) {
+            file.store(remote, epoch);
+        }
+    }
+
+    boolean isAnswered() {
+        return remote != null;
+    }
+
     /** Tells whether what follows {@code seqno} can be certified now. A log that begins with a group's history needs nothing for it. */
     public boolean suffice(final long seqno) {
         return continues(seqno) || usable(remote, seqno) || usable(own(), seqno) || node.log().epochAt(node.log().baseIndex()) == 0;

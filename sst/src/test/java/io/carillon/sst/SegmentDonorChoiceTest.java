@@ -20,6 +20,10 @@ class SegmentDonorChoiceTest {
 
     private record Candidate(MemberId id, UUID session, String name, int segment, NodeState state, boolean hasServer, boolean hasData,
         int desyncCount, long released, int writeRate, long asOf) implements TransferMember {
+        @Override
+        public boolean isStockMySql() {
+            return name.startsWith("mysql");
+        }
     }
 
     private final SegmentDonorChoice choice = new SegmentDonorChoice();
@@ -49,6 +53,16 @@ class SegmentDonorChoiceTest {
         final Candidate b = member(2, "b", NodeState.SYNCED, 0, 5);
         assertEquals("b", choose("b,a", a, b, joiner(0)));
         assertEquals("a", choose("nobody,a", a, b, joiner(0)));
+    }
+
+    @Test
+    void aDonorIsOfTheJoinersKind() {
+        final Candidate mysql = member(1, "mysql", NodeState.SYNCED, 0, 9);
+        final Candidate mariadb = member(2, "mariadb", NodeState.SYNCED, 0, 9);
+        assertEquals("mariadb", choose("mysql,", mysql, mariadb, joiner(0)));
+        assertEquals("mysql", choose("", mysql, mariadb, member(9, "mysql-joiner", NodeState.JOINER, 0, -1)));
+        assertEquals(List.of(true, false), List.of(choice.isHopeless(List.of(mysql, joiner(0)), JOINER, ""),
+            choice.isHopeless(List.of(mysql, mariadb, joiner(0)), JOINER, "")));
     }
 
     @Test

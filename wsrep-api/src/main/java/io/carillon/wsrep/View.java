@@ -14,8 +14,9 @@ import java.util.List;
  * @param ownIndex this node's place in {@code members}, -1 if it is not there.
  * @param protocol replication protocol version.
  * @param members sorted by id, which grows with the time when the server started.
+ * @param isMixed whether it has both stock MySQL and other servers.
  */
-public record View(Gtid stateId, long number, Status status, int ownIndex, int protocol, List<Member> members) {
+public record View(Gtid stateId, long number, Status status, int ownIndex, int protocol, List<Member> members, boolean isMixed) {
     /** Codes are those of the wsrep API. */
     public enum Status {
         PRIMARY, NON_PRIMARY, DISCONNECTED
@@ -23,5 +24,11 @@ public record View(Gtid stateId, long number, Status status, int ownIndex, int p
 
     public View {
         members = List.copyOf(members);
+    }
+
+    /** A view whose servers are of one kind. */
+    public View(final Gtid stateId, final long number, final Status status, final int ownIndex, final int protocol,
+        final List<Member> members) {
+        this(stateId, number, status, ownIndex, protocol, members, false);
     }
 }

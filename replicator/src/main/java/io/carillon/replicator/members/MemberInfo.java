@@ -9,6 +9,7 @@ import io.carillon.replicator.message.FlatReader;
 import io.carillon.replicator.message.FlatWriter;
 import io.carillon.wsrep.NodeState;
 import java.io.ByteArrayOutputStream;
+import java.util.List;
 import java.util.UUID;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -26,7 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param asOf index of the order up to which it had heard when it said so.
  * @param server what its server can.
  * @param routing what endpoints go by.
- * @param product its server's kind and version, for people; empty: it does not say.
+ * @param product its server's kind, a blank and its version; empty: it does not say.
  */
 public record MemberInfo(UUID session, String name, String incoming, NodeState state, int desyncCount, int segment, long released,
     int writeRate, long asOf, ServerFacts server, RoutingFacts routing, String product) {
@@ -34,6 +35,7 @@ public record MemberInfo(UUID session, String name, String incoming, NodeState s
     private static final int NAME_MAX = 256;
     private static final int INCOMING_MAX = 1024;
     private static final int PRODUCT_MAX = 64;
+    private static final String STOCK_MYSQL = "MySQL ";
 
     /** A member that says nothing of its server. */
     public MemberInfo(final UUID session, final String name, final String incoming, final NodeState state, final int desyncCount,
@@ -45,6 +47,17 @@ public record MemberInfo(UUID session, String name, String incoming, NodeState s
     /** As much of {@code product} as a view carries and a terminal may be given. */
     public static String printable(final String product) {
         return product.substring(0, Math.min(product.length(), PRODUCT_MAX)).replaceAll("[^ -~]", "?");
+    }
+
+    /** Tells whether its server is stock MySQL, whose keys, statements and snapshots are not those of servers with wsrep. */
+    public boolean isStockMySql() {
+        return product.startsWith(STOCK_MYSQL);
+    }
+
+    /** Tells whether there are both stock MySQL and other servers among {@code members}. */
+    public static boolean areMixed(final List<MemberInfo> members) {
+        final long stock = members.stream().filter(MemberInfo::isStockMySql).count();
+        return stock > 0 && members.stream().filter(member -> !member.product.isEmpty()).count() > stock;
     }
 
     /** The bytes that ride in a view. */

@@ -155,6 +155,11 @@ public final class MemberState implements TransferMember {
 
     /** Write sets of its server a second, lately, as of the view. */
     @Override
+    public boolean isStockMySql() {
+        return info.isStockMySql();
+    }
+
+    @Override
     public int writeRate() {
         return info.writeRate();
     }
