@@ -36,6 +36,8 @@ bool on_view(struct incoming *f) {
     if (!event) {
         return false;
     }
+    const bool is_mixed = f->flags & FRAME_VIEW_MIXED;
+    f->flags &= (uint16_t)~FRAME_VIEW_MIXED;
     event->view_flags = f->flags;
     event->seqno = (int64_t)frame_get_u64(&f->in);
     wsrep_uuid_t state;
@@ -85,6 +87,9 @@ bool on_view(struct incoming *f) {
         incoming_received(f, event->seqno);
     }
     incoming_counted(f, f->length);
+    if (primary) {
+        mixed_set(f->p, is_mixed);
+    }
     views_read(f->p, event);
     if (f->flags & FRAME_VIEW_NOT_CHANGED && sst_is_asked(f->p)) {
         event_free(event); // the server was connected by an earlier sidecar, and waits for its snapshot

@@ -84,7 +84,8 @@ enum {
     FRAME_WRITE_SET_AHEAD = 1,
     FRAME_VIEW_CONNECTED = 1,
     FRAME_VIEW_NOT_CHANGED = 2,
-    FRAME_VIEW_SYNTHETIC = 4
+    FRAME_VIEW_SYNTHETIC = 4,
+    FRAME_VIEW_MIXED = 8
 };
 
 // Builds a frame in memory that grows. Callers check `failed` once at the end (frame_end does).

@@ -17,6 +17,7 @@ struct options {
     _Atomic int64_t max_ws_size;
     _Atomic int64_t sidecar_grace;
     _Atomic int64_t fate_timeout; // 0: none
+    _Atomic bool is_mixed_writer;
     char *sidecar;
     char *dir;
 };

@@ -9,6 +9,7 @@
 
 #include "feed.h"
 #include "health.h"
+#include "mixed.h"
 #include "options.h"
 #include "allowlist.h"
 #include "session.h"
@@ -134,6 +135,7 @@ struct provider {
     struct calls calls;
     struct allowlist peers;
     struct health health;
+    struct mixed mixed;
     struct spill_place spills;
     struct feed feed;
     struct trx_table trxs;

@@ -138,7 +138,8 @@ static enum send_result send_certify(struct provider *p, struct trx *trx, uint32
         last_seen = trx->previous_seqno;
     }
     const bool is_shielded = !trx->is_unshielded && shield_holds(&p->shield, last_seen);
-    const struct ws_header header = {.flags = flags | (is_shielded ? 0 : WS_FLAG_UNSHIELDED),
+    const uint32_t scheme = trx->has_mixed_keys ? WS_FLAG_MIXED_KEYS : has_plugin() ? WS_FLAG_PLUGIN_KEYS : 0;
+    const struct ws_header header = {.flags = flags | scheme | (is_shielded ? 0 : WS_FLAG_UNSHIELDED),
                                      .trx_id = trx->id,
                                      .connection_id = trx->connection_id,
                                      .last_seen = last_seen,
@@ -254,6 +255,9 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
     if (!spill_map(&p->spills, &trx->ws.data)) {
         provider_log(p, WSREP_LOG_ERROR, "No memory for a write set of %zu bytes", trx->ws.data.length);
         return WSREP_NODE_FAIL;
+    }
+    if (p->mixed.is_on && !has_plugin() && !mixed_admit(p, &trx->ws, flags)) {
+        return WSREP_SIZE_EXCEEDED; // the server takes that for final, and leaves the client the reason
     }
     trx->call.frame = NULL;
     trx->call.trx = trx;

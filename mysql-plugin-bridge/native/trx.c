@@ -92,6 +92,7 @@ struct trx *trx_new(struct provider *p, uint64_t id, bool listed) {
     trx->previous_seqno = WSREP_SEQNO_UNDEFINED;
     trx->seen_at_most = INT64_MAX;
     trx->is_unshielded = false;
+    trx->has_mixed_keys = p->mixed.is_on;
     trx->listed = listed;
     trx_begin_again(trx);
     if (listed) {
@@ -178,7 +179,7 @@ wsrep_status_t provider_append_key(wsrep_t *w, wsrep_ws_handle_t *handle, const 
         return WSREP_NODE_FAIL;
     }
     for (size_t i = 0; i < count; i++) {
-        if (!ws_append_key(&trx->ws, keys[i].key_parts, keys[i].key_parts_num, type)) {
+        if (!(trx->has_mixed_keys ? mixed_append_key : ws_append_key)(&trx->ws, keys[i].key_parts, keys[i].key_parts_num, type)) {
             return WSREP_NODE_FAIL;
         }
     }

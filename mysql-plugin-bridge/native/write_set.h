@@ -33,6 +33,8 @@ enum {
     WS_TABLE_NONE = 0xFFFFFFF,
 
     WS_FLAG_UNSHIELDED = 1 << 16, // beside the flags of the wsrep API
+    WS_FLAG_PLUGIN_KEYS = 1 << 17,
+    WS_FLAG_MIXED_KEYS = 1 << 18,
 
     // Sections longer than this travel as fragments before the header.
     WS_INLINE_MAX = 256 << 10

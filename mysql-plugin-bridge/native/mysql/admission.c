@@ -143,6 +143,10 @@ static bool admit(THD *thread, const struct audit_query *query) {
         server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate XA transactions");
         return false;
     }
+    if (statement_defines(kind) && replicates(thread) && node_is_ready() && node_provider()->mixed.is_on) {
+        server_raise(ER_NOT_SUPPORTED_YET, MIXED_NO_DEFINITIONS ". With sql_log_bin=0 a statement runs on this server alone");
+        return false;
+    }
     return !statement_defines(kind) || !replicates(thread) || admit_definition(thread, query, kind);
 }
 

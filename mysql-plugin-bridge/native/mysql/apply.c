@@ -93,6 +93,11 @@ wsrep_cb_status_t apply_write_set(void *applier, const wsrep_ws_handle_t *handle
     }
     if (turns_hear(events, &meta->stid.node)) {
         events.length = 0;
+    } else if (events.length > 0 && flags & WSREP_FLAG_ISOLATION) {
+        position_freeze();
+        server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: it is a statement of MariaDB, from a time when the group had no "
+                   "MySQL. Give this server the data anew, by carillon-copy", (long long)meta->gtid.seqno);
+        return WSREP_CB_FAILURE;
     }
     const bool ok = apply(applier, events, meta->gtid.seqno);
     if (((struct worker *)applier)->replayer.has_defined) {

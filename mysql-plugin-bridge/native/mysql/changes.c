@@ -4,7 +4,9 @@
 #include "changes.h"
 
 #include "catalog.h"
+#include "errand.h"
 #include "names.h"
+#include "node.h"
 #include "turns.h"
 
 #include <stdio.h>
@@ -44,10 +46,14 @@ static bool add_table(struct changes *changes, struct bytes event) {
     if (find_table(changes, map.id)) {
         return true;
     }
-    char reason[256];
+    char reason[MIXED_REASON_BYTES];
+    if (changes->keys.is_mixed && !mixed_may_write(node_provider(), &map, errand_ask, reason)) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, "%s", reason);
+        return true;
+    }
     struct table *table = catalog_take(&map, reason, sizeof reason);
     if (!table) {
-        refuse(changes, ER_ERROR_DURING_COMMIT, "Cannot find the keys of %.64s.%.64s: %s", map.database, map.name, reason);
+        refuse(changes, ER_ERROR_DURING_COMMIT, "Cannot find the keys of %.64s.%.64s: %.200s", map.database, map.name, reason);
         return true;
     }
     text_add(&changes->tables, &table, sizeof table);
@@ -83,9 +89,14 @@ static bool add_query(struct changes *changes, struct bytes event, bool is_trans
         text_free(&names);
         changes->is_definition = true;
         add_data(changes, event);
+        if (changes->keys.is_mixed) {
+            refuse(changes, ER_NOT_SUPPORTED_YET, MIXED_NO_DEFINITIONS);
+        }
     } else if (kind == STATEMENT_MAINTENANCE) {
-        changes->keys.is_serial = true;
-        add_data(changes, event);
+        if (!changes->keys.is_mixed) { // else it stays on this server
+            changes->keys.is_serial = true;
+            add_data(changes, event);
+        }
     } else if (is_transactional && kind == STATEMENT_ROLLBACK) {
         refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not replicate ROLLBACK TO SAVEPOINT behind a write to a table that is not "
                "InnoDB's: make temporary tables with ENGINE=InnoDB");

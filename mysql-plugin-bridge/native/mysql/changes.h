@@ -18,7 +18,7 @@ struct changes {
     char reason[400];
 };
 
-// `changes` is all zero but for keys.ws and spills.
+// `changes` is all zero but for spills, and ws, is_mixed and lane of keys.
 void changes_collect(struct changes *changes, const struct observed *observed);
 // Whether another node has a turn for one of the tables, or of their parents.
 bool changes_are_held(const struct changes *changes);

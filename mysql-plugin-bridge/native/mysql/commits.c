@@ -9,6 +9,7 @@
 #include "changes.h"
 #include "errand.h"
 #include "errors.h"
+#include "membership.h"
 #include "node.h"
 #include "position.h"
 #include "settings.h"
@@ -129,6 +130,10 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     THD *thread = server.current_thread();
     struct trx *trx = commit->trx;
     struct changes changes = {.keys.ws = &trx->ws, .spills = &node_provider()->spills};
+    if (trx->has_mixed_keys) {
+        changes.keys.is_mixed = true;
+        changes.keys.lane = (uint8_t)membership_now().index;
+    }
     changes_collect(&changes, observed);
     if (changes.error) {
         server_raise(changes.error, "%s", changes.reason);

@@ -84,7 +84,8 @@ static struct key *add_key(struct describing *d) {
     return &keys[table->key_count++];
 }
 
-// Fields: number of the part, its column, its prefix, whether the key is the primary one, database and table of a parent.
+// Fields: number of the part, its column, its prefix, whether the key is the primary one, database and table of a parent, and the size of
+// that one's primary key if the part refers to its like there.
 static void on_key_part(void *context, const char *const *fields) {
     struct describing *d = context;
     struct table *table = d->table;
@@ -96,6 +97,7 @@ static void on_key_part(void *context, const char *const *fields) {
     if (key->role == KEY_PARENT) {
         copy_name(key->database, fields[4]);
         copy_name(key->table, fields[5]);
+        key->parents_primary = key->part_count == 0 || key->parents_primary ? strtoul(fields[6], NULL, 10) : 0;
     }
     const size_t prefix = strtoul(fields[2], NULL, 10);
     for (size_t i = 0; i < table->column_count && key->part_count < KEY_PARTS_MAX; i++) {
@@ -197,8 +199,11 @@ static void read_keys(struct describing *d) {
     choose_identity(table);
     d->key.role = KEY_PARENT;
     select_by_table(d, table->database, table->name, on_key_part,
-                    "SELECT ordinal_position, column_name, 0, 0, referenced_table_schema, referenced_table_name "
-                    "FROM information_schema.key_column_usage",
+                    "SELECT ordinal_position, column_name, 0, 0, referenced_table_schema, referenced_table_name, "
+                    "(SELECT COUNT(*) * MAX(p.ordinal_position = k.ordinal_position AND p.column_name = k.referenced_column_name) "
+                    "FROM information_schema.key_column_usage p WHERE p.table_schema = k.referenced_table_schema AND "
+                    "p.table_name = k.referenced_table_name AND p.constraint_name = 'PRIMARY') "
+                    "FROM information_schema.key_column_usage k",
                     "AND referenced_table_name IS NOT NULL ORDER BY constraint_name, ordinal_position");
     read_children(d);
 }

@@ -3,6 +3,8 @@
 
 #include "errand.h"
 
+#include <stdlib.h>
+
 static pthread_mutex_t one_at_a_time = PTHREAD_MUTEX_INITIALIZER;
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static pthread_cond_t changed = PTHREAD_COND_INITIALIZER;
@@ -67,6 +69,26 @@ bool errand_run(errand *work, void *context) {
     pthread_mutex_unlock(&lock);
     pthread_mutex_unlock(&one_at_a_time);
     return result;
+}
+
+struct question {
+    const char *query;
+    struct text *answer;
+};
+
+static bool ask(struct sql *sql, void *context) {
+    struct question *question = context;
+    char *value = sql_value(sql, "%s", question->query);
+    text_clear(question->answer);
+    text_format(question->answer, "%s", value ? value : sql->message);
+    const bool is_answered = value != NULL;
+    free(value);
+    return is_answered;
+}
+
+bool errand_ask(const char *query, struct text *answer) {
+    text_format(answer, "the server shuts down");
+    return errand_run(ask, &(struct question){query, answer});
 }
 
 static bool disconnect(struct sql *sql, void *context) {

@@ -13,6 +13,8 @@ bool errands_start(void);
 void errands_stop(void);
 // Waits for the result. False, too, where the thread does not run.
 bool errand_run(errand *work, void *context);
+// A mixed_ask.
+bool errand_ask(const char *query, struct text *answer);
 // Ends that connection.
 bool errand_disconnect(uint32_t thread_id);
 

@@ -3,13 +3,14 @@
 
 #include "keys.h"
 
+#include "mixed.h"
 #include "statement.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-// The first byte of a row's key.
-enum { OF_PRIMARY_KEY = 0, OF_UNIQUE_KEY = 1, OF_TURN = 0xFE, OF_FOREIGN_KEY = 0xFF };
+// The first byte of a row's key, beside those of mixed.h.
+enum { KEY_OF_TURN = 0xFE, KEY_OF_FOREIGN = 0xFF };
 
 // A database has no such name.
 static const char DEFINITIONS[] = "\1definitions";
@@ -31,7 +32,7 @@ static void add_each(struct keys *keys, const struct text *names, struct bytes r
     }
 }
 
-static const struct bytes TURN = {(const uint8_t[]){OF_TURN}, 1};
+static const struct bytes TURN = {(const uint8_t[]){KEY_OF_TURN}, 1};
 
 // Not SHARED, as the beginnings of a key are by themselves: a definition must also fail for a write that it has not seen.
 static void add_use(struct keys *keys, const char *database, const char *table) {
@@ -40,8 +41,46 @@ static void add_use(struct keys *keys, const char *database, const char *table) 
     add(keys, database, table, TURN, WSREP_KEY_REFERENCE);
 }
 
+static void add_lane(struct keys *keys, const char *database, const char *table) {
+    keys->failed |= !mixed_append_lane(keys->ws, (wsrep_buf_t){database, strlen(database)}, (wsrep_buf_t){table, strlen(table)}, keys->lane,
+                                       WSREP_KEY_EXCLUSIVE);
+}
+
+static bool begins_with(const struct key *key, const struct key *beginning) {
+    bool does = key->part_count >= beginning->part_count;
+    for (size_t i = 0; does && i < beginning->part_count; i++) {
+        does = key->parts[i].column == beginning->parts[i].column;
+    }
+    return does;
+}
+
+// Whether MariaDB makes the same bytes of it. It names a parent by the index that the parent has, so only the primary one is sure.
+static bool is_like_mariadbs(const struct table *table, const struct key *key) {
+    bool is = key->role == KEY_PARENT       ? key->parents_primary == key->part_count
+              : key->role == KEY_REFERENCED ? begins_with(key, table->keys) && begins_with(table->keys, key)
+                                            : true;
+    for (size_t i = 0; i < key->part_count; i++) {
+        is &= !key->parts[i].collation && !key->parts[i].prefix && table->columns[key->parts[i].column].kind != COLUMN_REAL;
+    }
+    return is;
+}
+
+static void add_lanes(struct keys *keys, const struct table *table) {
+    if (table->is_opaque || table->key_count == 0 || !table->keys[0].is_primary) {
+        add_lane(keys, table->database, table->name);
+    }
+    for (size_t i = 0; i < table->key_count; i++) {
+        if (table->is_opaque || !is_like_mariadbs(table, &table->keys[i])) {
+            add_lane(keys, table->keys[i].database, table->keys[i].table);
+        }
+    }
+}
+
 void keys_add_table(struct keys *keys, const struct table *table) {
     add_use(keys, table->database, table->name);
+    if (keys->is_mixed) {
+        add_lanes(keys, table);
+    }
     for (size_t i = 0; i < table->key_count; i++) {
         if (table->keys[i].role == KEY_PARENT) {
             add_use(keys, table->keys[i].database, table->keys[i].table);
@@ -120,7 +159,7 @@ static void add_value(struct text *to, const struct key_part *part, const struct
 static void add_row_key(struct keys *keys, const struct table *table, const struct key *key, const struct value *row,
                         wsrep_key_type_t type) {
     const bool is_foreign = key->role == KEY_REFERENCED || key->role == KEY_PARENT;
-    const uint8_t first = is_foreign ? OF_FOREIGN_KEY : key->is_primary ? OF_PRIMARY_KEY : OF_UNIQUE_KEY;
+    const uint8_t first = is_foreign ? KEY_OF_FOREIGN : key->is_primary ? KEY_OF_PRIMARY : KEY_OF_UNIQUE;
     text_clear(&keys->scratch);
     text_add(&keys->scratch, &first, 1);
     for (size_t i = 0; i < key->part_count; i++) {
@@ -134,10 +173,16 @@ static void add_row_key(struct keys *keys, const struct table *table, const stru
         if (is_foreign && part->collation && part->ignores_no_blanks) { // CHAR, which drops blanks, may refer to VARCHAR
             bytes.length = trimmed_length(part->collation, bytes);
         }
+        add_zeros(&keys->scratch, part->is_nullable && !is_foreign); // as MariaDB says that it is not NULL
         add_value(&keys->scratch, part, &table->columns[part->column], bytes);
     }
     keys->failed |= keys->scratch.failed;
-    add(keys, key->database, key->table, (struct bytes){(const uint8_t *)keys->scratch.at, keys->scratch.length}, type);
+    const struct bytes made = {(const uint8_t *)keys->scratch.at, keys->scratch.length};
+    add(keys, key->database, key->table, made, type);
+    if (keys->is_mixed && key->role == KEY_PARENT && !keys->failed && is_like_mariadbs(table, key)) {
+        *keys->scratch.at = KEY_OF_PRIMARY;
+        add(keys, key->database, key->table, made, type);
+    }
 }
 
 // By the bytes, as InnoDB decides whether to cascade.
@@ -177,6 +222,9 @@ static void add_cascade(struct keys *keys, const struct table *table) {
     keys->is_serial = true;
     add_each(keys, &table->cascaded, (struct bytes){0}, WSREP_KEY_REFERENCE);
     add_each(keys, &table->cascaded_parents, (struct bytes){0}, WSREP_KEY_EXCLUSIVE);
+    for (const char *database = NULL, *name = NULL; keys->is_mixed && names_next(&table->cascaded, &database, &name);) {
+        add_lane(keys, database, name); // MariaDB's writers do not refer to a parent that stays the same
+    }
 }
 
 bool keys_add_rows(struct keys *keys, const struct table *table, struct bytes event) {

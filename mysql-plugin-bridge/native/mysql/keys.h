@@ -10,6 +10,8 @@
 
 struct keys {
     struct write_set *ws;
+    bool is_mixed;   // they must also meet MariaDB's
+    uint8_t lane;    // then this node's
     bool is_serial;  // it has effects that no key names, so nothing is applied beside it
     bool is_partial; // a row lacks a column of a key
     bool failed;     // memory ran out

@@ -103,6 +103,24 @@ static const char *doubt(const struct voucher *kept, const struct voucher *seen)
     return *kept->history && kept->others != seen->others ? "the server has committed transactions outside of its cluster" : NULL;
 }
 
+// Data of another kind of server has a position where its GTIDs and grastate.dat agree.
+static bool adopt_copy(struct sql *sql) {
+    char history[UUID_TEXT_BYTES];
+    const int64_t copied = voucher_read_copied(directory, history);
+    struct voucher seen;
+    int64_t end;
+    if (copied < 0) {
+        return true;
+    }
+    if (!observe(sql, history, &seen, &end)) {
+        return false;
+    }
+    if (end == copied) {
+        voucher = seen;
+    }
+    return true;
+}
+
 bool position_find(struct sql *sql, const char *data_directory, wsrep_gtid_t *position) {
     this_boot();
     snprintf(directory, sizeof directory, "%s", data_directory);
@@ -110,7 +128,7 @@ bool position_find(struct sql *sql, const char *data_directory, wsrep_gtid_t *po
     bool is_cloned = false;
     struct voucher seen;
     int64_t end;
-    if (!snapshot_tidy(sql, *voucher.cloned ? voucher.cloned_at : 0, &is_cloned) ||
+    if (!adopt_copy(sql) || !snapshot_tidy(sql, *voucher.cloned ? voucher.cloned_at : 0, &is_cloned) ||
         !observe(sql, is_cloned ? voucher.cloned : voucher.history, &seen, &end)) {
         node_fail("%s", sql->message);
         return false;

@@ -49,13 +49,16 @@ static bool tell_format(struct replayer *replayer, struct sql *sql) {
 // Each piece must have the maps of its tables, or the server crashes; and it must end a statement, or its tables stay open.
 static bool add_rows(struct replayer *replayer, struct sql *sql, struct bytes event, bool is_last) {
     struct text *piece = &replayer->piece;
-    if (event.length <= ROWS_FLAGS_OFFSET || replayer->maps.length == 0) {
+    if (replayer->maps.length == 0) {
         return fail(sql, "it has rows of no table");
     }
     if (piece->length == 0) {
         text_add(piece, replayer->maps.at, replayer->maps.length);
     }
-    text_add(piece, event.at, event.length);
+    const size_t begins = piece->length;
+    if (!binlog_add_rows(piece, event)) {
+        return fail(sql, "its rows are cut off");
+    }
     if (event.at[ROWS_FLAGS_OFFSET] & ROWS_END_STATEMENT) {
         text_clear(&replayer->maps);
     }
@@ -63,21 +66,32 @@ static bool add_rows(struct replayer *replayer, struct sql *sql, struct bytes ev
         return true;
     }
     if (!piece->failed) {
-        piece->at[piece->length - event.length + ROWS_FLAGS_OFFSET] |= ROWS_END_STATEMENT;
+        piece->at[begins + ROWS_FLAGS_OFFSET] |= ROWS_END_STATEMENT;
     }
     return run_piece(replayer, sql);
+}
+
+static struct bytes behind_remarks(struct bytes events) {
+    struct bytes event;
+    for (struct bytes rest = events; binlog_next(&rest, &event) && binlog_is_remark(event);) {
+        events = rest;
+    }
+    return events;
 }
 
 static bool run_rows(struct replayer *replayer, struct sql *sql, struct bytes events) {
     bool ok = true;
     for (struct bytes event; ok && binlog_next(&events, &event);) {
+        events = behind_remarks(events);
         if (binlog_type(event) == BINLOG_TABLE_MAP) {
             text_add(&replayer->maps, event.at, event.length);
             if (replayer->piece.length > 0) {
                 text_add(&replayer->piece, event.at, event.length);
             }
+        } else if (binlog_is_rows(event) || binlog_is_rows_v1(event)) {
+            ok = add_rows(replayer, sql, event, events.length == 0);
         } else {
-            ok = binlog_is_rows(event) ? add_rows(replayer, sql, event, events.length == 0) : fail(sql, "it has an event of unknown type");
+            ok = fail(sql, "it has an event of unknown type");
         }
     }
     text_clear(&replayer->maps);
@@ -189,6 +203,7 @@ bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int
     if (!tell_format(replayer, sql)) {
         return false;
     }
+    events = behind_remarks(events);
     struct bytes rest = events;
     struct bytes first;
     if (binlog_next(&rest, &first) && binlog_type(first) == BINLOG_QUERY) {

@@ -31,6 +31,7 @@ struct key_part {
 struct key {
     enum key_role role;
     bool is_primary;
+    size_t parents_primary;    // number of parts of the parent's primary key, if the key refers to that from its beginning
     bool cascades_delete;
     bool cascades_update;
     char database[NAME_BYTES]; // of the table whose row the key names

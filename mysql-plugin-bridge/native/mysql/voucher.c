@@ -40,6 +40,22 @@ struct voucher voucher_read(const char *directory) {
     return voucher;
 }
 
+int64_t voucher_read_copied(const char *directory, char history[UUID_TEXT_BYTES]) {
+    char path[PATH_MAX];
+    snprintf(path, sizeof path, "%s/%s", directory, NAME);
+    const bool is_new = access(path, F_OK) != 0;
+    snprintf(path, sizeof path, "%s/%s", directory, GRASTATE);
+    FILE *file = is_new ? fopen(path, "re") : NULL;
+    int64_t seqno;
+    if (!file || fscanf(file, "# GALERA saved state version: 2.1 uuid: %36s seqno: %18" SCNd64, history, &seqno) != 2) {
+        seqno = WSREP_SEQNO_UNDEFINED;
+    }
+    if (file) {
+        fclose(file);
+    }
+    return seqno;
+}
+
 // NULL removes the file.
 static bool replace(const char *directory, const char *name, const char *content) {
     char next[NAME_MAX];

@@ -17,6 +17,8 @@ struct voucher {
 
 // All empty where there is no file, or none that this program wrote.
 struct voucher voucher_read(const char *directory);
+// For data that carillon-copy has brought, and so has no file yet: the seqno that grastate.dat names, with its history. Else undefined.
+int64_t voucher_read_copied(const char *directory, char history[UUID_TEXT_BYTES]);
 // Forced to the disk. False: errno says why not.
 bool voucher_write(const char *directory, const struct voucher *voucher);
 // The same for a grastate.dat that names `history` and no seqno. NULL removes the file.

@@ -5,7 +5,7 @@
 #ifndef CARILLON_FAKE_SERVER_H
 #define CARILLON_FAKE_SERVER_H
 
-#include "mysql/binlog.h"
+#include "binlog.h"
 #include "mysql/node.h"
 #include "test/fake_sidecar.h"
 

@@ -161,7 +161,12 @@ static void fuzz_events(void) {
     if (kind == 0) {
         add_turn(&whole, below(4), below(2), "t");
     } else if (kind < 4) {
-        add_change(&whole, ONE_OF(changes));
+        add_change(&whole, below(4) ? ONE_OF(changes) : "SAVEPOINT `a`");
+        if (kind == 1) { // as MariaDB's
+            binlog_add_header(&whole, BINLOG_ANNOTATION, 0);
+            add_map(&whole, "t");
+            add_rows(&whole, "t", BINLOG_INSERT_V1 + below(3), "1|a", NULL, below(2));
+        }
         add_change(&whole, ONE_OF(changes));
     }
     struct text mutated = {0};

@@ -55,6 +55,20 @@ static void vouchers(void) {
     CHECK(!*voucher_read(directory).history);
 }
 
+static void copied_positions(void) {
+    static const char grastate[] = "# GALERA saved state\nversion: 2.1\nuuid:    " HISTORY "\nseqno:   5\n";
+    for (int end = 4; end <= 5; end++) {
+        char path[2 * SCRATCH_LENGTH];
+        snprintf(path, sizeof path, "%s/carillon.state", directory);
+        unlink(path);
+        FILE *file = open_file("grastate.dat", "w");
+        CHECK(file && fputs(grastate, file) > 0 && fclose(file) == 0);
+        executed_reset("");
+        executed_add(1, end);
+        CHECK(position() == (end == 5 ? 5 : -1));
+    }
+}
+
 static void positions(void) {
     executed_reset("f:1-3");
     executed_add(1, 5);
@@ -116,6 +130,25 @@ static void rows(void) {
     CHECK(replays() && ran(TAKES "BEGIN; BINLOG map t rows. map parent map child rows rows.; COMMIT; ") && !replayer.has_defined);
 }
 
+static void rows_of_mariadb(void) {
+    static const uint8_t row[] = {1, 0, 0, 0, 0, 0, 0x81, 0x80, 2, 3, 0, 7, 0, 0, 0, 1, 'a'};
+    add_change(&events, "SAVEPOINT `a`");
+    binlog_add_header(&events, BINLOG_ANNOTATION, 0);
+    add_map(&events, "t");
+    const size_t begins = events.length;
+    binlog_add_header(&events, BINLOG_INSERT_V1, sizeof row);
+    text_add(&events, row, sizeof row);
+    struct text converted = {0};
+    struct text expected = {0};
+    CHECK(binlog_add_rows(&converted, (struct bytes){(const uint8_t *)events.at + begins, events.length - begins}));
+    add_rows(&expected, "t", BINLOG_INSERT, "7|a", NULL, true);
+    CHECK(converted.length == expected.length && memcmp(converted.at, expected.at, expected.length) == 0);
+    text_free(&converted);
+    text_free(&expected);
+    add_change(&events, "SAVEPOINT `b`");
+    CHECK(replays() && ran(TAKES "BEGIN; BINLOG map t rows.; COMMIT; ") && !replayer.has_defined);
+}
+
 // The fake server fails where a piece lacks its maps, or ends no statement.
 static void pieces(void) {
     add_map(&events, "parent");
@@ -174,8 +207,10 @@ int main(void) {
     vouchers();
     positions();
     snapshots();
+    copied_positions();
     enter();
     rows();
+    rows_of_mariadb();
     pieces();
     failures();
     definitions();

@@ -104,6 +104,8 @@ public final class Frames {
     public static final int VIEW_NOT_CHANGED = 2;
     /** VIEW flag: takes no place in the order. */
     public static final int VIEW_SYNTHETIC = 4;
+    /** VIEW flag: it has both stock MySQL and other servers. */
+    public static final int VIEW_MIXED = 8;
 
     /** Capabilities told with every view: those of Galera 4, bits of the wsrep API. */
     public static final int CAPABILITIES = 0x2d17f;

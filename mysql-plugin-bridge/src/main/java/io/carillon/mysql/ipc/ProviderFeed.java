@@ -155,7 +155,8 @@ final class ProviderFeed implements ReplicatedApplication {
             case CONNECTED_ONLY -> Frames.VIEW_CONNECTED | Frames.VIEW_NOT_CHANGED;
             case SYNTHETIC -> Frames.VIEW_SYNTHETIC;
         };
-        out.begin(Frames.VIEW, flags, 0).i64(view.stateId().seqno()).uuid(view.stateId().uuid()).i64(view.number())
+        out.begin(Frames.VIEW, flags | (view.isMixed() ? Frames.VIEW_MIXED : 0), 0)
+            .i64(view.stateId().seqno()).uuid(view.stateId().uuid()).i64(view.number())
             .i32(view.status().ordinal()).i32(Frames.CAPABILITIES).i32(view.ownIndex()).i32(view.protocol()).i32(view.members().size());
         for (final Member member : view.members()) {
             out.uuid(member.id()).str(member.name()).str(member.incoming());

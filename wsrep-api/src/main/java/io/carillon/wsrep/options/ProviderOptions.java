@@ -35,6 +35,7 @@ public final class ProviderOptions {
         Map.entry("carillon.http", "127.0.0.1:9200"),
         Map.entry("carillon.log.durability", "os"),
         Map.entry("carillon.log.retention", "PT1M"),
+        Map.entry("carillon.mixed_writer", "yes"),
         Map.entry("carillon.ring.accelerated_window", "15"),
         Map.entry("carillon.ring.link_mode", "passive"),
         Map.entry("carillon.ring.personal_window", "20"),

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Bytes that grow, with a zero behind them. Once memory has run out `failed` stays set, so that a caller looks once, at the end.
-#ifndef CARILLON_MYSQL_TEXT_H
-#define CARILLON_MYSQL_TEXT_H
+#ifndef CARILLON_TEXT_H
+#define CARILLON_TEXT_H
 
 #include <stdarg.h>
 #include <stdbool.h>

@@ -223,6 +223,28 @@ bool binlog_read_rows(struct bytes event, struct rows *rows) {
     return !in.failed;
 }
 
+bool binlog_add_rows(struct text *to, struct bytes event) {
+    enum { HEAD = ROWS_FLAGS_OFFSET + 2, FLAGS_OF_BOTH = 0x0F };
+    static const uint8_t no_extra_data[] = {2, 0};
+    if (event.length < HEAD || event.length > UINT32_MAX - sizeof no_extra_data) {
+        return false;
+    }
+    uint8_t head[HEAD];
+    memcpy(head, event.at, sizeof head);
+    const size_t added = binlog_is_rows_v1(event) ? sizeof no_extra_data : 0;
+    if (added) {
+        const uint32_t length = (uint32_t)(event.length + added);
+        memcpy(head + EVENT_LENGTH_OFFSET, &length, sizeof length);
+        head[EVENT_TYPE_OFFSET] += BINLOG_INSERT - BINLOG_INSERT_V1;
+        head[ROWS_FLAGS_OFFSET] &= FLAGS_OF_BOTH;
+        head[ROWS_FLAGS_OFFSET + 1] = 0;
+    }
+    text_add(to, head, sizeof head);
+    text_add(to, no_extra_data, added);
+    text_add(to, event.at + sizeof head, event.length - sizeof head);
+    return true;
+}
+
 static bool bit(const uint8_t *bits, size_t number) { return bits[number / 8] >> number % 8 & 1; }
 
 bool binlog_read_row(struct rows *rows, int side, const struct column *columns, struct value *values) {
@@ -303,4 +325,14 @@ bool binlog_read_query(struct bytes event, struct query *query) {
     take(&in, 1);
     query->text = in.rest;
     return !in.failed && !settings.failed;
+}
+
+bool binlog_is_remark(struct bytes event) {
+    static const char savepoint[] = "SAVEPOINT ";
+    struct query query;
+    if (binlog_type(event) == BINLOG_QUERY) {
+        return binlog_read_query(event, &query) && query.text.length >= sizeof savepoint &&
+               memcmp(query.text.at, savepoint, sizeof savepoint - 1) == 0;
+    }
+    return binlog_type(event) == BINLOG_ANNOTATION || binlog_type(event) == BINLOG_MARIADB_GTID;
 }

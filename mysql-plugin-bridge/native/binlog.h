@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Events of the binary log, without checksums, as a server's caches and so the write sets have them. All readers check all lengths.
-#ifndef CARILLON_MYSQL_BINLOG_H
-#define CARILLON_MYSQL_BINLOG_H
+#ifndef CARILLON_BINLOG_H
+#define CARILLON_BINLOG_H
 
 #include "text.h"
 
@@ -17,6 +17,9 @@ enum binlog_type {
     BINLOG_FORMAT = 15,
     BINLOG_XID = 16,
     BINLOG_TABLE_MAP = 19,
+    BINLOG_INSERT_V1 = 23, // these three are MariaDB's
+    BINLOG_UPDATE_V1 = 24,
+    BINLOG_DELETE_V1 = 25,
     BINLOG_IGNORABLE = 28,
     BINLOG_ROWS_QUERY = 29,
     BINLOG_INSERT = 30,
@@ -24,7 +27,9 @@ enum binlog_type {
     BINLOG_DELETE = 32,
     BINLOG_XA_PREPARE = 38,
     BINLOG_PARTIAL_UPDATE = 39,
-    BINLOG_COMPRESSED = 40
+    BINLOG_COMPRESSED = 40,
+    BINLOG_ANNOTATION = 160, // and these two
+    BINLOG_MARIADB_GTID = 162
 };
 
 struct bytes {
@@ -34,7 +39,14 @@ struct bytes {
 
 static inline enum binlog_type binlog_type(struct bytes event) { return event.at[EVENT_TYPE_OFFSET]; }
 static inline bool binlog_is_rows(struct bytes event) { return binlog_type(event) >= BINLOG_INSERT && binlog_type(event) <= BINLOG_DELETE; }
+static inline bool binlog_is_rows_v1(struct bytes event) {
+    return binlog_type(event) >= BINLOG_INSERT_V1 && binlog_type(event) <= BINLOG_DELETE_V1;
+}
 
+// Whether it stands between a MariaDB's rows, and changes nothing.
+bool binlog_is_remark(struct bytes event);
+// Adds an event of rows as version 2. False: it is cut off.
+bool binlog_add_rows(struct text *to, struct bytes event);
 // Takes the first event from `rest`. False: that has no whole one.
 bool binlog_next(struct bytes *rest, struct bytes *event);
 // The header of an event with `body` more bytes.

@@ -1,0 +1,15 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Queries within the MariaDB server that has loaded the provider, by its service for plugins. They need no account.
+#ifndef CARILLON_LOCAL_QUERY_H
+#define CARILLON_LOCAL_QUERY_H
+
+#include "text.h"
+
+// The service came with MariaDB 10.7.
+bool local_query_is_possible(void);
+// Adds the first field of the first row, if there is one. False: `answer` has the error.
+bool local_query(const char *query, struct text *answer);
+
+#endif
