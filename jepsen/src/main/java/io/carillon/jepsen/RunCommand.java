@@ -8,6 +8,7 @@ import io.carillon.jepsen.cluster.Cluster;
 import io.carillon.jepsen.cluster.EndpointCluster;
 import io.carillon.jepsen.cluster.GivenCluster;
 import io.carillon.jepsen.cluster.MariaDbCluster;
+import io.carillon.jepsen.cluster.MixedCluster;
 import io.carillon.jepsen.cluster.MySqlCluster;
 import io.carillon.jepsen.environment.ContainerEnvironment;
 import io.carillon.jepsen.environment.Environment;
@@ -90,6 +91,9 @@ final class RunCommand implements Callable<Integer> {
         @Option(names = "--embedded", description = "Carillon's embedded store, without servers.")
         private boolean embedded;
     }
+
+    @Option(names = "--mixed", description = "With --mysql: half of the nodes are MariaDB. Needs four or more.")
+    private boolean mixed;
 
     @Option(names = "--endpoints", paramLabel = "WRITERS", description = "Clients connect through a Carillon endpoint beside each server,"
         + " with these writers: ${COMPLETION-CANDIDATES}. Sidecars outlive their servers, and faults leave endpoints running.")
@@ -297,6 +301,10 @@ final class RunCommand implements Callable<Integer> {
         if (tested.mysql != null) {
             MySqlCluster.requireFiles(tested.mysql, DISTRIBUTION);
         }
+        if (mixed && (tested.mysql == null || nodes < MixedCluster.NODES_MIN || load == Load.DEFINITION)) {
+            throw new IllegalStateException("--mixed needs --mysql, --nodes " + MixedCluster.NODES_MIN + " or more, and a workload without"
+                + " definitions");
+        }
         final boolean isGalera = tested.provider != null && tested.provider.endsWith(GALERA);
         if (where == Where.PROCESSES && isGalera && events.includes(Fault::isOfNetwork)) {
             throw new IllegalStateException("Galera's connections come from any address, and so cannot be cut on one network card: choose"
@@ -344,6 +352,9 @@ final class RunCommand implements Callable<Integer> {
     private Cluster cluster(final Machines machines) {
         if (tested.hosts != null) {
             return new GivenCluster(tested.hosts, login, session);
+        }
+        if (mixed) {
+            return new MixedCluster(machines, directory, tested.mysql.toAbsolutePath(), DISTRIBUTION, settings, session);
         }
         if (tested.mysql != null) {
             return new MySqlCluster(machines, directory, tested.mysql.toAbsolutePath(), DISTRIBUTION, settings, session);

@@ -17,6 +17,10 @@ public interface Cluster extends AutoCloseable {
     /** Starts all nodes; returns when they work together. */
     void start();
 
+    /** The workload's tables are on all nodes, and no client has begun. */
+    default void onTablesMade() {
+    }
+
     /** What clients see. */
     Database database();
 

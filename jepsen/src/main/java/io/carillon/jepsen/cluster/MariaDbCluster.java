@@ -13,6 +13,9 @@ import java.util.function.Function;
 
 /** MariaDB servers that replicate by a wsrep provider, Carillon's or another one. */
 public final class MariaDbCluster extends ServerCluster {
+    static final String RIGHTS =
+        "INSERT INTO mysql.global_priv SELECT '%', User, Priv FROM mysql.global_priv WHERE User = 'root' AND Host = 'localhost';\n";
+
     private final Path provider;
     private final Function<Place, Map<String, String>> settings;
 
@@ -38,11 +41,15 @@ public final class MariaDbCluster extends ServerCluster {
 
     @Override
     String rights() {
-        return "INSERT INTO mysql.global_priv SELECT '%', User, Priv FROM mysql.global_priv WHERE User = 'root' AND Host = 'localhost';\n";
+        return RIGHTS;
     }
 
     @Override
     void initialize(final Path template, final Path rights) {
+        installDatabase(template, rights);
+    }
+
+    static void installDatabase(final Path template, final Path rights) {
         ShellCommands.run("mariadb-install-db", "--no-defaults", "--user=mysql", "--datadir=" + template, "--skip-test-db",
             "--auth-root-authentication-method=normal", "--extra-file=" + rights);
     }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Stock MySQL servers that replicate by Carillon's plugin. */
-public final class MySqlCluster extends ServerCluster {
+public class MySqlCluster extends ServerCluster {
     private static final String PROGRAM = "bin/mysqld";
     private static final String OWN_PLUGINS = "lib/plugin";
     private static final String PLUGINS = "plugins";

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -22,8 +23,9 @@ import java.util.stream.IntStream;
 
 /** Database servers that replicate by wsrep. Their kinds differ in how they are installed, configured and started. */
 public abstract class ServerCluster implements Cluster {
+    static final long START_WITHIN_NS = TimeUnit.SECONDS.toNanos(180);
+
     private static final String TEMPLATE = "template";
-    private static final long START_WITHIN_NS = TimeUnit.SECONDS.toNanos(180);
     /** A paused server still takes connections: whoever waits for an answer must give up. */
     private static final String OPTIONS = "user=root&sslMode=disable&connectTimeout=2000&socketTimeout=10000";
 
@@ -36,7 +38,7 @@ public abstract class ServerCluster implements Cluster {
     ServerCluster(final Machines machines, final Path root, final Function<Place, ServerNode> node, final List<String> session) {
         this.machines = machines;
         this.root = root;
-        nodes = machines.places().stream().map(node).toList();
+        nodes = new ArrayList<>(machines.places().stream().map(node).toList());
         database = new SqlDatabase(machines.places().stream().map(place -> place.address() + ":3306").toList(), OPTIONS, session);
     }
 
@@ -51,23 +53,38 @@ public abstract class ServerCluster implements Cluster {
 
     @Override
     public void start() {
-        final Path rights = root.resolve("rights.sql");
-        try {
-            Files.createDirectories(root);
-            Files.writeString(rights, rights());
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        initialize(root.resolve(TEMPLATE), rights);
+        initialize(root.resolve(TEMPLATE), write("rights.sql", rights()));
         ServerSettings.makeCertificate(root);
         ServerSettings.makeLogs(root);
         nodes.forEach(this::install);
-        nodes.get(0).start(true);
+        nodes.get(0).start("--wsrep-new-cluster");
         await(1, START_WITHIN_NS);
         for (int node = 1; node < nodes.size(); node++) {
-            nodes.get(node).start(false);
+            nodes.get(node).start();
             await(node + 1, START_WITHIN_NS);
         }
+    }
+
+    /** Makes a file in {@link #root}. */
+    final Path write(final String name, final String text) {
+        try {
+            return Files.writeString(Files.createDirectories(root).resolve(name), text);
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Stops a node in order, and waits for that. */
+    final void end(final int node) {
+        stop(node);
+        Waiting.until(() -> !nodes.get(node).isRunning(), START_WITHIN_NS, () -> complaint("does not end", List.of(node)));
+    }
+
+    /** Ends a node, and installs another server in its place. */
+    final void replace(final int node, final ServerNode successor, final Path template, final String settings) {
+        end(node);
+        nodes.set(node, successor).wipe();
+        successor.install(template, settings);
     }
 
     private void install(final ServerNode node) {
@@ -130,8 +147,7 @@ public abstract class ServerCluster implements Cluster {
 
     @Override
     public void wipe(final int node) {
-        nodes.get(node).wipe();
-        install(nodes.get(node));
+        nodes.get(node).reinstall();
     }
 
     @Override
@@ -151,7 +167,7 @@ public abstract class ServerCluster implements Cluster {
     @Override
     public void revive(final int node) {
         if (!nodes.get(node).isRunning()) {
-            nodes.get(node).start(false);
+            nodes.get(node).start();
         }
     }
 

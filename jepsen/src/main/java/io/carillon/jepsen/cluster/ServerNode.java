@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ abstract class ServerNode {
     private final Path errors;
     private final Path output;
     private @Nullable Process server;
+    private @Nullable Runnable installation;
 
     /** A server whose data are under {@code root}; its logs stand beside them, where no fault of its disk takes them away. */
     ServerNode(final Machines machines, final Place place, final Path root) {
@@ -38,6 +40,7 @@ abstract class ServerNode {
 
     /** Gives it the data directory of a new server, and its settings. */
     void install(final Path template, final String settings) {
+        installation = () -> install(template, settings);
         try {
             Files.createDirectories(directory);
             Files.writeString(directory.resolve("my.cnf"), settings);
@@ -49,18 +52,22 @@ abstract class ServerNode {
         ShellCommands.run("sync", "--file-system", directory.toString()); // who installs a server does not lose its power meanwhile
     }
 
-    /** Removes all that it has; to be installed again. */
+    /** Removes all that it has, and installs it as before. */
+    void reinstall() {
+        wipe();
+        Objects.requireNonNull(installation).run();
+    }
+
+    /** Removes all that it has. */
     void wipe() {
         server = null;
         ShellCommands.run("find", directory.toString(), "-mindepth", "1", "-delete");
     }
 
     /** Starts the server; returns before it has recovered. */
-    void start(final boolean newCluster) {
+    void start(final String... options) {
         final List<String> command = new ArrayList<>(command(server != null));
-        if (newCluster) {
-            command.add("--wsrep-new-cluster");
-        }
+        command.addAll(List.of(options));
         try {
             server = new ProcessBuilder(machines.command(place, command)).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile())).start();

@@ -74,6 +74,7 @@ public final class TestRun {
             workload.fill(session);
         }
         awaitEqual();
+        cluster.onTablesMade();
         final long startNs = System.nanoTime();
         recorder = new Recorder(startNs);
         final List<Client> all = new ArrayList<>();
