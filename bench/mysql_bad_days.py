@@ -3,12 +3,13 @@
 """A MySQL server that cannot be a node says why once, ends with status 1, and disturbs nobody. Node 3 is that server."""
 import re
 import shutil
+import signal
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from mysql_clients import DEADLOCK, NOT_READY, Writers, error_of, fresh
+from mysql_clients import DEADLOCK, NOT_READY, Writers, error_of, fresh, outrun_verdicts
 from mysql_rig import Group, Servers, initialize
 from rig import require, until
 
@@ -132,6 +133,22 @@ def lost_power(group: Group) -> str:
     require(enabled == [1, 0, 0], f'the event is enabled so often on the nodes: {enabled}')
     group.require_equal('g')
     group.require_same_gtids()
+    return ''
+
+
+def slow_restart(group: Group) -> str:
+    """However much is written while a joiner restarts with its snapshot, it needs no second one."""
+    fresh(group, 'w', 'create table shared (id int primary key, n int not null)')
+    group.kill(3)
+    shutil.rmtree(group.directory(3))
+    group.launch(3)
+    until(lambda: Path(group.log_file(3)).exists() and 'The snapshot is complete' in group.log_since(3, 0), 'node 3 has cloned', 120)
+    group.started[3].send_signal(signal.SIGSTOP)
+    outrun_verdicts(group, 1)
+    group.started[3].send_signal(signal.SIGCONT)
+    group.await_up(3)
+    require(group.snapshots(3) == 1, f'node 3 began {group.snapshots(3)} snapshots')
+    group.require_equal('w')
     return ''
 
 

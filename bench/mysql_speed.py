@@ -1,7 +1,8 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""Carillon's plugin beside Group Replication and a lone server, from the same binaries."""
+"""Carillon's plugin beside Group Replication, asynchronous replicas and a lone server, from the same binaries."""
 import argparse
+import math
 import statistics
 import threading
 import time
@@ -47,6 +48,23 @@ class GroupReplication(Servers):
         self.sql(node, "set group_replication_consistency = 'BEFORE'", 'select count(*) from mysql.plugin')
 
 
+class Replicas(Servers):
+    """The first server writes, and the others follow it: what it costs MySQL to have each row three times, without any agreement."""
+
+    def up(self) -> None:
+        super().up()
+        for node in self.nodes[1:]:
+            self.sql(1, 'set sql_log_bin = 0', 'create user if not exists feed', 'grant replication slave on *.* to feed')
+            self.sql(node, f"change replication source to source_host = '127.0.0.1', source_port = {self.base + 1}, "
+                           'source_auto_position = 1', "start replica user = 'feed'")
+
+    def sysbench_command(self, workload: str, nodes: Any, *arguments: Any) -> list[str]:
+        return list(super().sysbench_command(workload, [1], *arguments))
+
+    def drained(self, node: int) -> None:
+        self.sql(node, f"select wait_for_executed_gtid_set('{self.value(1, 'select @@global.gtid_executed')}')")
+
+
 def add_speed_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument('--rounds', type=int, default=3)
     parser.add_argument('--seconds', type=int, default=5, help='of each run')
@@ -71,6 +89,17 @@ def medians(sides: list[Servers], rounds: int, measure: Callable[[Servers], floa
         for side, found in zip(sides, figures):
             found.append(measure(side))
     return [statistics.median(found[1:]) for found in figures]
+
+
+def read_cost(lone: Servers, node: Servers, pairs: int) -> tuple[float, float]:
+    """Share of the point selects that the plugin takes, and twice its standard error. Short runs in changing order cancel drift."""
+    def rate(side: Servers) -> float:
+        return float(side.sysbench('oltp_point_select', 4, 60, options=['--events=5000'])['tps'])
+    logs = []
+    for pair in range(pairs + 1):
+        rates = {side: rate(side) for side in ((lone, node), (node, lone))[pair % 2]}
+        logs.append(math.log(rates[node] / rates[lone]))
+    return 1 - math.exp(statistics.mean(logs[1:])), 2 * statistics.stdev(logs[1:]) / math.sqrt(pairs)
 
 
 def longest_pause(side: Servers) -> float:
@@ -113,18 +142,20 @@ def speed(options: argparse.Namespace) -> bool:
         lone = prepared(Servers('lone', 1, BASE + 300))
         if 'reads' in wanted:
             node = prepared(Group('one', 1, BASE + 400))
-            without, loaded = medians([lone, node], options.rounds * 5, lambda side: throughput(side, 'oltp_point_select', 2, 1))
-            verdicts.append(judge(1 - loaded / without < READ_COST, f'point selects: {without:.0f}/s without the plugin, {loaded:.0f}/s '
-                                                                    f'with it: it costs {100 * (1 - loaded / without):.1f} %'))
+            cost, error = read_cost(lone, node, options.rounds * 50)
+            verdicts.append(judge(cost < READ_COST, f'point selects: the plugin costs {100 * cost:.1f} % ± {100 * error:.1f}'))
             node.kill(1)
         if 'writes' in wanted or 'pause' in wanted:
             ours, theirs = prepared(Group('speed')), prepared(GroupReplication('group-replication', 3, BASE + 600))
+        if 'writes' in wanted:
+            replicas = prepared(Replicas('replicas', 3, BASE + 700))
         for workload, threads in [(workload, threads) for workload in TIMES for threads in THREADS if 'writes' in wanted]:
-            tps = medians([ours, theirs, lone], options.rounds, partial(throughput, workload=workload, threads=threads,
-                                                                        seconds=options.seconds))
+            tps = medians([ours, theirs, lone, replicas], options.rounds,
+                          partial(throughput, workload=workload, threads=threads, seconds=options.seconds))
             verdicts.append(judge(tps[0] >= TIMES[workload] * tps[1],
                                   f'{workload}, {threads:2} threads: Carillon {tps[0]:.0f}/s, Group Replication {tps[1]:.0f}/s, '
-                                  f'a lone server {tps[2]:.0f}/s: {tps[0] / tps[1]:.2f} times, wanted {TIMES[workload]}'))
+                                  f'a lone server {tps[2]:.0f}/s, with two replicas {tps[3]:.0f}/s: '
+                                  f'{tps[0] / tps[1]:.2f} times, wanted {TIMES[workload]}'))
         if 'pause' in wanted:
             ours.require_equal('sb')
             pauses = longest_pause(ours), longest_pause(theirs)
