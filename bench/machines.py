@@ -127,12 +127,7 @@ class Machine:
         self.write('/etc/machine-id', uuid.uuid4().hex + '\n')
         self.group = f'{run("findmnt", "-nfo", "TARGET", "-t", "cgroup2")}/carillon-{uuid.uuid4().hex}'
         self.process = self.init = None
-        run('ip', 'netns', 'add', name)
-        run('ip', '-n', HUB, 'link', 'add', f'to-{name}', 'type', 'veth', 'peer', 'name', 'eth0', 'netns', name)
-        run('ip', '-n', HUB, 'link', 'set', f'to-{name}', 'master', 'bridge0', 'up')
-        run('ip', '-n', name, 'address', 'add', f'{address}/24', 'dev', 'eth0')
-        for link in ('lo', 'eth0'):
-            run('ip', '-n', name, 'link', 'set', link, 'up')
+        add_card(name, address)
 
     def boot(self):
         """With all services that are enabled."""
@@ -221,3 +216,13 @@ def network():
     run('ip', 'netns', 'add', HUB)
     run('ip', '-n', HUB, 'link', 'add', 'name', 'bridge0', 'type', 'bridge')
     run('ip', '-n', HUB, 'link', 'set', 'bridge0', 'up')
+
+
+def add_card(name, address):
+    """A network namespace with that name, and in it a card on the network."""
+    run('ip', 'netns', 'add', name)
+    run('ip', '-n', HUB, 'link', 'add', f'to-{name}', 'type', 'veth', 'peer', 'name', 'eth0', 'netns', name)
+    run('ip', '-n', HUB, 'link', 'set', f'to-{name}', 'master', 'bridge0', 'up')
+    run('ip', '-n', name, 'address', 'add', f'{address}/24', 'dev', 'eth0')
+    for link in ('lo', 'eth0'):
+        run('ip', '-n', name, 'link', 'set', link, 'up')

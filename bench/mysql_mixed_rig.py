@@ -41,7 +41,7 @@ class MixedGroup(Group):
         settings = {**self.places(node), **{name: value for name, value in self.replication(node).items() if name.startswith('wsrep_')},
                     'wsrep_on': 'ON', 'wsrep_provider': PLACE / 'dist/lib/libcarillon.so', 'binlog_format': 'ROW',
                     'wsrep_slave_threads': 4, 'innodb_autoinc_lock_mode': 2, 'innodb_flush_log_at_trx_commit': 2}
-        self.execute(node, 'mariadbd', settings, options)
+        self.execute(node, ['mariadbd'], settings, options)
 
     def is_up(self, node: int) -> bool:
         return super().is_up(node) and self.status(node, 'wsrep_local_state_comment') == 'Synced'

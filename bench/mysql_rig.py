@@ -85,19 +85,19 @@ class Servers(Cluster):
         shutil.chown(place, 'mysql', 'mysql')
         if not (place / 'data/mysql').exists():
             copy_empty_data(place / 'data')
-        self.execute(node, HOME / 'bin/mysqld', {**self.places(node), 'plugin_dir': PLACE / 'plugins', **SMALL, **self.replication(node),
-                                                 **self.common, **self.own.get(node, {})}, options)
+        self.execute(node, [HOME / 'bin/mysqld'], {**self.places(node), 'plugin_dir': PLACE / 'plugins', **SMALL, **self.replication(node),
+                                                   **self.common, **self.own.get(node, {})}, options)
 
     def places(self, node: int) -> Settings:
         place = self.directory(node)
         return {'user': 'mysql', 'datadir': place / 'data', 'socket': self.socket(node), 'pid_file': place / 'pid',
                 'log_error': self.log_file(node), 'port': self.base + node, 'bind_address': '127.0.0.1', 'server_id': node}
 
-    def execute(self, node: int, program: Path | str, settings: Settings, options: tuple[str, ...]) -> None:
+    def execute(self, node: int, command: list[str | Path], settings: Settings, options: tuple[str, ...]) -> None:
         place = self.directory(node)
         (place / 'my.cnf').write_text('[mysqld]\n' + ''.join(f'{name} = "{value}"\n' for name, value in settings.items()), encoding='utf-8')
         with open(place / 'out.log', 'ab') as out:
-            self.started[node] = subprocess.Popen([program, f'--defaults-file={place}/my.cnf', *options],
+            self.started[node] = subprocess.Popen([*command, f'--defaults-file={place}/my.cnf', *options],
                                                   stdin=subprocess.DEVNULL, stdout=out, stderr=out, start_new_session=True)
 
     def is_up(self, node: int) -> bool:
