@@ -78,7 +78,7 @@ final class WriteSetTest {
     void everyFlagThatProvidersSetIsValidAndNoOther() {
         for (int flag = 1; flag > 0; flag <<= 1) {
             final int length = builder.begin(flag).build();
-            assertEquals(flag <= WriteSetFlags.IMPLICIT_DEPS || flag == WriteSetFlags.UNSHIELDED,
+            assertEquals(flag <= WriteSetFlags.IMPLICIT_DEPS || flag >= WriteSetFlags.UNSHIELDED && flag <= WriteSetFlags.MIXED_KEYS,
                 writeSet.wrap(builder.buffer(), 0, length).isValid(), "flag " + flag);
         }
     }
