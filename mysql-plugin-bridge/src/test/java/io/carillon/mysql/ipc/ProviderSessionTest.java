@@ -98,7 +98,9 @@ final class ProviderSessionTest extends SessionFixture {
         try (FakeProvider a = connect(0, A)) {
             a.send(new FrameBuilder(Frames.HEALTH, 0).i32(ALL_SHOWN).i32(3));
             a.send(new FrameBuilder(Frames.SYNC_POINT, 5));
-            a.next(Frames.RESULT);
+            while (a.next(Frames.RESULT).id() != 5) {
+                continue; // that of CONNECT, which may leave before HEALTH is read
+            }
             assertEquals(new ServerHealth(ALL_SHOWN, 3), cluster.nodes.getFirst().serverHealth);
         }
     }
