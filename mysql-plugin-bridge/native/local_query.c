@@ -54,7 +54,9 @@ bool local_query_is_possible(void) {
 }
 
 static void ask(void *client, struct call *call) {
-    static const char settings[] = "SET sql_mode = '', sql_select_limit = 1, sql_big_selects = 1, max_statement_time = 0";
+    // Clients wait for this with their locks, so it must end.
+    static const char settings[] =
+        "SET sql_mode = '', sql_select_limit = 1, sql_big_selects = 1, max_statement_time = 10, lock_wait_timeout = 10";
     void *result = service.connect(client) && service.query(client, settings, sizeof settings - 1) == 0 &&
                    service.query(client, call->query, strlen(call->query)) == 0 ? service.store_result(client) : NULL;
     char **row = result ? service.fetch_row(result) : NULL;

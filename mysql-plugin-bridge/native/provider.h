@@ -3,7 +3,7 @@
 
 // The provider's parts and how they hang together. Lock order, outermost first: watch, vote lock, write lock, calls, handle
 // shard, transaction, feed, monitor, posts.
-// No lock is held across a call into the server, but for that of the watch.
+// No lock is held across a call into the server, but for that of the watch, and that of local_query.c, under which no other is taken.
 #ifndef CARILLON_PROVIDER_H
 #define CARILLON_PROVIDER_H
 
