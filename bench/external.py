@@ -37,13 +37,13 @@ class Adopted:
 
 
 class External:
-    """Three such servers beside those of `cluster`, with its distribution; none is started yet."""
+    """Three such servers beside those of `cluster`; none is started yet. Where that runs they share its distribution."""
 
-    def __init__(self, cluster):
+    def __init__(self, cluster, runs=False):
         home = os.path.dirname(os.path.dirname(cluster.socket(1)))
         rig = os.path.join(home, 'external')
         dist = os.path.join(home, 'dist')
-        if not os.path.exists(dist):
+        if not runs:
             subprocess.run([os.path.join(HERE, 'stage-dist'), home], check=True)
         self.installed = os.path.join(home, 'installed')
         self.install(dist)
