@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.endpoint.cluster.WriteSetFates.WriteSetFate;
-import io.carillon.sidecar.cli.SelfTestServer;
+import io.carillon.sidecar.process.SelfTestServer;
 import io.carillon.sidecar.process.Sidecar;
 import io.carillon.sidecar.process.SidecarArguments;
 import io.carillon.sidecar.process.SidecarConfig;

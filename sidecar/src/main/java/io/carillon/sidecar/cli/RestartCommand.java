@@ -27,6 +27,7 @@ final class RestartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        AdminAnswer.of("{}"); // the first reading takes long, and afterwards the new process needs the processors while clients wait
         final String answer = AdminClient.ask(socket(), AdminRequests.RESTART, AdminClient.SLOW_S);
         System.out.println(AdminAnswer.of(answer).granted().path("said").asText());
         return 0;

@@ -5,6 +5,7 @@ package io.carillon.sidecar.cli;
 
 import io.carillon.sidecar.process.ArbitratorConfig;
 import io.carillon.sidecar.process.ArbitratorProcess;
+import io.carillon.sidecar.process.SelfTestServer;
 import io.carillon.sidecar.process.Sidecar;
 import io.carillon.sidecar.process.SidecarArguments;
 import io.carillon.sidecar.process.SidecarConfig;

@@ -24,6 +24,7 @@ import io.carillon.wsrep.SharedPositions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -90,15 +91,35 @@ public final class Sidecar implements SessionListener {
     /** Runs until the end; the exit status. */
     public int run() throws IOException {
         if (arguments.relieves() != null) {
+            rehearse();
             Successor.takePlace(arguments.relieves(), System.in);
         }
         open();
         return await();
     }
 
+    private static void rehearse() {
+        try {
+            StartRehearsal.hold(Path.of(System.getProperty("java.io.tmpdir")));
+        } catch (final IOException e) {
+            LOG.info("This process could not rehearse its start, so clients wait a little longer for it: {}", e.toString());
+        }
+    }
+
+    /** Listens for the server, and leaves the process's log and signals alone. */
+    void listen() throws IOException {
+        server.open();
+    }
+
+    /** Ends, and waits for that. */
+    void quit() {
+        stop(OK, "it is needed no more");
+        await();
+    }
+
     /** Listens for the server. */
     public void open() throws IOException {
-        server.open();
+        listen();
         ServerLogAppender.sink(this::log);
         if (parent != null) {
             loop.execute(new ParentWatch(loop, parent, () -> stop(OK, "process " + parent + ", which started this one, is gone"))::look);

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.carillon.sidecar.cli.SelfTestServer;
+import io.carillon.sidecar.process.SelfTestServer;
 import io.carillon.sidecar.process.Sidecar;
 import io.carillon.sidecar.process.SidecarArguments;
 import io.carillon.sidecar.process.SidecarConfig;

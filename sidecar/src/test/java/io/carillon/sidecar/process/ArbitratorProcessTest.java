@@ -11,7 +11,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.carillon.sidecar.admin.AdminClient;
 import io.carillon.sidecar.admin.AdminSocket;
-import io.carillon.sidecar.cli.SelfTestServer;
 import io.carillon.sidecar.cli.StatusText;
 import java.io.IOException;
 import java.nio.file.Files;

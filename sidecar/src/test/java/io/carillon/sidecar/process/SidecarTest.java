@@ -16,7 +16,6 @@ import io.carillon.sidecar.admin.AdminClient;
 import io.carillon.sidecar.admin.AdminServer;
 import io.carillon.sidecar.admin.AdminSocket;
 import io.carillon.sidecar.cli.RingText;
-import io.carillon.sidecar.cli.SelfTestServer;
 import io.carillon.sidecar.cli.StatusText;
 import java.io.IOException;
 import java.net.ServerSocket;

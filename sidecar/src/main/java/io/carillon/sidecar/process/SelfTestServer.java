@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.sidecar.cli;
+package io.carillon.sidecar.process;
 
 import io.carillon.mysql.ipc.Frames;
 import java.io.EOFException;
