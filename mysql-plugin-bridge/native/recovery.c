@@ -5,7 +5,8 @@
 // others the provider asks the engines itself, but only if the last end left the question open.
 #include "recovery.h"
 
-#include <ctype.h>
+#include "uuid.h"
+
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -23,25 +24,6 @@ struct xid {
 enum { XID_VERSION = 7, XID_UUID = 8, XID_SEQNO = 24, XID_DOMAIN = 32 };
 static const char XID_LETTERS[] = "WSREPXi";
 
-static bool uuid_parse(const char *text, wsrep_uuid_t *uuid) {
-    static const char form[] = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
-    static const char hex[] = "0123456789abcdef";
-    size_t digits = 0;
-    for (size_t i = 0; i < sizeof form - 1; i++) {
-        const char at = text[i];
-        const char *found = at ? strchr(hex, tolower((unsigned char)at)) : NULL;
-        const int digit = found ? (int)(found - hex) : -1;
-        if (form[i] == '-' ? at != '-' : digit < 0) {
-            return false;
-        }
-        if (digit >= 0) {
-            uint8_t *byte = &uuid->data[digits++ / 2];
-            *byte = (uint8_t)(*byte << 4 | digit);
-        }
-    }
-    return true;
-}
-
 static bool uuid_defined(const wsrep_uuid_t *uuid) {
     static const wsrep_uuid_t none;
     return !uuid_equal(uuid, &none);
@@ -50,7 +32,7 @@ static bool uuid_defined(const wsrep_uuid_t *uuid) {
 bool recovery_parse(const char *text, struct position *position) {
     *position = (struct position){.gtid.seqno = WSREP_SEQNO_UNDEFINED};
     char *end = NULL;
-    if (!uuid_parse(text, &position->gtid.uuid) || text[36] != ':') {
+    if (!uuid_from_text(text, &position->gtid.uuid) || text[36] != ':') {
         return false;
     }
     position->gtid.seqno = strtoll(text + 37, &end, 10);
@@ -82,7 +64,7 @@ static struct saved read_saved(const char *path) {
         wsrep_uuid_t uuid;
         saved.whole = strchr(line, '\n') != NULL;
         if (sscanf(line, " uuid : %36s", value) == 1) {
-            saved.nameless = uuid_parse(value, &uuid) && !uuid_defined(&uuid);
+            saved.nameless = uuid_from_text(value, &uuid) && !uuid_defined(&uuid);
         } else if (sscanf(line, " seqno : %lld", &saved.seqno) != 1 && strcmp(line, CLOSED) == 0) {
             saved.closed = true;
         }

@@ -4,27 +4,8 @@
 #include "gtids.h"
 
 #include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-static bool has_dash_before(size_t byte) { return byte == 4 || byte == 6 || byte == 8 || byte == 10; }
-
-void gtids_format_uuid(const wsrep_uuid_t *uuid, char text[UUID_TEXT_BYTES]) {
-    for (size_t i = 0; i < sizeof uuid->data; i++) {
-        text += sprintf(text, has_dash_before(i) ? "-%02x" : "%02x", uuid->data[i]);
-    }
-}
-
-bool gtids_parse_uuid(const char *text, wsrep_uuid_t *uuid) {
-    for (size_t i = 0; i < sizeof uuid->data; i++, text += 2) {
-        if ((has_dash_before(i) && *text++ != '-') || !isxdigit((unsigned char)text[0]) || !isxdigit((unsigned char)text[1])) {
-            return false;
-        }
-        uuid->data[i] = (uint8_t)strtoul((char[]){text[0], text[1], 0}, NULL, 16);
-    }
-    return true;
-}
 
 int64_t gtids_first_end(const char *set, const char *uuid) {
     const char *at = *uuid ? strstr(set, uuid) : NULL;

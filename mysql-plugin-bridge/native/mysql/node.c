@@ -114,7 +114,7 @@ static bool set_connecting(bool connecting) {
 }
 
 static bool join(void) {
-    const bool begins = settings.new_cluster || strcmp(settings.cluster_address, "gcomm://") == 0;
+    const bool begins = settings_begin_cluster();
     const bool ok = set_connecting(true) &&
                     provider_connect(&wsrep, settings.cluster_name, settings.cluster_address, settings.sst_donor, begins) == WSREP_OK;
     set_connecting(false);

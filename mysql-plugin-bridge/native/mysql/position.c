@@ -135,7 +135,7 @@ bool position_find(struct sql *sql, const char *data_directory, wsrep_gtid_t *po
     }
     const char *why = is_cloned ? NULL : doubt(&voucher, &seen);
     *position = (wsrep_gtid_t){.seqno = WSREP_SEQNO_UNDEFINED};
-    if (!why && end >= 0 && gtids_parse_uuid(seen.history, &position->uuid)) {
+    if (!why && end >= 0 && uuid_from_text(seen.history, &position->uuid)) {
         position->seqno = end;
         server_log(WSREP_LOG_INFO, "Recovered position: %s:%lld", seen.history, (long long)end);
     } else if (why) {
@@ -151,7 +151,7 @@ bool position_find(struct sql *sql, const char *data_directory, wsrep_gtid_t *po
         node_fail("it cannot note that it has its snapshot");
         return false;
     }
-    const bool begins = settings.new_cluster || strcmp(settings.cluster_address, "gcomm://") == 0;
+    const bool begins = settings_begin_cluster();
     if (begins && *voucher.cloned) {
         node_fail("its data is half replaced by a snapshot, and cannot begin a cluster. Start another node first");
         return false;
@@ -161,7 +161,7 @@ bool position_find(struct sql *sql, const char *data_directory, wsrep_gtid_t *po
 
 bool position_enter(struct sql *sql, const wsrep_uuid_t *uuid) {
     char history[UUID_TEXT_BYTES];
-    gtids_format_uuid(uuid, history);
+    uuid_to_text(uuid, history);
     bool is_member;
     const struct voucher kept = current(&is_member);
     if (is_member && strcmp(kept.history, history) == 0) {
@@ -225,7 +225,7 @@ bool position_clones(const wsrep_uuid_t *history) {
     clock_gettime(CLOCK_REALTIME, &now);
     pthread_mutex_lock(&lock);
     struct voucher next = voucher;
-    gtids_format_uuid(history, next.cloned);
+    uuid_to_text(history, next.cloned);
     next.cloned_at = now.tv_sec * 1000 + now.tv_nsec / MS;
     has_entered = false;
     const bool ok = save(&next);

@@ -13,6 +13,8 @@ struct settings settings;
 static char *shown_options; // under the server's lock for global variables, once the node has started
 static char *sst_method;
 
+bool settings_begin_cluster(void) { return settings.new_cluster || strcmp(settings.cluster_address, "gcomm://") == 0; }
+
 void settings_show_options(void) {
     char *options = provider_options_get(node_wsrep());
     if (options) {

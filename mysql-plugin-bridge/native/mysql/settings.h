@@ -35,6 +35,8 @@ extern void *settings_variables[];
 enum session_value { SESSION_SYNC_WAIT, SESSION_BEGAN_AT, SESSION_CATCHES_UP_TO };
 uint64_t *session_value(THD *thread, enum session_value which);
 
+// Tells whether this start makes a new cluster.
+bool settings_begin_cluster(void);
 // From now on wsrep_provider_options shows all options in force.
 void settings_show_options(void);
 

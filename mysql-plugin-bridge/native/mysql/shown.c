@@ -59,7 +59,7 @@ static void add_servers(struct listing *listing) {
     const struct membership now = membership_now();
     const bool is_primary = now.is_primary && node_provider() && node_provider()->primary;
     char history[UUID_TEXT_BYTES];
-    gtids_format_uuid(&now.state.uuid, history);
+    uuid_to_text(&now.state.uuid, history);
     add_number(listing, "cluster_conf_id", now.view);
     add_number(listing, "cluster_size", now.size);
     add_text(listing, "cluster_state_uuid", history);

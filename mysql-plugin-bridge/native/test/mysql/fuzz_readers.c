@@ -248,7 +248,7 @@ static void fuzz_texts(void) {
     text_add(&text, "", 1);
     input = exactly(&text);
     wsrep_uuid_t uuid;
-    taken.positions += gtids_parse_uuid((const char *)input.at, &uuid) && gtids_first_end((const char *)input.at, HISTORY) > 0;
+    taken.positions += uuid_from_text((const char *)input.at, &uuid) && gtids_first_end((const char *)input.at, HISTORY) > 0;
     gtids_add_others((const char *)input.at, HISTORY, &text);
     CHECK(text.length < input.length);
     text_free(&text);

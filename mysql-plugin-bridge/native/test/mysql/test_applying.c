@@ -30,7 +30,7 @@ static int64_t position(void) {
 
 static void enter(void) {
     wsrep_uuid_t history;
-    CHECK(gtids_parse_uuid(HISTORY, &history) && position_enter(&sql, &history));
+    CHECK(uuid_from_text(HISTORY, &history) && position_enter(&sql, &history));
 }
 
 static FILE *open_file(const char *name, const char *mode) {
@@ -97,7 +97,7 @@ static void positions(void) {
 
 static void snapshots(void) {
     wsrep_uuid_t history;
-    CHECK(gtids_parse_uuid(HISTORY, &history) && position_clones(&history) && position() == -1);
+    CHECK(uuid_from_text(HISTORY, &history) && position_clones(&history) && position() == -1);
     settings.new_cluster = true;
     CHECK(shutdowns == 0 && position() == -2 && shutdowns == 1); // half of a snapshot begins no cluster
     settings.new_cluster = false;

@@ -213,9 +213,9 @@ static void gtids(void) {
     text_free(&others);
     wsrep_uuid_t uuid;
     char text[UUID_TEXT_BYTES];
-    CHECK(!gtids_parse_uuid("00112233-4455", &uuid) && !gtids_parse_uuid("00112233445566778899aabbccddeeff0011", &uuid));
-    CHECK(gtids_parse_uuid("00112233-4455-6677-8899-AABBCCDDEEFF", &uuid));
-    gtids_format_uuid(&uuid, text);
+    CHECK(!uuid_from_text("00112233-4455", &uuid) && !uuid_from_text("00112233445566778899aabbccddeeff0011", &uuid));
+    CHECK(uuid_from_text("00112233-4455-6677-8899-AABBCCDDEEFF", &uuid));
+    uuid_to_text(&uuid, text);
     expect("a uuid", text, "00112233-4455-6677-8899-aabbccddeeff");
 }
 

@@ -1,0 +1,16 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Uuids as text, in 36 characters with dashes.
+#ifndef CARILLON_UUID_H
+#define CARILLON_UUID_H
+
+#include "wsrep_abi.h"
+
+enum { UUID_TEXT_BYTES = 37 };
+
+void uuid_to_text(const wsrep_uuid_t *uuid, char text[UUID_TEXT_BYTES]);
+// Anything may follow it.
+bool uuid_from_text(const char *text, wsrep_uuid_t *uuid);
+
+#endif
