@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from mysql_clients import DEADLOCK, NOT_READY, Writers, error_of, fresh, outrun_verdicts
-from mysql_rig import Group, Servers, initialize
+from mysql_rig import SMALLEST_REDO_LOG, Group, Servers, initialize
 from rig import require, until
 
 ALONE = '--wsrep-cluster-address='
@@ -92,7 +92,7 @@ def bad_joiners(group: Group) -> str:
         data.mkdir()
         subprocess.run(['mount', '-t', 'tmpfs', '-o', 'size=130M', 'small', data], check=True)
         try:
-            require_refused(group, 'space', '--innodb-redo-log-capacity=8M')
+            require_refused(group, 'space', *SMALLEST_REDO_LOG)
         finally:
             group.kill(3)
             subprocess.run(['umount', '--lazy', data], check=True)

@@ -135,7 +135,8 @@ def replica(group: Group) -> str:
     with alone.running():
         with Writers(group, 'g') as writers:
             # From the present on: the binary log of a node that has joined by a clone begins there.
-            dump = group.client('mysqldump', 1, '--single-transaction', '--databases', 'g')
+            # Before 8.0.32 a dump's GTIDs are those of its rows only with --source-data.
+            dump = group.client('mysqldump', 1, '--single-transaction', '--source-data=2', '--databases', 'g')
             require(dump.returncode == 0 and alone.client('mysql', 1, given=dump.stdout).returncode == 0, f'no dump: {dump.stderr!r}')
             for node in (1, 2, 3):
                 group.drained(node)

@@ -19,9 +19,10 @@ HOME = Path(os.environ.get('MYSQL_BASEDIR', PLACE / '8.0.33'))
 BASE = int(os.environ.get('BASE', 26100))
 NOT_FETCHED = 3
 # Small, so that several servers fit beside each other. Commits survive a killed server, not a loss of power.
-SMALL = {'innodb_buffer_pool_size': '128M', 'innodb_redo_log_capacity': '128M', 'innodb_flush_log_at_trx_commit': 2, 'sync_binlog': 0,
-         'innodb_doublewrite': 'OFF', 'innodb_use_native_aio': 'OFF', 'mysqlx': 'OFF', 'skip_name_resolve': 'ON', 'max_connections': 300,
-         'local_infile': 'ON', 'character_set_server': 'utf8mb4', 'collation_server': 'utf8mb4_0900_ai_ci'}
+SMALL = {'innodb_buffer_pool_size': '128M', 'loose_innodb_redo_log_capacity': '128M', 'innodb_flush_log_at_trx_commit': 2,
+         'sync_binlog': 0, 'innodb_doublewrite': 'OFF', 'innodb_use_native_aio': 'OFF', 'mysqlx': 'OFF', 'skip_name_resolve': 'ON',
+         'max_connections': 300, 'local_infile': 'ON', 'character_set_server': 'utf8mb4', 'collation_server': 'utf8mb4_0900_ai_ci'}
+SMALLEST_REDO_LOG = ('--loose-innodb-redo-log-capacity=8M', '--loose-innodb-log-file-size=4M')  # from 8.0.30 on, and before
 
 Settings = dict[str, object]
 
@@ -45,8 +46,7 @@ def stage() -> None:
 
 def initialize(data: Path, *options: str) -> None:
     done = subprocess.run([HOME / 'bin/mysqld', '--no-defaults', '--initialize-insecure', '--user=mysql', f'--datadir={data}',
-                           '--innodb-redo-log-capacity=8M', *options], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                          check=False)
+                           *SMALLEST_REDO_LOG, *options], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     require(done.returncode == 0, f'mysqld --initialize failed: {done.stdout[-500:]}')
 
 

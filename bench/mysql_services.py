@@ -9,7 +9,7 @@ from contextlib import ExitStack, contextmanager
 import machines
 from machines import Image, Machine
 from mysql_five_lines import documented_lines
-from mysql_rig import HOME, PLACE
+from mysql_rig import HOME, PLACE, Settings
 from rig import require, until
 
 SOCKET = '/run/mysqld/mysqld.sock'
@@ -29,8 +29,8 @@ RuntimeDirectory=mysqld
 [Install]
 WantedBy=multi-user.target
 """
-PLACES = {'datadir': '/var/lib/mysql', 'socket': SOCKET, 'plugin_dir': '/usr/lib/mysql/plugin', 'mysqlx': 'OFF',
-          'log_error': '/var/log/mysql/error.log'}
+PLACES: Settings = {'datadir': '/var/lib/mysql', 'socket': SOCKET, 'plugin_dir': '/usr/lib/mysql/plugin', 'mysqlx': 'OFF',
+                    'log_error': '/var/log/mysql/error.log'}
 
 
 class Services:
