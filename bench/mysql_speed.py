@@ -18,6 +18,8 @@ from rig import RETRIED, until
 TIMES = {'oltp_update_index': 2.0, 'oltp_write_only': 1.5}
 THREADS = (1, 32)
 READ_COST, PAUSE_SHARE = 0.03, 0.1
+# A sidecar warms its certifier up ten seconds after its start, with collections that would be taken for the pause.
+WARM_UP_SECONDS = 12
 DURABLE: Settings = {'sync_binlog': 1, 'innodb_flush_log_at_trx_commit': 1}
 
 
@@ -104,6 +106,7 @@ def read_cost(lone: Servers, node: Servers, pairs: int) -> tuple[float, float]:
 
 def longest_pause(side: Servers) -> float:
     """Of a client on node 1 when node 3 is killed."""
+    throughput(side, 'oltp_update_index', 1, WARM_UP_SECONDS)
     ends, commits = threading.Event(), [time.monotonic()]
 
     def write() -> None:
