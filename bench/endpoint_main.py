@@ -20,9 +20,9 @@ import extern_suite
 from clean_server import CleanServer
 from endpoint_rig import HOST, Endpoint, options_of_servers
 from extern_suite import ENDED, PASSED, SKIPPED, STOPPED, Result, Runner
-from rig import HERE, Cluster, Failure, require
+from rig import ROOT, Cluster, Failure, require
 
-KNOWN = Path(HERE, 'tests', 'endpoint-main.list')
+KNOWN = Path(ROOT, 'bench/tests/endpoint-main.list')
 # Each may differ where those before it do.
 MODES = ('through', 'moving', 'alternating')
 SAME, DIFFERS, UNSTEADY = 'the same', 'different', 'not even the same directly'

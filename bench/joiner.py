@@ -12,7 +12,7 @@ import time
 
 import pymysql
 
-from rig import Cluster, require, until
+from rig import HERE, Cluster, require, until
 
 USER, PASSWORD = 'snapshot', 'of-all'
 ACCOUNTS = [statement for host in ('127.0.0.1', 'localhost') for statement in (
@@ -91,7 +91,7 @@ class Joiner:
         self.offset = os.path.getsize(self.log)
         with contextlib.suppress(FileNotFoundError):
             os.remove(os.path.join(self.home, 'starting'))
-        self.starting = subprocess.Popen([os.path.join(os.path.dirname(os.path.abspath(__file__)), 'cluster'), 'start', str(self.node)],
+        self.starting = subprocess.Popen([os.path.join(HERE, 'cluster'), 'start', str(self.node)],
                                          env={**os.environ, **self.settings(method, donor)}, stdin=subprocess.DEVNULL,
                                          stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 

@@ -13,7 +13,7 @@ import sys
 import time
 import uuid
 
-from rig import HERE, Failure, require
+from rig import HERE, ROOT, Failure, require
 
 HUB = 'hub'
 ISOLATED = 'CARILLON_ISOLATED'
@@ -88,7 +88,7 @@ class Image:
         debian = sorted({tuple(line.split()[:3]) for line in sources.splitlines() if line.endswith(' Debian')}, key=lambda s: len(s[1]))
         require(debian, 'apt of this machine knows no source of Debian packages')
         uri, suite, _ = debian[0]
-        run(os.path.join(HERE, '../build/install-packages'), 'debootstrap')
+        run(os.path.join(ROOT, 'build/install-packages'), 'debootstrap')
         run('debootstrap', '--variant=minbase', f'--cache-dir={ARCHIVES}', f'--include={",".join(self.packages)}', suite, self.layer, uri)
         with open(f'{self.layer}/etc/apt/sources.list', 'w', encoding='utf-8') as file:
             file.writelines(f'deb {" ".join(source)}\n' for source in debian)
@@ -205,7 +205,7 @@ def server(place):
 
 def package():
     """The Debian package that the build left."""
-    target = os.path.join(HERE, '../target')
+    target = os.path.join(ROOT, 'target')
     found = [name for name in os.listdir(target) if name.endswith('.deb')] if os.path.isdir(target) else []
     require(len(found) == 1, f'there is no package in {target}: mvn -DskipTests package makes it')
     return os.path.join(target, found[0])

@@ -6,11 +6,11 @@ from pathlib import Path
 
 import machines
 from mysql_rig import HOME, PLACE, Group, Settings
-from rig import HERE, require
+from rig import ROOT, require
 
 
 def documented_lines() -> Settings:
-    block = Path(HERE, '../docs/mysql.md').read_text(encoding='utf-8').split('    [mysqld]\n')[1].split('\n\n')[0]
+    block = Path(ROOT, 'docs/mysql.md').read_text(encoding='utf-8').split('    [mysqld]\n')[1].split('\n\n')[0]
     lines: Settings = dict(re.findall(r'(\w+) *= *"?([^"\n]*)', block))
     require(len(lines) == 5, f'docs/mysql.md shows {len(lines)} lines')
     return lines

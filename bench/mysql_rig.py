@@ -11,7 +11,7 @@ from typing import Any
 
 import pymysql
 
-from rig import HERE, Cluster, Failure, require, until
+from rig import HERE, ROOT, Cluster, Failure, require, until
 
 PLACE = Path(os.environ.get('RIG', '/var/tmp/carillon-bench'), 'mysql')
 # Another server than the one of build/fetch-mysql: the directory that has its bin/mysqld.
@@ -30,7 +30,7 @@ Settings = dict[str, object]
 def fetch(only_local: bool) -> bool:
     """Tells whether the server is there."""
     PLACE.mkdir(parents=True, exist_ok=True)
-    code = subprocess.run([f'{HERE}/../build/fetch-mysql', *(['--local'] if only_local else []), HOME], check=False).returncode
+    code = subprocess.run([f'{ROOT}/build/fetch-mysql', *(['--local'] if only_local else []), HOME], check=False).returncode
     require(code in (0, NOT_FETCHED), 'MySQL could not be fetched')
     return code == 0
 

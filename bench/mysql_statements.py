@@ -7,9 +7,9 @@ from pathlib import Path
 
 from mysql_clients import REFUSED, error_of, fresh, run
 from mysql_rig import Group
-from rig import HERE, require
+from rig import ROOT, require
 
-STATEMENTS = Path(HERE, 'tests', 'mysql-statements.sql')
+STATEMENTS = Path(ROOT, 'bench/tests/mysql-statements.sql')
 REFUSALS = (
     ('InnoDB only, not MyISAM', 'create table m (id int) engine = MyISAM'),
     ('InnoDB only, not MEMORY', "alter table t engine 'memory'"),

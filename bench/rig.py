@@ -10,7 +10,9 @@ import time
 
 import pymysql
 
-HERE = os.path.dirname(os.path.abspath(__file__))
+# The directory of the rig's own programs, and the top of the checkout.
+HERE = os.path.dirname(os.path.realpath(__file__))
+ROOT = os.path.dirname(HERE)
 TICKS = os.sysconf('SC_CLK_TCK')
 # Deadlock, lock wait, write conflict of snapshot isolation, not ready, commit failed, connection lost: what a client retries.
 RETRIED = '1213,1205,1020,1047,1180,2013'
@@ -37,7 +39,7 @@ def until(condition, what, seconds=30, pause=0.02):
 
 def jcmd(pid, command):
     """By the JDK, as the distribution's own runtime has no such tool."""
-    home = subprocess.run([f'{HERE}/../sidecar/src/main/dist/bin/carillon', '--java-home'], check=True, stdout=subprocess.PIPE, text=True)
+    home = subprocess.run([f'{ROOT}/sidecar/src/main/dist/bin/carillon', '--java-home'], check=True, stdout=subprocess.PIPE, text=True)
     return subprocess.run([f'{home.stdout.strip()}/bin/jcmd', str(pid), command], stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                           text=True, check=False)
 

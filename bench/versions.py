@@ -6,12 +6,11 @@ import os
 import shutil
 import subprocess
 
-from rig import HERE, Failure, require
+from rig import ROOT, Failure, require
 
-ROOT = os.path.dirname(HERE)
 # Members say since then which versions of the protocol they speak.
 VERSIONS_CAME_WITH = 'group-comm/src/main/java/io/carillon/group/ProtocolRange.java'
-NEXT = os.path.join(HERE, 'next-version.patch')
+NEXT = os.path.join(ROOT, 'bench/next-version.patch')
 # Nothing of it is in a distribution.
 BESIDE = ('bench', 'docs', 'verify.d', 'README.md')
 
