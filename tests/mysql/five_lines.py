@@ -1,0 +1,31 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Three servers with an address each, and of Carillon nothing in my.cnf but the lines that docs/mysql.md shows."""
+import re
+from pathlib import Path
+
+from rig import ROOT, machines, require
+from rig.mysql import HOME, PLACE, Group, Settings
+
+
+def documented_lines() -> Settings:
+    block = Path(ROOT, 'docs/mysql.md').read_text(encoding='utf-8').split('    [mysqld]\n')[1].split('\n\n')[0]
+    lines: Settings = dict(re.findall(r'(\w+) *= *"?([^"\n]*)', block))
+    require(len(lines) == 5, f'docs/mysql.md shows {len(lines)} lines')
+    return lines
+
+
+class Apart(Group):
+    """Each node has a network namespace with one of the page's addresses, so all ports are the default ones."""
+
+    def up(self) -> None:
+        machines.network()
+        for node in self.nodes:
+            machines.add_card(f'n{node}', f'10.0.0.{node}')
+        super().up()
+
+    def execute(self, node: int, command: list[str | Path], settings: Settings, options: tuple[str, ...]) -> None:
+        files = {name: settings[name] for name in ('user', 'datadir', 'socket', 'pid_file', 'log_error')}
+        super().execute(node, ['ip', 'netns', 'exec', f'n{node}', HOME / 'bin/mysqld'],
+                        {**files, 'plugin_dir': PLACE / 'plugins', 'mysqlx_socket': self.directory(node) / 'x.sock', **documented_lines()},
+                        options)

@@ -1,0 +1,165 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Endpoints beside the nodes of a cluster, as their unit runs them, and the cluster as they need it."""
+import json
+import os
+import re
+import subprocess
+import time
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager, suppress
+from types import TracebackType
+
+import pymysql
+
+from rig import TICKS, Cluster, Failure, require, until
+from rig.external import AS_MYSQL
+from rig.plain_server import certificate
+
+HOST = '127.0.0.1'
+# Share of a processor below which an endpoint's optimising compiler is done; longest wait for that in seconds.
+COMPILED, COMPILING_SECONDS = 0.02, 180
+# The account by which an endpoint logs in at its server; Debian's installation makes it.
+OWN_ACCOUNT = ('create user if not exists mysql@localhost identified via unix_socket',
+               'grant all on *.* to mysql@localhost with grant option')
+
+
+def options_of_servers(place: str, connections: int = 1000) -> dict[str, str]:
+    """Environment of bench/cluster: servers believe their own machine's PROXY headers, and speak TLS."""
+    os.makedirs(place, exist_ok=True)
+    os.chmod(place, 0o755)
+    cert, key = certificate(place)
+    return {'SSL': '1',
+            'EXTRA': f'--proxy-protocol-networks=localhost --max-connections={connections} --innodb-snapshot-isolation=ON '
+                     f'--ssl-cert={cert} --ssl-key={key}'}
+
+
+def program(cluster: Cluster) -> str:
+    """`carillon` beside the provider of the cluster."""
+    home = os.path.dirname(os.path.dirname(cluster.socket(1)))
+    provider = cluster.provider if os.path.isabs(cluster.provider) else f'{home}/dist/lib/libcarillon.so'
+    return os.path.join(os.path.dirname(os.path.dirname(provider)), 'bin', 'carillon')
+
+
+def state_directory(cluster: Cluster, node: int) -> str:
+    """Of the node's sidecar: one that is run as a service has its own place."""
+    directory = os.path.dirname(cluster.socket(node))
+    return f'{directory}/state' if os.path.isdir(f'{directory}/state') else f'{directory}/data.carillon'
+
+
+class Endpoint:
+    """
+    The process beside the server of `node`; `options` are those of endpoint.conf. With `moving`, sessions change servers before each
+    statement outside of a transaction, which no client may notice.
+    """
+
+    def __init__(self, cluster: Cluster, node: int, moving: bool = False, **options: str) -> None:
+        self.cluster, self.directory = cluster, os.path.dirname(cluster.socket(node))
+        self.program, tls = program(cluster), f'{os.path.dirname(self.directory)}/tls'
+        base = int(cluster.do('base'))
+        self.node, self.port, self.port_reads, peers = node, base + 60 + node, base + 70 + node, base + 80 + node
+        cert, key = certificate(self.directory)
+        self.options = {
+            'listen': f'{HOST}:{self.port}', 'listen_reads': f'{HOST}:{self.port_reads}', 'server': cluster.socket(node),
+            'state': state_directory(cluster, node), 'ssl_cert': cert, 'ssl_key': key, 'peers': f'{HOST}:{peers}',
+            'advertise': f'{HOST}:{peers}', 'peer_cert': f'{tls}/cert.pem', 'peer_key': f'{tls}/key.pem', 'peer_ca': f'{tls}/cert.pem',
+            **options}
+        self.environment = {'CARILLON_JAVA_OPTS': '-Dcarillon.endpoint.moves_always=true'} if moving else {}
+        self.configuration, self.log = f'{self.directory}/endpoint.conf', f'{self.directory}/endpoint.log'
+        self.process: subprocess.Popen[bytes] | None = None
+        self.refusal = 'nothing'
+        self.has_own_session = True  # Linux shares out the processors by session, as by unit
+
+    def command(self, *arguments: str) -> list[str]:
+        return [*AS_MYSQL, self.program, 'endpoint', *arguments, '--config', self.configuration]
+
+    def __enter__(self) -> 'Endpoint':
+        self.cluster.sql(self.node, *OWN_ACCOUNT)
+        with open(self.configuration, 'w', encoding='utf-8') as file:
+            file.writelines(f'{name} = {value}\n' for name, value in self.options.items())
+        with open(self.log, 'w', encoding='utf-8') as log:
+            self.process = subprocess.Popen(self.command(), env={**os.environ, **self.environment}, stdin=subprocess.DEVNULL, stdout=log,
+                                            stderr=log, start_new_session=self.has_own_session)
+        try:
+            until(self.takes_clients, f'the endpoint of n{self.node} takes clients', 30)
+        except BaseException:
+            self.stop()
+            print(f'        the last client was told: {self.refusal}; see {self.log}', flush=True)
+            raise
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None) -> None:
+        self.stop()
+
+    def stop(self) -> None:
+        if self.process:
+            self.process.terminate()
+            self.process.wait()
+
+    def require_alive(self) -> None:
+        if not self.process or self.process.poll() is not None:
+            raise Failure(f'the endpoint of n{self.node} does not run: {self.said()[-1000:]}')
+
+    def takes_clients(self) -> bool:
+        self.require_alive()
+        try:
+            self.connect(connect_timeout=5).close()
+        except pymysql.OperationalError as error:
+            self.refusal = str(error)
+            return False
+        return True
+
+    def connect(self, **options: object) -> pymysql.Connection:
+        return pymysql.connect(**{'host': HOST, 'port': self.port, 'user': 'root', 'autocommit': True, 'read_timeout': 60, **options})
+
+    def said(self) -> str:
+        with open(self.log, encoding='utf-8', errors='replace') as file:
+            return file.read()
+
+    def status(self) -> dict:
+        """As `carillon endpoint status --json` prints it; the exit status says no more than the document."""
+        run = subprocess.run(self.command('status', '--json'), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+        require(run.stdout.startswith('{'), f'the endpoint of n{self.node} tells no status: {run.stdout.strip()}')
+        return json.loads(run.stdout)
+
+    def figure(self, name: str) -> int:
+        return self.status()['figures'][name]
+
+    def pid(self) -> int:
+        self.require_alive()
+        return self.process.pid if self.process else 0
+
+    def compiler_seconds(self) -> float:
+        """Processor time of the optimising compiler so far."""
+        total = 0
+        for thread in os.scandir(f'/proc/{self.pid()}/task'):
+            with suppress(FileNotFoundError, ProcessLookupError), open(f'{thread.path}/stat', encoding='utf-8') as file:  # threads end
+                name, rest = file.read().rsplit(')', 1)
+                total += sum(map(int, rest.split()[11:13])) if 'C2 Compiler' in name else 0
+        return total / TICKS
+
+    def memory(self) -> int:
+        """Resident memory in KiB."""
+        with open(f'/proc/{self.pid()}/status', encoding='utf-8') as file:
+            found = re.search(r'VmRSS:\s+(\d+)', file.read())
+        return int(found[1]) if found else 0
+
+
+def warm_up(running: list[Endpoint], load: Callable[[], object]) -> None:
+    """Repeats `load` until the endpoints' code is compiled, as it is for all of their lives but the first minute."""
+    began = time.monotonic()
+    while True:
+        since, before = time.monotonic(), [endpoint.compiler_seconds() for endpoint in running]
+        load()
+        now = time.monotonic()
+        if all(endpoint.compiler_seconds() - used < COMPILED * (now - since) for endpoint, used in zip(running, before)):
+            print(f'        the code is compiled after {now - began:.0f} s of load', flush=True)
+            return
+        require(now - began < COMPILING_SECONDS, f'an endpoint still compiles after {COMPILING_SECONDS} s of load')
+
+
+@contextmanager
+def endpoints(cluster: Cluster, **options: str) -> Iterator[list[Endpoint]]:
+    """One beside each node, all with these options."""
+    with ExitStack() as running:
+        yield [running.enter_context(Endpoint(cluster, node, False, **options)) for node in cluster.nodes]

@@ -1,0 +1,63 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Distributions of other versions of this program, built from the repository's history."""
+import hashlib
+import os
+import shutil
+import subprocess
+
+from rig import ROOT, Failure, require
+
+# Members say since then which versions of the protocol they speak.
+VERSIONS_CAME_WITH = 'group-comm/src/main/java/io/carillon/group/ProtocolRange.java'
+NEXT = os.path.join(ROOT, 'tests/deployment/next-version.patch')
+# Nothing of it is in a distribution.
+BESIDE = ('bench', 'docs', 'verify.d', 'README.md')
+
+
+def git(*arguments):
+    run = subprocess.run(['git', '-c', 'safe.directory=*', '-C', ROOT, *arguments], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                         check=False)
+    require(run.returncode == 0, f'git {" ".join(arguments)}: {run.stderr.decode().strip()}')
+    return run.stdout
+
+
+def before_versions():
+    """The last commit whose members say nothing of the protocol that they speak."""
+    commit = git('log', '--diff-filter=A', '--format=%H', '-1', '--', VERSIONS_CAME_WITH).decode().strip()
+    require(commit, 'the history of this checkout is too short to build an older version: git fetch --unshallow, or name one by --old')
+    return git('rev-parse', f'{commit}^').decode().strip()
+
+
+def build(home, commit, *changes):
+    """The distribution of `commit` with `changes`, patches as bytes; what was built once is kept in `home`."""
+    sources = [line for line in git('ls-tree', commit).splitlines() if line.split(b'\t')[1].decode() not in BESIDE]
+    target = os.path.join(home, hashlib.sha256(b'\n'.join([*sources, *changes])).hexdigest()[:12])
+    if os.path.exists(os.path.join(target, 'dist')):
+        return os.path.join(target, 'dist')
+    tree = os.path.join(target, 'tree')
+    shutil.rmtree(target, ignore_errors=True)
+    os.makedirs(tree)
+    subprocess.run(['tar', '-x', '-C', tree], input=git('archive', commit), check=True)
+    for change in changes:
+        outside = {**os.environ, 'GIT_CEILING_DIRECTORIES': target}  # where there is no repository, only files are changed
+        applied = subprocess.run(['git', 'apply', '--whitespace=nowarn', '-'], cwd=tree, env=outside, input=change,
+                                 stderr=subprocess.PIPE, check=False)
+        require(applied.returncode == 0, f'a patch does not fit {commit}: {applied.stderr.decode().strip()}')
+    log = os.path.join(target, 'build.log')
+    with open(log, 'w') as out:
+        built = subprocess.run(['mvn', '-B', '-ntp', '-DskipTests', 'package'], cwd=tree, stdin=subprocess.DEVNULL, stdout=out,
+                               stderr=subprocess.STDOUT, check=False)
+    if built.returncode != 0:
+        raise Failure(f'{commit} cannot be built, see {log}')
+    subprocess.run([os.path.join(tree, 'bench/stage-dist'), target], check=True)
+    shutil.rmtree(tree)
+    return os.path.join(target, 'dist')
+
+
+def following(home):
+    """This checkout as it is, with one more message and one more field in a newer version of the protocol."""
+    changes = [git('diff', '--binary', 'HEAD', '--', '.', *(f':!{name}' for name in BESIDE))]
+    with open(NEXT, 'rb') as patch:
+        changes.append(patch.read())
+    return build(home, 'HEAD', *filter(None, changes))
