@@ -139,7 +139,7 @@ class RepositoryTidyTest {
     /** What no compiler of ours sees: commands name classes that move. */
     @Test
     void whatCommandsNameExists() {
-        final List<SourceFile> unseen = SOURCES.stream().filter(file -> !file.isJava() || file.path().startsWith("bench/")).toList();
+        final List<SourceFile> unseen = SOURCES.stream().filter(file -> !file.isJava() || !file.path().contains("/src/")).toList();
         final Set<String> named = new TreeSet<>();
         assertNone("class", unseen, file -> OWN_CLASS.matcher(file.text()).results().map(MatchResult::group).distinct()
             .filter(named::add)
