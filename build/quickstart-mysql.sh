@@ -23,6 +23,8 @@ write_config() {
 [mysqld]
 user                      = mysql
 datadir                   = $d/data
+# A server that starts deletes the temporary tables in its tmpdir, so servers on one machine need one each.
+tmpdir                    = $d/tmp
 socket                    = $d/mysqld.sock
 pid_file                  = $d/mysqld.pid
 log_error                 = $d/error.log
@@ -51,10 +53,10 @@ prepare_node() {
     local d=$dir/n$1
     build/fetch-mysql "$dir/mysql" || exit 1
     ln -sf "$dir/dist/lib/libcarillon_mysql.so" "$dir/mysql/lib/plugin/"
-    install -d -o mysql -g mysql -m 700 "$d" || die "cannot make $d" # root has no password, so nobody else may reach the socket
+    install -d -o mysql -g mysql -m 700 "$d" "$d/tmp" || die "cannot make $d" # root has no password, so nobody else may reach the socket
     write_config "$1"
     [ -d "$d/data/mysql" ] && return
-    "$dir/mysql/bin/mysqld" --no-defaults --initialize-insecure --user=mysql --datadir="$d/data" >"$d/install.log" 2>&1 \
+    "$dir/mysql/bin/mysqld" --no-defaults --initialize-insecure --user=mysql --datadir="$d/data" --tmpdir="$d/tmp" >"$d/install.log" 2>&1 \
         || die "mysqld --initialize failed, see $d/install.log"
 }
 

@@ -3,6 +3,7 @@
 """A cluster of MariaDB servers on this machine, as bench/cluster starts it, seen from a Python program."""
 import os
 import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -35,6 +36,14 @@ def until(condition, what, seconds=30, pause=0.02):
     while not condition():
         require(time.monotonic() < end, f'{what}: not so after {seconds} s')
         time.sleep(pause)
+
+
+def own_tmpdir(place):
+    """Makes a tmpdir for the server in `place`. A server that starts deletes the temporary tables that it finds in its tmpdir."""
+    path = os.path.join(place, 'tmp')
+    os.makedirs(path, exist_ok=True)
+    shutil.chown(path, 'mysql', 'mysql')
+    return path
 
 
 def jcmd(pid, command):

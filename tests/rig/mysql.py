@@ -11,7 +11,7 @@ from typing import Any
 
 import pymysql
 
-from rig import HERE, ROOT, Cluster, Failure, require, until
+from rig import HERE, ROOT, Cluster, Failure, own_tmpdir, require, until
 
 PLACE = Path(os.environ.get('RIG', '/var/tmp/carillon-bench'), 'mysql')
 # Another server than the one of build/fetch-mysql: the directory that has its bin/mysqld.
@@ -46,7 +46,8 @@ def stage() -> None:
 
 def initialize(data: Path, *options: str) -> None:
     done = subprocess.run([HOME / 'bin/mysqld', '--no-defaults', '--initialize-insecure', '--user=mysql', f'--datadir={data}',
-                           *SMALLEST_REDO_LOG, *options], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+                           f'--tmpdir={own_tmpdir(data.parent)}', *SMALLEST_REDO_LOG, *options],
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     require(done.returncode == 0, f'mysqld --initialize failed: {done.stdout[-500:]}')
 
 
@@ -91,7 +92,8 @@ class Servers(Cluster):
     def places(self, node: int) -> Settings:
         place = self.directory(node)
         return {'user': 'mysql', 'datadir': place / 'data', 'socket': self.socket(node), 'pid_file': place / 'pid',
-                'log_error': self.log_file(node), 'port': self.base + node, 'bind_address': '127.0.0.1', 'server_id': node}
+                'log_error': self.log_file(node), 'port': self.base + node, 'bind_address': '127.0.0.1', 'server_id': node,
+                'tmpdir': own_tmpdir(place)}
 
     def execute(self, node: int, command: list[str | Path], settings: Settings, options: tuple[str, ...]) -> None:
         place = self.directory(node)

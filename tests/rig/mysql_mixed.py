@@ -7,7 +7,7 @@ import subprocess
 from collections.abc import Callable
 from typing import Any
 
-from rig import require, until
+from rig import own_tmpdir, require, until
 from rig.mysql import HOME, PLACE, Group, Settings
 
 MEMBERS_MAX = 5
@@ -37,7 +37,8 @@ class MixedGroup(Group):
             place.mkdir(parents=True)
             shutil.chown(place, 'mysql', 'mysql')
             subprocess.run(['mariadb-install-db', '--no-defaults', '--user=mysql', f'--datadir={place}/data', '--skip-test-db',
-                            '--auth-root-authentication-method=normal'], stdout=subprocess.DEVNULL, check=True)
+                            '--auth-root-authentication-method=normal', f'--tmpdir={own_tmpdir(place)}'],
+                           stdout=subprocess.DEVNULL, check=True)
         settings = {**self.places(node), **{name: value for name, value in self.replication(node).items() if name.startswith('wsrep_')},
                     'wsrep_on': 'ON', 'wsrep_provider': PLACE / 'dist/lib/libcarillon.so', 'binlog_format': 'ROW',
                     'wsrep_slave_threads': 4, 'innodb_autoinc_lock_mode': 2, 'innodb_flush_log_at_trx_commit': 2}

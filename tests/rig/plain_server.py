@@ -8,7 +8,7 @@ from types import TracebackType
 
 import pymysql
 
-from rig import Failure, require, until
+from rig import Failure, own_tmpdir, require, until
 
 PORT = 27041
 
@@ -40,8 +40,9 @@ class PlainServer:
         os.makedirs(self.place, exist_ok=True)
         os.chmod(self.place, 0o755)
         shutil.chown(self.place, 'mysql', 'mysql')
+        tmpdir = own_tmpdir(self.place)
         if not os.path.exists(f'{self.place}/data/mysql'):
-            self.install()
+            self.install(tmpdir)
         cert, key = certificate(self.place)
         with open(f'{self.place}/err.log', 'w', encoding='utf-8') as log:
             self.process = subprocess.Popen(
@@ -49,7 +50,8 @@ class PlainServer:
                  f'--port={self.port}', '--bind-address=127.0.0.1', f'--pid-file={self.place}/pid', '--skip-name-resolve',
                  '--proxy-protocol-networks=localhost', f'--ssl-cert={cert}', f'--ssl-key={key}', f'--ssl-ca={cert}', '--local-infile=1',
                  '--max-connections=1000', '--max-allowed-packet=64M', '--innodb-buffer-pool-size=256M',
-                 '--innodb-flush-log-at-trx-commit=0', *self.options], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                 '--innodb-flush-log-at-trx-commit=0', f'--tmpdir={tmpdir}', *self.options],
+                stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         try:
             until(self.answers, 'the server answers', 60)
         except BaseException:
@@ -65,11 +67,11 @@ class PlainServer:
             self.process.terminate()
             self.process.wait()
 
-    def install(self) -> None:
+    def install(self, tmpdir: str) -> None:
         with open(f'{self.place}/install.log', 'w', encoding='utf-8') as log:
             done = subprocess.run(
                 ['mariadb-install-db', '--no-defaults', '--user=mysql', f'--datadir={self.place}/data', '--skip-test-db',
-                 '--auth-root-authentication-method=normal'], stdout=log, stderr=log, check=False)
+                 '--auth-root-authentication-method=normal', f'--tmpdir={tmpdir}'], stdout=log, stderr=log, check=False)
         require(done.returncode == 0, f'mariadb-install-db failed, see {self.place}/install.log')
 
     def answers(self) -> bool:

@@ -53,9 +53,7 @@ class Bed:
     def __init__(self, place: str, mode: str) -> None:
         self.rig, self.moving = Path(place, 'rig'), mode != 'through'
         servers = options_of_servers(place)
-        servers['EXTRA'] += ' ' + ' '.join([*extern_suite.SERVER_OPTIONS, f'--tmpdir={place}/tmp', f'--secure-file-priv={self.rig}'])
-        Path(place, 'tmp').mkdir()
-        Path(place, 'tmp').chmod(0o1777)
+        servers['EXTRA'] += ' ' + ' '.join([*extern_suite.SERVER_OPTIONS, f'--secure-file-priv={self.rig}'])
         if mode == 'alternating':
             servers['EXTRA'] += ' --wsrep-mode=REPLICATE_MYISAM,REPLICATE_ARIA --default-storage-engine=InnoDB'
         self.cluster = Cluster('carillon', 'main', NODES='2' if mode == 'alternating' else '1', RIG=str(self.rig), POOL='64M',
