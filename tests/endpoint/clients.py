@@ -3,7 +3,6 @@
 """Applications behind endpoints that are to notice nothing: not a killed server, not a drained one, not a conflict."""
 import argparse
 import random
-import subprocess
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -12,8 +11,8 @@ from contextlib import contextmanager
 import pymysql
 
 from rig import Cluster, require, until
-from rig.endpoints import Endpoint, endpoints, options_of_servers, program, state_directory, warm_up
-from rig.external import AS_MYSQL, External
+from rig.clusters import cluster_of_services
+from rig.endpoints import Endpoint, drain, endpoints, options_of_servers, warm_up, writer
 
 CLIENTS, ACCOUNTS, BALANCE = 32, 1000, 1000
 # Longest that a client may wait for an answer, in ms.
@@ -138,31 +137,11 @@ class Clients:
 
 @contextmanager
 def services(place: str) -> Iterator[tuple[Cluster, list[Endpoint]]]:
-    """Three nodes whose sidecars outlive their servers, as with systemd, and their endpoints."""
-    former = Cluster('carillon', 'endpoints', RIG=f'{place}/services')
-    former.do('wipe')
-    external = External(former)
-    external.cluster.settings.update(options_of_servers(place))
-    try:
-        external.up()
-        create_tables(external.cluster)
-        with endpoints(external.cluster) as running:
-            yield external.cluster, running
-    finally:
-        external.cluster.do('thaw', check=False)
-        external.close()
-
-
-def writer(running: list[Endpoint], former: str = '') -> str:
-    """The node where all write, as soon as every endpoint says the same, and another one than `former`."""
-    names: set[str] = set()
-
-    def is_agreed() -> bool:
-        names.clear()
-        names.update(endpoint.status()['writer'] for endpoint in running)
-        return len(names) == 1 and not names & {'', former}
-    until(is_agreed, f'the endpoints agree on a writer{f" other than {former}" if former else ""}')
-    return names.pop()
+    """Three nodes whose sidecars outlive their servers, as with systemd, with the tables of the clients, and their endpoints."""
+    with cluster_of_services(place, **options_of_servers(place)) as cluster:
+        create_tables(cluster)
+        with endpoints(cluster) as running:
+            yield cluster, running
 
 
 def unnoticed(place: str, share: float, what: str, most_ms: float, happens: Callable[[Cluster, int], None]) -> None:
@@ -197,13 +176,6 @@ def killed(place: str, options: argparse.Namespace) -> None:
 
 def stopped(place: str, options: argparse.Namespace) -> None:
     unnoticed(place, options.share, "the writer's server stands still", STOPPED_MS, lambda cluster, node: cluster.do('pause', node))
-
-
-def drain(cluster: Cluster, node: int, *options: str) -> None:
-    other = next(other for other in cluster.nodes if other != node)
-    run = subprocess.run([*AS_MYSQL, program(cluster), 'drain', *options, f'n{node}', '--dir', state_directory(cluster, other)],
-                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
-    require(run.returncode == 0, f'carillon drain {" ".join(options)} n{node}: {run.stdout.strip()}')
 
 
 def drained(place: str, options: argparse.Namespace) -> None:

@@ -11,10 +11,10 @@ from functools import partial
 
 import pymysql
 
-from endpoint.clients import drain, services, writer
+from endpoint.clients import services
 from endpoint.sessions import error_of, node_of, value
 from rig import Cluster, require, until
-from rig.endpoints import HOST, Endpoint
+from rig.endpoints import HOST, Endpoint, drain, writer
 from rig.raw_client import CAPABILITIES, LOGIN, OK, TLS, UTF8, RawClient, packet, tls_request
 
 ACCESS_DENIED, NOT_OWNER, INTERRUPTED, NO_PASSWORD, INSECURE_TRANSPORT = 1045, 1095, 1317, 1698, 3159

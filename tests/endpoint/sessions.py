@@ -7,9 +7,9 @@ from typing import Any
 
 import pymysql
 
-from endpoint.clients import ACCOUNTS, BALANCE, Clients, drain, services, transfer, writer
+from endpoint.clients import ACCOUNTS, BALANCE, Clients, services, transfer
 from rig import Cluster, Failure, require, until
-from rig.endpoints import Endpoint
+from rig.endpoints import Endpoint, drain, writer
 
 GONE = (2006, 2013)
 ROUNDS = 50

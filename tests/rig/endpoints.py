@@ -163,3 +163,22 @@ def endpoints(cluster: Cluster, **options: str) -> Iterator[list[Endpoint]]:
     """One beside each node, all with these options."""
     with ExitStack() as running:
         yield [running.enter_context(Endpoint(cluster, node, False, **options)) for node in cluster.nodes]
+
+
+def writer(running: list[Endpoint], former: str = '') -> str:
+    """The node where all write, as soon as every endpoint says the same, and another one than `former`."""
+    names: set[str] = set()
+
+    def is_agreed() -> bool:
+        names.clear()
+        names.update(endpoint.status()['writer'] for endpoint in running)
+        return len(names) == 1 and not names & {'', former}
+    until(is_agreed, f'the endpoints agree on a writer{f" other than {former}" if former else ""}')
+    return names.pop()
+
+
+def drain(cluster: Cluster, node: int, *options: str) -> None:
+    other = next(other for other in cluster.nodes if other != node)
+    run = subprocess.run([*AS_MYSQL, program(cluster), 'drain', *options, f'n{node}', '--dir', state_directory(cluster, other)],
+                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+    require(run.returncode == 0, f'carillon drain {" ".join(options)} n{node}: {run.stdout.strip()}')

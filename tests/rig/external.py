@@ -86,7 +86,7 @@ class External:
         self.sidecars[node] = Adopted(int(taken[1]))
 
     def start(self, node, *bootstrap):
-        self.cluster.settings['OPTS'] = f'carillon.sidecar=unix:{self.directory(node)}/c.sock'
+        self.cluster.settings[f'OPTS{node}'] = f'carillon.sidecar=unix:{self.directory(node)}/c.sock'
         self.cluster.do('start', node, *bootstrap)
 
     def up(self):

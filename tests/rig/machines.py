@@ -4,6 +4,7 @@
 
 Everything is within namespaces of the calling process (`isolate`), so processes, mounts and networks go with it, however it ends.
 """
+import ctypes
 import os
 import shlex
 import shutil
@@ -18,6 +19,7 @@ from rig import HERE, ROOT, Failure, require
 HUB = 'hub'
 ISOLATED = 'CARILLON_ISOLATED'
 BOOT_S = 60
+CLONE_NEWNS = 0x20000
 # Packages that this machine has downloaded for itself need not come again.
 ARCHIVES = '/var/cache/apt/archives'
 # As long as it is there packages start nothing.
@@ -34,6 +36,18 @@ def isolate():
     if ISOLATED not in os.environ:
         os.execvpe('unshare', ['unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc', sys.executable, *sys.argv],
                    {**os.environ, ISOLATED: '1'})
+    own_network_names()
+
+
+def isolate_mounts():
+    """From here on nobody else sees what this process mounts. Unlike `isolate`, it leaves ending the machines to the caller."""
+    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNS) != 0:
+        raise Failure(f'machines need root, for mounts and networks: {os.strerror(ctypes.get_errno())}')
+    run('mount', '--make-rprivate', '/')
+    own_network_names()
+
+
+def own_network_names():
     os.makedirs('/run/netns', exist_ok=True)
     run('mount', '-t', 'tmpfs', 'tmpfs', '/run/netns')
 

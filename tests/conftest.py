@@ -1,0 +1,141 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Fixtures with real servers. They need root and a build in dist/; docs/internals/hacking.md shows how to use them.
+
+A fixture starts new servers for each test. Its twin `shared_...` starts them once for all tests of a file, on other ports. The files of
+the servers are removed afterwards, unless a test has failed.
+"""
+import os
+import re
+import shutil
+import signal
+import zlib
+from contextlib import ExitStack, contextmanager
+
+import pytest
+
+import rig.endpoints
+import rig.machines
+from rig.clusters import cluster_of_services, running_cluster
+from rig.plain_server import PORT, PlainServer
+
+PLACE = os.environ.get('RIG', '/var/tmp/carillon-tests')
+# The first port of the servers of one test, and of those that the tests of a file share.
+BASES = {'function': 20500, 'module': 20700}
+NETWORK = '10.0.0'
+
+
+def marked(request, name):
+    """The arguments of all marks of that name; a test's own come before those of its file."""
+    return {key: value for mark in reversed(list(request.node.iter_markers(name))) for key, value in mark.kwargs.items()}
+
+
+@contextmanager
+def directory(request):
+    """An empty directory that user mysql can enter. Its name is short, because the path of a socket has at most 107 bytes."""
+    name = re.sub(r'\W', '_', os.path.basename(request.node.name).removeprefix('test_'))[:20]
+    path = f'{PLACE}/{name}-{zlib.crc32(f"{request.node.nodeid} {request.fixturename}".encode()):08x}'
+    shutil.rmtree(path, ignore_errors=True)
+    os.makedirs(path)
+    for each in (PLACE, path):
+        os.chmod(each, 0o755)
+    print(f'The files of {request.fixturename} are in {path}')
+    failed_before = request.session.testsfailed
+    yield path
+    if request.session.testsfailed == failed_before:
+        shutil.rmtree(path)
+
+
+def new_place(request):
+    """An empty directory that user mysql can enter, unlike pytest's tmp_path."""
+    with directory(request) as path:
+        yield path
+
+
+def new_cluster(request):
+    """A rig.Cluster of three synced MariaDB nodes."""
+    with directory(request) as path, running_cluster(path, **{'BASE': str(BASES[request.scope]), **marked(request, 'servers')}) as nodes:
+        yield nodes
+
+
+def new_endpoints(request):
+    """A list of three rig.endpoints.Endpoint that agree on a writer. Each has the `cluster`, whose sidecars outlive their servers."""
+    with directory(request) as path:
+        needed, wanted = rig.endpoints.options_of_servers(path), marked(request, 'servers')
+        settings = {'BASE': str(BASES[request.scope]), **needed, **wanted, 'EXTRA': f'{needed["EXTRA"]} {wanted.get("EXTRA", "")}'}
+        with cluster_of_services(path, **settings) as nodes:
+            with rig.endpoints.endpoints(nodes, **marked(request, 'endpoint_options')) as running:
+                rig.endpoints.writer(running)
+                yield running
+
+
+def new_lone_server(request):
+    """A rig.plain_server.PlainServer: MariaDB without replication."""
+    with directory(request) as path, PlainServer(path, port=PORT + (request.scope == 'module')) as server:
+        yield server
+
+
+place = pytest.fixture(new_place, name='place')
+cluster = pytest.fixture(new_cluster, name='cluster')
+endpoints = pytest.fixture(new_endpoints, name='endpoints')
+lone_server = pytest.fixture(new_lone_server, name='lone_server')
+shared_place = pytest.fixture(new_place, name='shared_place', scope='module')
+shared_cluster = pytest.fixture(new_cluster, name='shared_cluster', scope='module')
+shared_endpoints = pytest.fixture(new_endpoints, name='shared_endpoints', scope='module')
+shared_lone_server = pytest.fixture(new_lone_server, name='shared_lone_server', scope='module')
+
+
+@pytest.fixture(scope='session')
+def machine_network():
+    rig.machines.isolate_mounts()
+    rig.machines.network()
+
+
+@pytest.fixture
+def machines(machine_network, place):
+    """
+    A function that boots a new rig.machines.Machine, named n1, n2, ... at 10.0.0.1, 10.0.0.2, ...: a Debian with systemd and MariaDB, or
+    the image that it is given. Making an image takes minutes and downloads packages, once, so mark such a test `long`.
+    """
+    booted = []
+    with ExitStack() as running:
+        def boot(image=None):
+            image = image or rig.machines.server(f'{PLACE}/images')
+            image.make()
+            number = len(booted) + 1
+            machine = rig.machines.Machine(place, f'n{number}', image, f'{NETWORK}.{number}')
+            running.callback(machine.end)
+            booted.append(machine)
+            machine.boot()
+            return machine
+        yield boot
+
+
+def pytest_configure():
+    # As with Ctrl-C, the fixtures stop their servers and no further test runs.
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+
+
+@pytest.hookimpl(hookwrapper=True, tryfirst=True)
+def pytest_runtest_makereport():
+    fail_if_skipped((yield).get_result())
+
+
+@pytest.hookimpl(hookwrapper=True, tryfirst=True)
+def pytest_make_collect_report():
+    fail_if_skipped((yield).get_result())
+
+
+def fail_if_skipped(report):
+    """A test that did not run, or is expected to fail, has shown nothing."""
+    if report.skipped:
+        report.outcome, report.longrepr = 'failed', f'A skipped test counts as failed: {report.longrepr}'
+        vars(report).pop('wasxfail', None)
+
+
+def pytest_terminal_summary(terminalreporter):
+    """The count that ./verify reads."""
+    def tests(*outcomes):
+        return {report.nodeid for outcome in outcomes for report in terminalreporter.stats.get(outcome, [])}
+    failed = tests('failed', 'error')
+    terminalreporter.write_line(f'{len(tests("passed") - failed)} passed, {len(failed)} failed')
