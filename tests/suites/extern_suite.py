@@ -17,7 +17,8 @@ from typing import NamedTuple
 
 from rig.external import AS_MYSQL
 
-SUITES = Path('/usr/share/mysql/mysql-test')
+# Where Debian 13 has them, and where Debian 12 does.
+SUITES = Path('/usr/share/mariadb/mariadb-test' if Path('/usr/share/mariadb/mariadb-test').is_dir() else '/usr/share/mysql/mysql-test')
 # As recorded; to its end, with other output; until a statement failed. Tests get no server options of their own, and the server replicates.
 PASSED, ENDED, STOPPED = 'passed', 'ended otherwise than recorded', 'stopped at an error'
 SKIPPED, TOO_SLOW = 'skipped', 'out of time'
@@ -79,8 +80,8 @@ class Runner:
         self.environment = {
             'PATH': os.environ['PATH'], 'HOME': str(place), 'LC_ALL': 'C', 'TZ': TIME_ZONE, 'USE_RUNNING_SERVER': '1',
             'MYSQL_TEST_DIR': str(SUITES), 'MYSQLTEST_VARDIR': str(place), 'MYSQL_TMP_DIR': f'{place}/tmp', 'MASTER_MYPORT': str(port),
-            'MASTER_MYSOCK': socket, 'MYSQL_TCP_PORT': str(port), 'MYSQL_UNIX_PORT': socket, 'MYSQL_SHAREDIR': '/usr/share/mysql',
-            'MYSQL_CHARSETSDIR': '/usr/share/mysql/charsets', 'MYSQL_TEST': ' '.join(self.command), **TOOLS,
+            'MASTER_MYSOCK': socket, 'MYSQL_TCP_PORT': str(port), 'MYSQL_UNIX_PORT': socket, 'MYSQL_SHAREDIR': str(SUITES.parent),
+            'MYSQL_CHARSETSDIR': f'{SUITES.parent}/charsets', 'MYSQL_TEST': ' '.join(self.command), **TOOLS,
             **{name: f'{program} {defaults}' for name, program in CLIENTS.items()}}
 
     def prepare(self) -> None:
