@@ -30,7 +30,7 @@ final class OwnCertificate {
     private final PrivateKey key;
     private final X509Certificate[] chain;
 
-    private OwnCertificate(final PrivateKey key, final X509Certificate[] chain) {
+    OwnCertificate(final PrivateKey key, final X509Certificate[] chain) {
         this.key = key;
         this.chain = chain;
     }

@@ -5,7 +5,6 @@ package io.carillon.endpoint.link;
 
 import io.carillon.wsrep.text.SavedText;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -39,8 +38,6 @@ import org.jspecify.annotations.Nullable;
 final class PemReader {
     private static final int LENGTH_MAX = 1 << 20;
     private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----(.*?)-----END \\1-----", Pattern.DOTALL);
-    private static final int SEQUENCE = 0x30;
-    private static final int OCTET_STRING = 0x04;
     private static final byte[] VERSION_0 = {2, 1, 0};
 
     private PemReader() {
@@ -94,7 +91,8 @@ final class PemReader {
         }
         return switch (block.group(1)) {
             case "PRIVATE KEY" -> bytes(block);
-            case "RSA PRIVATE KEY", "EC PRIVATE KEY" -> der(SEQUENCE, VERSION_0, algorithm(owner), der(OCTET_STRING, bytes(block)));
+            case "RSA PRIVATE KEY", "EC PRIVATE KEY" -> Der.value(Der.SEQUENCE, VERSION_0, algorithm(owner),
+                Der.value(Der.OCTET_STRING, bytes(block)));
             case "ENCRYPTED PRIVATE KEY" -> decrypted(file, bytes(block), passwordFile);
             default -> throw new IOException(file + ": a key of the kind '" + block.group(1)
                 + "' cannot be used; make one of RSA or of an elliptic curve");
@@ -146,22 +144,5 @@ final class PemReader {
         final byte[] der = owner.getEncoded();
         final int from = der[1] >= 0 ? 2 : 2 + (der[1] & 0x7f);
         return Arrays.copyOfRange(der, from, from + 2 + der[from + 1]);
-    }
-
-    private static byte[] der(final int tag, final byte[]... parts) {
-        final ByteArrayOutputStream content = new ByteArrayOutputStream();
-        for (final byte[] part : parts) {
-            content.writeBytes(part);
-        }
-        final int length = content.size();
-        final ByteArrayOutputStream value = new ByteArrayOutputStream(length + 4);
-        value.write(tag);
-        if (length >= 0x80) {
-            value.write(0x82); // two bytes of length follow; keys are shorter than 64 KiB
-            value.write(length >>> 8);
-        }
-        value.write(length);
-        value.writeBytes(content.toByteArray());
-        return value.toByteArray();
     }
 }

@@ -40,11 +40,14 @@ public final class TlsFiles implements Supplier<@Nullable SslContext>, AutoClose
 
     private static SslContext read(final Path certificate, final Path key) throws IOException {
         final OwnCertificate own = OwnCertificate.read(certificate, key, null);
-        // Connectors of the last ten years speak at least 1.2.
-        final SslContext context = SslContextBuilder.forServer(own.keys()).sslProvider(SslProvider.OPENSSL)
-            .protocols("TLSv1.3", "TLSv1.2").build();
+        final SslContext context = contextForClients(own);
         LOG.info("New clients are shown the certificate {} of {}", own, certificate);
         return context;
+    }
+
+    static SslContext contextForClients(final OwnCertificate own) throws IOException {
+        // Connectors of the last ten years speak at least 1.2.
+        return SslContextBuilder.forServer(own.keys()).sslProvider(SslProvider.OPENSSL).protocols("TLSv1.3", "TLSv1.2").build();
     }
 
     /** For one new connection. */

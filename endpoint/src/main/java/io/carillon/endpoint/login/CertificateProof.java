@@ -5,6 +5,7 @@ package io.carillon.endpoint.login;
 
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -13,6 +14,7 @@ import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,8 @@ public final class CertificateProof {
     private static final byte[] NONE = {};
     private static final Pattern NATIVE = Pattern.compile(" '\\*([0-9A-Fa-f]{40})'");
     private static final Pattern ED25519 = Pattern.compile("ed25519 USING '([A-Za-z0-9+/]{43})'");
+    /** The number of iterations, the salt, and the public key. */
+    private static final Pattern PARSEC = Pattern.compile("parsec USING 'P([0-9]):([A-Za-z0-9+/]{24}):([A-Za-z0-9+/]{43})'");
 
     private final X509Certificate certificate;
 
@@ -41,9 +45,12 @@ public final class CertificateProof {
 
     /** The OK's text for a client that logged into {@code account} by {@code plugin}; empty: there is no proof for it. */
     public byte[] text(final String account, final String plugin, final Credentials credentials, final byte[] scramble) {
-        final Optional<byte[]> hash = "client_ed25519".equals(plugin)
-            ? ED25519.matcher(account).results().map(key -> Base64.getDecoder().decode(key.group(1))).findFirst()
-            : NATIVE.matcher(account).results().map(its -> HexFormat.of().parseHex(its.group(1))).filter(credentials::fits).findFirst();
+        final Optional<byte[]> hash = switch (plugin) {
+            case "client_ed25519" -> ED25519.matcher(account).results().map(key -> Base64.getDecoder().decode(key.group(1))).findFirst();
+            case "parsec" -> PARSEC.matcher(account).results().map(CertificateProof::parsecHash).findFirst();
+            default -> NATIVE.matcher(account).results().map(its -> HexFormat.of().parseHex(its.group(1))).filter(credentials::fits)
+                .findFirst();
+        };
         if (hash.isEmpty()) {
             return NONE;
         }
@@ -56,5 +63,14 @@ public final class CertificateProof {
         } catch (final GeneralSecurityException e) {
             throw new IllegalStateException("no digest of a certificate that is in use", e);
         }
+    }
+
+    private static byte[] parsecHash(final MatchResult stored) {
+        final ByteArrayOutputStream hash = new ByteArrayOutputStream();
+        hash.write('P');
+        hash.write(Integer.parseInt(stored.group(1)));
+        hash.writeBytes(Base64.getDecoder().decode(stored.group(2)));
+        hash.writeBytes(Base64.getDecoder().decode(stored.group(3)));
+        return hash.toByteArray();
     }
 }

@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * @param peers null: no other endpoint reaches the own server.
  * @param advertise null: made of the node's own address.
  * @param peerTls null: that of the node.
- * @param clientTls null: none is offered.
+ * @param clientTls null: a self-signed certificate is shown, if TLS is offered.
  * @param metrics null: nobody is to ask.
  */
 public record EndpointSettings(@Nullable ListenAddress listen, @Nullable ListenAddress listenReads, @Nullable Path listenSocket,
     boolean oneWriter, Path server, @Nullable Path state, @Nullable ListenAddress peers, @Nullable ListenAddress advertise,
-    @Nullable PeerFiles peerTls, @Nullable KeyFiles clientTls, AddressRanges proxyNetworks, int connectionsMax, long holdMs,
-    boolean replays, long drainTimeoutMs, @Nullable ListenAddress metrics) {
+    @Nullable PeerFiles peerTls, boolean offersTls, @Nullable KeyFiles clientTls, AddressRanges proxyNetworks, int connectionsMax,
+    long holdMs, boolean replays, long drainTimeoutMs, @Nullable ListenAddress metrics) {
     /** Read where the command line names no other file. */
     public static final Path USUAL_FILE = Path.of("/etc/carillon/endpoint.conf");
     private static final int CLIENTS_MAX = 1_000_000;
@@ -64,7 +64,7 @@ public record EndpointSettings(@Nullable ListenAddress listen, @Nullable ListenA
         }
         return new EndpointSettings(listen, listenReads, socket, isOneWriter(values),
             values.read(EndpointOption.SERVER, Path::of), values.path(EndpointOption.STATE), values.address(EndpointOption.PEERS),
-            advertise(values), peerTls(values), clientTls(values),
+            advertise(values), peerTls(values), values.yes(EndpointOption.SSL), clientTls(values),
             networks(values),
             values.number(EndpointOption.CONNECTIONS_MAX, 1, CLIENTS_MAX), values.ms(EndpointOption.HOLD),
             values.yes(EndpointOption.REPLAY), values.ms(EndpointOption.DRAIN_TIMEOUT), values.address(EndpointOption.METRICS));
@@ -92,6 +92,9 @@ public record EndpointSettings(@Nullable ListenAddress listen, @Nullable ListenA
         if (certificate == null || key == null) {
             checkNone(values, EndpointOption.SSL_CERT, EndpointOption.SSL_KEY);
             return null;
+        }
+        if (!values.yes(EndpointOption.SSL)) {
+            throw values.bad(EndpointOption.SSL, "ssl_cert is set, which needs TLS: remove either ssl or ssl_cert and ssl_key", null);
         }
         return new KeyFiles(certificate, key);
     }

@@ -16,6 +16,7 @@ import io.carillon.endpoint.link.LocalServer;
 import io.carillon.endpoint.link.MemberLinks;
 import io.carillon.endpoint.link.PeerServer;
 import io.carillon.endpoint.link.PeerTls;
+import io.carillon.endpoint.link.SelfSignedCertificate;
 import io.carillon.endpoint.link.TlsFiles;
 import io.carillon.endpoint.process.EndpointSettings.PeerFiles;
 import io.carillon.endpoint.session.ClientSessions;
@@ -34,6 +35,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.handler.ssl.SslContext;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
@@ -106,12 +108,13 @@ final class RunningEndpoint implements EndpointControl, AutoCloseable {
             : new PeerTls(certificates.certificate(), certificates.key(), certificates.authority(), certificates.password(), aside.next());
         clientTls = settings.clientTls() == null ? null
             : new TlsFiles(settings.clientTls().certificate(), settings.clientTls().key(), aside.next());
+        final SslContext selfSigned = clientTls == null && settings.offersTls() ? SelfSignedCertificate.newContext() : null;
         // Clients of an endpoint that reaches nobody would wait for the writer, unless that is here.
         oneWriter = settings.oneWriter() && (peerTls != null || isForThisMachine(settings.peers()));
         links = peerTls == null ? new MemberLinks(server) : new MemberLinks(server, peerTls);
         sessions = new ClientSessions(new SessionSettings(oneWriter, settings.replays(), settings.holdMs(),
             settings.connectionsMax(), SYSTEM_USER, Boolean.getBoolean("carillon.endpoint.moves_always")), cluster, links,
-            clientTls == null ? () -> null : clientTls);
+            clientTls == null ? () -> selfSigned : clientTls);
         final int processors = Runtime.getRuntime().availableProcessors();
         final BooleanSupplier polls = processors > 1 ? sessions.loneClient()::isAwaited : () -> false;
         loops = new MultiThreadIoEventLoopGroup(Math.clamp(processors, LOOPS_MIN, LOOPS_MAX), new DefaultThreadFactory("endpoint"),

@@ -22,15 +22,19 @@ public final class Capability {
     public static final int PLUGIN_AUTH_LENENC = 1 << 21;
     public static final int SESSION_TRACK = 1 << 23;
     public static final int DEPRECATE_EOF = 1 << 24;
-    public static final int OPTIONAL_RESULTSET_METADATA = 1 << 25;
-    public static final int ZSTD = 1 << 26;
-    public static final int QUERY_ATTRIBUTES = 1 << 27;
-    /** Of MariaDB's extended bits: the server leaves out definitions that the client has seen. */
-    public static final int EXTENDED_CACHE_METADATA = 1 << 4;
+    /** MariaDB's extended bits. */
+    private static final int EXTENDED_PROGRESS = 1;
+    private static final int EXTENDED_BULK_OPERATIONS = 1 << 2;
+    private static final int EXTENDED_METADATA = 1 << 3;
 
-    /** What cannot be followed or restored, so that clients do without. */
-    public static final int NOT_OFFERED = COMPRESS | ZSTD | QUERY_ATTRIBUTES | OPTIONAL_RESULTSET_METADATA;
-    public static final int EXTENDED_OFFERED = ~EXTENDED_CACHE_METADATA;
+    /**
+     * What clients are offered, where their first server has it too: the bits that the endpoint can follow and that every supported server
+     * has, since a session may move to any of them. These are all bits up to {@link #DEPRECATE_EOF}.
+     */
+    public static final int OFFERED = (DEPRECATE_EOF << 1) - 1;
+    public static final int EXTENDED_OFFERED = EXTENDED_PROGRESS | EXTENDED_BULK_OPERATIONS | EXTENDED_METADATA;
+    /** The bits that no server gets from a client's login: unknown bits, and compression, which ends at the endpoint. */
+    public static final int NOT_PASSED_ON = ~OFFERED | COMPRESS;
 
     private Capability() {
     }

@@ -19,6 +19,7 @@ public record LoginPacket(int capabilities, int packetMax, int charset, int exte
     /** Length of the beginning that a client sends alone when it wants TLS first. */
     public static final int TLS_REQUEST_LENGTH = 32;
     private static final int RESERVED = 19;
+    private static final int UTF8 = 33;
     private static final byte[] NONE = {};
 
     /** Reads the payload at the reader's index. {@link IndexOutOfBoundsException} where it is none. */
@@ -46,6 +47,25 @@ public record LoginPacket(int capabilities, int packetMax, int charset, int exte
         return new LoginPacket(capabilities, packetMax, charset, extended, user, proof, database, plugin, attributes);
     }
 
+    /** Tells whether the payload at the reader's index has the layout from before MySQL 4.1. */
+    public static boolean isBefore41(final ByteBuf payload) {
+        return (payload.getShortLE(payload.readerIndex()) & Capability.PROTOCOL_41) == 0;
+    }
+
+    /**
+     * Reads a login of that layout without password and schema, which HAProxy's {@code mysql-check} sends, and gives it today's layout.
+     * {@link IndexOutOfBoundsException} where the payload is anything else.
+     */
+    public static LoginPacket readBefore41(final ByteBuf payload) {
+        payload.skipBytes(Short.BYTES);
+        final int packetMax = payload.readUnsignedMediumLE();
+        final byte[] user = Packets.readToZero(payload);
+        if (payload.readByte() != 0 || payload.isReadable()) {
+            throw new IndexOutOfBoundsException("a login from before MySQL 4.1 with a password or a schema");
+        }
+        return new LoginPacket(Capability.PROTOCOL_41 | Capability.SECURE_CONNECTION, packetMax, UTF8, 0, user, NONE, NONE, "", NONE);
+    }
+
     /** The same with another answer, for another server. */
     public LoginPacket with(final int newCapabilities, final String newPlugin, final byte[] newProof, final byte[] newDatabase) {
         final int schema = newDatabase.length == 0 ? newCapabilities & ~Capability.CONNECT_WITH_DB
@@ -53,9 +73,9 @@ public record LoginPacket(int capabilities, int packetMax, int charset, int exte
         return new LoginPacket(schema, packetMax, charset, extendedCapabilities, user, newProof, newDatabase, newPlugin, attributes);
     }
 
-    /** The same without what the endpoint does not offer: a server would grant it, and the endpoint could not follow. */
-    public LoginPacket asOffered() {
-        return new LoginPacket(capabilities & ~Capability.NOT_OFFERED, packetMax, charset,
+    /** The same without the capabilities that a server would grant, but whose packets the endpoint could not follow. */
+    public LoginPacket forServer() {
+        return new LoginPacket(capabilities & ~Capability.NOT_PASSED_ON, packetMax, charset,
             extendedCapabilities & Capability.EXTENDED_OFFERED, user, proof, database, plugin, attributes);
     }
 

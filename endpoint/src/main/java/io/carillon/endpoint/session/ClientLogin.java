@@ -7,11 +7,13 @@ import io.carillon.endpoint.cluster.Routing;
 import io.carillon.endpoint.command.Conflicts;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.link.ClientAddressReader;
+import io.carillon.endpoint.link.Compression;
 import io.carillon.endpoint.link.ServerLink;
 import io.carillon.endpoint.login.CertificateProof;
 import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.login.LoginGate;
 import io.carillon.endpoint.login.ServerLogin;
+import io.carillon.endpoint.login.Sha2Password;
 import io.carillon.endpoint.login.Transport;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.ErrorPacket;
@@ -33,6 +35,7 @@ import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +85,13 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
     private int announced;
     private int clientSequence;
     private int serverSequence;
+    private boolean compresses;
+    /** The login has the layout from before MySQL 4.1, so the client could not read the answers to commands. */
+    private boolean isBefore41;
+    /** The server has asked for the clear password, and the client has no TLS, so it encrypts the password with RSA. */
+    private boolean encryptsPassword;
+    /** {@link Sha2Password} works on the client's last packet. */
+    private boolean isComputing;
     private boolean isGreeted;
     private boolean isEnded;
     /** Ends a client that does not answer the greeting. */
@@ -179,7 +189,8 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
                 payload.readBytes(scramble);
             }
             toClient(in);
-            if (isFastPath(payload)) {
+            encryptsPassword = transport == Transport.CLEAR && isSha2Step(payload, Sha2Password.FULL_AUTHENTICATION);
+            if (isSha2Step(payload, Sha2Password.FAST_PATH)) {
                 clientSequence++;
             } else {
                 ask(from);
@@ -187,9 +198,8 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         }
     }
 
-    /** By that, {@code caching_sha2_password} says that an OK follows. */
-    private boolean isFastPath(final ByteBuf payload) {
-        return "caching_sha2_password".equals(plugin) && payload.writerIndex() <= 2 && payload.getByte(payload.writerIndex() - 1) == 3;
+    private boolean isSha2Step(final ByteBuf payload, final int step) {
+        return Sha2Password.PLUGIN.equals(plugin) && payload.writerIndex() <= 2 && payload.getByte(payload.writerIndex() - 1) == step;
     }
 
     private void greet(final ServerConnection from, final ByteBuf in, final ByteBuf payload) {
@@ -210,7 +220,7 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         announced = greeting.connection();
         scramble = greeting.scramble();
         final ByteBuf offered = channel.alloc().buffer(in.readableBytes()).writeBytes(in);
-        final int capabilities = greeting.capabilities() & ~Capability.NOT_OFFERED & ~Capability.SSL;
+        final int capabilities = greeting.capabilities() & Capability.OFFERED & ~Capability.SSL | Capability.COMPRESS;
         Greeting.offer(offered, tls == null ? capabilities : capabilities | Capability.SSL,
             greeting.extendedCapabilities() & Capability.EXTENDED_OFFERED);
         channel.writeAndFlush(offered);
@@ -287,6 +297,12 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         if (isEnded) {
             return;
         }
+        if (isBefore41) {
+            sessions.count(SessionFigure.LOGINS);
+            channel.write(OkPacket.plain(channel.alloc(), clientSequence + 1, ok.status()));
+            end();
+            return;
+        }
         isEnded = true;
         stopWaiting();
         final WantedChanges wanted = new WantedChanges((credentials.login.capabilities() & Capability.SESSION_TRACK) != 0);
@@ -297,11 +313,23 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         session.begin();
         channel.pipeline().replace(this, "session", session);
         channel.flush();
+        if (compresses) {
+            channel.pipeline().addBefore("session", "compression", new Compression());
+        }
         final ByteBuf rest = bytes;
         bytes = null;
         if (rest != null) {
-            session.channelRead(channel.pipeline().context(session), rest);
-            channel.pipeline().fireChannelReadComplete();
+            passSentAhead(rest);
+        }
+    }
+
+    /** What the client sent after its login is decrypted already, so it enters the pipeline after the handler of TLS. */
+    private void passSentAhead(final ByteBuf rest) {
+        final ChannelHandlerContext decrypting = channel.pipeline().context("tls");
+        if (decrypting == null) {
+            channel.pipeline().fireChannelRead(rest).fireChannelReadComplete();
+        } else {
+            decrypting.fireChannelRead(rest).fireChannelReadComplete();
         }
     }
 
@@ -330,7 +358,7 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
     /** Takes one packet, if one was asked for. What a client sends ahead waits: no server gets it unseen. */
     private void readAnswer() {
         final ByteBuf all = bytes;
-        if (isEnded || !isAsked || all == null || all.readableBytes() < Packets.HEADER_LENGTH) {
+        if (isEnded || !isAsked || isComputing || all == null || all.readableBytes() < Packets.HEADER_LENGTH) {
             return;
         }
         final int length = Packets.HEADER_LENGTH + Packets.payloadLength(all, all.readerIndex());
@@ -366,29 +394,61 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         isAsked = false;
         proof = new byte[in.readableBytes()];
         in.getBytes(in.readerIndex(), proof);
-        final ServerConnection present = server;
-        if (present == null || present.isClosed() || present.id == 0) {
-            return false; // the next server asks anew
-        }
-        if (present != asker) {
-            sendLogin(present, login, ASKS_ANEW, NONE);
+        if (encryptsPassword) {
+            readEncryptedPassword(login, proof);
         } else {
-            final ByteBuf out = channel.alloc().buffer(Packets.HEADER_LENGTH + in.readableBytes());
-            final int start = Packets.begin(out, serverSequence + 1);
-            out.writeBytes(in);
-            Packets.end(out, start);
-            present.link().write(out);
-            present.link().flush();
+            answerServer(login, proof);
         }
         return false;
     }
 
-    private void first(final ByteBuf in) {
-        if (in.readableBytes() < LoginPacket.TLS_REQUEST_LENGTH || (in.getIntLE(in.readerIndex()) & Capability.PROTOCOL_41) == 0) {
-            refuse(BAD_HANDSHAKE);
-            return;
+    /** The client counts as asked until the result is there, so that a server that replaces a lost one waits for this exchange. */
+    private void readEncryptedPassword(final LoginPacket first, final byte[] answer) {
+        final boolean wantsKey = answer.length == 1 && answer[0] == Sha2Password.KEY_REQUEST;
+        isAsked = true;
+        isComputing = true;
+        (wantsKey ? Sha2Password.publicKey() : Sha2Password.decrypt(answer, scramble)).whenCompleteAsync((result, failure) -> {
+            isComputing = false;
+            if (failure != null) {
+                LOG.debug("the password of {}", client, failure);
+                refuse(LoginGate.denied(first.userName(),
+                    ": the password is not encrypted with the endpoint's RSA key. Connect with TLS, or let the client request the key"));
+            } else if (wantsKey) {
+                channel.writeAndFlush(packetOf(result, clientSequence + 1));
+                readAnswer();
+            } else {
+                isAsked = false;
+                answerServer(first, result);
+                Arrays.fill(result, (byte) 0);
+            }
+        }, channel.eventLoop());
+    }
+
+    private void answerServer(final LoginPacket first, final byte[] answer) {
+        final ServerConnection present = server;
+        if (present == null || present.isClosed() || present.id == 0) {
+            return; // the next server asks anew
         }
-        final LoginPacket first = LoginPacket.read(in).asOffered();
+        if (present != asker) {
+            sendLogin(present, first, ASKS_ANEW, NONE);
+        } else {
+            present.link().write(packetOf(answer, serverSequence + 1));
+            present.link().flush();
+        }
+    }
+
+    private ByteBuf packetOf(final byte[] payload, final int sequence) {
+        final ByteBuf out = channel.alloc().buffer(Packets.HEADER_LENGTH + payload.length);
+        final int start = Packets.begin(out, sequence);
+        Packets.end(out.writeBytes(payload), start);
+        return out;
+    }
+
+    private void first(final ByteBuf in) {
+        isBefore41 = LoginPacket.isBefore41(in);
+        final LoginPacket sent = isBefore41 ? LoginPacket.readBefore41(in) : LoginPacket.read(in);
+        compresses = (sent.capabilities() & Capability.COMPRESS) != 0;
+        final LoginPacket first = sent.forServer();
         if (LoginGate.namesEndpoint(first, sessions.settings().systemUser())) {
             refuse(LoginGate.denied(first.userName(), ""));
             return;
@@ -459,7 +519,9 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
     @Override
     public void channelInactive(final ChannelHandlerContext context) {
         if (!isEnded) {
-            sessions.count(SessionFigure.LOGINS_REFUSED);
+            if (received > 0) { // a load balancer's check of the port has not tried to log in
+                sessions.count(SessionFigure.LOGINS_REFUSED);
+            }
             end();
         }
         if (bytes != null) {

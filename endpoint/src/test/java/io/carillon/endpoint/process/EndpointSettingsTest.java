@@ -58,6 +58,15 @@ final class EndpointSettingsTest {
     }
 
     @Test
+    void tlsIsOfferedUnlessItIsTurnedOff() throws IOException {
+        assertTrue(read("").offersTls());
+        assertFalse(read("ssl = off").offersTls());
+        final String refusal = assertThrows(IllegalArgumentException.class, () -> read("ssl = off\nssl_cert = a\nssl_key = b"))
+            .getMessage();
+        assertTrue(refusal.contains("ssl_cert is set"), refusal);
+    }
+
+    @Test
     void thePackagedFileHasAnExampleOfEachOption() throws IOException {
         final String packaged = Files.readString(PACKAGED);
         for (final EndpointOption option : EndpointOption.values()) {

@@ -42,6 +42,14 @@ class LoginPacketTest {
         }
     }
 
+    /** A server of 10.11 fails batches of a session that an 11.8 server had granted results for each row (extended bit 5). */
+    @Test
+    void aLoginKeepsOnlyCapabilitiesThatEveryServerHas() {
+        final LoginPacket greedy = new LoginPacket(-1, 1 << 24, 45, -1, bytes("app"), bytes(""), bytes(""), "", bytes("")).forServer();
+        assertEquals(0x01FFFFDF, greedy.capabilities());
+        assertEquals(0x0D, greedy.extendedCapabilities());
+    }
+
     @Test
     void aGreetingOffersWhatTheEndpointCanKeep() {
         final ByteBuf packet = Unpooled.buffer();

@@ -65,11 +65,11 @@ final class LoginGateTest {
         }
     }
 
-    /** The endpoint could not see a change of users in it. */
+    /** The endpoint could not see a change of users in packets that it cannot read. */
     @Test
-    void compressionThatWasNotOfferedIsNotPassedOn() throws Exception {
+    void compressionAndUnknownCapabilitiesAreNotPassedOn() throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.connect()) {
-            assertEquals("ok", client.login(SessionClient.MODERN | Capability.COMPRESS));
+            assertEquals("ok", client.login(SessionClient.MODERN | Capability.COMPRESS | ~Capability.OFFERED));
             assertEquals(SessionClient.MODERN, bed.server(1).capabilities);
         }
     }

@@ -4,6 +4,7 @@
 package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.login.Credentials;
+import io.carillon.endpoint.login.Sha2Password;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;
@@ -291,7 +292,7 @@ final class MockConnection {
     private boolean authenticate(final String plugin, final byte[] proof) throws IOException {
         final String wanted = server.plugins.getOrDefault(user, Credentials.NATIVE);
         byte[] answer = proof;
-        if (!plugin.equals(wanted)) {
+        if (!plugin.equals(wanted) && (capabilities & Capability.PLUGIN_AUTH) != 0) {
             final int start = begin();
             out.writeByte(0xFE).writeCharSequence(wanted, StandardCharsets.US_ASCII);
             out.writeByte(0).writeBytes(scramble).writeByte(0);
@@ -305,7 +306,8 @@ final class MockConnection {
             packet.readBytes(answer);
         }
         final String password = user.equals(SYSTEM_USER) ? "" : server.passwords.get(user);
-        final boolean isRight = password != null && Arrays.equals(answer, NativePassword.answer(password, scramble));
+        final boolean isRight = password != null && (wanted.equals(Sha2Password.PLUGIN) ? asksForClearPassword(password)
+            : Arrays.equals(answer, NativePassword.answer(password, scramble)));
         if (isRight) {
             ok(0, 0);
         } else {
@@ -313,6 +315,16 @@ final class MockConnection {
         }
         flush();
         return isRight;
+    }
+
+    /** As MariaDB's {@code caching_sha2_password} does at a Unix socket. */
+    private boolean asksForClearPassword(final String password) throws IOException {
+        final int start = begin();
+        out.writeByte(1).writeByte(Sha2Password.FULL_AUTHENTICATION);
+        end(start);
+        flush();
+        final ByteBuf packet = read();
+        return packet != null && packet.toString(StandardCharsets.UTF_8).equals(password + '\0');
     }
 
     // ---- commands

@@ -28,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** An application's connection, byte by byte. It tells answers as short texts, and accepts no packet out of order. */
@@ -104,7 +105,7 @@ final class SessionClient implements AutoCloseable {
             return error(packet);
         }
         final Greeting greeting = Greeting.read(packet);
-        assertEquals(0, greeting.capabilities() & Capability.NOT_OFFERED);
+        assertEquals(0, greeting.capabilities() & ~Capability.OFFERED);
         scramble = greeting.scramble();
         id = greeting.connection();
         return "";
@@ -156,6 +157,12 @@ final class SessionClient implements AutoCloseable {
             Packets.end(out, start);
             write(ByteBufUtil.getBytes(out));
         }
+    }
+
+    /** Sends a payload within a login, and returns the payload that answers it. */
+    ByteBuf exchange(final byte[] payload) throws IOException {
+        write(Unpooled.buffer().writeMediumLE(payload.length).writeByte(++sequence).writeBytes(payload));
+        return Objects.requireNonNull(read(), CLOSED);
     }
 
     /** COM_CHANGE_USER. */
