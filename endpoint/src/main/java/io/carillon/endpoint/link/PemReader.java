@@ -91,8 +91,8 @@ final class PemReader {
         }
         return switch (block.group(1)) {
             case "PRIVATE KEY" -> bytes(block);
-            case "RSA PRIVATE KEY", "EC PRIVATE KEY" -> Der.value(Der.SEQUENCE, VERSION_0, algorithm(owner),
-                Der.value(Der.OCTET_STRING, bytes(block)));
+            case "RSA PRIVATE KEY", "EC PRIVATE KEY" -> DerWriter.value(DerWriter.SEQUENCE, VERSION_0, algorithm(owner),
+                DerWriter.value(DerWriter.OCTET_STRING, bytes(block)));
             case "ENCRYPTED PRIVATE KEY" -> decrypted(file, bytes(block), passwordFile);
             default -> throw new IOException(file + ": a key of the kind '" + block.group(1)
                 + "' cannot be used; make one of RSA or of an elliptic curve");

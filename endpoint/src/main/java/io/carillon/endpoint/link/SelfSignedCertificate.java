@@ -28,9 +28,9 @@ public final class SelfSignedCertificate {
     private static final byte[] VERSION_3 = HexFormat.of().parseHex("a003020102");
     private static final byte[] ECDSA_WITH_SHA256 = HexFormat.of().parseHex("300a06082a8648ce3d040302");
     /** The key ends with the process, so no client's clock needs to agree with this machine's. RFC 5280 reserves that end for "never". */
-    private static final byte[] VALIDITY = Der.value(Der.SEQUENCE,
-        Der.value(Der.UTC_TIME, "000101000000Z".getBytes(StandardCharsets.US_ASCII)),
-        Der.value(Der.GENERALIZED_TIME, "99991231235959Z".getBytes(StandardCharsets.US_ASCII)));
+    private static final byte[] VALIDITY = DerWriter.value(DerWriter.SEQUENCE,
+        DerWriter.value(DerWriter.UTC_TIME, "000101000000Z".getBytes(StandardCharsets.US_ASCII)),
+        DerWriter.value(DerWriter.GENERALIZED_TIME, "99991231235959Z".getBytes(StandardCharsets.US_ASCII)));
     private static final int SERIAL_BITS = 120;
 
     private SelfSignedCertificate() {
@@ -52,13 +52,14 @@ public final class SelfSignedCertificate {
 
     private static X509Certificate sign(final KeyPair keys) throws GeneralSecurityException {
         final byte[] serial = new BigInteger(SERIAL_BITS, new SecureRandom()).setBit(SERIAL_BITS).toByteArray();
-        final byte[] signed = Der.value(Der.SEQUENCE, VERSION_3, Der.value(Der.INTEGER, serial), ECDSA_WITH_SHA256, NAME, VALIDITY, NAME,
-            keys.getPublic().getEncoded());
+        final byte[] signed = DerWriter.value(DerWriter.SEQUENCE, VERSION_3, DerWriter.value(DerWriter.INTEGER, serial), ECDSA_WITH_SHA256,
+            NAME, VALIDITY, NAME, keys.getPublic().getEncoded());
         final Signature signature = Signature.getInstance("SHA256withECDSA");
         signature.initSign(keys.getPrivate());
         signature.update(signed);
         final byte[] noUnusedBits = {0};
-        final byte[] whole = Der.value(Der.SEQUENCE, signed, ECDSA_WITH_SHA256, Der.value(Der.BIT_STRING, noUnusedBits, signature.sign()));
+        final byte[] whole = DerWriter.value(DerWriter.SEQUENCE, signed, ECDSA_WITH_SHA256,
+            DerWriter.value(DerWriter.BIT_STRING, noUnusedBits, signature.sign()));
         return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(whole));
     }
 }

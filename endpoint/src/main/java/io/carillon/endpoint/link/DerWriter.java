@@ -6,7 +6,7 @@ package io.carillon.endpoint.link;
 import java.io.ByteArrayOutputStream;
 
 /** Writes values in DER, the encoding of keys and certificates. The JDK reads that encoding, but has no public class that writes it. */
-final class Der {
+final class DerWriter {
     static final int INTEGER = 0x02;
     static final int BIT_STRING = 0x03;
     static final int OCTET_STRING = 0x04;
@@ -14,7 +14,7 @@ final class Der {
     static final int GENERALIZED_TIME = 0x18;
     static final int SEQUENCE = 0x30;
 
-    private Der() {
+    private DerWriter() {
     }
 
     /** One value whose content is {@code parts}, which are shorter than 64 KiB together. */
