@@ -5,7 +5,7 @@ package io.carillon.endpoint.command;
 
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;
-import io.carillon.endpoint.protocol.SqlTraits;
+import io.carillon.endpoint.sql.SqlTraits;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -22,7 +22,7 @@ public final class Command {
     public final int type;
     /** With its header, as the client sent it; null: longer than what is kept. */
     public final byte @Nullable [] packet;
-    /** {@link io.carillon.endpoint.protocol.SqlTraits} of its text. */
+    /** {@link io.carillon.endpoint.sql.SqlTraits} of its text. */
     public final int traits;
     /** Of a command of the endpoint's own: told when it is answered. Null: the client's. */
     public final @Nullable Consumer<Command> internal;

@@ -6,7 +6,7 @@ package io.carillon.endpoint.command;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.protocol.ServerStatus;
-import io.carillon.endpoint.protocol.SqlTraits;
+import io.carillon.endpoint.sql.SqlTraits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;

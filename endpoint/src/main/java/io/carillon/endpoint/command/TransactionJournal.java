@@ -5,7 +5,7 @@ package io.carillon.endpoint.command;
 
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ServerStatus;
-import io.carillon.endpoint.protocol.SqlTraits;
+import io.carillon.endpoint.sql.SqlTraits;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -9,7 +9,7 @@ import io.carillon.endpoint.cluster.WriteSetFates.WriteSetFate;
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.protocol.ErrorPacket;
-import io.carillon.endpoint.protocol.SqlTraits;
+import io.carillon.endpoint.sql.SqlTraits;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.login.ServerLogin;
 import io.carillon.endpoint.protocol.CommandType;
-import io.carillon.endpoint.protocol.SqlTraits;
+import io.carillon.endpoint.sql.SqlTraits;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.netty.util.concurrent.ScheduledFuture;

@@ -6,7 +6,7 @@ package io.carillon.endpoint.session;
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.Conflicts;
 import io.carillon.endpoint.command.ServerConnection;
-import io.carillon.endpoint.protocol.SqlTraits;
+import io.carillon.endpoint.sql.SqlTraits;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.List;

@@ -4,8 +4,8 @@
 package io.carillon.endpoint.state;
 
 import io.carillon.endpoint.command.Command;
-import io.carillon.endpoint.protocol.SqlEffect;
-import io.carillon.endpoint.protocol.SqlTraits;
+import io.carillon.endpoint.sql.SqlEffect;
+import io.carillon.endpoint.sql.SqlTraits;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ package io.carillon.endpoint.state;
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Packets;
-import io.carillon.endpoint.protocol.SqlEffect;
+import io.carillon.endpoint.sql.SqlEffect;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

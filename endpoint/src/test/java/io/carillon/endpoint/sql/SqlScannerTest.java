@@ -1,10 +1,10 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.protocol;
+package io.carillon.endpoint.sql;
 
-import static io.carillon.endpoint.protocol.SqlStatement.assertScanned;
-import static io.carillon.endpoint.protocol.SqlStatement.scan;
+import static io.carillon.endpoint.sql.SqlStatement.assertScanned;
+import static io.carillon.endpoint.sql.SqlStatement.scan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.lang.reflect.Field;

@@ -1,9 +1,10 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.protocol;
+package io.carillon.endpoint.sql;
 
-import io.carillon.endpoint.protocol.SqlEffect.Kind;
+import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.sql.SqlEffect.Kind;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.protocol;
+package io.carillon.endpoint.sql;
 
 /**
  * How a client's character set matters for quoting. In a few old ones the second byte of a character may look like a backslash, a backtick

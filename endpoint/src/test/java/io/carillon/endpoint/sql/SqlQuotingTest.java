@@ -1,13 +1,13 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.protocol;
+package io.carillon.endpoint.sql;
 
-import static io.carillon.endpoint.protocol.SqlStatement.ANSI_QUOTES;
-import static io.carillon.endpoint.protocol.SqlStatement.AUTOCOMMIT;
-import static io.carillon.endpoint.protocol.SqlStatement.NO_BACKSLASH_ESCAPES;
-import static io.carillon.endpoint.protocol.SqlStatement.UTF8;
-import static io.carillon.endpoint.protocol.SqlStatement.scan;
+import static io.carillon.endpoint.sql.SqlStatement.ANSI_QUOTES;
+import static io.carillon.endpoint.sql.SqlStatement.AUTOCOMMIT;
+import static io.carillon.endpoint.sql.SqlStatement.NO_BACKSLASH_ESCAPES;
+import static io.carillon.endpoint.sql.SqlStatement.UTF8;
+import static io.carillon.endpoint.sql.SqlStatement.scan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.charset.Charset;

@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.protocol;
+package io.carillon.endpoint.sql;
 
 /**
  * Something that a statement does to its session, and that the server does not report by name. {@link SqlEffects} finds them.

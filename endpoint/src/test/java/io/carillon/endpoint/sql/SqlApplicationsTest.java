@@ -1,9 +1,9 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.endpoint.protocol;
+package io.carillon.endpoint.sql;
 
-import static io.carillon.endpoint.protocol.SqlStatement.assertScanned;
+import static io.carillon.endpoint.sql.SqlStatement.assertScanned;
 
 import org.junit.jupiter.api.Test;
 
