@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A client that has logged in: passes its commands to its server and the answers back, and keeps what another server would need to go on.
- * While the server changes, or a transaction is repeated ({@link Repetition}, {@link Failover}), commands wait here.
+ * Its {@link SessionPhase} says whether commands wait here meanwhile, and for what.
  *
  * <p><b>Threading:</b> the client's event loop; {@link #status} from any thread.
  */
@@ -64,9 +64,6 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     private @Nullable ServerConnection next; // the one that is to become it
     private @Nullable Consumer<String> nextLost;
     private int status; // bits as of the last answer
-    private boolean isHeld;
-    private int turn; // counts those who held the session: only the last one has a say
-    private boolean isEnded;
     private List<Command> repeating = List.of(); // neither answered nor at the server
     private @Nullable ErrorPacket owed; // the answer to the client's next command
     private long insertId;
@@ -74,6 +71,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
 
     private final int id;
     private final SessionActivity activity;
+    private final SessionLifecycle lifecycle;
 
     ClientSession(final ClientSessions sessions, final Channel channel, final String client, final byte[] header, final boolean readsOnly,
         final Credentials credentials, final ServerConnection server, final int id, final int status) {
@@ -87,6 +85,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         this.status = status;
         this.id = id;
         activity = new SessionActivity(server.member.name());
+        lifecycle = new SessionLifecycle(sessions, activity);
         wanted = new WantedChanges((credentials.login.capabilities() & Capability.SESSION_TRACK) != 0);
         state = new SessionState(wanted);
         journal = new TransactionJournal(sessions.budget());
@@ -136,7 +135,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     }
 
     boolean isEnded() {
-        return isEnded;
+        return lifecycle.phase() == SessionPhase.ENDED;
     }
 
     ServerConnection server() {
@@ -190,40 +189,32 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         }
     }
 
-    /** Commands of the client wait from now on. What it gives is the caller's as long as {@link #isTurn} says so. */
-    int hold(final String why) {
-        if (!isHeld) {
-            isHeld = true;
-            sessions.waiting(1);
-        }
-        activity.waits(why);
-        return ++turn;
+    /** The client's commands wait from now on. The caller is in charge for as long as {@link #isTurn} accepts the result. */
+    int hold(final SessionPhase phase) {
+        return lifecycle.enter(phase);
     }
 
-    /** Tells whether the session is still held by whom {@link #hold} gave {@code its}. */
-    boolean isTurn(final int its) {
-        return isHeld && !isEnded && turn == its;
+    boolean isTurn(final int turn) {
+        return lifecycle.isTurn(turn);
     }
 
     boolean isHeld() {
-        return isHeld;
+        return lifecycle.phase().holdsCommands();
     }
 
-    /** They go on. */
+    /** The commands that have waited are sent to the server. */
     void resume() {
-        if (isHeld && !isEnded) {
-            isHeld = false;
-            sessions.waiting(-1);
+        if (isHeld()) {
+            lifecycle.enter(server == null ? SessionPhase.DETACHED : SessionPhase.SERVING);
         }
-        activity.idle();
         proceed();
     }
 
     private void proceed() {
-        while (!isEnded && !waiting.isEmpty() && !mustWait(waiting.first().isFirst())) {
+        while (!isEnded() && !waiting.isEmpty() && !mustWait(waiting.first().isFirst())) {
             final WaitingCommands.Part first = waiting.remove();
             take(first.bytes(), first.isFirst(), first.isLast());
-            if (!isHeld) {
+            if (!isHeld()) {
                 route.taken();
             }
         }
@@ -233,7 +224,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
 
     /** A server has one statement of a session at a time: so a write set in the log is that statement's, and a batch can be repeated. */
     private boolean mustWait(final boolean beginsCommand) {
-        return isHeld || beginsCommand && server != null && server.runsStatement();
+        return isHeld() || beginsCommand && server != null && server.runsStatement();
     }
 
     /** Sends a command of the client's once more; its answer is the client's. */
@@ -299,7 +290,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     }
 
     private void end(final String why, final boolean isTold) {
-        if (!isEnded) {
+        if (!isEnded()) {
             sessions.count(SessionFigure.LOST);
             sessions.log().ended(this, client, why);
             channel.writeAndFlush(isTold ? new ErrorPacket(ErrorPacket.CONNECTION_KILLED, ErrorPacket.LINK_FAILURE,
@@ -310,13 +301,10 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     }
 
     private void close() {
-        if (isEnded) {
+        if (isEnded()) {
             return;
         }
-        isEnded = true;
-        if (isHeld) {
-            sessions.waiting(-1);
-        }
+        lifecycle.enter(SessionPhase.ENDED);
         waiting.release();
         reader.release();
         journal.clear();
@@ -335,14 +323,14 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     public void channelRead(final ChannelHandlerContext context, final Object message) {
         final ByteBuf in = (ByteBuf) message;
         try {
-            if (!isEnded) {
+            if (!isEnded()) {
                 sessions.count(SessionFigure.BYTES_IN, in.readableBytes());
                 reader.read(in);
             }
         } catch (final MalformedPacketException e) {
             end("its client sent " + e.getMessage());
         } finally {
-            if (isEnded) {
+            if (isEnded()) {
                 reader.release(); // it may have kept the beginning of a command since
             }
             in.release();
@@ -384,7 +372,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     @Override
     public void command(final ByteBuf in, final int index, final int length, final boolean isFirst, final boolean isLast) {
         final ByteBuf bytes = in.retainedSlice(index, length);
-        if (isEnded) {
+        if (isEnded()) {
             bytes.release();
         } else if (!waiting.isEmpty() || mustWait(isFirst)) {
             waiting.add(new WaitingCommands.Part(bytes, isFirst, isLast));
@@ -510,7 +498,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
 
     /** Tells whether another server could take over from {@code present} at this moment. */
     boolean canMove(final ServerConnection present) {
-        return !isHeld && isIdle(present) && !isPinnedWhileAlive();
+        return !isHeld() && isIdle(present) && !isPinnedWhileAlive();
     }
 
     boolean isPinnedWhileAlive() {
@@ -531,14 +519,14 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
 
     /** The endpoint ends: so does the session, once nothing is open. */
     void leaveWhenIdle() {
-        if (!isEnded && !isHeld && (server == null || isIdle(server))) {
+        if (!isEnded() && !isHeld() && (server == null || isIdle(server))) {
             channel.close();
         }
     }
 
     /** The view changed. */
     void look() {
-        if (!isEnded && server != null && Routing.isLost(sessions.cluster().view(), server.member.session())) {
+        if (!isEnded() && server != null && Routing.isLost(sessions.cluster().view(), server.member.session())) {
             server.end("it has left the cluster");
         }
         route.look();
@@ -595,7 +583,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
 
     @Override
     public void answered(final Command command) {
-        if (isEnded) {
+        if (isEnded()) {
             return; // within this answer
         }
         if (command.error == null) {
@@ -705,14 +693,14 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
 
     @Override
     public void writable() {
-        if (!isEnded && !waiting.isFull()) {
+        if (!isEnded() && !waiting.isFull()) {
             channel.config().setAutoRead(true);
         }
     }
 
     @Override
     public void lost(final ServerConnection gone, final String why) {
-        if (isEnded) {
+        if (isEnded()) {
             return;
         }
         if (gone == next) {

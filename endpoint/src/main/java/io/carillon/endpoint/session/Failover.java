@@ -35,7 +35,7 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
 
     void begin() {
         session.repeating(unanswered);
-        turn = session.hold("waits for another server");
+        turn = session.hold(SessionPhase.FAILING_OVER);
         if (gone == null || !gone.isKilled() || isLost(gone)) {
             look();
             return;

@@ -105,7 +105,7 @@ final class Kills {
             this.kill = kill;
             this.present = present;
             killer = SessionNumber.of(session.status(), present);
-            turn = session.hold("looks for the session to kill");
+            turn = session.hold(SessionPhase.FINDING_VICTIM);
         }
 
         void begin() {

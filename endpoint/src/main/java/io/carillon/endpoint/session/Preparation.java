@@ -66,7 +66,7 @@ final class Preparation {
 
     /** The client's commands wait until {@code statement} is prepared. */
     void prepareFirst(final PreparedStatement statement) {
-        final int turn = session.hold("prepares a statement again");
+        final int turn = session.hold(SessionPhase.PREPARING);
         prepare(statement, () -> {
             if (session.isTurn(turn)) {
                 session.resume();

@@ -27,7 +27,7 @@ final class Relocation implements ServerChange.Outcome {
     }
 
     void begin() {
-        turn = session.hold("changes its server");
+        turn = session.hold(SessionPhase.MOVING);
         new SessionInquiry(session.state(), from, this::change).begin();
     }
 

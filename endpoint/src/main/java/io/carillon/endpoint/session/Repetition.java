@@ -30,7 +30,7 @@ final class Repetition implements TransactionReplay.Outcome {
             giveUp(obstacle);
             return;
         }
-        final int turn = session.hold("repeats a transaction");
+        final int turn = session.hold(SessionPhase.REPLAYING);
         session.repeating(List.of(refused));
         new TransactionReplay(session, turn, this).afterConflict(refused.attempts);
     }

@@ -34,7 +34,7 @@ final class ServerRefusal {
             server.end(why);
             return;
         }
-        final int turn = session.hold("looks whether its server takes statements");
+        final int turn = session.hold(SessionPhase.CHECKING_SERVER);
         session.sessions().queries().isReady(server.member, -1, session.loop(), isReady -> {
             if (session.isTurn(turn) && isReady) {
                 session.repeating(List.of());

@@ -135,7 +135,7 @@ final class SessionRoute {
     }
 
     private void chooseLater(final CompletableFuture<Boolean> hasAll, final Command command, final ServerConnection present) {
-        final int turn = session.hold("waits until its server for reads has caught up");
+        final int turn = session.hold(SessionPhase.AWAITING_READER);
         final CompletableFuture<?> _ = hasAll.thenAcceptAsync(reads -> {
             if (session.isTurn(turn)) {
                 final Runnable move = choose(reads, command, present);

@@ -116,7 +116,7 @@ final class UserChange {
         if (!session.server().mapsSystemUsers) {
             return;
         }
-        final int turn = session.hold("changes its user");
+        final int turn = session.hold(SessionPhase.CHANGING_USER);
         LoginGate.judgeAccount(session.server(), login.userName(), refusal -> {
             if (refusal != null) {
                 session.end(refusal.message());
