@@ -173,6 +173,8 @@ public final class Arbitrator implements GroupListener {
             case Control.Desync c -> state.desync(from, c.on());
             case Control.Drain c -> state.drain(c.member(), c.on());
             case Control.Serves c -> state.serves(from, c);
+            case Control.ReadOnly c -> state.readOnly(from, c.on());
+            case Control.Term c -> state.term(from, c);
             case Control.Transfer(TransferMessage.StateRequest c) -> {
                 final MemberState donor = state.stateRequest(from, c);
                 if (backup != null && from.equals(group.self())) {

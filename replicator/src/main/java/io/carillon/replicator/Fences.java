@@ -51,6 +51,9 @@ final class Fences {
     /** The node enters with the view at {@code index}. */
     void entered(final long index) {
         unreadUntil = index;
+        if (node.handover != null) {
+            node.handover.entered();
+        }
     }
 
     /** Delivery is at {@code index}. Tells, once, that it has passed the fences from before the node entered. */
@@ -101,6 +104,18 @@ final class Fences {
         }
     }
 
+    /** As {@link #enforce}, within a call of the ring, which takes no offer then. What waits is rejected by {@link #rejectWaiting}. */
+    void note(final Control.Fence fence) {
+        if (isOwn(fence.session())) {
+            keep(fence);
+        }
+    }
+
+    /** Rejects the write sets of fenced connections that are not sent yet. */
+    void rejectWaiting() {
+        rejectWaiting.run();
+    }
+
     private void keep(final Control.Fence fence) {
         if (!session.equals(fence.session())) {
             session = fence.session();
@@ -142,10 +157,12 @@ final class Fences {
     private void readAhead(final long viewIndex) {
         final LogEntry entry = new LogEntry();
         for (long index = node.progress.stateCursor + 1; index < viewIndex && node.log().read(index, entry); index++) {
-            if (entry.kind == EntryKind.CONTROL
-                && node.codec.decode(ProtocolRange.OWN.newest(), entry.payload, 0, entry.payload.capacity()) instanceof Control.Fence fence
-                && isOwn(fence.session())) {
-                keep(fence);
+            final Control control = entry.kind != EntryKind.CONTROL ? null
+                : node.codec.decode(ProtocolRange.OWN.newest(), entry.payload, 0, entry.payload.capacity());
+            if (control instanceof Control.Fence fence) {
+                note(fence);
+            } else if (control instanceof Control.Term term && node.handover != null && !node.isOwn(entry)) {
+                node.handover.term().otherOrdered(term);
             }
         }
     }

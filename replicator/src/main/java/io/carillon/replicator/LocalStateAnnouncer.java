@@ -212,6 +212,9 @@ final class LocalStateAnnouncer {
         if (self != null && node.isActive()) {
             announceServing(self);
         }
+        if (node.handover != null) {
+            node.handover.step();
+        }
         if (self == null || underWay || node.application == null || !node.isActive()) {
             return;
         }
@@ -245,6 +248,9 @@ final class LocalStateAnnouncer {
             servesUnderWay = true;
             servesSaidNs = node.now();
             node.send(node.local.serves(), SubmissionQueue.NOBODY);
+        } else if (self.isReadOnly() != node.local.reach.isReadOnly() && node.state.protocol() >= Control.Term.SINCE) {
+            servesUnderWay = true;
+            node.send(new Control.ReadOnly(node.local.reach.isReadOnly()), SubmissionQueue.NOBODY);
         }
     }
 
@@ -283,7 +289,7 @@ final class LocalStateAnnouncer {
     }
 
     private static boolean isAboutServing(final Control control) {
-        return control instanceof Control.Serves || control instanceof Control.Drain;
+        return control instanceof Control.Serves || control instanceof Control.Drain || control instanceof Control.ReadOnly;
     }
 
     private static boolean isAboutState(final Control control) {

@@ -29,6 +29,7 @@ import io.carillon.wsrep.NodeState;
 import io.carillon.wsrep.ReplicatedApplication;
 import io.carillon.wsrep.ReplicationEngine;
 import io.carillon.wsrep.SharedPositions;
+import io.carillon.wsrep.TermGate;
 import io.carillon.wsrep.WsrepStatus;
 import java.nio.file.Path;
 import java.util.List;
@@ -104,6 +105,16 @@ public final class Replicator implements ReplicationEngine {
     public void share(final SharedPositions shared) {
         positions = shared;
         feed.delivery().share(shared);
+    }
+
+    /** Lets this node's server be the writer of endpoints, whose connections {@code gate} admits; before anything else. */
+    public void share(final TermGate gate) {
+        node.handover = new Handover(node, gate);
+    }
+
+    /** Seqno that the server must commit before its term as the writer begins; -1: no term waits. */
+    public long awaitedByTerm() {
+        return node.handover == null ? -1 : node.handover.term().awaited();
     }
 
     /** What the group is to tell, also after each pass of its loop. */
@@ -221,6 +232,13 @@ public final class Replicator implements ReplicationEngine {
     /** The application stands still, or does not. Endpoints do without one that did until it has committed what it missed. */
     public void standsStill(final boolean on) {
         if (node.local.reach.silent(on, node.progress.stableSeqno)) {
+            tellOthers();
+        }
+    }
+
+    /** The application's server refuses {@code writes} ({@code read_only}), or all {@code queries}, or neither. */
+    public void refuses(final boolean writes, final boolean queries) {
+        if (node.local.reach.refuses(writes, queries)) {
             tellOthers();
         }
     }
@@ -383,7 +401,9 @@ public final class Replicator implements ReplicationEngine {
 
     /** When {@link #onTimer} is due; a time of {@link System#nanoTime}. */
     public long nextDeadlineNs() {
-        return feed.canGoOn() || outcomes.canGoOn() ? node.now() : Math.min(tickNs + TICK_NS, flow.deadlineNs(node.now()));
+        final long stepNs = node.handover != null && node.handover.term().isClosing() && node.lifecycle.primary ? Handover.POLL_NS
+            : TICK_NS;
+        return feed.canGoOn() || outcomes.canGoOn() ? node.now() : Math.min(tickNs + stepNs, flow.deadlineNs(node.now()));
     }
 
     /** To be called when {@link #nextDeadlineNs} is due. */

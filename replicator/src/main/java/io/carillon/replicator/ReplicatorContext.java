@@ -33,6 +33,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** What the parts of a replicator share. */
 public final class ReplicatorContext {
@@ -57,6 +58,8 @@ public final class ReplicatorContext {
     final SidecarTakeover takeover = new SidecarTakeover(this);
     final Eviction eviction = new Eviction(this);
     final Drains drains = new Drains(this);
+    /** Null: no endpoint can run beside this node, as with an embedded store. */
+    @Nullable Handover handover;
     /** Little room is left for the log, though all that is not needed here was dropped. */
     boolean logIsAlmostFull;
     Group group;

@@ -13,6 +13,8 @@ final class ServerReach {
     private long awaySinceNs;
     private boolean hasEnded;
     private boolean isSilent;
+    private boolean isReadOnly;
+    private boolean rejectsQueries;
     /** Seqno that a server must commit which has stood still; -1: it has. */
     private long missedUpTo = -1;
 
@@ -28,7 +30,19 @@ final class ServerReach {
 
     /** Whether sessions are to go on without the server. */
     boolean isLost() {
-        return hasEnded || isSilent || missedUpTo >= 0;
+        return hasEnded || isSilent || missedUpTo >= 0 || rejectsQueries;
+    }
+
+    boolean isReadOnly() {
+        return isReadOnly;
+    }
+
+    /** What the server refuses by an operator's word. Tells whether that is news. */
+    boolean refuses(final boolean writes, final boolean queries) {
+        final boolean isNews = writes != isReadOnly || queries != rejectsQueries;
+        isReadOnly = writes;
+        rejectsQueries = queries;
+        return isNews;
     }
 
     /** The endpoint listens at {@code address}; empty: it is away. */

@@ -97,6 +97,9 @@ final class StableCursor {
         flow.view(node.now());
         node.eviction.view();
         ownState.view();
+        if (node.handover != null) {
+            node.handover.view();
+        }
         if (view.contains(node.self())) {
             membership.primaryView(view);
         } else {
@@ -146,6 +149,13 @@ final class StableCursor {
             }
             case Control.Drain c -> node.drains.ordered(c, own);
             case Control.Serves c -> node.state.serves(from, c);
+            case Control.ReadOnly c -> node.state.readOnly(from, c.on());
+            case Control.Term c -> {
+                counted = node.state.term(from, c);
+                if (node.handover != null) {
+                    node.handover.ordered(from, c, counted);
+                }
+            }
             case Control.Vote c -> ballot.vote(from, c);
             case Control.VoteResult c -> ballot.result(c);
             case Control.Position c -> node.state.position(from, c.released());

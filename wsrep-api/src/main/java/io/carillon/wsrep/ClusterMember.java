@@ -17,16 +17,17 @@ import java.util.UUID;
  * @param isSelf whether it is the one that says so.
  * @param endpoint address at which other members' endpoints reach its server, {@code host:port}; empty: it has none.
  * @param isDraining whether it is to get no more clients, by an operator's word.
- * @param isLost whether its server has ended, or stands still, or has not caught up since.
+ * @param isLost whether its server has ended, or stands still, or has not caught up since, or rejects queries.
  * @param product its server's kind and version, as {@code MySQL 8.0.33}; empty: it does not say.
+ * @param isReadOnly whether its server has {@code read_only} set.
  */
 public record ClusterMember(String id, UUID session, String name, String incoming, int segment, int weight, NodeState state, String comment,
-    boolean isSelf, String endpoint, boolean isDraining, boolean isLost, String product) {
+    boolean isSelf, String endpoint, boolean isDraining, boolean isLost, String product, boolean isReadOnly) {
     /** One that does not say what its server is. */
     public ClusterMember(final String id, final UUID session, final String name, final String incoming, final int segment, final int weight,
         final NodeState state, final String comment, final boolean isSelf, final String endpoint, final boolean isDraining,
         final boolean isLost) {
-        this(id, session, name, incoming, segment, weight, state, comment, isSelf, endpoint, isDraining, isLost, "");
+        this(id, session, name, incoming, segment, weight, state, comment, isSelf, endpoint, isDraining, isLost, "", false);
     }
 
     /** One whose server runs. */

@@ -15,15 +15,22 @@ import org.jspecify.annotations.Nullable;
  * @param number of the last view, -1 before the first.
  * @param isPrimary whether the node is in a primary view.
  * @param members of that view, or of the last one.
- * @param writer id of the member to which all endpoints send writes, the same on all members at the same place of the order; empty: none.
+ * @param writer id of the member that is to be the writer, the same on all members at the same place of the order; empty: none.
+ * @param term says whether that member has begun to write, or a former writer still does.
  */
 public record ClusterView(UUID history, long number, boolean isPrimary, List<ClusterMember> members,
-    String writer) {
+    String writer, WriterTerm term) {
     /** Of a node that was in no group yet. */
     public static final ClusterView NONE = new ClusterView(Gtid.UNDEFINED_UUID, -1, false, List.of(), "");
 
     public ClusterView {
         members = List.copyOf(members);
+    }
+
+    /** Of a group without terms. */
+    public ClusterView(final UUID history, final long number, final boolean isPrimary, final List<ClusterMember> members,
+        final String writer) {
+        this(history, number, isPrimary, members, writer, WriterTerm.UNSUPPORTED);
     }
 
     /** The node that says so; null where the order says nothing of it yet. */

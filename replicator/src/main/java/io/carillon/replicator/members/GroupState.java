@@ -14,10 +14,12 @@ import io.carillon.sst.TransferMessage;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.NodeState;
+import io.carillon.wsrep.WriterTerm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The members and their states, a function of the ordered stream from the last view on: a view starts it anew from
@@ -25,6 +27,7 @@ import java.util.function.Predicate;
  */
 public final class GroupState implements TransferMembers {
     private final DonorChoice donorChoice;
+    private final Terms terms = new Terms();
     private RingView view;
     private List<MemberState> members = List.of();
     private MemberId writer = MemberId.NONE;
@@ -53,6 +56,7 @@ public final class GroupState implements TransferMembers {
         for (final RingMember member : newView.members()) {
             next.add(new MemberState(member, index));
             next.getLast().isLost &= newView.protocol() >= Control.Drain.SINCE; // else it could not say that it is back
+            next.getLast().isReadOnly &= newView.protocol() >= Control.Term.SINCE; // all members must name the same writer
         }
         // A transfer under way outlives the view when both sides do; everything else is said anew by each member.
         for (final MemberState before : members) {
@@ -70,6 +74,8 @@ public final class GroupState implements TransferMembers {
         view = newView;
         members = List.copyOf(next);
         writer = WriterRule.lastKnown(members);
+        terms.view(index, newView.protocol(),
+            members.stream().filter(member -> member.info.routing().claimsTerm()).map(MemberState::id).collect(Collectors.toSet()));
         changed();
     }
 
@@ -94,6 +100,7 @@ public final class GroupState implements TransferMembers {
                 after.endpoint = before.endpoint;
                 after.clients = before.clients;
                 after.isLost = before.isLost;
+                after.isReadOnly = before.isReadOnly;
             }
             next.add(after);
         }
@@ -253,6 +260,25 @@ public final class GroupState implements TransferMembers {
         }
     }
 
+    /** The server of {@code member} has {@code read_only} set, or has not. */
+    public void readOnly(final MemberId member, final boolean on) {
+        final MemberState state = member(member);
+        if (state != null) {
+            state.isReadOnly = on;
+            changed();
+        }
+    }
+
+    /** A step of the term of {@code member}. Tells whether it counts. */
+    public boolean term(final MemberId member, final Control.Term term) {
+        changes++;
+        return member(member) != null && terms.ordered(index, member, term);
+    }
+
+    public Terms terms() {
+        return terms;
+    }
+
     /** To whom all endpoints send writes; {@link MemberId#NONE}: nobody can take them. */
     public MemberId writer() {
         return writer;
@@ -286,10 +312,10 @@ public final class GroupState implements TransferMembers {
         for (final MemberState member : members) {
             seen.add(new ClusterMember(member.id.toString(), member.session(), member.name(), member.incoming(), member.segment(),
                 member.weight, member.state, member.comment(), member.id.equals(self), member.endpoint,
-                member.isDraining, member.isLost, member.info.product()));
+                member.isDraining, member.isLost, member.info.product(), member.isReadOnly));
         }
         return new ClusterView(history, view == null ? -1 : view.number(), isPrimary, seen,
-            isPrimary && !writer.equals(MemberId.NONE) ? writer.toString() : "");
+            isPrimary && !writer.equals(MemberId.NONE) ? writer.toString() : "", isPrimary ? terms.shown() : WriterTerm.VACANT);
     }
 
     /** Last VIEW or CONFIG; null before the first. */

@@ -28,6 +28,7 @@ public final class MemberState implements TransferMember {
     /** Clients of endpoints at its server, said while it drains; -1: it has not said. */
     int clients = -1;
     boolean isLost;
+    boolean isReadOnly;
     /** Whom it gives a snapshot, or {@link MemberId#NONE}. */
     MemberId donatesTo = MemberId.NONE;
     /** Who gives it one, or {@link MemberId#NONE}. */
@@ -48,6 +49,7 @@ public final class MemberState implements TransferMember {
         isDraining = routing.isDraining();
         endpoint = routing.endpoint();
         isLost = routing.isLost();
+        isReadOnly = routing.isReadOnly();
     }
 
     /** A member as it says of itself in a view. */
@@ -103,6 +105,11 @@ public final class MemberState implements TransferMember {
     /** Whether its server's process is gone, or stands still, or has not caught up since. */
     public boolean isLost() {
         return isLost;
+    }
+
+    /** Whether its server has {@code read_only} set. */
+    public boolean isReadOnly() {
+        return isReadOnly;
     }
 
     /** It is {@code next} from the entry {@code index} on. */

@@ -14,20 +14,25 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * @param endpoint address at which other members' endpoints reach its server; empty: they do not.
  * @param isDraining whether its server is to get no more clients, by an operator's word.
- * @param isLost whether its server's process is gone, or stands still, or has not caught up since.
+ * @param isLost whether its server's process is gone, or stands still, or has not caught up since, or it rejects queries.
  * @param inSyncSince index of the order since which it has been in sync, donations included; -1: it is not.
  * @param writer by its knowledge; {@link MemberId#NONE}: nobody, or it does not know.
+ * @param isReadOnly whether its server has {@code read_only} set.
+ * @param claimsTerm whether a term of it may have begun, and may not have ended ({@link Terms}).
  */
-public record RoutingFacts(String endpoint, boolean isDraining, boolean isLost, long inSyncSince, MemberId writer) {
+public record RoutingFacts(String endpoint, boolean isDraining, boolean isLost, long inSyncSince, MemberId writer, boolean isReadOnly,
+    boolean claimsTerm) {
     /** Of a member that says nothing. */
-    public static final RoutingFacts UNKNOWN = new RoutingFacts("", false, false, -1, MemberId.NONE);
+    public static final RoutingFacts UNKNOWN = new RoutingFacts("", false, false, -1, MemberId.NONE, false, false);
 
     private static final int DRAINING = 1;
     private static final int LOST = 2;
+    private static final int READ_ONLY = 4;
+    private static final int CLAIMS_TERM = 8;
 
     byte[] encode() {
-        return new FlatWriter().str(endpoint).u8((isDraining ? DRAINING : 0) | (isLost ? LOST : 0)).i64(inSyncSince).i64(writer.msb())
-            .i64(writer.lsb()).copy();
+        final int flags = (isDraining ? DRAINING : 0) | (isLost ? LOST : 0) | (isReadOnly ? READ_ONLY : 0) | (claimsTerm ? CLAIMS_TERM : 0);
+        return new FlatWriter().str(endpoint).u8(flags).i64(inSyncSince).i64(writer.msb()).i64(writer.lsb()).copy();
     }
 
     /** Reads what is known here, from {@code offset} on; more may follow. */
@@ -36,7 +41,8 @@ public record RoutingFacts(String endpoint, boolean isDraining, boolean isLost, 
             final FlatReader in = new FlatReader().wrap(new UnsafeBuffer(bytes), offset, bytes.length - offset);
             final String endpoint = in.str(ControlCodec.ENDPOINT_MAX);
             final int flags = in.u8();
-            return new RoutingFacts(endpoint, (flags & DRAINING) != 0, (flags & LOST) != 0, in.i64(), new MemberId(in.i64(), in.i64()));
+            return new RoutingFacts(endpoint, (flags & DRAINING) != 0, (flags & LOST) != 0, in.i64(), new MemberId(in.i64(), in.i64()),
+                (flags & READ_ONLY) != 0, (flags & CLAIMS_TERM) != 0);
         } catch (final FlatReader.Malformed absent) {
             return UNKNOWN;
         }

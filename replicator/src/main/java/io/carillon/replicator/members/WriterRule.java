@@ -7,6 +7,7 @@ import io.carillon.group.MemberId;
 import io.carillon.wsrep.NodeState;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * To which member all endpoints send writes. The same on all members, since only what the order says counts. It stays as long as it can:
@@ -24,12 +25,17 @@ final class WriterRule {
     static MemberId writer(final MemberId before, final List<MemberState> members) {
         final List<MemberState> fit = members.stream().filter(WriterRule::isFit).toList();
         // Other endpoints reach a server only through the one beside it.
-        final List<MemberState> reached = fit.stream().filter(member -> !member.endpoint.isEmpty()).toList();
-        final List<MemberState> candidates = reached.isEmpty() ? fit : reached;
+        final List<MemberState> reached = preferring(member -> !member.endpoint.isEmpty(), fit);
+        // Where all servers are read-only, clients still read, and a write gets the server's own error.
+        final List<MemberState> candidates = preferring(member -> !member.isReadOnly, reached);
         if (candidates.stream().anyMatch(member -> member.id.equals(before))) {
             return before;
         }
         return candidates.stream().min(BEST).map(MemberState::id).orElse(MemberId.NONE);
+    }
+
+    private static List<MemberState> preferring(final Predicate<MemberState> wanted, final List<MemberState> members) {
+        return members.stream().anyMatch(wanted) ? members.stream().filter(wanted).toList() : members;
     }
 
     private static boolean isFit(final MemberState member) {

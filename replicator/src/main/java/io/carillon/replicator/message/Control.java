@@ -51,7 +51,7 @@ public sealed interface Control {
      *
      * @param endpoint address at which other members' endpoints reach it; empty: they do not.
      * @param clients of endpoints there, said while it drains; else -1.
-     * @param isLost whether its process is gone, or stands still, or has not caught up since.
+     * @param isLost whether its process is gone, or stands still, or has not caught up since, or it rejects queries.
      */
     record Serves(String endpoint, int clients, boolean isLost) implements Control {
         @Override
@@ -74,6 +74,41 @@ public sealed interface Control {
         @Override
         public int since() {
             return Drain.SINCE;
+        }
+    }
+
+    /** The sender's server has {@code read_only} set, or has not ({@code on} false). */
+    record ReadOnly(boolean on) implements Control {
+        @Override
+        public int since() {
+            return Term.SINCE;
+        }
+    }
+
+    /**
+     * A step of the sender's term as the writer ({@link io.carillon.replicator.members.Terms}).
+     *
+     * @param number of the term.
+     * @param asOf index of the last view, or end of a term, that the sender has seen. After a later one only {@link Step#END} counts.
+     */
+    record Term(Step step, long number, long asOf) implements Control {
+        public static final int SINCE = 4;
+
+        /** A message has the ordinal. */
+        public enum Step {
+            /** The sender's server has committed everything of all former terms. */
+            BEGIN,
+            /** The term goes on after a view. */
+            CONTINUE,
+            /** Endpoints are to begin no more transactions. */
+            CLOSE,
+            /** No write set of the term follows this message. */
+            END
+        }
+
+        @Override
+        public int since() {
+            return SINCE;
         }
     }
 

@@ -45,6 +45,8 @@ public final class ControlCodec {
     private static final int DRAIN = 20;
     private static final int SERVES = 21;
     private static final int FENCE = 22;
+    private static final int TERM = 23;
+    private static final int READ_ONLY = 24;
     /** The same of a member of version 1, which does not say which life. */
     private static final int EVICT_ANY = 17;
 
@@ -65,6 +67,8 @@ public final class ControlCodec {
             case Control.Drain c -> member(out.u8(DRAIN), c.member()).u8(c.on() ? 1 : 0);
             case Control.Serves c -> out.u8(SERVES).str(c.endpoint()).i32(c.clients()).u8(c.isLost() ? 1 : 0);
             case Control.Fence c -> connections(out.u8(FENCE).uuid(c.session()), c.connections());
+            case Control.Term c -> out.u8(TERM).u8(c.step().ordinal()).i64(c.number()).i64(c.asOf());
+            case Control.ReadOnly c -> out.u8(READ_ONLY).u8(c.on() ? 1 : 0);
             case Control.Desync c -> out.u8(DESYNC).u8(c.on() ? 1 : 0);
             case Control.Vote c -> out.u8(VOTE).i64(c.seqno()).i64(c.hash());
             case Control.Position c -> out.u8(POSITION).i64(c.released());
@@ -110,6 +114,8 @@ public final class ControlCodec {
             case DRAIN -> new Control.Drain(member(), in.u8() != 0);
             case SERVES -> new Control.Serves(in.str(ENDPOINT_MAX), in.i32(), in.u8() != 0);
             case FENCE -> new Control.Fence(in.uuid(), connections());
+            case TERM -> new Control.Term(step(), in.i64(), in.i64());
+            case READ_ONLY -> new Control.ReadOnly(in.u8() != 0);
             case DESYNC -> new Control.Desync(in.u8() != 0);
             case VOTE -> new Control.Vote(in.i64(), in.i64());
             case POSITION -> new Control.Position(in.i64());
@@ -126,6 +132,14 @@ public final class ControlCodec {
 
     private static FlatWriter member(final FlatWriter out, final MemberId id) {
         return out.i64(id.msb()).i64(id.lsb());
+    }
+
+    private Control.Term.Step step() {
+        final int code = in.u8();
+        if (code >= Control.Term.Step.values().length) {
+            throw new FlatReader.Malformed("step " + code + " of a term");
+        }
+        return Control.Term.Step.values()[code];
     }
 
     private NodeState state() {

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.carillon.replicator.WriteSetOutcomes;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
+import io.carillon.wsrep.WriterTerm;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -32,15 +33,30 @@ final class FeedLines {
     static byte[] view(final ClusterView view) {
         final ObjectNode line = MAPPER.createObjectNode();
         final ObjectNode body = line.putObject("view").put("history", view.history().toString()).put("number", view.number())
-            .put("primary", view.isPrimary()).put("writer", view.writer());
+            .put("primary", view.isPrimary()).put("writer", present(view));
+        final WriterTerm term = view.term();
+        if (term.phase() != WriterTerm.Phase.UNSUPPORTED) {
+            body.putObject("term").put("phase", term.phase().name()).put("number", term.number()).put("holder", term.holder())
+                .put("next", view.writer());
+        }
         final ArrayNode members = body.putArray("members");
         for (final ClusterMember member : view.members()) {
             members.addObject().put("id", member.id()).put("session", member.session().toString()).put("name", member.name())
                 .put("incoming", member.incoming()).put("segment", member.segment()).put("weight", member.weight())
                 .put("state", member.state().name()).put("comment", member.comment()).put("self", member.isSelf())
-                .put("endpoint", member.endpoint()).put("draining", member.isDraining()).put("lost", member.isLost());
+                .put("endpoint", member.endpoint()).put("draining", member.isDraining()).put("lost", member.isLost())
+                .put("readOnly", member.isReadOnly());
         }
         return line(line);
+    }
+
+    /** An endpoint that knows no terms sends statements to this member at once, so it is told of none that may not take them. */
+    private static String present(final ClusterView view) {
+        return switch (view.term().phase()) {
+            case UNSUPPORTED -> view.writer();
+            case OPEN -> view.writer().isEmpty() ? "" : view.term().holder();
+            case VACANT, CLOSING -> "";
+        };
     }
 
     static byte[] trouble(final @Nullable String why) {

@@ -45,6 +45,8 @@ public final class FeedServer implements AutoCloseable {
     private static final int LINE_LENGTH_MAX = 4096;
     /** Between two looks whether the engine hangs, which cannot tell. */
     private static final long LOOK_NS = 500_000_000L;
+    /** After that the usual reports of the server, ten a second, are soon enough. */
+    private static final long TERM_WAIT_NS = 10_000_000_000L;
 
     private final EngineLoop loop = EngineLoop.start("carillon-feed");
     private final Path path;
@@ -56,6 +58,7 @@ public final class FeedServer implements AutoCloseable {
     private @Nullable Channel listening;
     /** The engine's thread has it: what was handed to this one. */
     private @Nullable ClusterView handed;
+    private long handedSeqno = -1;
     private @Nullable ClusterView shown;
     private byte[] viewLine = {};
     private @Nullable String trouble;
@@ -105,8 +108,16 @@ public final class FeedServer implements AutoCloseable {
 
     // ---- the engine's thread
 
-    /** A pass of the engine ends. Costs two comparisons where nothing is new. */
-    public void passEnds() {
+    /**
+     * A pass of the engine ends. Costs three comparisons where nothing is new. The node's term begins when its server has committed
+     * {@code awaitedByTerm}; -1: no term waits.
+     */
+    public void passEnds(final long awaitedByTerm) {
+        if (awaitedByTerm != handedSeqno) {
+            handedSeqno = awaitedByTerm;
+            // Only for the server's prompt report, which the engine reads itself.
+            execute(() -> released(awaitedByTerm, TERM_WAIT_NS, isReleased -> { }));
+        }
         final ClusterView view = source.view();
         if (view != handed) {
             handed = view;

@@ -35,7 +35,7 @@ final class NodeFeed implements FeedSource {
     /** Has {@code feed} hear of changes. */
     void tell(final FeedServer feed) {
         loop.execute(() -> health.onChange(feed::troubleChanged));
-        loop.onPassEnd(feed::passEnds);
+        loop.onPassEnd(() -> feed.passEnds(replicator.awaitedByTerm()));
     }
 
     @Override

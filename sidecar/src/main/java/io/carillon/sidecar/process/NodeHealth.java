@@ -87,6 +87,16 @@ final class NodeHealth {
         return !isConnected || server == null || silentLooks * LOOK_NS < SILENCE_NS ? 0 : silentLooks * LOOK_NS;
     }
 
+    /** Tells whether the server has last said that it has {@code read_only} set. */
+    boolean isReadOnly() {
+        return server != null && server.isReadOnly();
+    }
+
+    /** Tells whether the server answers all statements with an error while its node is {@code state}. */
+    boolean rejectsQueries(final NodeState state) {
+        return server != null && (server.rejectsQueries() || state == NodeState.DONOR && server.rejectsQueriesAsDonor());
+    }
+
     /** The node is {@code state}, in a primary view or not. */
     void look(final boolean isPrimary, final NodeState state, final ProviderOptions options) {
         if (isConnected) {

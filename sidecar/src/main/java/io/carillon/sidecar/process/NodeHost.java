@@ -21,6 +21,7 @@ import io.carillon.wsrep.PositionStore;
 import io.carillon.wsrep.ReplicatedApplication;
 import io.carillon.wsrep.ReplicationEngine;
 import io.carillon.wsrep.SharedPositions;
+import io.carillon.wsrep.TermGate;
 import io.carillon.wsrep.WsrepStatus;
 import io.carillon.wsrep.grastate.GrastateFile;
 import io.carillon.wsrep.options.OptionException;
@@ -93,6 +94,7 @@ final class NodeHost implements SessionHost {
         looks.deadline(loop.nowNs() + NodeHealth.LOOK_NS);
         final long standstillNs = health.standstillNs();
         node.replicator().standsStill(standstillNs > 0);
+        node.replicator().refuses(health.isReadOnly(), health.rejectsQueries(node.replicator().state()));
         if (standstillNs > 0 && standstillNs >= node.settings().options().durationNs("evs.suspect_timeout") && hasOthers()) {
             standstill.run();
         }
@@ -142,12 +144,15 @@ final class NodeHost implements SessionHost {
     }
 
     private void share() {
+        TermGate gate = TermGate.unshared();
         try {
+            gate = TermGate.create(directory);
             positions = SharedPositions.create(directory);
             node.replicator().share(positions);
         } catch (final IOException e) {
             LOG.warn("Endpoints are not told how far this node is, since {} cannot be used: {}", directory, e.toString());
         }
+        node.replicator().share(gate);
     }
 
     private static NodeSession session(final Hello hello) {
