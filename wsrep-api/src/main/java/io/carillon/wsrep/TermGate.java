@@ -10,6 +10,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 import java.nio.channels.FileChannel.MapMode;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,11 @@ public final class TermGate {
     public static TermGate create(final Path stateDirectory) throws IOException {
         return new TermGate(FILE.create(stateDirectory, SharedFile.MEMORY,
             bytes -> bytes.putLong((int) IDENTITY_OFFSET, ThreadLocalRandom.current().nextLong())));
+    }
+
+    /** Tells whether a sidecar has made a gate in {@code stateDirectory}. */
+    public static boolean isIn(final Path stateDirectory) {
+        return Files.exists(stateDirectory.resolve(FILE.name()));
     }
 
     /** For the endpoint. Throws {@link IOException} where no sidecar of this version has made the file. */

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.SharedPositions;
+import io.carillon.wsrep.TermGate;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -76,6 +77,7 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
     private volatile ClusterView view = ClusterView.NONE;
     private volatile @Nullable String trouble = AWAY;
     private volatile @Nullable SharedPositions positions;
+    private volatile @Nullable TermSeats seats;
 
     // On the loop:
     private final KnownEndpoints known;
@@ -96,6 +98,7 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
         directory = stateDirectory.toAbsolutePath().normalize();
         known = new KnownEndpoints(directory);
         loan = new FeedLoan(loop, known::addresses, this::look);
+        openGate(); // other endpoints may come before the sidecar has answered
         loop.execute(() -> {
             connect();
             look();
@@ -135,6 +138,11 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
     public long certified() {
         final SharedPositions shared = positions;
         return shared == null ? -1 : shared.certified();
+    }
+
+    @Override
+    public @Nullable TermSeats seats() {
+        return seats;
     }
 
     @Override
@@ -221,7 +229,21 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
             positions = null;
             LOG.warn("This endpoint cannot tell what becomes of a COMMIT whose server dies: {}", e.toString());
         }
+        openGate();
         tellServes();
+    }
+
+    private void openGate() {
+        if (!TermGate.isIn(directory)) {
+            return; // no sidecar has run yet, or only one of an earlier version
+        }
+        try {
+            final TermGate gate = TermGate.open(directory);
+            final TermSeats before = seats;
+            seats = before != null && before.areOf(gate) ? before : new TermSeats(gate);
+        } catch (final IOException e) {
+            LOG.warn("The next writer will not wait for transactions on this machine's server: {}", e.toString());
+        }
     }
 
     private void heard(final SidecarFeed feed) {
@@ -296,8 +318,8 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
         return teller == own ? told : new ClusterView(told.history(), told.number(), told.isPrimary(), told.members().stream()
             .map(member -> new ClusterMember(member.id(), member.session(), member.name(), member.incoming(), member.segment(),
                 member.weight(), member.state(), member.comment(), member.id().equals(known.node()), member.endpoint(),
-                member.isDraining(), member.isLost()))
-            .toList(), told.writer());
+                member.isDraining(), member.isLost(), member.product(), member.isReadOnly()))
+            .toList(), told.writer(), told.term());
     }
 
     private void sayWhoTells() {

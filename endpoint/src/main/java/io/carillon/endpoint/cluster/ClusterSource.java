@@ -6,6 +6,7 @@ package io.carillon.endpoint.cluster;
 import io.carillon.wsrep.ClusterView;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster as the sidecar beside this endpoint knows it, pushed by it.
@@ -27,6 +28,11 @@ public interface ClusterSource {
      * COMMIT is sent, and of what the server's link said last: the less there is beyond it, the surer {@link #fates} can tell.
      */
     long certified();
+
+    /** Seats in the term of the server beside this endpoint; null where its sidecar is of an earlier version, or has never run. */
+    default @Nullable TermSeats seats() {
+        return null;
+    }
 
     /** Completes with true when the local server has committed everything up to {@code seqno}, with false after {@code timeoutMs}. */
     CompletableFuture<Boolean> released(long seqno, long timeoutMs);

@@ -8,6 +8,7 @@ import io.carillon.endpoint.cluster.WriteSetFates.WriteSetFate;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.NodeState;
+import io.carillon.wsrep.WriterTerm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -24,10 +25,21 @@ final class FeedReader {
             members.add(new ClusterMember(text(member, "id"), uuid(member, "session"), text(member, "name"), text(member, "incoming"),
                 member.path("segment").asInt(), member.path("weight").asInt(), state(text(member, "state")), text(member, "comment"),
                 member.path("self").asBoolean(), text(member, "endpoint"), member.path("draining").asBoolean(),
-                member.path("lost").asBoolean()));
+                member.path("lost").asBoolean(), "", member.path("readOnly").asBoolean()));
         }
+        final JsonNode term = view.path("term");
         return new ClusterView(uuid(view, "history"), view.path("number").asLong(-1), view.path("primary").asBoolean(), members,
-            text(view, "writer"));
+            term.isObject() ? text(term, "next") : text(view, "writer"), term.isObject() ? term(term) : WriterTerm.UNSUPPORTED);
+    }
+
+    /** In a phase that a later version may add, no transaction begins. */
+    private static WriterTerm term(final JsonNode term) {
+        for (final WriterTerm.Phase phase : List.of(WriterTerm.Phase.OPEN, WriterTerm.Phase.CLOSING)) {
+            if (phase.name().equals(text(term, "phase"))) {
+                return new WriterTerm(phase, term.path("number").asLong(), text(term, "holder"));
+            }
+        }
+        return WriterTerm.VACANT;
     }
 
     private static String text(final JsonNode of, final String field) {

@@ -6,6 +6,7 @@ package io.carillon.endpoint.cluster;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.NodeState;
+import io.carillon.wsrep.WriterTerm;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +16,38 @@ public final class Routing {
     private Routing() {
     }
 
-    /** Where everybody writes; null while there is no such member, or this endpoint does not reach it. */
+    /**
+     * Where sessions belong that may write: at the member whose term is open, or else at the one whose term comes next. Null while there is
+     * no such member, or this endpoint does not reach it. {@link TermRule} says when a statement may be sent there.
+     */
     public static @Nullable ClusterMember writer(final ClusterView view) {
+        final ClusterMember next = nextWriter(view);
+        final ClusterMember holder = next != null && view.term().phase() == WriterTerm.Phase.OPEN ? holder(view) : null;
+        return holder != null && !holder.isLost() ? holder : next;
+    }
+
+    /** Whom the group names as the writer, whether its term has begun or not; null as with {@link #writer}. */
+    public static @Nullable ClusterMember nextWriter(final ClusterView view) {
+        return reached(view, view.writer());
+    }
+
+    /** Whose term it is; null as with {@link #writer}. */
+    static @Nullable ClusterMember holder(final ClusterView view) {
+        return reached(view, view.term().holder());
+    }
+
+    /** Tells whether a member other than the one with {@code session} could be the writer, and would not refuse writes. */
+    public static boolean hasWritableOther(final ClusterView view, final UUID session) {
+        return view.isPrimary() && view.term().phase() != WriterTerm.Phase.UNSUPPORTED && view.members().stream()
+            .anyMatch(member -> !member.session().equals(session) && !member.isReadOnly() && isReader(member));
+    }
+
+    private static @Nullable ClusterMember reached(final ClusterView view, final String id) {
         if (!view.isPrimary()) {
             return null;
         }
         for (final ClusterMember member : view.members()) {
-            if (member.id().equals(view.writer())) {
+            if (member.id().equals(id)) {
                 return isReached(member) ? member : null;
             }
         }
@@ -57,7 +83,7 @@ public final class Routing {
     public static boolean isLost(final ClusterView view, final UUID session) {
         for (final ClusterMember member : view.members()) {
             if (member.session().equals(session)) {
-                return (member.isLost() || !isReached(member)) && writer(view) != null;
+                return (member.isLost() || !isReached(member)) && nextWriter(view) != null;
             }
         }
         return view.isPrimary();

@@ -84,6 +84,21 @@ public final class EncryptedLink implements ServerLink {
     }
 
     @Override
+    public void joinTerm(final long number) {
+        link.joinTerm(number);
+    }
+
+    @Override
+    public void leaveTerm() {
+        link.leaveTerm();
+    }
+
+    @Override
+    public long term() {
+        return link.term();
+    }
+
+    @Override
     public boolean isClosedByServer() {
         return link.isClosedByServer();
     }

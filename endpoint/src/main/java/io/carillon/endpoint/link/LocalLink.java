@@ -40,6 +40,7 @@ final class LocalLink implements ServerLink {
     private final Channel channel;
     private final ClusterSource cluster;
     private final long releaseMs;
+    private final TermSeat seat;
     private final Deque<Held> held = new ArrayDeque<>();
     private long heldBytes;
     private boolean isWaiting;
@@ -48,11 +49,14 @@ final class LocalLink implements ServerLink {
     private long certified = -1;
     private boolean hasBegun;
     private boolean reads = true;
+    /** It was closed here, since its term is over. */
+    private boolean isCut;
 
     LocalLink(final Channel channel, final ClusterSource cluster, final long releaseMs) {
         this.channel = channel;
         this.cluster = cluster;
         this.releaseMs = releaseMs;
+        seat = new TermSeat(cluster);
     }
 
     /** The first handler of the channel. */
@@ -77,6 +81,10 @@ final class LocalLink implements ServerLink {
     }
 
     private void write(final ByteBuf bytes, final ChannelPromise written) {
+        if (cutIfFenced()) {
+            discard(new Held(-1, bytes, written));
+            return;
+        }
         if (!isWaiting) {
             channel.write(bytes, written);
             return;
@@ -157,13 +165,55 @@ final class LocalLink implements ServerLink {
 
     private void drop() {
         while (!held.isEmpty()) {
-            final Held next = held.remove();
-            next.bytes.release();
-            if (next.written != null && !next.written.isVoid()) {
-                next.written.tryFailure(new ClosedChannelException());
-            }
+            discard(held.remove());
         }
         heldBytes = 0;
+    }
+
+    private static void discard(final Held unsent) {
+        unsent.bytes.release();
+        if (unsent.written != null && !unsent.written.isVoid()) {
+            unsent.written.tryFailure(new ClosedChannelException());
+        }
+    }
+
+    @Override
+    public void joinTerm(final long number) {
+        if (!channel.isOpen() || !seat.join(number)) {
+            cut();
+        }
+    }
+
+    /** Joins whichever term is open, for an endpoint that knows no terms. */
+    void joinOpenTerm() {
+        if (channel.isOpen() && !seat.joinOpenTerm()) {
+            cut();
+        }
+    }
+
+    @Override
+    public void leaveTerm() {
+        if (!cutIfFenced()) {
+            seat.leave();
+        }
+    }
+
+    @Override
+    public long term() {
+        return seat.term();
+    }
+
+    /** No statement reaches a former writer, and no answer leaves it, whatever the session's endpoint has heard of the cluster. */
+    private boolean cutIfFenced() {
+        if (seat.isFenced()) {
+            cut();
+        }
+        return isCut;
+    }
+
+    private void cut() {
+        isCut |= channel.isOpen();
+        channel.close();
     }
 
     @Override
@@ -173,7 +223,7 @@ final class LocalLink implements ServerLink {
 
     @Override
     public boolean isClosedByServer() {
-        return true;
+        return !isCut;
     }
 
     @Override
@@ -203,6 +253,11 @@ final class LocalLink implements ServerLink {
         /** The sidecar notes a verdict before its server hears of it, so what is read after the server's bytes covers them. */
         @Override
         public void channelRead(final ChannelHandlerContext context, final Object bytes) {
+            if (cutIfFenced()) {
+                ((ByteBuf) bytes).release();
+                return;
+            }
+            seat.read((ByteBuf) bytes);
             certified = cluster.certified();
             context.fireChannelRead(fitted((ByteBuf) bytes));
         }
@@ -222,6 +277,7 @@ final class LocalLink implements ServerLink {
         @Override
         public void channelInactive(final ChannelHandlerContext context) {
             drop();
+            seat.closed();
             context.fireChannelInactive();
         }
 

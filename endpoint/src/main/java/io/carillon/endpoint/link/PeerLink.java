@@ -39,6 +39,7 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
     private boolean hasGreeted;
     private long awaited = AT_ONCE;
     private long certified = -1;
+    private long term;
     private boolean isBehind;
     private boolean isClosedByServer;
 
@@ -178,6 +179,25 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
     @Override
     public boolean isBehind() {
         return isBehind;
+    }
+
+    @Override
+    public void joinTerm(final long number) {
+        term = number;
+        notice(JOINS, Long.toString(number));
+    }
+
+    @Override
+    public void leaveTerm() {
+        if (term != 0) {
+            term = 0;
+            notice(LEAVES, "");
+        }
+    }
+
+    @Override
+    public long term() {
+        return term;
     }
 
     @Override

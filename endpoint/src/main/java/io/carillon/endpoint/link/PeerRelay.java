@@ -41,6 +41,8 @@ final class PeerRelay extends PeerStream {
     private @Nullable LocalLink link;
     private boolean isAsked;
     private boolean awaitsQuestion;
+    /** An endpoint of an earlier version may write on any connection to the server, and does not say when. */
+    private boolean joinsForPeer;
 
     /** {@code greeted} runs when the peer turned out to be one, {@code refused} gets the reason if it is closed. */
     PeerRelay(final LocalServer server, final Function<String, List<String>> sessions, final Limits limits, final Runnable greeted,
@@ -66,6 +68,7 @@ final class PeerRelay extends PeerStream {
             return;
         }
         isAsked = true;
+        joinsForPeer = purpose == Purpose.SERVER && !peerKnowsTerms();
         if (purpose == Purpose.SESSIONS) {
             awaitsQuestion = true;
             return;
@@ -111,6 +114,9 @@ final class PeerRelay extends PeerStream {
 
     @Override
     void onData(final ByteBuf bytes) {
+        if (joinsForPeer) {
+            link().joinOpenTerm();
+        }
         link().write(bytes);
     }
 
@@ -120,6 +126,11 @@ final class PeerRelay extends PeerStream {
             awaitsQuestion = false;
             sessions.apply(text).forEach(line -> notice(LINE, line));
             notice(LINE, "");
+        }
+        if (link != null && kind == JOINS) {
+            link.joinTerm(Long.parseLong(text));
+        } else if (link != null && kind == LEAVES) {
+            link.leaveTerm();
         }
         if (isAsked || kind != WANTS) {
             return; // a sign of life, or of a later version
@@ -200,7 +211,7 @@ final class PeerRelay extends PeerStream {
         public void channelInactive(final ChannelHandlerContext from) {
             if (channel().isActive()) {
                 // When this is out, so is all before it. An endpoint that ends closes its connections to the server itself.
-                closeAfter(notice(from.executor().isShuttingDown() ? ALIVE : CLOSED, ""));
+                closeAfter(notice(from.executor().isShuttingDown() || !link().isClosedByServer() ? ALIVE : CLOSED, ""));
             }
         }
     }

@@ -55,6 +55,10 @@ abstract class PeerStream extends ByteToMessageDecoder {
     static final long CLOSED = -7;
     /** For {@link Purpose#SESSIONS}: the question, and each line of the answer. An empty line ends that. */
     static final long LINE = -8;
+    /** To the server: the connection joins the writer's term, whose number follows in decimal ({@link ServerLink#joinTerm}). */
+    static final long JOINS = -9;
+    /** To the server: the connection leaves the term. */
+    static final long LEAVES = -10;
 
     /** What a connection is for. */
     enum Purpose {
@@ -74,7 +78,9 @@ abstract class PeerStream extends ByteToMessageDecoder {
         }
     }
 
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
+    /** The first in which {@link #JOINS} is said. */
+    private static final int VERSION_TERMS = 3;
     /** The first in which {@link #WANTS} is said. */
     private static final int VERSION_WANTS = 2;
     private static final byte[] MAGIC = "CARILLON".getBytes(StandardCharsets.US_ASCII);
@@ -101,6 +107,7 @@ abstract class PeerStream extends ByteToMessageDecoder {
     private @Nullable ChannelHandlerContext context;
     private @Nullable Future<?> timer;
     private boolean isGreeted;
+    private boolean knowsTerms;
     private boolean isHeld;
     private boolean isEnded;
     private boolean reads = true;
@@ -129,6 +136,11 @@ abstract class PeerStream extends ByteToMessageDecoder {
 
     /** The connection cannot go on, and is being closed; comes once, and not if the peer closed it. */
     abstract void onFailure(String reason);
+
+    /** Tells whether the peer says when a connection {@link #JOINS} a term. */
+    final boolean peerKnowsTerms() {
+        return knowsTerms;
+    }
 
     /** The connection, once there is one. */
     public final Channel channel() {
@@ -262,6 +274,7 @@ abstract class PeerStream extends ByteToMessageDecoder {
                 return;
             }
             isGreeted = true;
+            knowsTerms = newest >= VERSION_TERMS;
             stopTimer();
             final long tickMs = Math.max(1, limits.silentMs / TICKS);
             timer = context().executor().scheduleWithFixedDelay(this::tick, tickMs, tickMs, TimeUnit.MILLISECONDS);

@@ -34,6 +34,18 @@ public interface ServerLink {
      */
     long certified();
 
+    /**
+     * The connection takes part in the server's {@link io.carillon.wsrep.WriterTerm} with this {@code number}: the next writer waits for it.
+     * The link is closed if that term is not open, or ends before {@link #leaveTerm}.
+     */
+    void joinTerm(long number);
+
+    /** The connection has no transaction, lock or statement, and begins none before it joins a term again. */
+    void leaveTerm();
+
+    /** The term that the connection has joined; 0: none. */
+    long term();
+
     /** Of a link that has ended: tells whether the server closed it, and not the network or another endpoint. */
     boolean isClosedByServer();
 

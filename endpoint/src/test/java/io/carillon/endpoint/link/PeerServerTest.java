@@ -154,7 +154,7 @@ class PeerServerTest {
     @Test
     void strangersGetTheGreetingOnly() throws Exception {
         final PeerServer peers = new PeerServer(LinkBed.loopback(), bed.server, null, bed.loops, IMPATIENT);
-        final byte[] greeting = greeting(2, 1);
+        final byte[] greeting = greeting(3, 1);
         assertArrayEquals(greeting, answer(peers, "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII)));
         assertArrayEquals(greeting, answer(peers, Arrays.copyOf(greeting, 10)));
         assertArrayEquals(greeting, answer(peers, greeting(9, 8)));
@@ -282,7 +282,7 @@ class PeerServerTest {
             try (Socket socket = old.accept()) {
                 socket.getOutputStream().write(greeting(1, 1));
                 final byte[] said = socket.getInputStream().readNBytes(16);
-                assertArrayEquals(greeting(2, 2), said, "the old one refuses that, too");
+                assertArrayEquals(greeting(3, 2), said, "the old one refuses that, too");
                 final String refusal = assertThrows(ExecutionException.class, opened::get).getCause().getMessage();
                 assertTrue(refusal.contains("speaks versions 1 to 1") && refusal.endsWith("upgrade the older of the two"), refusal);
             }

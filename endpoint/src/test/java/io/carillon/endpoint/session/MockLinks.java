@@ -23,6 +23,7 @@ import java.net.ConnectException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +38,18 @@ final class MockLinks implements ServerLinks {
     /** What other endpoints say of their sessions; null: they do not answer. */
     volatile @Nullable List<String> others = List.of();
     private final Map<String, Path> sockets = new ConcurrentHashMap<>();
+    private final Set<Link> seated = ConcurrentHashMap.newKeySet();
     private final MockCluster cluster;
     private final ByteBufAllocator memory;
 
     MockLinks(final MockCluster cluster, final ByteBufAllocator memory) {
         this.cluster = cluster;
         this.memory = memory;
+    }
+
+    /** Open links that have joined a term, and have not left it. */
+    long seated() {
+        return seated.stream().filter(link -> link.channel.isActive()).count();
     }
 
     void add(final MockServer server) {
@@ -80,6 +87,7 @@ final class MockLinks implements ServerLinks {
 
     private final class Link implements ServerLink {
         private final Channel channel;
+        private volatile long term;
 
         Link(final Channel channel) {
             this.channel = channel;
@@ -103,6 +111,23 @@ final class MockLinks implements ServerLinks {
         @Override
         public boolean isBehind() {
             return false;
+        }
+
+        @Override
+        public void joinTerm(final long number) {
+            term = number;
+            seated.add(this);
+        }
+
+        @Override
+        public void leaveTerm() {
+            term = 0;
+            seated.remove(this);
+        }
+
+        @Override
+        public long term() {
+            return term;
         }
 
         @Override
