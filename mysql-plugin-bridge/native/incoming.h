@@ -82,5 +82,7 @@ bool on_state(struct incoming *f);
 bool on_final(struct incoming *f);
 // ---- gtid_domain.c
 bool on_gtid_domain(struct incoming *f);
+// ---- option_display.c
+bool on_options_changed(struct incoming *f);
 
 #endif

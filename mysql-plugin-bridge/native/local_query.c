@@ -28,6 +28,8 @@ static bool is_found;
 // All such sessions have the number 0. Two at once would give their temporary files the same names, and the server would crash.
 static pthread_mutex_t one_at_a_time = PTHREAD_MUTEX_INITIALIZER;
 
+static _Thread_local bool runs_here;
+
 struct call {
     const char *query;
     struct text *answer;
@@ -57,17 +59,21 @@ static void ask(void *client, struct call *call) {
     // Clients wait for this with their locks, so it must end.
     static const char settings[] =
         "SET sql_mode = '', sql_select_limit = 1, sql_big_selects = 1, max_statement_time = 10, lock_wait_timeout = 10";
-    void *result = service.connect(client) && service.query(client, settings, sizeof settings - 1) == 0 &&
-                   service.query(client, call->query, strlen(call->query)) == 0 ? service.store_result(client) : NULL;
+    const bool has_run = service.connect(client) && service.query(client, settings, sizeof settings - 1) == 0 &&
+                         service.query(client, call->query, strlen(call->query)) == 0;
+    void *result = has_run ? service.store_result(client) : NULL;
     char **row = result ? service.fetch_row(result) : NULL;
     text_format(call->answer, "%s", !result ? service.error(client) : row && row[0] ? row[0] : "");
-    call->succeeded = result != NULL;
+    call->succeeded = result != NULL || (has_run && !*service.error(client)); // SET has no result
     if (result) {
         service.free_result(result);
     }
 }
 
+bool local_query_runs_here(void) { return runs_here; }
+
 static void *run(void *call) {
+    runs_here = true;
     if (service.enter_thread() == 0) {
         void *client = service.init(NULL);
         if (client) {

@@ -11,5 +11,7 @@
 bool local_query_is_possible(void);
 // Adds the first field of the first row, if there is one. False: `answer` has the error.
 bool local_query(const char *query, struct text *answer);
+// Whether the server calls the provider from within such a query.
+bool local_query_runs_here(void);
 
 #endif

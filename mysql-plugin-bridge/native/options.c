@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Options are the sidecar's; the provider keeps their text, and reads the few that it needs itself.
+#include "local_query.h"
 #include "provider.h"
 
 #include <ctype.h>
@@ -213,9 +214,10 @@ char *provider_options_get(wsrep_t *w) {
     return copy;
 }
 
-static void keep_for_the_next_sidecar(struct provider *p, const char *changes) {
+void options_accepted(struct provider *p, const char *changes, const char *all) {
+    options_keep(&p->options, all, strlen(all));
     pthread_mutex_lock(&p->options.lock);
-    char *text = options_changed(p->options_text, changes);
+    char *text = options_changed(p->options_text, changes); // for the next sidecar
     if (text) {
         free(p->options_text);
         p->options_text = text;
@@ -225,6 +227,9 @@ static void keep_for_the_next_sidecar(struct provider *p, const char *changes) {
 
 wsrep_status_t provider_options_set(wsrep_t *w, const char *text) {
     struct provider *p = provider_of(w);
+    if (local_query_runs_here()) {
+        return WSREP_OK; // option_display.c tells the server of a value that is in force already, or was replaced since
+    }
     debug_sync_set(&p->debug_sync, text);
     struct frame_out out;
     frame_begin(&out, FRAME_OPTION_SET, 0);
@@ -232,8 +237,7 @@ wsrep_status_t provider_options_set(wsrep_t *w, const char *text) {
     struct call call = {0};
     wsrep_status_t status = session_call(p, &out, &call, PARK_FOREVER);
     if (status == WSREP_OK && call.text) {
-        options_keep(&p->options, call.text, strlen(call.text));
-        keep_for_the_next_sidecar(p, text);
+        options_accepted(p, text, call.text);
     } else if (status != WSREP_OK) {
         provider_log(p, WSREP_LOG_WARN, "%s", call.text ? call.text : "No option was set: there is no sidecar");
         status = WSREP_NODE_FAIL; // as Galera has it for every refusal; the server only tells its client

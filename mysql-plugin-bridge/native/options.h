@@ -10,6 +10,8 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
+struct provider;
+
 struct options {
     pthread_mutex_t lock;
     char *text;
@@ -32,6 +34,8 @@ char *options_find(const char *text, const char *name);
 char *options_changed(const char *before, const char *changes);
 // Nanoseconds of a duration as test/durations.h has them; -1 if it is none.
 int64_t options_duration(const char *text);
+// The sidecar has accepted `changes`, and `all` is the text of all options since. Does not wait for the server.
+void options_accepted(struct provider *p, const char *changes, const char *all);
 char *provider_options_get(wsrep_t *w);
 wsrep_status_t provider_options_set(wsrep_t *w, const char *text);
 

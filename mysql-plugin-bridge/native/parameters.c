@@ -155,6 +155,39 @@ static wsrep_parameter parameter(const struct typed *option, const char *value) 
     return it;
 }
 
+static void add_assignment(struct text *statement, const struct typed *option, const char *value) {
+    text_format(statement, ", GLOBAL wsrep_provider_");
+    for (const char *at = option->name; *at; at++) {
+        text_format(statement, "%c", *at == '.' ? '_' : *at);
+    }
+    const wsrep_parameter it = parameter(option, value);
+    if (option->flags & BOOL) {
+        text_format(statement, " = %d", it.value.as_bool);
+    } else if (option->flags & INTEGER) {
+        text_format(statement, " = %lld", (long long)it.value.as_integer);
+    } else if (option->flags & DOUBLE) {
+        text_format(statement, " = %.9f", it.value.as_double);
+    } else {
+        text_format(statement, " = x'"); // whatever was typed stays text
+        for (const char *at = value; *at; at++) {
+            text_format(statement, "%02x", (unsigned char)*at);
+        }
+        text_format(statement, "'");
+    }
+}
+
+void parameters_statement(struct text *statement, const char *changes) {
+    // Any assignment makes the server read wsrep_provider_options anew, which lists the options without a variable, too.
+    text_format(statement, "SET GLOBAL wsrep_provider_debug = @@global.wsrep_provider_debug");
+    for (int i = 0; i < GALERAS; i++) {
+        char *value = galeras[i].flags & FIXED ? NULL : options_find(changes, galeras[i].name);
+        if (value) {
+            add_assignment(statement, &galeras[i], value);
+        }
+        free(value);
+    }
+}
+
 static wsrep_status_t get_parameters(wsrep_t *w, wsrep_status_t (*cb)(const wsrep_parameter *, void *), void *ctx) {
     char *text = provider_of(w) ? provider_options_get(w) : NULL;
     if (!text) {

@@ -48,6 +48,7 @@ void provider_destroy(struct provider *p) {
     feed_destroy(&p->feed);
     trx_table_destroy(&p->trxs);
     allowlist_destroy(&p->peers);
+    option_display_destroy(&p->display);
     watch_destroy(&p->watch);
     calls_free_orphans(&p->calls);
     calls_destroy(&p->calls);
@@ -95,6 +96,7 @@ struct provider *provider_create(const struct wsrep_init_args *args) {
     pthread_mutex_init(&p->vote_lock, NULL);
     trx_table_init(&p->trxs);
     allowlist_init(&p->peers);
+    option_display_init(&p->display);
     watch_init(&p->watch);
     session_new_id(&p->session);
     const wsrep_uuid_t first_id = session_id(&p->session);
@@ -232,6 +234,7 @@ wsrep_status_t provider_disconnect(wsrep_t *w) {
     calls_kick_all(&p->calls);
     send_disconnect(p, now_ns() + p->session.leave_timeout);
     allowlist_settle(p); // nobody can connect any more
+    option_display_settle(p);
     feed_push_final(p); // if the sidecar's own did not come
     return WSREP_OK;
 }

@@ -10,6 +10,7 @@
 #include "feed.h"
 #include "health.h"
 #include "mixed.h"
+#include "option_display.h"
 #include "options.h"
 #include "allowlist.h"
 #include "session.h"
@@ -29,6 +30,7 @@
 // with wsrep patches by that one's symbols.
 struct plugin_traits {
     uint32_t (*health)(void); // FRAME_HEALTH_READY, _REJECTS and _DONOR_REJECTS. NULL: there is no plugin
+    bool (*show_options)(struct text *error); // makes wsrep_provider_options show the options in force
 };
 extern struct plugin_traits plugin_traits;
 
@@ -131,6 +133,7 @@ struct provider {
     wsrep_gtid_t start;
     char *options_text; // what a sidecar is told, under the lock of `options`
     struct options options;
+    struct option_display display;
     struct session session;
     struct calls calls;
     struct allowlist peers;

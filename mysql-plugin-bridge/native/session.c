@@ -292,6 +292,7 @@ void session_stop(struct provider *p) {
         s->reader_started = false;
     }
     allowlist_stop(p);
+    option_display_stop(p);
     health_stop(p);
     session_set_state(s, SESSION_STOPPED, NULL);
     session_fail_calls(p);

@@ -91,6 +91,19 @@ bool errand_ask(const char *query, struct text *answer) {
     return errand_run(ask, &(struct question){query, answer});
 }
 
+static bool execute(struct sql *sql, void *context) {
+    struct question *question = context;
+    const bool ok = sql_run(sql, "%s", question->query);
+    text_clear(question->answer);
+    text_format(question->answer, "%s", ok ? "" : sql->message);
+    return ok;
+}
+
+bool errand_execute(const char *statement, struct text *error) {
+    text_format(error, "the server starts or shuts down");
+    return errand_run(execute, &(struct question){statement, error});
+}
+
 static bool disconnect(struct sql *sql, void *context) {
     return sql_run(sql, "KILL %u", *(uint32_t *)context) || sql->error == ER_NO_SUCH_THREAD;
 }

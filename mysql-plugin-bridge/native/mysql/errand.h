@@ -15,6 +15,8 @@ void errands_stop(void);
 bool errand_run(errand *work, void *context);
 // A mixed_ask.
 bool errand_ask(const char *query, struct text *answer);
+// For a statement without a result. False: `error` says why it failed.
+bool errand_execute(const char *statement, struct text *error);
 // Ends that connection.
 bool errand_disconnect(uint32_t thread_id);
 

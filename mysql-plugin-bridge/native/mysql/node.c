@@ -68,6 +68,8 @@ static uint32_t health(void) {
            (settings.donor_rejects_queries ? FRAME_HEALTH_DONOR_REJECTS : 0);
 }
 
+static bool show_options(struct text *error) { return errand_execute("SET GLOBAL wsrep_provider_options = ''", error); }
+
 static bool start_provider(struct sql *sql) {
     char *directory = sql_value(sql, "SELECT @@datadir");
     wsrep_gtid_t position;
@@ -93,6 +95,7 @@ static bool start_provider(struct sql *sql) {
                                                   .sst_request_cb = snapshot_request,
                                                   .sst_donate_cb = snapshot_donate};
         plugin_traits.health = health;
+        plugin_traits.show_options = show_options;
         ok = provider_init(&wsrep, &arguments) == WSREP_OK;
     }
     free(directory);

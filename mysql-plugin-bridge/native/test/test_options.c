@@ -77,7 +77,19 @@ static void what_the_sidecar_says_is_in_force(void) {
     options_destroy(&options);
 }
 
+// A name that is no variable, or one that is read-only, would fail the whole statement.
+static void statement_for_series_11_has_typed_values(void) {
+    struct text statement = {0};
+    parameters_statement(&statement, "carillon.mixed_writer=no; gcs.fc_limit=2K; pc.ignore_sb=YES; evs.suspect_timeout=PT1.5S; "
+                                     "base_port=4567; repl.key_format=a'b");
+    CHECK(strcmp(statement.at, "SET GLOBAL wsrep_provider_debug = @@global.wsrep_provider_debug, "
+                               "GLOBAL wsrep_provider_evs_suspect_timeout = 1.500000000, GLOBAL wsrep_provider_gcs_fc_limit = 2048, "
+                               "GLOBAL wsrep_provider_pc_ignore_sb = 1, GLOBAL wsrep_provider_repl_key_format = x'612762'") == 0);
+    text_free(&statement);
+}
+
 int main(void) {
+    statement_for_series_11_has_typed_values();
     what_the_sidecar_says_is_in_force();
     changes_take_the_place_of_former_values();
     durations_mean_what_the_sidecar_reads();

@@ -43,6 +43,8 @@ public final class Frames {
     public static final int SERVER = 15;
     public static final int GTID_DOMAIN = 16;
     public static final int RELEASED_WANTED = 17;
+    public static final int OPTIONS_CHANGED = 18;
+    public static final int OPTIONS_TAKEN = 19;
 
     public static final int CERTIFY = 20;
     public static final int WS_FRAGMENT = 21;
@@ -88,6 +90,8 @@ public final class Frames {
     public static final int WELCOME_TAKES_PRODUCT = 4;
     /** SERVER flag: the provider knows RELEASED_WANTED. */
     public static final int SERVER_TAKES_WANTED = 1;
+    /** SERVER flag: the provider knows OPTIONS_CHANGED. */
+    public static final int SERVER_TAKES_OPTIONS = 2;
     /** CONNECT flag: the connection broke, and the server takes itself for a member still. */
     public static final int CONNECT_AGAIN = 1;
     /** Of a DISCONNECT: the server cannot go on, and has dropped what it was given and had not committed. */

@@ -8,6 +8,9 @@ import io.carillon.wsrep.WsrepStatus;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -18,11 +21,15 @@ import java.util.function.UnaryOperator;
  */
 public final class ProviderSession {
     private static final int WRITE_SET_HEADER_LENGTH = 64;
+    private static final String DISCONNECTED = "its connection to the sidecar has ended";
 
     private final Channel channel;
     private final ProviderServer server;
     private final FrameWriter out;
     private final ProviderFeed feed;
+    /** Who waits for OPTIONS_TAKEN, by the id of the OPTIONS_CHANGED. */
+    private final NavigableMap<Long, Consumer<String>> optionChanges = new TreeMap<>();
+    private long lastOptionChange;
     private Hello hello;
     private SessionHost.Attachment attachment;
     private ReplicationEngine engine;
@@ -31,6 +38,7 @@ public final class ProviderSession {
     private int queueLength;
     private boolean ended;
     private boolean takesWanted;
+    private boolean takesOptions;
 
     ProviderSession(final Channel channel, final ProviderServer server, final UnaryOperator<Runnable> atPassEnd) {
         this.channel = channel;
@@ -53,6 +61,36 @@ public final class ProviderSession {
     public void wantReleased(final long seqno) {
         if (takesWanted && !ended && released < seqno) {
             out.begin(Frames.RELEASED_WANTED, 0, 0).i64(seqno).end();
+        }
+    }
+
+    /** Tells whether the provider can be told of options that its server did not set; earlier versions cannot. */
+    public boolean takesOptions() {
+        return takesOptions;
+    }
+
+    /**
+     * Tells the provider that the node has accepted {@code changes} of options. {@code taken} hears an empty text when the provider uses
+     * them and the server's variables show them, else why the variables do not.
+     */
+    public void optionsChanged(final String changes, final Consumer<String> taken) {
+        if (ended) {
+            taken.accept(DISCONNECTED);
+            return;
+        }
+        optionChanges.put(++lastOptionChange, taken);
+        out.begin(Frames.OPTIONS_CHANGED, 0, lastOptionChange).str(changes).str(attachment.options()).end();
+    }
+
+    private void onOptionsTaken(final FrameReader frame) throws FrameFormatException {
+        final String error = frame.str();
+        frame.end();
+        answerOptionChanges(frame.id(), error);
+    }
+
+    private void answerOptionChanges(final long upTo, final String error) {
+        while (!optionChanges.isEmpty() && optionChanges.firstKey() <= upTo) {
+            optionChanges.pollFirstEntry().getValue().accept(error);
         }
     }
 
@@ -101,6 +139,7 @@ public final class ProviderSession {
             case Frames.REVOKE -> onRevoke(frame);
             case Frames.SYNC_POINT -> onSyncPoint(frame);
             case Frames.SERVER -> onServer(frame);
+            case Frames.OPTIONS_TAKEN -> onOptionsTaken(frame);
             default -> calls.onFrame(frame, type);
         }
     }
@@ -207,6 +246,7 @@ public final class ProviderSession {
         frame.end();
         feed.takeGtidDomain();
         takesWanted = (frame.flags() & Frames.SERVER_TAKES_WANTED) != 0;
+        takesOptions = (frame.flags() & Frames.SERVER_TAKES_OPTIONS) != 0;
         engine.describeProduct(product);
         engine.describe(protocol, gtidDomain, isSure);
     }
@@ -242,6 +282,7 @@ public final class ProviderSession {
             attachment.detach();
         }
         channel.close();
+        answerOptionChanges(lastOptionChange, DISCONNECTED);
         server.ended(this, reason);
     }
 }

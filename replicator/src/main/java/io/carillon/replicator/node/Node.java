@@ -107,11 +107,13 @@ public final class Node implements AutoCloseable {
      * Changes options of a running node. {@code done} hears null when what they mean has taken effect, or will at the next connect;
      * else why it has not.
      */
-    void change(final String text, final Consumer<String> done) throws OptionException, TlsException {
+    public void change(final String text, final Consumer<String> done) throws OptionException, TlsException {
         final Map<String, String> changes = settings.options().changes(text);
         final MemberId evicted = evicted(changes.get(EVICT));
-        member.reload(changes); // first, so that nothing else has changed where it fails
-        apply(settings.change(text));
+        if (new MemberOptions(settings, member).change(text).containsKey("debug")) {
+            debug.accept(settings.options().bool("debug"));
+        }
+        configureReplicator();
         settings.options().forget(EVICT);
         final Runnable rest = () -> {
             if (changes.containsKey(WEIGHT)) {
@@ -150,39 +152,13 @@ public final class Node implements AutoCloseable {
         return meant.getFirst().id();
     }
 
-    private void apply(final Map<String, String> changed) throws OptionException, TlsException {
-        for (final String name : changed.keySet()) {
-            switch (name) {
-                case WEIGHT -> group().weight((int) settings.options().integer(name));
-                case "pc.bootstrap" -> bootstrap();
-                case "gmcast.isolate" -> isolate();
-                case "debug" -> debug.accept(settings.options().bool(name));
-                default -> LOG.debug("option {} = {}", name, settings.options().text(name));
-            }
-        }
-        configure();
-        settings.options().withoutEffect(changed).forEach(LOG::warn);
-    }
-
-    /** Back to normal it is listed no more than before. */
-    private void isolate() {
-        final int mode = (int) settings.options().integer("gmcast.isolate");
-        group().isolate(mode);
-        if (mode == 0) {
-            settings.options().forget("gmcast.isolate");
-        }
-    }
-
-    private void bootstrap() {
-        if (settings.options().bool("pc.bootstrap")) {
-            group().bootstrap();
-        }
-        settings.options().forget("pc.bootstrap");
-    }
-
     /** Gives every part what the options say now; most of it for the next connect. */
     void configure() throws OptionException, TlsException {
         member.configure();
+        configureReplicator();
+    }
+
+    private void configureReplicator() {
         replicator.configure(settings.replicator());
         replicator.conflicts().logging(settings.options().bool("cert.log_conflicts"));
         replicator.certifier().optimisticApply(settings.options().bool("cert.optimistic_pa"));

@@ -11,6 +11,8 @@ import java.util.Map;
 public final class AdminRequests {
     /** The request after which another process takes the place of this one. */
     public static final String RESTART = "restart";
+    /** Followed by options as in {@code wsrep_provider_options}. */
+    public static final String SET = "set ";
 
     private static final String DRAIN_ON = "drain on ";
     private static final String DRAIN_OFF = "drain off ";
@@ -42,6 +44,7 @@ public final class AdminRequests {
                 case RESTART -> Map.of("said", "Process " + service.restart() + " takes the place of this sidecar");
                 case String drain when drain.startsWith(DRAIN_ON) -> Map.of("id", service.drain(drain.substring(DRAIN_ON.length()), true));
                 case String drain when drain.startsWith(DRAIN_OFF) -> drainOff(drain.substring(DRAIN_OFF.length()));
+                case String set when set.startsWith(SET) -> Map.of("warnings", service.set(set.substring(SET.length())).warnings());
                 default -> throw new RequestRefusedException("unknown request '" + request + "'");
             };
         } catch (final RequestRefusedException e) {

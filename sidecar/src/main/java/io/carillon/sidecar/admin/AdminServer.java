@@ -25,8 +25,10 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threading:</b> any thread.
  */
 public final class AdminServer implements AutoCloseable {
+    /** Bytes of a request with the end of its line; the rest of a longer one is not read. */
+    public static final int REQUEST_LENGTH_MAX = 16 << 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
-    private static final int REQUEST_LENGTH_MAX = 256;
     /** How many are answered at a time; others wait until one of these is. */
     static final int REQUESTS_MAX = 8;
     private static final long PATIENCE_S = 3;

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AdminService {
     private static final long PATIENCE_S = 3;
+    /** A new weight or an eviction waits for a view, and the server for the lock of its variables. */
+    private static final long SET_PATIENCE_S = 30;
 
     /** A question to the engine. */
     @FunctionalInterface
@@ -100,6 +102,21 @@ public final class AdminService {
         return id;
     }
 
+    /** Sets all options that {@code text} names as {@code wsrep_provider_options} does, or none. Returns when they have taken effect. */
+    public OptionChange set(final String text) throws RequestRefusedException {
+        final CompletableFuture<OptionChange> done = new CompletableFuture<>();
+        ask(report -> {
+            report.set(text, done::complete);
+            return done;
+        });
+        final OptionChange change = get(done, SET_PATIENCE_S, "the options are set, but the group or the server has not confirmed them for "
+            + SET_PATIENCE_S + " seconds: 'carillon status' shows how the node is");
+        if (!change.error().isEmpty()) {
+            throw new RequestRefusedException(change.error());
+        }
+        return change;
+    }
+
     /** Starts another process, which takes the place of this one; its id. */
     public long restart() throws RequestRefusedException {
         if (successor == null) {
@@ -131,8 +148,12 @@ public final class AdminService {
     }
 
     private static <T> T get(final CompletableFuture<T> answer, final String late) throws RequestRefusedException {
+        return get(answer, PATIENCE_S, late);
+    }
+
+    private static <T> T get(final CompletableFuture<T> answer, final long patienceS, final String late) throws RequestRefusedException {
         try {
-            return answer.get(PATIENCE_S, TimeUnit.SECONDS);
+            return answer.get(patienceS, TimeUnit.SECONDS);
         } catch (final TimeoutException e) {
             throw new RequestRefusedException(late);
         } catch (final ExecutionException e) {

@@ -3,14 +3,19 @@
 
 package io.carillon.sidecar.admin;
 
+import io.carillon.group.transport.tls.TlsException;
 import io.carillon.mysql.ipc.ProviderSession;
 import io.carillon.replicator.members.MemberState;
 import io.carillon.replicator.node.Node;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.MetricSink;
 import io.carillon.wsrep.NodeState;
+import io.carillon.wsrep.options.OptionException;
+import io.carillon.wsrep.options.ProviderOptions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +51,38 @@ public final class NodeReport extends Report {
         }
         node.replicator().drain(meant.getFirst(), on, answer);
         return meant.getFirst().id().toString();
+    }
+
+    @Override
+    protected void set(final String text, final Consumer<OptionChange> done) throws RequestRefusedException {
+        if (session != null && !session.takesOptions()) {
+            throw new RequestRefusedException("the server has loaded an earlier version of the provider, which would not hear of the"
+                + " change. Restart the server, or use SET GLOBAL");
+        }
+        final ProviderOptions options = node.settings().options();
+        try {
+            final List<String> warnings = options.withoutEffect(options.changes(text));
+            node.change(text, error -> tellProvider(text, new OptionChange(warnings, Objects.requireNonNullElse(error, "")), done));
+        } catch (final OptionException e) {
+            throw new RequestRefusedException(e.getMessage());
+        } catch (final TlsException e) {
+            throw new RequestRefusedException(e.getMessage() + "; the previous certificates and keys stay in force");
+        }
+    }
+
+    /** A server that is away gets all options when it connects. */
+    private void tellProvider(final String text, final OptionChange change, final Consumer<OptionChange> done) {
+        if (session == null) {
+            done.accept(change);
+            return;
+        }
+        session.optionsChanged(text, error -> {
+            final List<String> warnings = new ArrayList<>(change.warnings());
+            if (!error.isEmpty()) {
+                warnings.add("the server's variables may still show the previous values: " + error);
+            }
+            done.accept(new OptionChange(warnings, change.error()));
+        });
     }
 
     @Override

@@ -120,6 +120,11 @@ public abstract class Report {
         throw new RequestRefusedException("an arbitrator cannot drain " + named + ": ask a node with a server");
     }
 
+    /**
+     * The answer to {@code carillon set}: sets all options of {@code text}, or none. {@code done} hears when they have taken effect.
+     */
+    protected abstract void set(String text, Consumer<OptionChange> done) throws RequestRefusedException;
+
     /** Clients of endpoints at the server of the member {@code id}; -1: it has not said. */
     protected int clients(final String id) {
         return -1;

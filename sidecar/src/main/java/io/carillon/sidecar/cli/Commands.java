@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 @Command(name = "carillon", description = "Synchronous multi-master replication for MariaDB and MySQL.", mixinStandardHelpOptions = true,
     versionProvider = Commands.Versions.class,
     subcommands = {SidecarCommand.class, ArbitratorCommand.class, StatusCommand.class, RingCommand.class, ConflictsCommand.class,
-        BlackBoxCommand.class, BootstrapCommand.class, RestartCommand.class, DrainCommand.class, OptionsCommand.class,
+        BlackBoxCommand.class, BootstrapCommand.class, RestartCommand.class, DrainCommand.class, OptionsCommand.class, SetCommand.class,
         DemoCommand.class, DemoNodeCommand.class, Commands.EndpointCommand.class, Commands.VersionCommand.class, SelfTestCommand.class,
         CommandLine.HelpCommand.class})
 public final class Commands implements Callable<Integer> {

@@ -11,12 +11,14 @@ import io.carillon.replicator.Arbitrator;
 import io.carillon.replicator.BackupRequest;
 import io.carillon.replicator.GroupUrl;
 import io.carillon.replicator.node.GroupMember;
+import io.carillon.replicator.node.MemberOptions;
 import io.carillon.replicator.node.NodeSettings;
 import io.carillon.sidecar.admin.AdminRequests;
 import io.carillon.sidecar.admin.AdminServer;
 import io.carillon.sidecar.admin.AdminService;
 import io.carillon.sidecar.admin.AdminSocket;
 import io.carillon.sidecar.admin.ConflictsStatus;
+import io.carillon.sidecar.admin.OptionChange;
 import io.carillon.sidecar.admin.Report;
 import io.carillon.sidecar.admin.RequestRefusedException;
 import io.carillon.sidecar.admin.Version;
@@ -34,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.agrona.IoUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +58,7 @@ public final class ArbitratorProcess {
     private final CompletableFuture<Integer> ended = new CompletableFuture<>();
     /** Nothing is left of it but what is to be. */
     private final CompletableFuture<Void> tidied = new CompletableFuture<>();
+    private NodeSettings settings;
     private GroupMember member;
     private Arbitrator arbitrator;
     private LoopTimer second;
@@ -94,7 +98,7 @@ public final class ArbitratorProcess {
 
     private void begin(final Path directory) {
         try {
-            final NodeSettings settings = NodeSettings.of(config.name(), config.options());
+            settings = NodeSettings.of(config.name(), config.options());
             final StringJoiner inAddress = new StringJoiner(";");
             GroupUrl.parse(config.address(), 0).options().forEach((name, value) -> inAddress.add(name + "=" + value.replace(";", "\\;")));
             settings.take(inAddress.toString());
@@ -198,6 +202,20 @@ public final class ArbitratorProcess {
         @Override
         protected ConflictsStatus conflicts() throws RequestRefusedException {
             throw new RequestRefusedException("an arbitrator certifies nothing: ask a node that has a server");
+        }
+
+        @Override
+        protected void set(final String text, final Consumer<OptionChange> done) throws RequestRefusedException {
+            try {
+                if (settings.options().changes(text).containsKey("evs.evict")) {
+                    throw new RequestRefusedException("an arbitrator cannot evict a member: set evs.evict on a node that has a server");
+                }
+                final Map<String, String> changed = new MemberOptions(settings, member).change(text);
+                LoggingSetup.debug(settings.options().bool("debug"));
+                done.accept(new OptionChange(settings.options().withoutEffect(changed), ""));
+            } catch (final OptionException | TlsException e) {
+                throw new RequestRefusedException(e.getMessage());
+            }
         }
 
         @Override

@@ -63,7 +63,19 @@ record ProviderOption(String name, Type type, String defaultText, boolean atConn
 
     /** How {@code text} is kept, and listed: in the operator's words, where Galera's tools know them. */
     String written(final String text) {
+        if (name.equals("repl.max_ws_size")) {
+            return inDigits(text); // MariaDB copies it to wsrep_max_ws_size, and would read 1G as one byte
+        }
         return type == Type.DURATION ? DurationText.portable(text) : text;
+    }
+
+    /** What is no number stays as it is, for {@link #check} to refuse. */
+    private static String inDigits(final String text) {
+        try {
+            return Long.toString(OptionValue.integer(text));
+        } catch (final IllegalArgumentException noNumber) {
+            return text;
+        }
     }
 
     private void checkBoolOrInteger(final String text) {

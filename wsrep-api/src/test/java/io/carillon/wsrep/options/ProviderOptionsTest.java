@@ -160,6 +160,13 @@ class ProviderOptionsTest {
         }
     }
 
+    @Test
+    void theLargestWriteSetIsListedInDigitsForTheServer() throws OptionException {
+        options.change("repl.max_ws_size=1G");
+        assertEquals("1073741824", options.text("repl.max_ws_size"));
+        assertThrows(OptionException.class, () -> options.change("repl.max_ws_size=large"));
+    }
+
     /** With Galera, a node with another limit comes to other verdicts than the rest. */
     @Test
     void theLimitOfTheCertificationIntervalIsNotChanged() throws OptionException {

@@ -26,8 +26,8 @@ record TlsCredentials(PrivateKey key, X509Certificate[] chain, PeerTrust trust) 
     private static final String KEY = "socket.ssl_key";
     private static final String AUTHORITIES = "socket.ssl_ca";
     private static final String PASSWORD = "socket.ssl_password_file";
-    private static final String RENEW = "; renew it, put the new one there, and restart the node. A running node reads it after SET GLOBAL"
-        + " wsrep_provider_options='socket.ssl_reload=1'";
+    private static final String RENEW = "; renew it, put the new one there, and restart the node. A running node reads it after"
+        + " 'carillon set socket.ssl_reload=1'";
 
     /** Reads the files. The key's type decides what signing costs: an elliptic curve's is twenty times cheaper than RSA's. */
     static TlsCredentials read(final TlsSettings settings) throws TlsException {
