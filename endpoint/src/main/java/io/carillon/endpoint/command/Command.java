@@ -16,14 +16,14 @@ public final class Command {
     public static final int NOT_SAID = -1;
 
     /** What may commit within a transaction. */
-    private static final int COMMITS = SqlTraits.COMMIT | SqlTraits.IMPLICIT_COMMIT | SqlTraits.BEGIN | SqlTraits.CALLS | SqlTraits.MULTIPLE
+    private static final long COMMITS = SqlTraits.COMMIT | SqlTraits.IMPLICIT_COMMIT | SqlTraits.BEGIN | SqlTraits.CALLS | SqlTraits.MULTIPLE
         | SqlTraits.XA | SqlTraits.TEXT_PREPARE;
 
     public final int type;
     /** With its header, as the client sent it; null: longer than what is kept. */
     public final byte @Nullable [] packet;
     /** {@link io.carillon.endpoint.sql.SqlTraits} of its text. */
-    public final int traits;
+    public final long traits;
     /** Of a command of the endpoint's own: told when it is answered. Null: the client's. */
     public final @Nullable Consumer<Command> internal;
     /** Seqno certified beside the server before it got this. */
@@ -63,7 +63,7 @@ public final class Command {
     /** What rows an internal command got, where it asked for them. */
     @Nullable TextRows rows;
 
-    public Command(final int type, final byte @Nullable [] packet, final int traits, final @Nullable Consumer<Command> internal) {
+    public Command(final int type, final byte @Nullable [] packet, final long traits, final @Nullable Consumer<Command> internal) {
         this.type = type;
         this.packet = packet;
         this.traits = traits;
@@ -89,7 +89,7 @@ public final class Command {
         return !isBegun && (given == 0 || has(SqlTraits.SELECTS));
     }
 
-    public boolean has(final int trait) {
+    public boolean has(final long trait) {
         return (traits & trait) != 0;
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionJournal {
     private static final int LENGTH_MAX = 1 << 20;
     /** What may have an effect that a rollback leaves behind, or that nobody can repeat. */
-    private static final int UNREPEATABLE = SqlTraits.SETS_USER_VARIABLE | SqlTraits.TEMPORARY_TABLE | SqlTraits.NAMED_LOCK
+    private static final long UNREPEATABLE = SqlTraits.SETS_USER_VARIABLE | SqlTraits.TEMPORARY_TABLE | SqlTraits.NAMED_LOCK
         | SqlTraits.TABLE_LOCK | SqlTraits.HANDLER | SqlTraits.TEXT_PREPARE | SqlTraits.XA | SqlTraits.MULTIPLE | SqlTraits.LOCAL_FILE
         | SqlTraits.NO_REPLAY | SqlTraits.CALLS;
 

@@ -6,13 +6,11 @@ package io.carillon.endpoint.session;
 import io.carillon.endpoint.cluster.Routing;
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.Conflicts;
-import io.carillon.endpoint.command.PreparedStatement;
 import io.carillon.endpoint.command.PreparedStatements;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.command.TransactionJournal;
 import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.protocol.Capability;
-import io.carillon.endpoint.protocol.CommandReader;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.MalformedPacketException;
@@ -43,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threading:</b> the client's event loop; {@link #status} from any thread.
  */
-final class ClientSession extends ChannelInboundHandlerAdapter implements CommandReader.Commands, ServerConnection.Client {
+final class ClientSession extends ChannelInboundHandlerAdapter implements ServerConnection.Client {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
 
     private final ClientSessions sessions;
@@ -54,18 +52,14 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     private final WantedChanges wanted;
     private final SessionState state;
     private final PreparedStatements statements = new PreparedStatements();
-    private final Kills kills = new Kills(this);
     private final TransactionJournal journal;
-    private final CommandReader reader;
-    private final WaitingCommands waiting = new WaitingCommands();
+    private final CommandIntake intake;
     private volatile Credentials credentials;
-    private @Nullable UserChange userChange; // under way
     private volatile @Nullable ServerConnection server;
     private @Nullable ServerConnection next; // the one that is to become it
     private @Nullable Consumer<String> nextLost;
     private int status; // bits as of the last answer
     private List<Command> repeating = List.of(); // neither answered nor at the server
-    private @Nullable ErrorPacket owed; // the answer to the client's next command
     private long insertId;
     private long seen = -1; // highest seqno that was certified beside a server when it answered this client
 
@@ -89,7 +83,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         wanted = new WantedChanges((credentials.login.capabilities() & Capability.SESSION_TRACK) != 0);
         state = new SessionState(wanted);
         journal = new TransactionJournal(sessions.budget());
-        reader = new CommandReader(this, channel.alloc());
+        intake = new CommandIntake(this, activity);
     }
 
     /** The login was answered. */
@@ -155,6 +149,11 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         return status & (ServerStatus.AUTOCOMMIT | ServerStatus.ANSI_QUOTES | ServerStatus.NO_BACKSLASH_ESCAPES);
     }
 
+    /** The client's character set, as {@link SqlScanner#scan} takes it. */
+    int charset() {
+        return state.charset(credentials.login.charset());
+    }
+
     /** A connection that is being prepared; {@code lost} hears of its end. */
     void changingTo(final ServerConnection prepared, final Consumer<String> lost) {
         next = prepared;
@@ -207,24 +206,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         if (isHeld()) {
             lifecycle.enter(server == null ? SessionPhase.DETACHED : SessionPhase.SERVING);
         }
-        proceed();
-    }
-
-    private void proceed() {
-        while (!isEnded() && !waiting.isEmpty() && !mustWait(waiting.first().isFirst())) {
-            final WaitingCommands.Part first = waiting.remove();
-            take(first.bytes(), first.isFirst(), first.isLast());
-            if (!isHeld()) {
-                route.taken();
-            }
-        }
-        writable();
-        flushServer();
-    }
-
-    /** A server has one statement of a session at a time: so a write set in the log is that statement's, and a batch can be repeated. */
-    private boolean mustWait(final boolean beginsCommand) {
-        return isHeld() || beginsCommand && server != null && server.runsStatement();
+        intake.proceed();
     }
 
     /** Sends a command of the client's once more; its answer is the client's. */
@@ -258,8 +240,13 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         if (awaits) {
             channel.writeAndFlush(error.encode(channel.alloc(), 1));
         } else {
-            owed = error;
+            intake.answerNextWith(error);
         }
+    }
+
+    /** The packet with the SQL text that {@code command} runs; null where that is not known. */
+    byte @Nullable [] text(final Command command) {
+        return command.type == CommandType.QUERY ? command.packet : statements.text(command);
     }
 
     /** The last number that a server gave to a row of this client; 0: none. */
@@ -305,8 +292,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
             return;
         }
         lifecycle.enter(SessionPhase.ENDED);
-        waiting.release();
-        reader.release();
+        intake.release();
         journal.clear();
         credentials.forget();
         if (server != null) {
@@ -325,13 +311,13 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         try {
             if (!isEnded()) {
                 sessions.count(SessionFigure.BYTES_IN, in.readableBytes());
-                reader.read(in);
+                intake.read(in);
             }
         } catch (final MalformedPacketException e) {
             end("its client sent " + e.getMessage());
         } finally {
             if (isEnded()) {
-                reader.release(); // it may have kept the beginning of a command since
+                intake.release(); // it may have kept the beginning of a command since
             }
             in.release();
         }
@@ -342,7 +328,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         flushServer();
     }
 
-    private void flushServer() {
+    void flushServer() {
         if (server != null && !server.isClosed()) {
             server.link().flush();
             if (!server.link().channel().isWritable()) {
@@ -367,133 +353,6 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
     public void exceptionCaught(final ChannelHandlerContext context, final Throwable cause) {
         LOG.debug("session {} of {}", Integer.toUnsignedString(id), client, cause);
         context.close();
-    }
-
-    @Override
-    public void command(final ByteBuf in, final int index, final int length, final boolean isFirst, final boolean isLast) {
-        final ByteBuf bytes = in.retainedSlice(index, length);
-        if (isEnded()) {
-            bytes.release();
-        } else if (!waiting.isEmpty() || mustWait(isFirst)) {
-            waiting.add(new WaitingCommands.Part(bytes, isFirst, isLast));
-            if (waiting.isFull()) {
-                channel.config().setAutoRead(false);
-            }
-        } else {
-            take(bytes, isFirst, isLast);
-        }
-    }
-
-    @Override
-    public void answer(final ByteBuf in, final int index, final int length, final boolean isLast) {
-        if (userChange != null) {
-            userChange.answered(in.slice(index, length));
-        }
-        if (server != null && !server.isClosed()) {
-            server.link().write(in.retainedSlice(index, length));
-        }
-    }
-
-    private void take(final ByteBuf taken, final boolean isFirst, final boolean isLast) {
-        ByteBuf bytes = taken;
-        if (!isFirst) {
-            if (server == null || server.isClosed()) {
-                bytes.release();
-                end("its server was lost in the middle of a command of more than 1 MiB");
-            } else {
-                server.link().write(bytes);
-            }
-            return;
-        }
-        final int type = bytes.readableBytes() > Packets.HEADER_LENGTH ? bytes.getUnsignedByte(bytes.readerIndex() + Packets.HEADER_LENGTH)
-            : 0;
-        if (type == CommandType.QUIT) {
-            bytes.release();
-            channel.flush().close();
-            return;
-        }
-        if (type == CommandType.CHANGE_USER) {
-            userChange = UserChange.begin(this, bytes, isLast);
-            if (userChange == null) {
-                return;
-            }
-            bytes = userChange.forServer(bytes, channel.alloc());
-        }
-        final ServerConnection present = server;
-        final PreparedStatement statement = CommandType.namesStatement(type) ? statements.of(bytes, present) : null;
-        if (statement != null && type == CommandType.STMT_CLOSE) {
-            bytes.release();
-            statements.close(statement, journal);
-            return;
-        }
-        final Command command = describe(type, bytes, isLast, statement);
-        final ErrorPacket error = owed;
-        if (error != null && CommandType.isAnswered(type) && type != CommandType.PING) {
-            owed = null;
-            if (!command.has(SqlTraits.ROLLBACK) && type != CommandType.RESET_CONNECTION && type != CommandType.CHANGE_USER) {
-                bytes.release();
-                channel.writeAndFlush(error.encode(channel.alloc(), 1));
-                return;
-            }
-        }
-        if (present == null || present.isClosed()) {
-            waiting.putBack(bytes, isLast);
-            new Failover(this, null, List.of()).begin();
-            return;
-        }
-        final Runnable detour = Kills.isKill(command) ? kills.detour(command, present) : route.detour(command, present);
-        if (detour != null) {
-            waiting.putBack(bytes, isLast);
-            detour.run();
-        } else if (statement != null && !statement.isKnownAt(present)) {
-            waiting.putBack(bytes, isLast);
-            new Preparation(this).prepareFirst(statement);
-        } else {
-            send(command, statement, bytes, present);
-        }
-    }
-
-    private Command describe(final int type, final ByteBuf bytes, final boolean isLast,
-        final @Nullable PreparedStatement statement) {
-        final byte[] packet = isLast ? new byte[bytes.readableBytes()] : null;
-        if (packet != null) {
-            bytes.getBytes(bytes.readerIndex(), packet);
-        }
-        int traits = 0;
-        if (type == CommandType.QUERY || type == CommandType.STMT_PREPARE) {
-            final int text = Packets.HEADER_LENGTH + 1;
-            traits = SqlScanner.scan(bytes, bytes.readerIndex() + text, bytes.readableBytes() - text, status,
-                state.charset(credentials.login.charset()));
-        } else if (statement != null) {
-            traits = statement.prepare.traits;
-        } else if (CommandType.namesStatement(type) && server != null) {
-            final Command prepare = server.preparing();
-            traits = prepare == null ? 0 : prepare.traits;
-        }
-        return new Command(type, packet, traits, null);
-    }
-
-    private byte @Nullable [] text(final Command command) {
-        return command.type == CommandType.QUERY ? command.packet : statements.text(command);
-    }
-
-    private void send(final Command command, final @Nullable PreparedStatement statement, final ByteBuf bytes,
-        final ServerConnection present) {
-        sessions.count(SessionFigure.STATEMENTS);
-        sessions.loneClient().statement(id);
-        final ByteBuf out = CommandType.namesStatement(command.type) ? statements.send(command, statement, bytes, present) : bytes;
-        if (!isInTransaction()) {
-            present.await(sessions.neededAt(present.member));
-        }
-        activity.statement();
-        if (state.asksForLostValue(command, text(command))) {
-            out.release();
-            end("it asks for the last value of a sequence, which its former server had");
-        } else if (Kills.isKill(command)) {
-            kills.send(command, out, present);
-        } else {
-            present.send(command, out);
-        }
     }
 
     /** Tells whether another server could take over from {@code present} at this moment. */
@@ -559,19 +418,15 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
 
     @Override
     public void awaitsClient(final Command command, final int sequence) {
-        if (command.type == CommandType.CHANGE_USER) {
-            reader.awaitAnswer(sequence);
-        } else {
-            reader.awaitFile(sequence);
-        }
+        intake.awaitClient(command, sequence);
     }
 
     @Override
     public void data(final Command command, final ByteBuf in, final int index, final int length, final int bodyLength) {
         command.bodyLength += bodyLength;
         sessions.count(SessionFigure.BYTES_OUT, length);
-        if (userChange != null && command.type == CommandType.CHANGE_USER) {
-            userChange.asked(in.slice(index, length));
+        if (command.type == CommandType.CHANGE_USER) {
+            intake.askedForPassword(in.slice(index, length));
         }
         channel.write(in.retainedSlice(index, length), channel.voidPromise());
     }
@@ -593,8 +448,8 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
         } else {
             ServerRefusal.examine(this, command);
         }
-        if (!waiting.isEmpty()) {
-            proceed();
+        if (intake.hasWaiting()) {
+            intake.proceed();
         }
     }
 
@@ -651,7 +506,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
             if (done.status != Command.NOT_SAID && (done.status & ServerStatus.IN_TRANSACTION) == 0) {
                 transactionEnded();
             }
-            proceed();
+            intake.proceed();
         });
     }
 
@@ -669,14 +524,13 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
             statements.clear();
             transactionEnded();
             insertId = 0;
-            final UserChange change = userChange;
-            if (command.type == CommandType.CHANGE_USER && change != null && command.errorCode == 0) {
+            final UserChange change = command.type == CommandType.CHANGE_USER ? intake.endUserChange() : null;
+            if (change != null && command.errorCode == 0) {
                 credentials.forget();
                 credentials = change.credentials();
                 state.forgetSchema();
                 change.admit(this);
             }
-            userChange = command.type == CommandType.CHANGE_USER ? null : change;
             server().query(SessionState.TRACK, done -> { });
         }
     }
@@ -693,7 +547,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Comman
 
     @Override
     public void writable() {
-        if (!isEnded() && !waiting.isFull()) {
+        if (!isEnded() && !intake.isFull()) {
             channel.config().setAutoRead(true);
         }
     }

@@ -27,7 +27,7 @@ final class SessionRoute {
     private static final long LAG_MS = 50;
     /** By then nobody asks for what the last statement left at its server, such as warnings. Also the pause after a move that failed. */
     private static final long REST_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final int LOCKS = SqlTraits.NAMED_LOCK | SqlTraits.NAMED_UNLOCK;
+    private static final long LOCKS = SqlTraits.NAMED_LOCK | SqlTraits.NAMED_UNLOCK;
 
     private final ClientSession session;
     private final ClientSessions sessions;

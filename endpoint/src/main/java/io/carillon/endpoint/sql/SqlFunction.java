@@ -89,10 +89,10 @@ enum SqlFunction {
     private static final SqlWords<SqlFunction> WORDS = words();
 
     /** The bits of {@link SqlTraits} that it sets. */
-    final int traits;
+    final long traits;
     private final String names;
 
-    SqlFunction(final int traits, final String names) {
+    SqlFunction(final long traits, final String names) {
         this.traits = traits;
         this.names = names;
     }

@@ -54,7 +54,7 @@ public final class SqlScanner {
      * @param serverStatus from the server's last answer: it tells how texts are quoted.
      * @param charset number of a collation that belongs to the client's character set; {@link #charset} has one for each.
      */
-    public static int scan(final ByteBuf text, final int index, final int length, final int serverStatus, final int charset) {
+    public static long scan(final ByteBuf text, final int index, final int length, final int serverStatus, final int charset) {
         final SqlScanner scanner = SCANNERS.get();
         scanner.tokens.read(text, index, length, serverStatus, charset);
         return scanner.text();
@@ -65,9 +65,9 @@ public final class SqlScanner {
         return SqlEncoding.collation(characterSetClient);
     }
 
-    private int text() {
+    private long text() {
         changesQuoting = false;
-        int traits = statement(0);
+        long traits = statement(0);
         while (token == ';') {
             if (changesQuoting) {
                 tokens.quotingChanges();
@@ -87,7 +87,7 @@ public final class SqlScanner {
         if (isMore || tokens.hasOptional()) {
             traits &= ~SqlTraits.ONLY_IF_CERTAIN;
         }
-        final int reads = SqlTraits.SELECTS | SqlTraits.SHOWS;
+        final long reads = SqlTraits.SELECTS | SqlTraits.SHOWS;
         return (traits & ~(reads | SqlTraits.TIMES | SqlTraits.NO_REPLAY)) == 0 ? traits : traits & ~reads;
     }
 
@@ -101,7 +101,7 @@ public final class SqlScanner {
         return token == SqlTokens.END || token == ';';
     }
 
-    private int statement(final int nested) {
+    private long statement(final int nested) {
         SqlKeyword verb = next();
         while (token == '(') {
             verb = next();
@@ -109,11 +109,11 @@ public final class SqlScanner {
         if (isEnd()) {
             return 0;
         }
-        final int doubt = tokens.isOptional() ? SqlTraits.CALLS : 0;
+        final long doubt = tokens.isOptional() ? SqlTraits.CALLS : 0;
         return nested > NESTED_MAX ? rest(Rest.QUERY, SqlTraits.CALLS) : doubt | statement(verb, nested);
     }
 
-    private int statement(final SqlKeyword verb, final int nested) {
+    private long statement(final SqlKeyword verb, final int nested) {
         return switch (verb) {
             case SELECT, VALUES, TABLE, WITH -> rest(Rest.QUERY, SqlTraits.SELECTS);
             case UPDATE, DELETE, CHECKSUM, SAVEPOINT, RELEASE, SIGNAL, RESIGNAL -> rest(Rest.QUERY, 0);
@@ -150,16 +150,16 @@ public final class SqlScanner {
     }
 
     /** {@code BEGIN [WORK]}. Anything else behind it makes it a block of code. */
-    private int begin() {
+    private long begin() {
         final SqlKeyword second = next();
         return isEnd() || second == SqlKeyword.WORK ? rest(Rest.QUERY, SqlTraits.BEGIN) : rest(Rest.QUERY, SqlTraits.CALLS);
     }
 
-    private int start() {
+    private long start() {
         if (next() != SqlKeyword.TRANSACTION) {
             return rest(Rest.DEFINITION, SqlTraits.IMPLICIT_COMMIT); // START REPLICA and the like
         }
-        int traits = SqlTraits.BEGIN;
+        long traits = SqlTraits.BEGIN;
         SqlKeyword before = SqlKeyword.TRANSACTION;
         while (!isEnd()) {
             final SqlKeyword word = next();
@@ -172,8 +172,8 @@ public final class SqlScanner {
     }
 
     /** {@code COMMIT} and {@code ROLLBACK}, {@code [WORK] [AND [NO] CHAIN] [[NO] RELEASE]}. */
-    private int finish(final int how) {
-        int traits = how;
+    private long finish(final long how) {
+        long traits = how;
         SqlKeyword before = SqlKeyword.OTHER;
         while (!isEnd()) {
             final SqlKeyword word = next();
@@ -189,7 +189,7 @@ public final class SqlScanner {
         return traits;
     }
 
-    private int set(final int nested) {
+    private long set(final int nested) {
         tokens.mark();
         if (assignsLiterals()) {
             return SqlTraits.SETS_USER_VARIABLE | SqlTraits.SETS_LITERALS;
@@ -197,7 +197,7 @@ public final class SqlScanner {
         tokens.reset();
         return switch (next()) {
             case STATEMENT -> {
-                final int traits = rest(Rest.UNTIL_FOR, 0);
+                final long traits = rest(Rest.UNTIL_FOR, 0);
                 yield isEnd() ? traits | SqlTraits.CALLS : traits | statement(nested + 1);
             }
             case ROLE -> rest(Rest.QUERY, SqlTraits.SETS_ROLE);
@@ -257,7 +257,7 @@ public final class SqlScanner {
         return isString;
     }
 
-    private int show() {
+    private long show() {
         SqlKeyword what = next();
         if (what == SqlKeyword.SESSION || what == SqlKeyword.LOCAL) {
             what = next();
@@ -268,12 +268,12 @@ public final class SqlScanner {
         };
     }
 
-    private int explain(final int nested) {
+    private long explain(final int nested) {
         return next() == SqlKeyword.ANALYZE ? analyze(nested) : rest(Rest.ROWS, SqlTraits.SHOWS);
     }
 
     /** {@code ANALYZE TABLE}, or {@code ANALYZE [FORMAT = x]} before a statement, which is executed. */
-    private int analyze(final int nested) {
+    private long analyze(final int nested) {
         tokens.mark();
         if (next() == SqlKeyword.FORMAT) {
             next();
@@ -289,7 +289,7 @@ public final class SqlScanner {
         };
     }
 
-    private int load() {
+    private long load() {
         final SqlKeyword what = next();
         if (what != SqlKeyword.DATA && what != SqlKeyword.XML) {
             return rest(Rest.DEFINITION, SqlTraits.IMPLICIT_COMMIT); // LOAD INDEX INTO CACHE
@@ -301,8 +301,8 @@ public final class SqlScanner {
         return rest(Rest.ROWS_TO_VARIABLES, how == SqlKeyword.LOCAL ? SqlTraits.LOCAL_FILE : 0);
     }
 
-    private int flush() {
-        int traits = SqlTraits.IMPLICIT_COMMIT;
+    private long flush() {
+        long traits = SqlTraits.IMPLICIT_COMMIT;
         while (!isEnd()) {
             final SqlKeyword word = next();
             if (word == SqlKeyword.LOCK || word == SqlKeyword.EXPORT) {
@@ -312,14 +312,14 @@ public final class SqlScanner {
         return traits;
     }
 
-    private int backup() {
+    private long backup() {
         final SqlKeyword what = next();
         final boolean ends = what == SqlKeyword.UNLOCK || what == SqlKeyword.STAGE && next() == SqlKeyword.END;
         return rest(Rest.QUERY, ends ? SqlTraits.TABLE_UNLOCK : SqlTraits.TABLE_LOCK);
     }
 
     /** {@code CREATE} and {@code ALTER}: words like {@code OR REPLACE} and {@code DEFINER} stand before what it is. */
-    private int define() {
+    private long define() {
         while (!isEnd()) {
             switch (next()) {
                 case TEMPORARY -> {
@@ -340,7 +340,7 @@ public final class SqlScanner {
     }
 
     /** Code that is stored, not executed. Where it has semicolons, only a parser could tell which one ends it. */
-    private int routine() {
+    private long routine() {
         while (!isEnd()) {
             next();
         }
@@ -352,7 +352,7 @@ public final class SqlScanner {
         return SqlTraits.IMPLICIT_COMMIT | SqlTraits.MULTIPLE | SqlTraits.CALLS;
     }
 
-    private int drop() {
+    private long drop() {
         return switch (next()) {
             case TEMPORARY -> rest(Rest.DEFINITION, SqlTraits.TEMPORARY_TABLE);
             case PREPARE -> rest(Rest.QUERY, SqlTraits.TEXT_PREPARE);
@@ -361,7 +361,7 @@ public final class SqlScanner {
     }
 
     /** Reads from the current token to the end, for what matters anywhere in a statement. Adds to {@code begun}. */
-    private int rest(final Rest rest, final int begun) {
+    private long rest(final Rest rest, final long begun) {
         final boolean hasColumns = rest == Rest.ROWS || rest == Rest.ROWS_TO_VARIABLES;
         final boolean toVariables = rest == Rest.QUERY_TO_VARIABLES || rest == Rest.ROWS_TO_VARIABLES;
         boolean hasFunctions = !hasColumns && rest != Rest.DEFINITION;
@@ -372,7 +372,7 @@ public final class SqlScanner {
         SqlKeyword word = SqlKeyword.OTHER;
         int before = 0;
         int depth = 0;
-        int traits = begun;
+        long traits = begun;
         for (; !isEnd(); token = tokens.next()) {
             if (beginsAssignment) {
                 traits |= token == SqlTokens.VARIABLE ? SqlTraits.SETS_USER_VARIABLE : SqlTraits.SETS_SESSION;
@@ -441,7 +441,7 @@ public final class SqlScanner {
     }
 
     /** {@code last} is the word directly before; {@code isOwnName}: a point is. */
-    private int keyword(final SqlKeyword word, final SqlKeyword last, final boolean isOwnName, final int traits) {
+    private long keyword(final SqlKeyword word, final SqlKeyword last, final boolean isOwnName, final long traits) {
         return switch (word) {
             case NEXTVAL -> traits | SqlTraits.SEQUENCE; // also as sequence.NEXTVAL
             case CURRVAL, LASTVAL -> traits | SqlTraits.SEQUENCE | SqlTraits.LOOKS_BACK;
@@ -458,7 +458,7 @@ public final class SqlScanner {
     }
 
     /** A system variable is read, or written. */
-    private static int variable(final SqlKeyword name) {
+    private static long variable(final SqlKeyword name) {
         return switch (name) {
             case ERROR_COUNT, LAST_GTID, WARNING_COUNT -> SqlTraits.LOOKS_BACK;
             case IDENTITY, LAST_INSERT_ID -> SqlTraits.LAST_INSERT_ID;
@@ -468,7 +468,7 @@ public final class SqlScanner {
     }
 
     /** {@code name} is in a SET, perhaps on the left side. */
-    private int assigned(final SqlKeyword name, final int traits) {
+    private long assigned(final SqlKeyword name, final long traits) {
         return switch (name) {
             case AUTOCOMMIT -> tokens.isSwitchedOn() ? traits | SqlTraits.IMPLICIT_COMMIT : traits;
             case AUTHORIZATION -> traits | SqlTraits.CALLS; // SET SESSION AUTHORIZATION: another user
@@ -481,7 +481,7 @@ public final class SqlScanner {
     }
 
     /** The last word or name stands before a parenthesis; {@code isOwnName}: behind the name of a schema. */
-    private int call(final boolean isOwnName, final int traits) {
+    private long call(final boolean isOwnName, final long traits) {
         final SqlFunction function = isOwnName ? null : tokens.function();
         if (function == null) {
             return traits | SqlTraits.CALLS;

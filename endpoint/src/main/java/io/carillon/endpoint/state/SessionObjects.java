@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionObjects {
     /** Traits of statements that make them. */
-    static final int MAKES = SqlTraits.TEMPORARY_TABLE | SqlTraits.NAMED_LOCK | SqlTraits.TABLE_LOCK | SqlTraits.HANDLER
+    static final long MAKES = SqlTraits.TEMPORARY_TABLE | SqlTraits.NAMED_LOCK | SqlTraits.TABLE_LOCK | SqlTraits.HANDLER
         | SqlTraits.TEXT_PREPARE;
     private static final int HELD_MAX = 256;
     private static final int NAME_LENGTH_MAX = 256;
@@ -31,9 +31,9 @@ final class SessionObjects {
         STATEMENT("PREPARE", SqlTraits.TEXT_PREPARE);
 
         final String reason;
-        final int trait;
+        final long trait;
 
-        Type(final String reason, final int trait) {
+        Type(final String reason, final long trait) {
             this.reason = reason;
             this.trait = trait;
         }

@@ -37,13 +37,13 @@ public final class SessionState implements SessionChanges {
     private static final int LITERALS_MAX = 64;
     private static final int LITERAL_LENGTH_MAX = 16 << 10;
     /** What explains a change that the server has no name for. */
-    private static final int UNNAMED = SqlTraits.SETS_USER_VARIABLE | SqlTraits.SETS_SESSION | SqlTraits.TEMPORARY_TABLE
+    private static final long UNNAMED = SqlTraits.SETS_USER_VARIABLE | SqlTraits.SETS_SESSION | SqlTraits.TEMPORARY_TABLE
         | SqlTraits.TEXT_PREPARE | SqlTraits.SETS_ROLE | SqlTraits.USE;
     /** What may end one of {@link SessionObjects}. */
-    private static final int ENDS = SqlTraits.NAMED_UNLOCK | SqlTraits.TABLE_UNLOCK | SqlTraits.IMPLICIT_COMMIT | SqlTraits.CALLS
+    private static final long ENDS = SqlTraits.NAMED_UNLOCK | SqlTraits.TABLE_UNLOCK | SqlTraits.IMPLICIT_COMMIT | SqlTraits.CALLS
         | SqlTraits.MULTIPLE;
     /** A statement with only these traits changes nothing without a report. Others may generate a key, or run a trigger. */
-    private static final int REPORTED = SqlTraits.SELECTS | SqlTraits.SHOWS | SqlTraits.ONLY_ALONE | SqlTraits.BEGIN_READ_ONLY
+    private static final long REPORTED = SqlTraits.SELECTS | SqlTraits.SHOWS | SqlTraits.ONLY_ALONE | SqlTraits.BEGIN_READ_ONLY
         | SqlTraits.SETS_SESSION | SqlTraits.USE;
 
     private final WantedChanges wanted;
@@ -302,7 +302,7 @@ public final class SessionState implements SessionChanges {
             }
             isReportDue |= isWithheld || command.errorCode != 0;
         }
-        final int traits = command.traits & ~SqlTraits.IMPLICIT_COMMIT & ~SqlTraits.TIMES;
+        final long traits = command.traits & ~SqlTraits.IMPLICIT_COMMIT & ~SqlTraits.TIMES;
         isInquiryDue |= traits == 0 || (traits & ~REPORTED) != 0 || command.errorCode != 0 || setsCharset;
         setsGlobals |= command.has(SqlTraits.SETS_SESSION) && command.errorCode == 0 && command.mentions("global");
         if (command.has(SqlTraits.INSERTS) && command.insertId != 0) {

@@ -28,7 +28,7 @@ final class SessionStateTest {
     /** It fails where an exclamation mark stands before it. */
     private static Command query(final String statement) {
         final byte[] packet = ("\0\0\0\0\3" + statement.replaceFirst("^!", "")).getBytes(StandardCharsets.UTF_8);
-        final int traits = SqlScanner.scan(Unpooled.wrappedBuffer(packet), 5, packet.length - 5, 0, 0);
+        final long traits = SqlScanner.scan(Unpooled.wrappedBuffer(packet), 5, packet.length - 5, 0, 0);
         final Command command = new Command(CommandType.QUERY, packet, traits, null);
         if (statement.startsWith("!")) {
             command.errorCode = 1146;

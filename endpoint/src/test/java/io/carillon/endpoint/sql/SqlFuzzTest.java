@@ -40,12 +40,12 @@ final class SqlFuzzTest {
     @Test
     void anyTextHasTraits() {
         final SplittableRandom random = new SplittableRandom(SEED);
-        int seen = 0;
+        long seen = 0;
         for (int i = 0; i < TEXTS; i++) {
             final byte[] text = text(random);
             final int status = random.nextInt(1 << 16);
             final int charset = CHARSETS[random.nextInt(CHARSETS.length)];
-            final int traits = SqlScanner.scan(Unpooled.wrappedBuffer(text), 0, text.length, status, charset);
+            final long traits = SqlScanner.scan(Unpooled.wrappedBuffer(text), 0, text.length, status, charset);
             seen |= traits;
             final ByteBuf within = Unpooled.buffer(text.length + 64);
             within.writeBytes("GET_LOCK('".getBytes(StandardCharsets.US_ASCII)).writeBytes(text).writeBytes("'*/ ); COMMIT `".getBytes(
@@ -61,7 +61,7 @@ final class SqlFuzzTest {
             assertTrue(kill == null || kill.index() >= 10 && kill.index() + kill.length() <= 10 + text.length);
             assertTrue(kill == null || (traits & (SqlTraits.KILL | SqlTraits.MULTIPLE)) == SqlTraits.KILL, () -> "" + kill);
         }
-        assertTrue(Integer.bitCount(seen) == Integer.SIZE, "never " + SqlTraits.toString(~seen));
+        assertEquals(SqlStatement.bits().size(), Long.bitCount(seen), "never " + SqlTraits.toString(~seen));
     }
 
     private static byte[] text(final SplittableRandom random) {

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 final class SqlScannerTest {
     @Test
     void allBitsHaveTheirNames() throws IllegalAccessException {
-        int all = 0;
+        long all = 0;
         for (final Field bit : SqlStatement.bits()) {
-            assertEquals(bit.getName(), SqlTraits.toString(bit.getInt(null)));
-            all += bit.getInt(null);
+            assertEquals(bit.getName(), SqlTraits.toString(bit.getLong(null)));
+            all += bit.getLong(null);
         }
-        assertEquals(-1, all);
+        assertEquals((1L << SqlStatement.bits().size()) - 1, all);
     }
 
     @Test

@@ -55,16 +55,16 @@ record SqlStatement(String traits, String text) {
 
     /** In the order of their bits; fails for a name that is none. */
     private String canonicalTraits() {
-        int bits = 0;
+        long bits = 0;
         for (final String name : traits.isEmpty() ? new String[0] : traits.split(" ")) {
             bits |= bit(name);
         }
         return SqlTraits.toString(bits);
     }
 
-    private static int bit(final String name) {
+    private static long bit(final String name) {
         try {
-            return SqlTraits.class.getField(name).getInt(null);
+            return SqlTraits.class.getField(name).getLong(null);
         } catch (final ReflectiveOperationException e) {
             throw new IllegalArgumentException(name + " is no trait", e);
         }

@@ -1,0 +1,238 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.session;
+
+import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.PreparedStatement;
+import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.protocol.CommandReader;
+import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.protocol.ErrorPacket;
+import io.carillon.endpoint.protocol.MalformedPacketException;
+import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.sql.SqlScanner;
+import io.carillon.endpoint.sql.SqlTraits;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a client's commands to its server, one statement at a time. Commands wait here while the session's {@link SessionPhase} holds them.
+ *
+ * <p><b>Threading:</b> the client's event loop.
+ */
+final class CommandIntake implements CommandReader.Commands {
+    private final ClientSession session;
+    private final SessionActivity activity;
+    private final Channel channel;
+    private final Kills kills;
+    private final CommandReader reader;
+    private final WaitingCommands waiting = new WaitingCommands();
+    /** The COM_CHANGE_USER that has no final answer yet. */
+    private @Nullable UserChange userChange;
+    /** The answer to the client's next command: its transaction was rolled back while the client was not waiting for an answer. */
+    private @Nullable ErrorPacket owed;
+
+    CommandIntake(final ClientSession session, final SessionActivity activity) {
+        this.session = session;
+        this.activity = activity;
+        channel = session.channel();
+        kills = new Kills(session);
+        reader = new CommandReader(this, channel.alloc());
+    }
+
+    /** Takes bytes of the client's. Throws {@link MalformedPacketException} where they are no command. */
+    void read(final ByteBuf in) {
+        reader.read(in);
+    }
+
+    /** Releases all buffers, since the session has ended. */
+    void release() {
+        waiting.release();
+        reader.release();
+    }
+
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    boolean isFull() {
+        return waiting.isFull();
+    }
+
+    void answerNextWith(final ErrorPacket error) {
+        owed = error;
+    }
+
+    /** The server wants a file or a password from the client, in answer to {@code command}. */
+    void awaitClient(final Command command, final int sequence) {
+        if (command.type == CommandType.CHANGE_USER) {
+            reader.awaitAnswer(sequence);
+        } else {
+            reader.awaitFile(sequence);
+        }
+    }
+
+    /** The server has sent {@code packet} in answer to COM_CHANGE_USER. */
+    void askedForPassword(final ByteBuf packet) {
+        if (userChange != null) {
+            userChange.asked(packet);
+        }
+    }
+
+    /** The server has given its final answer to COM_CHANGE_USER. */
+    @Nullable UserChange endUserChange() {
+        final UserChange change = userChange;
+        userChange = null;
+        return change;
+    }
+
+    /** Sends the commands that have waited, as far as the session lets them pass. */
+    void proceed() {
+        while (!session.isEnded() && !waiting.isEmpty() && !mustWait(waiting.first().isFirst())) {
+            final WaitingCommands.Part first = waiting.remove();
+            take(first.bytes(), first.isFirst(), first.isLast());
+            if (!session.isHeld()) {
+                session.route().taken();
+            }
+        }
+        session.writable();
+        session.flushServer();
+    }
+
+    /** A server has one statement of a session at a time: so a write set in the log is that statement's, and a batch can be repeated. */
+    private boolean mustWait(final boolean beginsCommand) {
+        final ServerConnection server = session.serverOrNull();
+        return session.isHeld() || beginsCommand && server != null && server.runsStatement();
+    }
+
+    @Override
+    public void command(final ByteBuf in, final int index, final int length, final boolean isFirst, final boolean isLast) {
+        final ByteBuf bytes = in.retainedSlice(index, length);
+        if (session.isEnded()) {
+            bytes.release();
+        } else if (!waiting.isEmpty() || mustWait(isFirst)) {
+            waiting.add(new WaitingCommands.Part(bytes, isFirst, isLast));
+            if (waiting.isFull()) {
+                channel.config().setAutoRead(false);
+            }
+        } else {
+            take(bytes, isFirst, isLast);
+        }
+    }
+
+    @Override
+    public void answer(final ByteBuf in, final int index, final int length, final boolean isLast) {
+        if (userChange != null) {
+            userChange.answered(in.slice(index, length));
+        }
+        final ServerConnection server = session.serverOrNull();
+        if (server != null && !server.isClosed()) {
+            server.link().write(in.retainedSlice(index, length));
+        }
+    }
+
+    private void take(final ByteBuf bytes, final boolean isFirst, final boolean isLast) {
+        final ServerConnection server = session.serverOrNull();
+        if (isFirst) {
+            begin(bytes, isLast, server);
+        } else if (server == null || server.isClosed()) {
+            bytes.release();
+            session.end("its server was lost in the middle of a command of more than 1 MiB");
+        } else {
+            server.link().write(bytes);
+        }
+    }
+
+    private void begin(final ByteBuf taken, final boolean isLast, final @Nullable ServerConnection present) {
+        ByteBuf bytes = taken;
+        final int type = bytes.readableBytes() > Packets.HEADER_LENGTH ? bytes.getUnsignedByte(bytes.readerIndex() + Packets.HEADER_LENGTH)
+            : 0;
+        if (type == CommandType.QUIT) {
+            bytes.release();
+            channel.flush().close();
+            return;
+        }
+        if (type == CommandType.CHANGE_USER) {
+            userChange = UserChange.begin(session, bytes, isLast);
+            if (userChange == null) {
+                return;
+            }
+            bytes = userChange.forServer(bytes, channel.alloc());
+        }
+        final PreparedStatement statement = CommandType.namesStatement(type) ? session.statements().of(bytes, present) : null;
+        if (statement != null && type == CommandType.STMT_CLOSE) {
+            bytes.release();
+            session.statements().close(statement, session.journal());
+            return;
+        }
+        final Command command = describe(type, bytes, isLast, statement, present);
+        final ErrorPacket error = owed;
+        if (error != null && CommandType.isAnswered(type) && type != CommandType.PING) {
+            owed = null;
+            if (!command.has(SqlTraits.ROLLBACK) && type != CommandType.RESET_CONNECTION && type != CommandType.CHANGE_USER) {
+                bytes.release();
+                channel.writeAndFlush(error.encode(channel.alloc(), 1));
+                return;
+            }
+        }
+        if (present == null || present.isClosed()) {
+            waiting.putBack(bytes, isLast);
+            new Failover(session, null, List.of()).begin();
+            return;
+        }
+        final Runnable detour = Kills.isKill(command) ? kills.detour(command, present) : session.route().detour(command, present);
+        if (detour != null) {
+            waiting.putBack(bytes, isLast);
+            detour.run();
+        } else if (statement != null && !statement.isKnownAt(present)) {
+            waiting.putBack(bytes, isLast);
+            new Preparation(session).prepareFirst(statement);
+        } else {
+            send(command, statement, bytes, present);
+        }
+    }
+
+    private Command describe(final int type, final ByteBuf bytes, final boolean isLast, final @Nullable PreparedStatement statement,
+        final @Nullable ServerConnection present) {
+        final byte[] packet = isLast ? new byte[bytes.readableBytes()] : null;
+        if (packet != null) {
+            bytes.getBytes(bytes.readerIndex(), packet);
+        }
+        long traits = 0;
+        if (type == CommandType.QUERY || type == CommandType.STMT_PREPARE) {
+            final int text = Packets.HEADER_LENGTH + 1;
+            traits = SqlScanner.scan(bytes, bytes.readerIndex() + text, bytes.readableBytes() - text, session.statusBits(),
+                session.charset());
+        } else if (statement != null) {
+            traits = statement.prepare.traits;
+        } else if (CommandType.namesStatement(type) && present != null) {
+            final Command prepare = present.preparing();
+            traits = prepare == null ? 0 : prepare.traits;
+        }
+        return new Command(type, packet, traits, null);
+    }
+
+    private void send(final Command command, final @Nullable PreparedStatement statement, final ByteBuf bytes,
+        final ServerConnection present) {
+        final ClientSessions sessions = session.sessions();
+        sessions.count(SessionFigure.STATEMENTS);
+        sessions.loneClient().statement(session.id());
+        final ByteBuf out = CommandType.namesStatement(command.type) ? session.statements().send(command, statement, bytes, present)
+            : bytes;
+        if (!session.isInTransaction()) {
+            present.await(sessions.neededAt(present.member));
+        }
+        activity.statement();
+        if (session.state().asksForLostValue(command, session.text(command))) {
+            out.release();
+            session.end("it asks for the last value of a sequence, which its former server had");
+        } else if (Kills.isKill(command)) {
+            kills.send(command, out, present);
+        } else {
+            present.send(command, out);
+        }
+    }
+}
