@@ -57,9 +57,16 @@ static void find_variables(void) {
     stops = find_variable("abort_loop");
 }
 
+static pthread_once_t looked_for = PTHREAD_ONCE_INIT;
+
+bool health_shuts_down(void) {
+    pthread_once(&looked_for, find_variables);
+    uint64_t value;
+    return read_variable(stops, &value) && value;
+}
+
 uint32_t health_read(uint32_t *known) {
-    static pthread_once_t once = PTHREAD_ONCE_INIT;
-    pthread_once(&once, find_variables);
+    pthread_once(&looked_for, find_variables);
     uint32_t set = 0;
     uint64_t value;
     *known = 0;
@@ -69,7 +76,7 @@ uint32_t health_read(uint32_t *known) {
             set |= value ? shown[i].bit : 0;
         }
     }
-    if (read_variable(stops, &value) && value) {
+    if (health_shuts_down()) {
         *known |= FRAME_HEALTH_ACCEPTS;
         set &= ~(uint32_t)FRAME_HEALTH_ACCEPTS;
     }

@@ -25,5 +25,6 @@ void health_begin(struct provider *p);
 void health_stop(struct provider *p);
 // What the server shows of itself: bits of FRAME_HEALTH. `known` gets those that it does show.
 uint32_t health_read(uint32_t *known);
+bool health_shuts_down(void);
 
 #endif

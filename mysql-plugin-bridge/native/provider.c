@@ -45,6 +45,7 @@ static char *copy(const char *text) { return strdup(text ? text : ""); }
 void provider_destroy(struct provider *p) {
     votes_forget(p);
     pthread_mutex_destroy(&p->vote_lock);
+    pthread_mutex_destroy(&p->startup.lock);
     feed_destroy(&p->feed);
     trx_table_destroy(&p->trxs);
     allowlist_destroy(&p->peers);
@@ -94,6 +95,7 @@ struct provider *provider_create(const struct wsrep_init_args *args) {
     pthread_mutex_init(&p->lock, NULL);
     pthread_mutex_init(&p->ticket_lock, NULL);
     pthread_mutex_init(&p->vote_lock, NULL);
+    pthread_mutex_init(&p->startup.lock, NULL);
     trx_table_init(&p->trxs);
     allowlist_init(&p->peers);
     option_display_init(&p->display);
@@ -121,11 +123,13 @@ wsrep_status_t provider_init(wsrep_t *w, const struct wsrep_init_args *args) {
     if (!p) {
         return WSREP_NODE_FAIL;
     }
+    startup_watch(p);
     coordinator_forget(p); // first, since the engines do not open with it either
     recovery_find(p);
     const wsrep_status_t status = session_start(p);
     if (status != WSREP_OK) {
         w->ctx = NULL;
+        startup_stop(p);
         session_stop(p);
         provider_destroy(p);
     }
@@ -137,6 +141,7 @@ void provider_free(wsrep_t *w) {
     struct provider *p = provider_of(w);
     w->ctx = NULL;
     if (p) {
+        startup_stop(p);
         atomic_store(&p->closing, true);
         watch_stop(p);
         session_stop(p);
@@ -199,10 +204,14 @@ wsrep_status_t provider_connect(wsrep_t *w, const char *name, const char *url, c
     frame_put_u8(&out, founds);
     frame_put(&out, id.data, sizeof id.data);
     struct call call = {0};
+    atomic_store(&p->startup.is_connecting, true);
     wsrep_status_t status = session_call(p, &out, &call, PARK_FOREVER);
+    atomic_store(&p->startup.is_connecting, false);
+    startup_hold(p);
     if (status == WSREP_OK) {
         set_connected(p, true);
     } else {
+        startup_over(p);
         provider_log(p, WSREP_LOG_ERROR, "Failed to open channel '%s' at '%s': %s", name, url,
                      call.text && *call.text ? call.text : "there is no sidecar");
         status = WSREP_NODE_FAIL;

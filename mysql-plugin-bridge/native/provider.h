@@ -1,8 +1,8 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// The provider's parts and how they hang together. Lock order, outermost first: watch, vote lock, write lock, calls, handle
-// shard, transaction, feed, monitor, posts.
+// The provider's parts and how they hang together. Lock order, outermost first: startup, watch, vote lock, write lock, calls,
+// handle shard, transaction, feed, monitor, posts.
 // No lock is held across a call into the server, but for that of the watch, and that of local_query.c, under which no other is taken.
 #ifndef CARILLON_PROVIDER_H
 #define CARILLON_PROVIDER_H
@@ -15,6 +15,7 @@
 #include "allowlist.h"
 #include "session.h"
 #include "shield.h"
+#include "startup.h"
 #include "status.h"
 #include "debug_sync.h"
 #include "trx.h"
@@ -135,6 +136,7 @@ struct provider {
     struct options options;
     struct option_display display;
     struct session session;
+    struct startup startup;
     struct calls calls;
     struct allowlist peers;
     struct health health;

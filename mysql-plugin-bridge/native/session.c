@@ -283,14 +283,18 @@ wsrep_status_t session_start(struct provider *p) {
     return WSREP_OK;
 }
 
-void session_stop(struct provider *p) {
+void session_end_reader(struct provider *p) {
     struct session *s = &p->session;
     atomic_store(&s->stop, true);
-    if (s->reader_started) {
+    if (atomic_exchange(&s->reader_started, false)) {
         (void)!write(s->wake[1], "", 1);
         pthread_join(s->reader, NULL);
-        s->reader_started = false;
     }
+}
+
+void session_stop(struct provider *p) {
+    struct session *s = &p->session;
+    session_end_reader(p);
     allowlist_stop(p);
     option_display_stop(p);
     health_stop(p);

@@ -41,7 +41,7 @@ struct session {
     _Atomic int64_t leave_by; // when a leave that is under way ends, answered or not; else PARK_FOREVER
     int wake[2]; // pipe: ends the reader's sleep
     pthread_t reader;
-    bool reader_started;
+    _Atomic bool reader_started;
     uint8_t *buffer;
     _Atomic int64_t received; // written by the reader
     int64_t released_sent;    // under write_lock
@@ -85,6 +85,8 @@ void session_new_id(struct session *session);
 // All that a connection needs, but nobody who makes it.
 bool session_prepare(struct provider *p, char *reason, size_t reason_size);
 wsrep_status_t session_start(struct provider *p);
+// Closes the connection, and waits until a sidecar that is a child has ended.
+void session_end_reader(struct provider *p);
 void session_stop(struct provider *p);
 // Waits until the session is up, as long as calls are held. False: it is not.
 bool session_await(struct provider *p);

@@ -7,11 +7,8 @@
 #include <xxhash.h>
 
 #include <errno.h>
-#include <signal.h>
 #include <stdlib.h>
-#include <unistd.h>
 
-#define LEAVING (2 * SECOND) // at most, before a server that gets no data ends
 static const char DUMP[] = "mysqldump";
 
 bool sst_is_asked(struct provider *p) {
@@ -99,20 +96,6 @@ static void answer_request(struct provider *p, int32_t status, const void *reque
     frame_out_free(&request_frame);
 }
 
-// A server that waits for its data in the middle of its start cannot give that up: it would pull the ground from under the threads that
-// watch the script, and hang or crash. Nothing is open yet that could be lost, and the script ends with its server.
-static _Noreturn void leave_and_exit(struct provider *p, int status) {
-    struct call call = {0};
-    session_leave(p, &call, now_ns() + LEAVING);
-    _exit(status);
-}
-
-// Until a server has started it hears no signal: all its threads block them, so that one that tells it to end waits in the kernel.
-static bool is_told_to_end(void) {
-    sigset_t waiting;
-    return sigpending(&waiting) == 0 && sigismember(&waiting, SIGTERM) == 1;
-}
-
 static void await_wake(struct feed *feed) {
     struct timespec until;
     clock_gettime(CLOCK_REALTIME, &until);
@@ -121,16 +104,11 @@ static void await_wake(struct feed *feed) {
 }
 
 // The feed stands until the server has the snapshot, or failed to take it. False: it is not to come any more.
-static bool await_snapshot(struct provider *p, bool starting, int *code) {
+static bool await_snapshot(struct provider *p, int *code) {
     struct feed *feed = &p->feed;
     pthread_mutex_lock(&feed->lock);
     while (!feed->sst_done && !feed->final_queued && !atomic_load(&p->inconsistent)) {
         await_wake(feed);
-        if (starting && is_told_to_end()) {
-            pthread_mutex_unlock(&feed->lock);
-            provider_log(p, WSREP_LOG_INFO, "The server shuts down while it waits for a snapshot; it has no data yet");
-            leave_and_exit(p, EXIT_SUCCESS);
-        }
     }
     const bool done = feed->sst_done;
     *code = done ? feed->sst_code : 0;
@@ -139,10 +117,12 @@ static bool await_snapshot(struct provider *p, bool starting, int *code) {
     return done;
 }
 
+// A server that gave up here would free what the threads that watch its script still use, and hang or crash.
 static void end_server(struct provider *p, const char *why) {
+    startup_hold(p);
     provider_log(p, WSREP_LOG_ERROR,
         "Will never receive state. Need to abort. This node has no data: %s. After a restart the server asks again", why);
-    leave_and_exit(p, EXIT_FAILURE);
+    startup_exit(p, EXIT_FAILURE);
 }
 
 // A dump goes to a server that has its engines open and ends in its own way.
@@ -174,7 +154,7 @@ wsrep_status_t sst_request(struct provider *p, struct event *event) {
     answer_request(p, WSREP_OK, request, length);
     free(request);
     int code = 0;
-    const bool received = await_snapshot(p, starting, &code);
+    const bool received = await_snapshot(p, &code);
     // One that disconnects gave it up by itself.
     if (starting && (received ? code != 0 : !atomic_load(&p->closing))) {
         end_server(p, !received ? "no donor gives it a snapshot any more"
@@ -214,6 +194,7 @@ wsrep_status_t provider_sst_received(wsrep_t *w, const wsrep_gtid_t *gtid, const
         return WSREP_CONN_FAIL;
     }
     if (rcode == 0) {
+        startup_over(p);
         // Before the sidecar hears of it: what it feeds then counts from here.
         pthread_mutex_lock(&p->lock);
         p->group = gtid->uuid;

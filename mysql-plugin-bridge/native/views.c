@@ -45,6 +45,7 @@ static void start_order_at(struct provider *p, int64_t seqno) {
 
 static wsrep_status_t give_to_server(struct provider *p, const struct event *event, void *recv_ctx) {
     const wsrep_view_info_t *view = event->view;
+    startup_over(p); // with its first view the server opens its engines
     if (p->args.view_cb(p->args.app_ctx, recv_ctx, view, NULL, 0) == WSREP_CB_SUCCESS) {
         return WSREP_OK;
     }
@@ -133,6 +134,7 @@ wsrep_status_t views_final(struct provider *p, void *recv_ctx, int64_t seqno) {
     p->view = NULL;
     pthread_mutex_unlock(&p->lock);
     votes_forget(p);
+    startup_over(p);
     if (p->args.view_cb(p->args.app_ctx, recv_ctx, &view, NULL, 0) != WSREP_CB_SUCCESS) {
         provider_log(p, WSREP_LOG_WARN, "The server did not accept the final view");
     }

@@ -208,6 +208,15 @@ static void told_to_end(struct node *n) {
     CHECK(kill(getpid(), SIGTERM) == 0);
 }
 
+// The group has let it in, and nobody has told it of a view yet.
+static void told_to_end_before_a_view(struct node *n) {
+    (void)n;
+    CHECK(kill(getpid(), SIGTERM) == 0);
+    for (;;) {
+        pause();
+    }
+}
+
 static void own_script_fails(struct node *n) {
     server_receive(&n->s, 1);
     fake_await_count(&n->f, FRAME_SST_REQUEST, 1);
@@ -346,6 +355,7 @@ static void gives_one_snapshot_at_a_time(void) {
 int main(void) {
     ends_the_server(nobody_gives, EXIT_FAILURE);
     ends_the_server(told_to_end, EXIT_SUCCESS);
+    ends_the_server(told_to_end_before_a_view, EXIT_SUCCESS);
     ends_the_server(own_script_fails, EXIT_FAILURE);
     ends_the_server(cannot_prepare, EXIT_FAILURE);
     snapshot();

@@ -120,6 +120,9 @@ final class Departure {
             node.progress.position = node.saved.isCorrupt() || isPositionLost ? Gtid.UNDEFINED
                 : new Gtid(node.groupUuid, feed.delivery().position());
         }
+        if (isSession && node.saved != null) {
+            node.saved.left();
+        }
         sender.left();
         if (isSameSession) {
             node.syncPoints.fail();

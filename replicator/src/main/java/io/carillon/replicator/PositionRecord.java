@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +39,8 @@ final class PositionRecord {
     private boolean isWritten = true;
     /** The history of data that is to be replaced, while nobody has been chosen to do that. */
     private UUID untouched = Gtid.UNDEFINED_UUID;
+    /** What an orderly end had left, from the next connect until anything else is written. */
+    private @Nullable SavedPosition beforeConnect;
     /** Own votes that are not decided. */
     private final Set<Long> doubts = new HashSet<>();
     /** Of a running server, from a sidecar before: its votes come again, all of them before it is through with this seqno. */
@@ -162,7 +165,20 @@ final class PositionRecord {
 
     /** The node connects with a server at {@code position}. Where nobody knows that, the next start may find it out. */
     void connects(final Gtid position) {
+        final SavedPosition orderly = isOwn && seqno >= 0 && position.equals(new Gtid(uuid, seqno)) ? shown() : null;
         set(position.isDefined() ? position.uuid() : uuid, -1, safeToBootstrap);
+        beforeConnect = orderly;
+    }
+
+    /** The node has left. If it never entered a group, its data is where it was, and tools that compare seqnos must find that. */
+    void left() {
+        final SavedPosition orderly = beforeConnect;
+        if (orderly != null) {
+            beforeConnect = null;
+            seqno = orderly.seqno();
+            othersStayed = orderly.othersStayed();
+            store.write(shown());
+        }
     }
 
     /** A snapshot is asked for, and may come before this node hears of it. */
@@ -193,6 +209,7 @@ final class PositionRecord {
 
     /** Writes a new state; nothing when it is what this process wrote last. */
     void set(final UUID newUuid, final long newSeqno, final boolean newSafeToBootstrap) {
+        beforeConnect = null;
         if (isCorrupt || isWritten && newUuid.equals(uuid) && newSeqno == seqno && newSafeToBootstrap == safeToBootstrap) {
             return;
         }
