@@ -5,7 +5,7 @@
 # What ./quickstart --mysql does otherwise than with MariaDB.
 dir=${QUICKSTART_DIR:-/var/tmp/carillon-quickstart-mysql}
 base=${QUICKSTART_PORT:-23400}
-packages=(gcc libc6-dev make libxxhash-dev maven openssl)
+packages=(gcc libc6-dev make libxxhash-dev maven openssl iproute2)
 [ -z "${PROVIDER:-}" ] || die "stock MySQL loads no other provider: leave out PROVIDER or --mysql"
 
 has_endpoints() { false; }
