@@ -19,6 +19,7 @@ from rig import HERE, ROOT, Failure, require
 HUB = 'hub'
 ISOLATED = 'CARILLON_ISOLATED'
 BOOT_S = 60
+RELEASES = {12: 'bookworm', 13: 'trixie'}
 CLONE_NEWNS = 0x20000
 # Packages that this machine has downloaded for itself need not come again.
 ARCHIVES = '/var/cache/apt/archives'
@@ -34,8 +35,9 @@ def isolate():
     if os.geteuid() != 0:
         sys.exit(f'{sys.argv[0]}: run it as root, for mounts and networks')
     if ISOLATED not in os.environ:
-        os.execvpe('unshare', ['unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc', sys.executable, *sys.argv],
-                   {**os.environ, ISOLATED: '1'})
+        # The shell is the first process there. It collects orphans that have exited, which would look alive otherwise.
+        os.execvpe('unshare', ['unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-c', '"$@"; exit', '-',
+                               sys.executable, *sys.argv], {**os.environ, ISOLATED: '1'})
     own_network_names()
 
 
@@ -71,10 +73,12 @@ def mount_system(root):
 
 class Image:
     """A Debian with some packages, made once: a layer over another image, or, without one, by debootstrap from where this machine's apt
-    gets its packages."""
+    gets its packages. `release` is one of RELEASES; the default is that of the image beneath, or else this machine's."""
 
-    def __init__(self, place, name, packages, beneath=None):
-        self.place, self.layer, self.packages, self.beneath = place, f'{place}/{name}', packages, beneath
+    def __init__(self, place, name, packages, beneath=None, release=None):
+        self.place, self.packages, self.beneath = place, packages, beneath
+        self.release = beneath.release if beneath else release
+        self.layer = f'{place}/{name}-{RELEASES[self.release]}' if self.release else f'{place}/{name}'
 
     def layers(self):
         return [self.layer, *(self.beneath.layers() if self.beneath else [])]
@@ -101,9 +105,12 @@ class Image:
         sources = run('apt-get', 'indextargets', '--format', '$(REPO_URI) $(RELEASE) $(COMPONENT) $(ORIGIN)', 'Created-By: Packages')
         debian = sorted({tuple(line.split()[:3]) for line in sources.splitlines() if line.endswith(' Debian')}, key=lambda s: len(s[1]))
         require(debian, 'apt of this machine knows no source of Debian packages')
+        if self.release:
+            debian = [(uri, suite.replace(debian[0][1], RELEASES[self.release]), component) for uri, suite, component in debian]
         uri, suite, _ = debian[0]
         run(os.path.join(ROOT, 'build/install-packages'), 'debootstrap')
-        run('debootstrap', '--variant=minbase', f'--cache-dir={ARCHIVES}', f'--include={",".join(self.packages)}', suite, self.layer, uri)
+        included = [f'--include={",".join(self.packages)}'] if self.packages else []
+        run('debootstrap', '--variant=minbase', f'--cache-dir={ARCHIVES}', *included, suite, self.layer, uri)
         with open(f'{self.layer}/etc/apt/sources.list', 'w', encoding='utf-8') as file:
             file.writelines(f'deb {" ".join(source)}\n' for source in debian)
         with open(f'{self.layer}/etc/apt/apt.conf.d/99-of-the-host', 'w', encoding='utf-8') as file:
@@ -211,9 +218,9 @@ class Machine:
             return file.read()
 
 
-def server(place):
-    """A Debian with MariaDB."""
-    debian = Image(place, 'debian', ('adduser', 'dbus', 'systemd', 'iproute2'))
+def server(place, release=None):
+    """A Debian with its MariaDB."""
+    debian = Image(place, 'debian', ('adduser', 'dbus', 'systemd', 'iproute2'), release=release)
     return Image(place, 'server', ('mariadb-server', 'mariadb-backup', 'rsync'), debian)
 
 
