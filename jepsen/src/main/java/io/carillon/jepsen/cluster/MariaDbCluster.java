@@ -51,7 +51,7 @@ public final class MariaDbCluster extends ServerCluster {
 
     static void installDatabase(final Path template, final Path rights) {
         ShellCommands.run("mariadb-install-db", "--no-defaults", "--user=mysql", "--datadir=" + template, "--skip-test-db",
-            "--auth-root-authentication-method=normal", "--extra-file=" + rights);
+            "--auth-root-authentication-method=normal", "--tmpdir=" + template, "--extra-file=" + rights);
     }
 
     @Override

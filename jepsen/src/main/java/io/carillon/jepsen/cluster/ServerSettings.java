@@ -103,6 +103,8 @@ final class ServerSettings {
         settings.putAll(Map.of(
             "user", "mysql",
             "datadir", directory.resolve("data").toString(),
+            // A server that starts deletes the temporary tables in its tmpdir.
+            "tmpdir", directory.toString(),
             "socket", directory.resolve("sock").toString(),
             "pid_file", directory.resolve("pid").toString(),
             "log_error", log(directory).toString(),
