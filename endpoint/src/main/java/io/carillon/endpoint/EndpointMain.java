@@ -4,6 +4,7 @@
 package io.carillon.endpoint;
 
 import io.carillon.endpoint.cli.EndpointCommand;
+import io.carillon.wsrep.NameCache;
 import java.util.Arrays;
 
 /** Where the process begins. */
@@ -13,6 +14,7 @@ public final class EndpointMain {
 
     /** Takes what the launcher was given, the word {@code endpoint} first. */
     public static void main(final String[] arguments) {
+        NameCache.shorten();
         final int first = arguments.length > 0 && arguments[0].equals("endpoint") ? 1 : 0;
         final int status = EndpointCommand.run(Arrays.copyOfRange(arguments, first, arguments.length));
         System.out.flush();

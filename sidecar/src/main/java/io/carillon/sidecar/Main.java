@@ -7,6 +7,7 @@ import io.carillon.sidecar.cli.Commands;
 import io.carillon.sidecar.process.Sidecar;
 import io.carillon.sidecar.process.SidecarArguments;
 import io.carillon.sidecar.process.SidecarConfig;
+import io.carillon.wsrep.NameCache;
 import java.io.IOException;
 
 /** Where the process begins. */
@@ -18,6 +19,7 @@ public final class Main {
     }
 
     public static void main(final String[] arguments) {
+        NameCache.shorten();
         final SidecarArguments sidecar = SidecarArguments.of(arguments);
         final int status = sidecar != null ? run(sidecar, arguments) : Commands.run(arguments);
         System.out.flush();

@@ -12,6 +12,7 @@ import io.carillon.group.MemberId;
 import io.carillon.group.RingLog;
 import io.carillon.group.RingReport;
 import io.carillon.group.RingView;
+import io.carillon.group.message.Configuration;
 import io.carillon.group.ring.RingConfig;
 import io.carillon.group.ring.RingResult;
 import io.carillon.group.ring.RingState;
@@ -19,6 +20,7 @@ import io.carillon.group.ring.RingStateStore;
 import io.carillon.group.transport.Admission;
 import io.carillon.group.transport.ChannelSecurity;
 import io.carillon.group.transport.EngineLoop;
+import io.carillon.group.transport.LinkHello;
 import io.carillon.group.transport.LinkStatus;
 import io.carillon.group.transport.Mesh;
 import io.carillon.group.transport.PeerAddress;
@@ -68,7 +70,11 @@ public final class GroupNode implements Group {
     private int isolation;
     private UUID history;
     private String cluster = "";
-    /** Joins once more as at first; null when this node has something to keep apart from another group. */
+    /** The group that the server's data is of; null as long as the server has none. */
+    private UUID dataGroup;
+    /** It was told to found a group, and has had no view since. */
+    private boolean founds;
+    /** Joins once more as at first, but founds nothing. */
     private Runnable joinAgain;
 
     /**
@@ -104,6 +110,14 @@ public final class GroupNode implements Group {
     private void viewed(final RingView view) {
         journal.view(loop.nowNs(), view, view.primary() ? List.of() : missingVoters());
         formerMembers.keep(view, links());
+        // Beside other members the server may get a snapshot at any time, so from then on it counts as having the group's data.
+        if (founds || view.primary() && view.members().size() > 1) {
+            founds = false;
+            dataGroup = view.group();
+        }
+        if (view.primary() && membership != null) {
+            membership.gate().onPrimary();
+        }
     }
 
     /** Names of those who vote by this node's log and are not linked. */
@@ -200,10 +214,14 @@ public final class GroupNode implements Group {
         }
         views.forget();
         cluster = clusterName;
-        joinAgain = found || wantedSeqno >= 0 || history != null ? null : () -> join(clusterName, addresses, false, wantedSeqno, info);
+        dataGroup = history == null && wantedSeqno >= 0 ? Configuration.NO_GROUP : history;
+        founds = found;
+        joinAgain = () -> join(clusterName, addresses, false, wantedSeqno, info);
         final RingDriver m = new RingDriver(loop, log, store, events, listener, journal, kept -> state = kept, this::fail);
-        final Mesh mesh = meshes.open(clusterName, ringConfig, state.self(), m);
-        m.begin(ringConfig, state, mesh);
+        final GroupGate gate = new GroupGate(state.self(), ringConfig.name(), !addresses.isEmpty(), loop.nowNs(),
+            () -> new GroupGate.Situation(m.latestConfiguration(), dataGroup, founds || view() != null && view().primary()), m::onStranger);
+        final Mesh mesh = meshes.open(clusterName, ringConfig, state.self(), gate, m);
+        m.begin(ringConfig, state, mesh, gate);
         membership = m;
         mesh.isolate(isolation);
         m.call(ring -> ring.overrides(loop.nowNs(), ignoresSplitBrain, ignoresQuorum));
@@ -359,8 +377,9 @@ public final class GroupNode implements Group {
         try {
             for (int i = 0; i < DELIVERIES_MAX && membership != null; i++) {
                 membership.endPass();
-                if (membership.isApart() && joinAgain != null && isAlone()) {
-                    joinOtherGroup();
+                reviewIdentity();
+                if (membership == null) {
+                    return;
                 }
                 if (!events.isEmpty()) {
                     events.deliver(views, listener);
@@ -384,6 +403,31 @@ public final class GroupNode implements Group {
             dumpFailure("invariant broken: " + e.getMessage());
             fail(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Acts on what the handshakes of this pass have shown of this node's place in its group. */
+    private void reviewIdentity() {
+        final GroupGate.Outcome outcome = membership.gate().outcome();
+        if (outcome == GroupGate.Outcome.START_OVER || membership.isApart() && dataGroup == null && !founds && isAlone()) {
+            joinOtherGroup();
+        } else if (outcome == GroupGate.Outcome.NEW_ID) {
+            joinUnderNewId();
+        } else if (outcome == GroupGate.Outcome.END) {
+            fail("the disk of this node was copied from the running member " + LinkHello.printable(membership.gate().twin())
+                + ", or to it: both have the member id " + self() + ". To add this node to the cluster, empty its data directory and its"
+                + " state directory. To run it apart, change its wsrep_cluster_name and wsrep_cluster_address");
+        }
+    }
+
+    /** The votes and promises of the former id stay with the running process. The log is kept, as after a loss of memory. */
+    private void joinUnderNewId() {
+        final MemberId id = MemberId.create();
+        LOG.warn("The running member {} has this node's member id {}, so one disk was copied from the other: this node joins as a new"
+            + " member, {}", LinkHello.printable(membership.gate().twin()), self(), id);
+        abandon();
+        state = state.inheritedBy(id);
+        store.persist(state, () -> { });
+        joinAgain.run();
     }
 
     private boolean isAlone() {

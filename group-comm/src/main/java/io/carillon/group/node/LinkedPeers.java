@@ -20,10 +20,11 @@ final class LinkedPeers {
         ids.add(id);
     }
 
-    void remove(final int handle) {
+    /** Returns who had the handle. */
+    MemberId remove(final int handle) {
         final int nth = handles.indexOf(handle);
         handles.removeAt(nth);
-        ids.remove(nth);
+        return ids.remove(nth);
     }
 
     int count() {

@@ -10,6 +10,7 @@ import io.carillon.group.transport.ChannelSecurity;
 import io.carillon.group.transport.EngineLoop;
 import io.carillon.group.transport.EvictedLives;
 import io.carillon.group.transport.LinkConfig;
+import io.carillon.group.transport.LinkGate;
 import io.carillon.group.transport.Mesh;
 import io.carillon.group.transport.MeshIdentity;
 import io.carillon.group.transport.MeshListener;
@@ -67,12 +68,13 @@ final class MeshSettings {
     }
 
     /** A mesh that is not started yet, for a new life of the member {@code self}. */
-    Mesh open(final String clusterName, final RingConfig ring, final MemberId self, final MeshListener meshListener) {
+    Mesh open(final String clusterName, final RingConfig ring, final MemberId self, final LinkGate gate,
+        final MeshListener meshListener) {
         final long newLife = new SecureRandom().nextLong();
         life = newLife;
         final RedundantMesh.Opener opener = (network, heard) -> {
             final TransportConfig config = transport.onNetwork(network);
-            final MeshIdentity identity = new MeshIdentity(clusterName, ring.name(), self, newLife, network, ring.speaks(), evicted);
+            final MeshIdentity identity = new MeshIdentity(clusterName, ring.name(), self, newLife, network, ring.speaks(), evicted, gate);
             if (config.udp() != null) {
                 final UdpMesh mesh = new UdpMesh(loop, config, identity, heard);
                 mesh.admission((ip, answer) -> admission.ask(ip, answer));

@@ -4,6 +4,7 @@
 package io.carillon.group.node;
 
 import io.carillon.group.MemberId;
+import io.carillon.group.transport.LimitedLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -12,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Linked members of other groups, beside which this one goes on. Two groups for a moment are how an operator begins anew;
+ * Members of other groups, beside which this one goes on. Two groups for a moment are how an operator begins anew;
  * two that stay are a mistake, and only these are warned of.
  *
  * <p><b>Threading:</b> the loop's thread.
@@ -25,19 +26,20 @@ final class OtherGroups {
     }
 
     private final List<Other> others = new ArrayList<>();
-    private boolean met;
+    private final LimitedLog strangers = new LimitedLog(LOG);
 
     void onMet(final long nowNs, final MemberId member, final String node, final UUID group) {
-        met = true;
         if (others.stream().noneMatch(other -> other.member.equals(member))) {
             others.add(new Other(member, node, group, nowNs + MISTAKE_NS));
             LOG.info("{} is in another group, {}: both groups continue separately", node, group);
         }
     }
 
-    /** Tells whether there was one, also if it is gone. */
-    boolean isMet() {
-        return met;
+    /** A node of another cluster, which has the name of this cluster, is refused. */
+    void onStranger(final long nowNs, final MemberId member, final String node, final UUID group) {
+        strangers.say(nowNs, true, member.toString(), () -> node + " belongs to another cluster of the same name (group " + group
+            + "), and is refused. Correct wsrep_cluster_address, or give one cluster another wsrep_cluster_name. To move a node into a"
+            + " cluster, list only that cluster's nodes in its wsrep_cluster_address, and empty its data directory");
     }
 
     /** When {@link #onTimer} is to be called; {@code Long.MAX_VALUE} for never. */
@@ -46,7 +48,7 @@ final class OtherGroups {
     }
 
     /**
-     * Warns of those that are still {@code apart}, and returns how many. Once it has, only another link to the same member
+     * Warns of those that are still {@code apart}, and returns how many. Once it has, only another contact with the same member
      * brings the next warning.
      */
     int onTimer(final long nowNs, final Predicate<MemberId> apart) {

@@ -19,6 +19,8 @@ import io.carillon.group.ring.RingStateStore;
 import io.carillon.group.ring.TraceEvent;
 import io.carillon.group.ring.TrafficClass;
 import io.carillon.group.transport.EngineLoop;
+import io.carillon.group.transport.LinkGate;
+import io.carillon.group.transport.LinkHello;
 import io.carillon.group.transport.LinkStatus;
 import io.carillon.group.transport.LoopTimer;
 import io.carillon.group.transport.Mesh;
@@ -58,9 +60,11 @@ final class RingDriver implements RingEffects, MeshListener {
     private final OtherGroups otherGroups = new OtherGroups();
     private RingCore ring;
     private Mesh mesh;
+    private GroupGate gate;
     private boolean touched;
     private boolean appended;
     private boolean logged;
+    private boolean isApart;
     private boolean left;
     private boolean ended;
     private RuntimeException broken;
@@ -81,8 +85,9 @@ final class RingDriver implements RingEffects, MeshListener {
         log.onLogged(index -> logged = true);
     }
 
-    void begin(final RingConfig config, final RingState restored, final Mesh carrier) {
+    void begin(final RingConfig config, final RingState restored, final Mesh carrier, final GroupGate itsGate) {
         mesh = carrier;
+        gate = itsGate;
         ring = new RingCore(config, restored, log, this);
         box.started(loop.nowNs(), restored.self(), config.name(), restored.promisedEpoch(), log.endIndex(), restored.stableIndex());
     }
@@ -169,6 +174,25 @@ final class RingDriver implements RingEffects, MeshListener {
         return ring.stableConfiguration();
     }
 
+    /** See {@link RingCore#latestConfiguration}. */
+    Configuration latestConfiguration() {
+        return ring.latestConfiguration();
+    }
+
+    GroupGate gate() {
+        return gate;
+    }
+
+    /** See {@link GroupGate.Strangers}. */
+    void onStranger(final long nowNs, final LinkGate.Caller stranger, final UUID group, final boolean areBothInUse) {
+        final String node = LinkHello.printable(stranger.node());
+        if (areBothInUse) {
+            otherGroups.onMet(nowNs, stranger.id(), node, group);
+        } else {
+            otherGroups.onStranger(nowNs, stranger.id(), node, group);
+        }
+    }
+
     /** See {@link RingCore#missingVoters}. */
     List<String> missingVoters() {
         return ring.missingVoters();
@@ -189,9 +213,9 @@ final class RingDriver implements RingEffects, MeshListener {
         return touched;
     }
 
-    /** Tells whether a member of another group that goes on was met. */
+    /** Tells whether a linked member turned out to be in another group that goes on. Only members of protocol 3 get that far. */
     boolean isApart() {
-        return otherGroups.isMet();
+        return isApart;
     }
 
     boolean hasLeft() {
@@ -203,6 +227,7 @@ final class RingDriver implements RingEffects, MeshListener {
         if (broken != null) {
             throw broken;
         }
+        closeOutdatedLinks();
         if (!touched && !appended && !logged && persisted.isEmpty()) {
             mesh.flush();
             return;
@@ -217,6 +242,13 @@ final class RingDriver implements RingEffects, MeshListener {
             loop.execute(() -> touched = true);
         }
         timer.deadline(Math.min(ring.nextDeadlineNs(), otherGroups.nextDeadlineNs()));
+    }
+
+    private void closeOutdatedLinks() {
+        final List<MemberId> outdated = gate.outdatedLinks();
+        for (int nth = 0; nth < outdated.size(); nth++) {
+            mesh.drop(linked.handleOf(outdated.get(nth)), "this node has chosen the group that it joins");
+        }
     }
 
     private void round() {
@@ -251,7 +283,7 @@ final class RingDriver implements RingEffects, MeshListener {
     private boolean goesOnBeside(final MemberId member) {
         final Configuration ours = ring.stableConfiguration();
         return ours != null && ours.members().stream().noneMatch(m -> m.id().equals(member))
-            && mesh.links().stream().anyMatch(link -> link.member().equals(member));
+            && (gate.isStranger(loop.nowNs(), member) || mesh.links().stream().anyMatch(link -> link.member().equals(member)));
     }
 
     /** What the ring waits for on a timer may depend on them. */
@@ -277,13 +309,14 @@ final class RingDriver implements RingEffects, MeshListener {
     public void onPeerUp(final long nowNs, final int peer, final MemberId id) {
         box.peerUp(nowNs, peer, id, nodeName(id));
         linked.add(peer, id);
+        gate.onLinked(id);
         call(r -> r.onPeerUp(nowNs, peer, id));
     }
 
     @Override
     public void onPeerDown(final long nowNs, final int peer) {
         box.peerDown(nowNs, peer);
-        linked.remove(peer);
+        gate.onUnlinked(linked.remove(peer));
         call(r -> r.onPeerDown(nowNs, peer));
     }
 
@@ -393,6 +426,7 @@ final class RingDriver implements RingEffects, MeshListener {
 
     @Override
     public void apart(final MemberId peer, final UUID group) {
+        isApart = true;
         otherGroups.onMet(loop.nowNs(), peer, nodeName(peer), group);
     }
 

@@ -164,6 +164,11 @@ public final class RingCore {
         return first == null || first.epoch() != machine.ring.epoch ? null : first;
     }
 
+    /** The newest configuration in this member's log, stable or not; null where the log holds none. */
+    public Configuration latestConfiguration() {
+        return machine.tail.configurations().latest();
+    }
+
     /** A {@link RingEffects#persist} is durable, and all before it. */
     public void onPersisted(final long nowNs, final long ticket) {
         enter(nowNs);

@@ -4,6 +4,8 @@
 package io.carillon.group.transport;
 
 import io.carillon.group.MemberId;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +14,7 @@ import java.util.function.Predicate;
 
 /**
  * Where peers may be found, and when to try next. Configured addresses are kept; those learnt from others are
- * forgotten when nobody answered there for long.
+ * forgotten when nobody answered there for long. A configured host name is looked up again and again, and stands for all its addresses.
  *
  * <p><b>Threading:</b> the loop's thread.
  */
@@ -25,10 +27,15 @@ public final class AddressBook {
     private static final long JUST_LOST_NS = 5_000_000_000L;
     private static final long JUST_LOST_PERIOD_NS = 50_000_000L;
 
+    /** Between two look-ups of a name, while the node is not primary, and while it is. */
+    private static final long LOOK_UP_NS = 500_000_000L;
+    private static final long RARE_LOOK_UP_NS = 5_000_000_000L;
+
     private final long minNs;
     private final long maxNs;
     private final long forgetNs;
     private final Map<PeerAddress, AddressEntry> entries = new LinkedHashMap<>();
+    private final Map<PeerAddress, ConfiguredName> names = new LinkedHashMap<>();
 
     public AddressBook(final TransportConfig config) {
         minNs = config.reconnectMinNs();
@@ -38,18 +45,72 @@ public final class AddressBook {
 
     /** Adds an address that the operator named. */
     public void configure(final PeerAddress address, final long nowNs) {
-        entries.put(address, new AddressEntry(address, true, nowNs));
+        if (NetUtil.createInetAddressFromIpAddressString(address.host()) == null) {
+            names.put(address, new ConfiguredName(address, nowNs));
+        } else {
+            entries.computeIfAbsent(canonical(address), key -> new AddressEntry(address, nowNs)).isListed = true;
+        }
     }
 
-    /** Somebody says that {@code member} is at {@code address}: it is tried at once. Null when the book is full. */
+    /** An IPv6 address has many spellings. */
+    private static PeerAddress canonical(final PeerAddress address) {
+        final InetAddress literal = NetUtil.createInetAddressFromIpAddressString(address.host());
+        return literal == null ? address : address.at(NetUtil.toAddressString(literal));
+    }
+
+    /** Tells whether the operator named {@code address}, or a host name that has it. */
+    boolean isConfigured(final PeerAddress address) {
+        final AddressEntry entry = entries.get(canonical(address));
+        return names.containsKey(address) || entry != null && entry.isConfigured();
+    }
+
+    /** Tells whether every configured address has been tried once. */
+    boolean hasTriedAll() {
+        return names.values().stream().allMatch(name -> name.wasLookedUp)
+            && entries.values().stream().allMatch(entry -> !entry.isConfigured() || entry.wasTried || entry.member != null
+                || isReachedByOtherFamily(entry, member -> true));
+    }
+
+    /** The names to look up now; {@link #onLookedUp} is to follow for each. */
+    public List<ConfiguredName> dueNames(final long nowNs) {
+        final List<ConfiguredName> due = names.values().stream().filter(name -> !name.isBeingLookedUp && name.nextNs <= nowNs).toList();
+        due.forEach(name -> name.isBeingLookedUp = true);
+        return due;
+    }
+
+    /** {@code name} has the addresses {@code found}. Where it has none, as {@code why} says, its former addresses are still tried. */
+    public void onLookedUp(final ConfiguredName name, final List<InetAddress> found, final String why, final boolean isPrimary,
+        final long nowNs) {
+        name.isBeingLookedUp = false;
+        name.wasLookedUp = true;
+        name.failure = why;
+        name.nextNs = nowNs + (isPrimary ? RARE_LOOK_UP_NS : LOOK_UP_NS);
+        if (found.isEmpty()) {
+            return;
+        }
+        final List<AddressEntry> former = name.entries;
+        name.entries = found.stream().map(address -> name.name.at(NetUtil.toAddressString(address))).distinct().limit(ENTRIES_MAX)
+            .map(address -> entries.computeIfAbsent(address, key -> new AddressEntry(key, nowNs))).toList();
+        former.forEach(entry -> entry.name = null);
+        names.values().forEach(each -> each.entries.forEach(entry -> entry.name = each));
+        // An address that the name has lost may belong to a node of another cluster next.
+        entries.values().removeIf(entry -> !entry.isConfigured() && former.contains(entry));
+    }
+
+    /** Somebody says that {@code member} is at {@code address}: it is tried at once. Null where it gets no entry. */
     public AddressEntry learn(final PeerAddress address, final MemberId member, final long nowNs) {
-        AddressEntry entry = entries.get(address);
+        final ConfiguredName name = names.get(address);
+        if (name != null) {
+            name.nextNs = Math.min(name.nextNs, nowNs);
+            return name.entries.size() == 1 ? learn(name.entries.getFirst().address, member, nowNs) : null;
+        }
+        AddressEntry entry = entries.get(canonical(address));
         if (entry == null) {
             if (entries.size() >= ENTRIES_MAX) {
                 return null;
             }
-            entry = new AddressEntry(address, false, nowNs);
-            entries.put(address, entry);
+            entry = new AddressEntry(address, nowNs);
+            entries.put(canonical(address), entry);
         }
         if (!entry.self) {
             entry.member = member;
@@ -81,6 +142,9 @@ public final class AddressBook {
                 entry.backOffNs = minNs;
                 entry.nextNs = nowNs + minNs;
                 entry.clear = false; // it may come back encrypting
+                if (entry.name != null) {
+                    entry.name.nextNs = Math.min(entry.name.nextNs, nowNs);
+                }
             }
         }
     }
@@ -89,6 +153,7 @@ public final class AddressBook {
     public void onAnswered(final AddressEntry entry, final MemberId member, final long nowNs) {
         entry.member = member;
         entry.lost = false;
+        entry.wasTried = true;
         entry.dialling = false;
         entry.backOffNs = minNs;
         entry.nextNs = nowNs + minNs;
@@ -99,6 +164,7 @@ public final class AddressBook {
     /** Nobody useful answered. */
     public void onFailed(final AddressEntry entry, final String why, final long nowNs) {
         entry.dialling = false;
+        entry.wasTried = true;
         entry.lastFailure = why;
         final long awayNs = nowNs - entry.lostNs;
         final long limit = awayNs > EAGER_NS ? RARE_FACTOR * maxNs : awayNs > JUST_LOST_NS ? maxNs : Math.min(JUST_LOST_PERIOD_NS, maxNs);
@@ -108,7 +174,7 @@ public final class AddressBook {
 
     /** Entries to dial now: due, not being dialled, and of nobody who is linked. */
     public List<AddressEntry> due(final long nowNs, final Predicate<MemberId> linked) {
-        entries.values().removeIf(e -> !e.configured && !e.self && !e.dialling && nowNs - e.lostNs > forgetNs
+        entries.values().removeIf(e -> !e.isConfigured() && !e.self && !e.dialling && nowNs - e.lostNs > forgetNs
             && !(e.member != null && linked.test(e.member)));
         final List<AddressEntry> due = new ArrayList<>();
         for (final AddressEntry entry : entries.values()) {
@@ -119,13 +185,16 @@ public final class AddressBook {
         return due;
     }
 
-    /** When {@link #due} has something, or {@code Long.MAX_VALUE}. */
+    /** When {@link #due} or {@link #dueNames} has something, or {@code Long.MAX_VALUE}. */
     public long nextNs(final Predicate<MemberId> linked) {
         long next = Long.MAX_VALUE;
         for (final AddressEntry entry : entries.values()) {
             if (wanted(entry, linked)) {
                 next = Math.min(next, entry.nextNs);
             }
+        }
+        for (final ConfiguredName name : names.values()) {
+            next = name.isBeingLookedUp ? next : Math.min(next, name.nextNs);
         }
         return next;
     }
@@ -134,14 +203,37 @@ public final class AddressBook {
     public List<String> unlinked(final Predicate<MemberId> linked) {
         final List<String> lines = new ArrayList<>();
         for (final AddressEntry entry : entries.values()) {
-            if (!entry.self && (entry.member == null || !linked.test(entry.member))) {
+            if (isUnlinked(entry, linked)) {
                 lines.add(entry.toString());
             }
         }
+        names.values().stream().filter(name -> name.entries.isEmpty())
+            .forEach(name -> lines.add(name.name + ", last try: " + name.failure));
         return lines;
     }
 
     private static boolean wanted(final AddressEntry entry, final Predicate<MemberId> linked) {
-        return !entry.self && !entry.dialling && !(entry.member != null && linked.test(entry.member));
+        return !entry.dialling && isUnlinked(entry, linked);
+    }
+
+    private static boolean isUnlinked(final AddressEntry entry, final Predicate<MemberId> linked) {
+        return !isReached(entry, linked) && !isReachedByOtherFamily(entry, linked);
+    }
+
+    private static boolean isReached(final AddressEntry entry, final Predicate<MemberId> linked) {
+        return entry.self || entry.member != null && linked.test(entry.member);
+    }
+
+    /** The IPv4 and the IPv6 addresses of a name lead to the same nodes, so it is enough that all addresses of one family answer. */
+    private static boolean isReachedByOtherFamily(final AddressEntry entry, final Predicate<MemberId> linked) {
+        if (entry.name == null || entry.isListed) {
+            return false;
+        }
+        final List<AddressEntry> others = entry.name.entries.stream().filter(other -> isIpv6(other) != isIpv6(entry)).toList();
+        return 2 * others.size() >= entry.name.entries.size() && others.stream().allMatch(other -> isReached(other, linked));
+    }
+
+    private static boolean isIpv6(final AddressEntry entry) {
+        return entry.address.host().indexOf(':') >= 0;
     }
 }

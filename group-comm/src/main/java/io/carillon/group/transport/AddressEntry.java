@@ -14,7 +14,12 @@ import java.net.InetSocketAddress;
  */
 public final class AddressEntry {
     final PeerAddress address;
-    final boolean configured;
+    /** The operator named this very address. */
+    boolean isListed;
+    /** A name of the operator's that has this address; null: none has it. */
+    ConfiguredName name;
+    /** A try has ended, whatever its result. */
+    boolean wasTried;
     /** Who answered there last, or is said to be there; null when not known. */
     MemberId member;
     boolean self;
@@ -28,11 +33,15 @@ public final class AddressEntry {
     /** Which of the name's addresses is next. */
     private int turn;
 
-    AddressEntry(final PeerAddress address, final boolean configured, final long nowNs) {
+    AddressEntry(final PeerAddress address, final long nowNs) {
         this.address = address;
-        this.configured = configured;
         nextNs = nowNs;
         lostNs = nowNs;
+    }
+
+    /** Whether the operator named the address, or a host name that has it. */
+    boolean isConfigured() {
+        return isListed || name != null;
     }
 
     /** Whether it is this node's own. */
@@ -47,7 +56,7 @@ public final class AddressEntry {
 
     /** Whether the link to who was there is gone, and nobody but others named the address. */
     boolean isLost() {
-        return lost && !configured;
+        return lost && !isConfigured();
     }
 
     /** Whether a try has begun and not ended. */
@@ -77,6 +86,8 @@ public final class AddressEntry {
 
     @Override
     public String toString() {
-        return address + (configured ? "" : " (learnt)") + (lastFailure.isEmpty() ? "" : ", last try: " + LinkHello.printable(lastFailure));
+        final String where = name == null ? address + (isListed ? "" : " (learnt)")
+            : name.name + (name.entries.size() == 1 ? "" : " at " + address.host());
+        return where + (lastFailure.isEmpty() ? "" : ", last try: " + LinkHello.printable(lastFailure));
     }
 }

@@ -10,6 +10,8 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * First frame of either side of a connection.
@@ -24,9 +26,10 @@ import java.util.List;
  * @param node name of the node.
  * @param advertised where the sender can be reached.
  * @param known members that the sender is linked to.
+ * @param claim what the sender says of its group; null: nothing.
  */
 public record LinkHello(ProtocolRange speaks, TrafficClass trafficClass, int network, MemberId member, long mesh, long link,
-    String cluster, String node, PeerAddress advertised, List<Known> known) {
+    String cluster, String node, PeerAddress advertised, List<Known> known, @Nullable GroupClaim claim) {
     static final int KNOWN_MAX = 128;
 
     /** The letters CRLN. */
@@ -39,6 +42,12 @@ public record LinkHello(ProtocolRange speaks, TrafficClass trafficClass, int net
     public record Known(MemberId member, PeerAddress address) {
     }
 
+    /** A HELLO that says nothing of a group. */
+    public LinkHello(final ProtocolRange speaks, final TrafficClass trafficClass, final int network, final MemberId member, final long mesh,
+        final long link, final String cluster, final String node, final PeerAddress advertised, final List<Known> known) {
+        this(speaks, trafficClass, network, member, mesh, link, cluster, node, advertised, known, null);
+    }
+
     /** Appends it to {@code out}. */
     public void encode(final ByteBuf out) {
         out.writeIntLE(MAGIC);
@@ -49,7 +58,7 @@ public record LinkHello(ProtocolRange speaks, TrafficClass trafficClass, int net
         writeText(out, cluster);
         writeText(out, node);
         writeText(out, advertised.toString());
-        encodeKnown(out, known);
+        encodeKnown(out, claim == null ? known : Stream.concat(Stream.of(claim.asKnown()), known.stream()).toList());
     }
 
     /** Reads a HELLO to a node that speaks {@code own}. Of a sender that speaks none of these versions nothing else is looked at. */
@@ -78,10 +87,14 @@ public record LinkHello(ProtocolRange speaks, TrafficClass trafficClass, int net
         need(in, 16);
         final long mesh = in.readLongLE();
         final long link = in.readLongLE();
-        final LinkHello hello = new LinkHello(speaks, CLASSES[purpose & 1], network, member, mesh, link, readText(in), readText(in),
-            readAddress(in), decodeKnown(in));
+        final String cluster = readText(in);
+        final String node = readText(in);
+        final PeerAddress advertised = readAddress(in);
+        final List<Known> known = decodeKnown(in);
         end(in);
-        return hello;
+        final GroupClaim claim = known.isEmpty() ? null : GroupClaim.of(known.getFirst());
+        return new LinkHello(speaks, CLASSES[purpose & 1], network, member, mesh, link, cluster, node, advertised,
+            claim == null ? known : known.subList(1, known.size()), claim);
     }
 
     /** Appends the members that a node knows. */

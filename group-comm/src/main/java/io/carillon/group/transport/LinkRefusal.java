@@ -23,7 +23,9 @@ public enum LinkRefusal {
     CERTIFICATE("has no certificate that counts here", true),
     TLS("failed in the TLS handshake", false),
     UNKNOWN("gave an unknown reason", false),
-    EVICTED("was evicted by evs.evict, and has not been started anew since", false);
+    EVICTED("was evicted by evs.evict, and has not been started anew since", false),
+    OTHER_GROUP("belongs to another cluster of the same name", false),
+    UNDECIDED("has to call again, since it is not clear yet that it belongs to this group", false);
 
     private static final LinkRefusal[] BY_CODE = values();
 
@@ -52,7 +54,7 @@ public enum LinkRefusal {
 
     /** Tells whether it happens in every healthy cluster. */
     public boolean isOrdinary() {
-        return this == SELF || this == DUPLICATE;
+        return this == SELF || this == DUPLICATE || this == UNDECIDED;
     }
 
     /** Tells whether somebody has to correct a configuration, so that it is worth a warning. */

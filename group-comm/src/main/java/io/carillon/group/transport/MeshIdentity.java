@@ -16,12 +16,13 @@ import io.carillon.group.ProtocolRange;
  * @param network number of the network: only those who believe to be on the same are linked to.
  * @param speaks versions of the protocol: who speaks none of them is refused.
  * @param evicted who is refused by an operator's word.
+ * @param gate who belongs to this node's group.
  */
 public record MeshIdentity(String cluster, String node, MemberId self, long life, int network, ProtocolRange speaks,
-    EvictedLives evicted) {
+    EvictedLives evicted, LinkGate gate) {
     /** A node that speaks what this program does, and to which nobody is evicted. */
     public MeshIdentity(final String cluster, final String node, final MemberId self, final long life, final int network) {
-        this(cluster, node, self, life, network, ProtocolRange.OWN, new EvictedLives());
+        this(cluster, node, self, life, network, ProtocolRange.OWN, new EvictedLives(), LinkGate.OPEN);
     }
 
     /** What speaks against a link with whoever says this of itself; null if nothing does. */

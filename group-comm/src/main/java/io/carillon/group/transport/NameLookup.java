@@ -7,10 +7,12 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +47,11 @@ public final class NameLookup {
     public void dial(final AddressEntry entry, final Target target) {
         entry.dialling = true;
         find(entry.address.host(), (addresses, why) -> target.take(addresses == null ? null : entry.next(addresses), why));
+    }
+
+    /** Looks up a configured name. {@code found} gets its addresses; or none, and the reason. */
+    public void lookUp(final ConfiguredName name, final BiConsumer<List<InetAddress>, String> found) {
+        find(name.name.host(), (addresses, why) -> found.accept(addresses == null ? List.of() : List.of(addresses), why));
     }
 
     private void find(final String host, final Answer answer) {

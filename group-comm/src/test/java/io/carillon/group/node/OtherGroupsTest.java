@@ -4,8 +4,6 @@
 package io.carillon.group.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.group.MemberId;
 import java.util.UUID;
@@ -20,11 +18,9 @@ class OtherGroupsTest {
 
     @Test
     void whoStaysInAnotherGroupIsWarnedOfOnce() {
-        assertFalse(others.isMet());
         others.onMet(100, A, "a", GROUP);
         others.onMet(200, B, "b", GROUP);
         others.onMet(300, A, "a", GROUP); // linked anew: apart since the first time
-        assertTrue(others.isMet());
         assertEquals(100 + OtherGroups.MISTAKE_NS, others.nextDeadlineNs());
         assertEquals(0, others.onTimer(99 + OtherGroups.MISTAKE_NS, member -> true));
         assertEquals(1, others.onTimer(100 + OtherGroups.MISTAKE_NS, member -> true));

@@ -165,7 +165,7 @@ public final class Channels {
     void sendHello(final Connection c, final TrafficClass trafficClass, final long linkNonce) {
         c.helloLink = linkNonce;
         final ByteBuf body = c.channel.alloc().directBuffer(1024);
-        mesh.hello(trafficClass, linkNonce).encode(body);
+        mesh.hello(c, trafficClass, linkNonce).encode(body);
         c.frame(LinkFrames.HELLO, body);
     }
 

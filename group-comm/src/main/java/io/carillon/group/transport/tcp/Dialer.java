@@ -4,6 +4,7 @@
 package io.carillon.group.transport.tcp;
 
 import io.carillon.group.transport.AddressEntry;
+import io.carillon.group.transport.ConfiguredName;
 import io.carillon.group.transport.EngineLoop;
 import io.carillon.group.transport.NameLookup;
 import io.netty.bootstrap.Bootstrap;
@@ -32,6 +33,14 @@ final class Dialer {
         this.loop = loop;
         this.listening = listening;
         names = new NameLookup(loop);
+    }
+
+    /** Finds the addresses of {@code name}, which are then dialled as any others. */
+    void lookUp(final ConfiguredName name) {
+        names.lookUp(name, (addresses, why) -> {
+            mesh.book().onLookedUp(name, addresses, why, mesh.identity().gate().isPrimary(), mesh.nowNs());
+            mesh.rearm();
+        });
     }
 
     /** Opens a control connection to whoever is at {@code entry}. */

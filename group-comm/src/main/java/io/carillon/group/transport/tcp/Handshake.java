@@ -57,7 +57,9 @@ final class Handshake {
             throw new BadFrame("HELLO twice");
         }
         c.remote = hello;
-        final LinkRefusal refusal = mesh.identity().objection(hello);
+        // A bulk connection only completes a link, which was judged on its control connection.
+        final LinkRefusal refusal = hello.trafficClass() == TrafficClass.BULK ? mesh.identity().objection(hello)
+            : mesh.judge().objection(TcpMesh.remote(c, hello), nowNs);
         if (refusal != null) {
             refuseHello(c, hello, refusal);
         } else if (c.initiator) {
@@ -74,7 +76,7 @@ final class Handshake {
         final String detail = switch (refusal) {
             case VERSION -> "it speaks " + hello.speaks() + ", this node " + mesh.identity().speaks() + ": upgrade the older one";
             case CLUSTER_NAME -> "'" + LinkHello.printable(hello.cluster()) + "', this node's is '" + mesh.identity().cluster() + "'";
-            case CLONE -> hello.member().toString();
+            case CLONE -> mesh.judge().nameOfTwin(hello.member());
             case NETWORK -> "its number " + hello.network() + ", number " + mesh.identity().network() + " here";
             default -> "";
         };
@@ -110,6 +112,11 @@ final class Handshake {
             throw new BadFrame("CONFIRM out of place");
         }
         final LinkHello hello = c.remote;
+        final LinkRefusal clone = mesh.judge().cloneObjection(TcpMesh.remote(c, hello), nowNs);
+        if (clone != null) {
+            refuseHello(c, hello, clone);
+            return;
+        }
         final Link existing = links.of(hello.member());
         if (existing != null) {
             if (existing.mesh == hello.mesh() && isLeftover(existing, peerOrder)) {
@@ -182,7 +189,9 @@ final class Handshake {
         LinkHello.need(body, 2);
         final LinkRefusal refusal = LinkRefusal.of(body.readUnsignedShortLE());
         final String detail = LinkHello.readText(body);
-        LinkHello.end(body);
+        if (body.isReadable()) {
+            mesh.judge().onRefused(refusal, detail, TcpMesh.remote(c, LinkHello.decode(body, mesh.identity().speaks())), nowNs);
+        }
         mesh.refusals().onRefused(c, refusal, detail, nowNs);
     }
 }

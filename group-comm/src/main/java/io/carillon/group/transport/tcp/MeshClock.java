@@ -76,31 +76,34 @@ final class MeshClock {
             ping(nowNs);
         }
         if (!mesh.isIsolated()) {
+            book.dueNames(nowNs).forEach(dialer::lookUp);
             book.due(nowNs, links::contains).forEach(dialer::dial);
         }
         rearm();
     }
 
     private void ping(final long nowNs) {
-        // After a pause of this process everybody looks silent: what they sent is still in the sockets' buffers.
+        // After a pause of this process everybody looks silent, also on the bulk connections, which this tick may not ping.
         final boolean late = nowNs - nextPingNs > LATE_NS;
         nextPingNs = nowNs + mesh.config().pingNs();
         pings++;
         for (final Link link : links.all()) {
+            if (link.isUp() && late) {
+                link.control.lastReadNs = nowNs;
+                link.bulk.lastReadNs = nowNs;
+            }
             if (link.isUp()) {
-                ping(link.control, nowNs, late);
+                ping(link.control, nowNs);
             }
             if (link.isUp() && pings % BULK_PING_RARENESS == 0) {
-                ping(link.bulk, nowNs, late);
+                ping(link.bulk, nowNs);
             }
         }
     }
 
-    private void ping(final Connection c, final long nowNs, final boolean late) {
+    private void ping(final Connection c, final long nowNs) {
         final long limit = c.trafficClass == TrafficClass.BULK ? BULK_PING_RARENESS * mesh.config().silentNs() : mesh.config().silentNs();
-        if (late) {
-            c.lastReadNs = nowNs;
-        } else if (nowNs - c.lastReadNs > limit) {
+        if (nowNs - c.lastReadNs > limit) {
             links.drop(c.link, "silent for " + (nowNs - c.lastReadNs) / 1_000_000 + " ms");
             return;
         }

@@ -6,6 +6,7 @@ package io.carillon.group.transport.tcp;
 import io.carillon.group.transport.LimitedLog;
 import io.carillon.group.transport.LinkFrames;
 import io.carillon.group.transport.LinkHello;
+import io.carillon.group.transport.LinkJudge;
 import io.carillon.group.transport.LinkRefusal;
 import io.netty.buffer.ByteBuf;
 import org.slf4j.Logger;
@@ -34,6 +35,9 @@ final class Refusals {
         final ByteBuf body = c.channel.alloc().directBuffer(256);
         body.writeShortLE(refusal.code());
         LinkHello.writeText(body, detail);
+        if (LinkJudge.explains(refusal, c.remote)) {
+            mesh.helloOfRefusal(c).encode(body);
+        }
         c.frame(LinkFrames.REFUSE, body);
         mesh.onChannelInactive(c, refusal.text());
     }

@@ -12,8 +12,10 @@ import io.carillon.group.transport.Admission;
 import io.carillon.group.transport.BadFrame;
 import io.carillon.group.transport.ChannelSecurity;
 import io.carillon.group.transport.EngineLoop;
+import io.carillon.group.transport.GroupClaim;
 import io.carillon.group.transport.LinkFrames;
 import io.carillon.group.transport.LinkHello;
+import io.carillon.group.transport.LinkJudge;
 import io.carillon.group.transport.LinkStatus;
 import io.carillon.group.transport.MeshIdentity;
 import io.carillon.group.transport.MeshListener;
@@ -45,6 +47,7 @@ public final class TcpMesh implements NetworkMesh {
     private final Refusals refusals;
     private final Arrivals arrivals;
     private final AddressBook book;
+    private final LinkJudge judge;
     private final Handshake handshake;
     private final Listening listening;
     private final Links links;
@@ -79,6 +82,7 @@ public final class TcpMesh implements NetworkMesh {
         listening = new Listening(this, loop, config);
         final Dialer dialer = new Dialer(this, loop, listening);
         links = new Links(this, listener, config.peersMax());
+        judge = new LinkJudge(identity, book, this::linked);
         handshake = new Handshake(this, links, identity.self());
         channels = new Channels(this, links, arrivals, dialer, new Redial(loop));
         clock = new MeshClock(this, loop, links, book, dialer);
@@ -274,10 +278,37 @@ public final class TcpMesh implements NetworkMesh {
         return loop.nowNs();
     }
 
-    LinkHello hello(final TrafficClass trafficClass, final long linkNonce) {
-        final List<LinkHello.Known> known = trafficClass == TrafficClass.BULK ? List.of() : links.known();
+    LinkJudge judge() {
+        return judge;
+    }
+
+    private LinkJudge.Linked linked(final MemberId member) {
+        final Link link = links.of(member);
+        return link == null || !link.isUp() ? null : new LinkJudge.Linked(link.control.remote, link.control.remoteIp(), link.answeredNs);
+    }
+
+    /** The HELLO that this node sends on {@code c}. */
+    LinkHello hello(final Connection c, final TrafficClass trafficClass, final long linkNonce) {
+        if (trafficClass == TrafficClass.BULK) {
+            return hello(trafficClass, linkNonce, List.of(), null);
+        }
+        return hello(trafficClass, linkNonce, links.known(),
+            c.initiator ? judge.claimAt(c.dialled, nowNs()) : judge.claimTo(remote(c, c.remote), nowNs()));
+    }
+
+    /** The HELLO that follows a refusal on {@code c}. It names no members, since the peer is not to call them. */
+    LinkHello helloOfRefusal(final Connection c) {
+        return hello(TrafficClass.CONTROL, 0, List.of(), judge.claimTo(remote(c, c.remote), nowNs()));
+    }
+
+    private LinkHello hello(final TrafficClass trafficClass, final long linkNonce, final List<LinkHello.Known> known,
+        final GroupClaim claim) {
         return new LinkHello(identity.speaks(), trafficClass, identity.network(), identity.self(),
-            identity.life(), linkNonce, identity.cluster(), identity.node(), listening.advertised(), known);
+            identity.life(), linkNonce, identity.cluster(), identity.node(), listening.advertised(), known, claim);
+    }
+
+    static LinkJudge.Remote remote(final Connection c, final LinkHello hello) {
+        return new LinkJudge.Remote(hello, c.remoteIp(), c.dialled);
     }
 
     /** Neither are connections made nor taken. */

@@ -4,6 +4,7 @@
 package io.carillon.group.transport.udp;
 
 import io.carillon.group.transport.AddressEntry;
+import io.carillon.group.transport.ConfiguredName;
 import io.carillon.group.transport.EngineLoop;
 import io.carillon.group.transport.LinkFrames;
 import io.carillon.group.transport.LoopTimer;
@@ -91,6 +92,7 @@ final class UdpClock {
         }
         if (!mesh.isIsolated()) {
             handshake.onTimer(nowNs);
+            mesh.book().dueNames(nowNs).forEach(this::lookUp);
             mesh.book().due(nowNs, links::contains).forEach(this::dial);
         }
         for (final UdpLink link : links.all()) {
@@ -141,6 +143,13 @@ final class UdpClock {
             }
             multicast.look(links.up(), nowNs);
         }
+    }
+
+    private void lookUp(final ConfiguredName name) {
+        names.lookUp(name, (addresses, why) -> {
+            mesh.book().onLookedUp(name, addresses, why, mesh.identity().gate().isPrimary(), mesh.nowNs());
+            rearm();
+        });
     }
 
     private void dial(final AddressEntry entry) {

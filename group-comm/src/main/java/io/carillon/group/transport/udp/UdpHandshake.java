@@ -6,7 +6,9 @@ package io.carillon.group.transport.udp;
 import io.carillon.group.transport.AddressEntry;
 import io.carillon.group.transport.Admission;
 import io.carillon.group.transport.BadFrame;
+import io.carillon.group.transport.GroupClaim;
 import io.carillon.group.transport.LinkHello;
+import io.carillon.group.transport.LinkJudge;
 import io.carillon.group.transport.LinkRefusal;
 import io.carillon.group.transport.RingKey;
 import io.netty.buffer.ByteBuf;
@@ -91,8 +93,8 @@ final class UdpHandshake {
     }
 
     /** What this node says of itself on a new link. */
-    UdpIntroduction introduction() {
-        return new UdpIntroduction(mesh.freeIndex(RANDOM), random(), multicastIndex, multicastSalt, mesh.hello());
+    UdpIntroduction introduction(final GroupClaim claim) {
+        return new UdpIntroduction(mesh.freeIndex(RANDOM), random(), multicastIndex, multicastSalt, mesh.hello(claim));
     }
 
     int multicastIndex() {
@@ -107,7 +109,8 @@ final class UdpHandshake {
     // ---- wanted by this node
 
     void begin(final AddressEntry entry, final InetSocketAddress address, final long nowNs) {
-        final Attempt attempt = new Attempt(entry, address, introduction(), nowNs + mesh.config().handshakeNs());
+        final UdpIntroduction own = introduction(mesh.judge().claimAt(entry, nowNs));
+        final Attempt attempt = new Attempt(entry, address, own, nowNs + mesh.config().handshakeNs());
         attempts.add(attempt);
         sendInit(attempt, nowNs);
     }
@@ -205,7 +208,7 @@ final class UdpHandshake {
                 from);
             return;
         }
-        final LinkRefusal objection = mesh.identity().objection(peer.hello());
+        final LinkRefusal objection = mesh.judge().objection(remote(peer.hello(), from, null), nowNs);
         if (objection != null) {
             mesh.refusals().refuse(objection, from, peer.hello());
             sendRefusal(objection, peer, from);
@@ -222,6 +225,10 @@ final class UdpHandshake {
         } else if (asked.add(from)) {
             loopAsk(peer, from);
         }
+    }
+
+    private static LinkJudge.Remote remote(final LinkHello hello, final InetSocketAddress from, final AddressEntry dialled) {
+        return new LinkJudge.Remote(hello, from.getAddress().getHostAddress(), dialled);
     }
 
     private void loopAsk(final UdpIntroduction peer, final InetSocketAddress from) {
@@ -242,7 +249,7 @@ final class UdpHandshake {
     }
 
     private void accept(final UdpIntroduction peer, final InetSocketAddress from) {
-        final UdpIntroduction own = introduction();
+        final UdpIntroduction own = introduction(mesh.judge().claimTo(remote(peer.hello(), from, null), mesh.nowNs()));
         final UdpLink link = new UdpLink(mesh, from, peer, own.index(), false, UdpKeys.of(key, peer, own, false), mesh.nowNs());
         final ByteBuf body = Unpooled.buffer(512).writeIntLE(Datagrams.ACCEPT).writeIntLE(peer.index());
         own.encode(body);
@@ -284,14 +291,19 @@ final class UdpHandshake {
             return;
         }
         final UdpIntroduction peer = UdpIntroduction.decode(in, mesh.identity().speaks());
-        final LinkRefusal objection = mesh.identity().objection(peer.hello());
+        final LinkRefusal objection = mesh.judge().objection(remote(peer.hello(), from, attempt.entry), nowNs);
         if (objection != null) {
             mesh.refusals().refuse(objection, from, peer.hello());
-            fail(attempt, "refused");
+            fail(attempt, "refused: it " + objection.text());
             return;
         }
         attempts.remove(attempt);
         mesh.book().onAnswered(attempt.entry, peer.hello().member(), nowNs);
+        final UdpLink existing = links.of(peer.hello().member());
+        if (existing != null && existing.remote.hello().mesh() == peer.hello().mesh()
+            && (existing.initiator || nowNs - existing.madeNs >= mesh.config().handshakeNs())) {
+            return; // another address of a linked member: a second link would replace the first, and cost a view change
+        }
         final UdpLink link = new UdpLink(mesh, from, peer, attempt.own.index(), true, UdpKeys.of(key, attempt.own, peer, true), nowNs);
         links.add(link);
         links.establish(link, nowNs);
@@ -299,6 +311,10 @@ final class UdpHandshake {
 
     private void sendRefusal(final LinkRefusal refusal, final UdpIntroduction peer, final InetSocketAddress to) {
         final ByteBuf body = Unpooled.buffer(64).writeIntLE(Datagrams.REFUSED).writeIntLE(peer.index()).writeShortLE(refusal.code());
+        if (LinkJudge.explains(refusal, peer.hello())) {
+            LinkHello.writeText(body, mesh.judge().nameOfTwin(peer.hello().member()));
+            mesh.hello(mesh.judge().claimTo(remote(peer.hello(), to, null), mesh.nowNs())).encode(body);
+        }
         send(body, peer.salt(), to);
     }
 
@@ -312,13 +328,18 @@ final class UdpHandshake {
         in.skipBytes(Integer.BYTES);
         LinkHello.need(in, 2);
         final LinkRefusal refusal = LinkRefusal.of(in.readUnsignedShortLE());
+        if (in.isReadable()) {
+            final String twin = LinkHello.readText(in);
+            final LinkHello hello = LinkHello.decode(in, mesh.identity().speaks());
+            mesh.judge().onRefused(refusal, twin, remote(hello, from, attempt.entry), mesh.nowNs());
+        }
         if (refusal == LinkRefusal.SELF) {
             attempt.entry.foundSelf();
         } else if (refusal == LinkRefusal.EVICTED) {
             mesh.onEvicted();
         }
         mesh.refusals().onRefused(refusal, from);
-        fail(attempt, "refused");
+        fail(attempt, "refused: in its eyes this node " + refusal.text());
     }
 
     // ---- codes

@@ -60,6 +60,11 @@ final class UdpLinks {
         return byHandle[handle];
     }
 
+    /** The link to {@code member} that is up, or null. */
+    UdpLink of(final MemberId member) {
+        return byMember.get(member);
+    }
+
     boolean contains(final MemberId member) {
         return byMember.containsKey(member);
     }

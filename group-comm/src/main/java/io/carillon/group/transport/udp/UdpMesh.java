@@ -10,8 +10,10 @@ import io.carillon.group.ring.TrafficClass;
 import io.carillon.group.transport.AddressBook;
 import io.carillon.group.transport.Admission;
 import io.carillon.group.transport.EngineLoop;
+import io.carillon.group.transport.GroupClaim;
 import io.carillon.group.transport.LinkFrames;
 import io.carillon.group.transport.LinkHello;
+import io.carillon.group.transport.LinkJudge;
 import io.carillon.group.transport.LinkStatus;
 import io.carillon.group.transport.MeshIdentity;
 import io.carillon.group.transport.MeshListener;
@@ -40,6 +42,7 @@ public final class UdpMesh implements NetworkMesh {
     private final MeshListener listener;
     private final AddressBook book;
     private final UdpLinks links;
+    private final LinkJudge judge;
     private final UdpHandshake handshake;
     private final UdpSocket socket;
     private final UdpReceiver receiver;
@@ -60,6 +63,7 @@ public final class UdpMesh implements NetworkMesh {
         book = new AddressBook(config);
         refusals = new UdpRefusals(LoggerFactory.getLogger(UdpMesh.class), loop::nowNs);
         links = new UdpLinks(this, listener, config.peersMax());
+        judge = new LinkJudge(identity, book, this::linked);
         handshake = new UdpHandshake(this, links, config.udp().key());
         receiver = new UdpReceiver(this, listener, links, handshake);
         socket = new UdpSocket(loop, receiver);
@@ -327,9 +331,18 @@ public final class UdpMesh implements NetworkMesh {
         return socket.receiveBuffer() / 4 / Math.max(1, links.upCount());
     }
 
-    LinkHello hello() {
+    LinkJudge judge() {
+        return judge;
+    }
+
+    private LinkJudge.Linked linked(final MemberId member) {
+        final UdpLink link = links.of(member);
+        return link == null ? null : new LinkJudge.Linked(link.remote.hello(), link.address.getAddress().getHostAddress(), link.answeredNs);
+    }
+
+    LinkHello hello(final GroupClaim claim) {
         return new LinkHello(identity.speaks(), TrafficClass.CONTROL, identity.network(), identity.self(),
-            identity.life(), 0, identity.cluster(), identity.node(), advertised(), List.of());
+            identity.life(), 0, identity.cluster(), identity.node(), advertised(), List.of(), claim);
     }
 
     int freeIndex(final Random random) {
@@ -348,7 +361,7 @@ public final class UdpMesh implements NetworkMesh {
         final InetSocketAddress group = listening.multicastGroup();
         if (group != null) {
             multicast = new MulticastSender(this, group, handshake.multicastIndex(),
-                UdpKeys.multicast(config.udp().key(), handshake.introduction()), config.peersMax());
+                UdpKeys.multicast(config.udp().key(), handshake.introduction(null)), config.peersMax());
         }
         clock.start();
     }

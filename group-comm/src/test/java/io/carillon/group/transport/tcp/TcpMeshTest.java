@@ -186,7 +186,7 @@ class TcpMeshTest {
         try (MeshNode a = new MeshNode(1, "c", listening(port));
             MeshNode b = new MeshNode(2, "c", MeshNode.loopback())) {
             a.start(List.of(new PeerAddress("127.0.0.1", port), new PeerAddress("localhost", port)));
-            a.until(() -> a.mesh.refusedCount() == 4);
+            a.until(() -> a.mesh.refusedCount() == 2); // both ends of one connection: the name has the same address
             b.start(a);
             a.await("up 2");
             assertTrue(a.on(a.mesh::describe).stream().noneMatch(line -> line.startsWith("no link")));

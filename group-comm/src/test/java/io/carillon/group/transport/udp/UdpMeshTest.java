@@ -294,7 +294,7 @@ class UdpMeshTest {
             stranger.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), a.port()));
             final byte[] init = a.on(() -> {
                 final var body = Unpooled.buffer().writeIntLE(Datagrams.INIT).writeIntLE(0x554c5243).writeZero(Cookies.LENGTH);
-                new UdpIntroduction(5, UdpHandshake.random(), 6, UdpHandshake.random(), a.mesh.hello()).encode(body);
+                new UdpIntroduction(5, UdpHandshake.random(), 6, UdpHandshake.random(), a.mesh.hello(null)).encode(body);
                 final byte[] bytes = new byte[body.readableBytes() + 16];
                 body.readBytes(bytes, 0, bytes.length - 16);
                 final var mac = Cookies.mac("carillon udp 1 handshake".getBytes(java.nio.charset.StandardCharsets.UTF_8));
