@@ -295,6 +295,7 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
     public void leave() {
         // A statement that waits for a lock ends with its connection, unless the server finds something left to read there.
         if (!isClosed && link != null && open.stream().allMatch(command -> command.internal != null)) {
+            link.leaveTerm();
             link.write(bare(CommandType.QUIT));
             link.flush();
         }

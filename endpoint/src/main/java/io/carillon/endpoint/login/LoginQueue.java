@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
  * <p><b>Threading:</b> any thread.
  */
 public final class LoginQueue {
-    /** Divided by the logins that wait: the pauses of 10 add up to a second, those of 2,000 to six. */
-    private static final long SPREAD_MS = 1000;
-    private static final long PAUSE_MAX_MS = 100;
+    /** Divided by the logins that wait: the pauses of 10 add up to a third of the second that a drained writer works on. */
+    private static final long SPREAD_MS = 200;
+    private static final long PAUSE_MAX_MS = 30;
 
     private record Login(EventLoop loop, Runnable begin) {
     }

@@ -197,6 +197,10 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         return lifecycle.isTurn(turn);
     }
 
+    SessionPhase phase() {
+        return lifecycle.phase();
+    }
+
     boolean isHeld() {
         return lifecycle.phase().holdsCommands();
     }
@@ -207,6 +211,12 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
             lifecycle.enter(server == null ? SessionPhase.DETACHED : SessionPhase.SERVING);
         }
         intake.proceed();
+    }
+
+    /** The session goes on as if the client sent {@code packet} only now: its server has refused it, and has done nothing. */
+    void sendAgain(final byte[] packet) {
+        intake.putBack(channel.alloc().buffer(packet.length).writeBytes(packet));
+        resume();
     }
 
     /** Sends a command of the client's once more; its answer is the client's. */
@@ -401,8 +411,9 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
 
     @Override
     public @Nullable ByteBuf error(final Command command, final ByteBuf in, final int packet, final int payloadLength) {
-        if (command.bodyLength > 0 || command.given > 0 || command.isBegun || !Conflicts.isRepeatable(command.errorCode)
-            || command.attempts > TransactionReplay.ATTEMPTS_MAX) {
+        if (command.bodyLength > 0 || command.given > 0 || command.isBegun || command.attempts > TransactionReplay.ATTEMPTS_MAX
+            || !Conflicts.isRepeatable(command.errorCode)
+                && !ReadOnlyRefusal.canBeHidden(this, command, in.slice(packet, Packets.HEADER_LENGTH + payloadLength))) {
             return null;
         }
         final byte[] error = new byte[Packets.HEADER_LENGTH + payloadLength];
@@ -445,6 +456,8 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
             settle(command);
         } else if (Conflicts.isConflict(command.errorCode)) {
             new Repetition(this, command).begin();
+        } else if (command.errorCode == ReadOnlyRefusal.ERROR) {
+            new ReadOnlyRefusal(this, command).begin();
         } else {
             ServerRefusal.examine(this, command);
         }
@@ -495,6 +508,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
             }
         }
         activity.answered(isInTransaction(), pinned());
+        route.admission().answered();
         if (sessions.isDraining()) {
             loop().execute(this::leaveWhenIdle);
         }

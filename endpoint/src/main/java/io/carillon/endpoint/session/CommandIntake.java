@@ -62,6 +62,11 @@ final class CommandIntake implements CommandReader.Commands {
         return waiting.isFull();
     }
 
+    /** The whole {@code command} is the next one to be sent. */
+    void putBack(final ByteBuf command) {
+        waiting.putBack(command, true);
+    }
+
     void answerNextWith(final ErrorPacket error) {
         owed = error;
     }

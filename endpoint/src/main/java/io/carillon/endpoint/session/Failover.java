@@ -146,6 +146,10 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
     @Override
     public void ready(final ServerConnection server) {
         session.changed(server);
+        session.route().admission().whenAdmitted(turn, this::replay);
+    }
+
+    private void replay() {
         if (session.journal().isEmpty()) {
             goOn();
         } else {

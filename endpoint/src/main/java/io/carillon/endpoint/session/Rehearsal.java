@@ -117,11 +117,16 @@ public final class Rehearsal {
             end("");
             return;
         }
-        if (sentSinceMove > STATEMENTS && moves < MOVES && session.isInTransaction()) {
+        if (sentSinceMove > STATEMENTS && moves < MOVES && session.isInTransaction() == isFailure()) {
             move(session, server);
         }
         final byte[] command = Packets.command(CommandType.QUERY, TRANSACTION.get(sent++ % TRANSACTION.size()));
         channel.pipeline().fireChannelRead(channel.alloc().buffer(command.length).writeBytes(command)).fireChannelReadComplete();
+    }
+
+    /** Of the next move. Each kind is rehearsed in each direction: a failure within a transaction, a drain between two. */
+    private boolean isFailure() {
+        return moves / 2 % 2 == 1;
     }
 
     private void move(final ClientSession session, final ServerConnection from) {
@@ -129,7 +134,9 @@ public final class Rehearsal {
         cluster.changeWriter();
         // Another server would lag, which this one never does behind itself.
         final CompletableFuture<Boolean> _ = cluster.released(cluster.certified() + 1, LAG_MS);
-        if (moves++ / 2 % 2 == 1) { // each kind in each direction
+        final boolean isFailure = isFailure();
+        moves++;
+        if (isFailure) {
             from.leave(); // in order, or the server would log an aborted connection
             session.lost(from, "the rehearsal ends it");
         }

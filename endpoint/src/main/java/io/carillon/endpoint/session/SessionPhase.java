@@ -13,6 +13,8 @@ enum SessionPhase {
     PREPARING("prepares a statement again"),
     /** A read-only transaction waits until the server for reads has applied what the session must see. */
     AWAITING_READER("waits until its server for reads has caught up"),
+    /** The former writer finishes its transactions, or the next one applies them ({@link WriterAdmission}). */
+    AWAITING_WRITER("waits for the next writer"),
     /** The session moves from a server that still answers to another one ({@link Relocation}). */
     MOVING("changes its server"),
     /** A transaction that lost a conflict is replayed at the same server ({@link Repetition}). */
@@ -39,6 +41,11 @@ enum SessionPhase {
         return !activity.isEmpty();
     }
 
+    /** Tells whether the endpoint itself sends a statement of the client's to the server in this phase, or may do so next. */
+    boolean continuesWork() {
+        return this == REPLAYING || this == CHECKING_SERVER || this == FAILING_OVER;
+    }
+
     /** Tells whether a session may go from this phase to {@code next}. */
     boolean leadsTo(final SessionPhase next) {
         if (this == ENDED || this == DETACHED) {
@@ -49,8 +56,9 @@ enum SessionPhase {
             case DETACHED -> this == FAILING_OVER;
             case MOVING -> this == SERVING || this == AWAITING_READER;
             // A driver may send a command behind a COM_STMT_PREPARE without waiting, and the error of that PREPARE arrives meanwhile.
-            case REPLAYING, CHECKING_SERVER -> this == SERVING || this == PREPARING || this == FINDING_VICTIM;
-            case PREPARING, AWAITING_READER, CHANGING_USER, FINDING_VICTIM -> this == SERVING;
+            case REPLAYING, CHECKING_SERVER -> this == SERVING || this == PREPARING || this == FINDING_VICTIM
+                || this == AWAITING_WRITER;
+            case PREPARING, AWAITING_READER, AWAITING_WRITER, CHANGING_USER, FINDING_VICTIM -> this == SERVING;
         };
     }
 }

@@ -3,6 +3,7 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.cluster.Routing;
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.login.Credentials;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides between two transactions which server a session uses: the writer, or for what is declared read-only the one beside this endpoint.
- * When the writer changes, the session works on at the former one until its login at the next one is done.
+ * {@link WriterAdmission} says when the writer may be used. A session logs in at the next writer while a drained one still works.
  *
  * <p><b>Threading:</b> the client's event loop.
  */
@@ -33,6 +34,7 @@ final class SessionRoute {
     private final ClientSessions sessions;
     private final boolean isOfReadPort;
     private final SpareConnection spare;
+    private final WriterAdmission admission;
     /** Belongs to the server for reads. */
     private boolean isReading;
     private boolean hasRead;
@@ -53,6 +55,11 @@ final class SessionRoute {
         this.isOfReadPort = isOfReadPort;
         isReading = isOfReadPort;
         spare = new SpareConnection(session);
+        admission = new WriterAdmission(session, sessions, this);
+    }
+
+    WriterAdmission admission() {
+        return admission;
     }
 
     SpareConnection spare() {
@@ -76,21 +83,40 @@ final class SessionRoute {
         return isReading ? sessions.reader(view) : sessions.writer(view);
     }
 
+    /** The same once the writer has changed, if a change has begun. */
+    @Nullable ClusterMember nextTarget(final ClusterView view) {
+        return forced == null && !isReading && sessions.settings().oneWriter() ? Routing.nextWriter(view) : target(view);
+    }
+
+    /** Tells whether a session that cannot move is still of use at {@code present}, which is not the writer. */
+    boolean canReadAt(final ServerConnection present) {
+        return isOfReadPort && present.member.isSelf();
+    }
+
     /** What has to happen first, while {@code command} waits; null: it goes to {@code present}. */
     @Nullable Runnable detour(final Command command, final ServerConnection present) {
-        if (hasChosen) {
-            return null;
-        }
+        final Runnable move = hasChosen ? null : move(command, present);
+        return move != null ? move : admission.detour(command, present);
+    }
+
+    private @Nullable Runnable move(final Command command, final ServerConnection present) {
         if (session.isInTransaction()) {
             return isReading && command.has(LOCKS) ? toWriterWithin(present) : null;
         }
         final boolean isNeutral = isNeutral(command);
         final boolean reads = isNeutral ? isReading : isDeclaredRead(command);
         final boolean staysAnyway = !isMisplaced && !sessions.settings().movesAlways() && (isNeutral || !reads && !isReading);
-        if (staysAnyway || needsPresent(command) || !session.canMove(present)) {
+        if (staysAnyway) {
             return null;
         }
         final ClusterView view = sessions.cluster().view();
+        if (needsPresent(command) || !session.canMove(present)) {
+            if (!isNeutral && !admission.onlyLooksBack(command)) {
+                // What is not declared read-only must not run beside the writer, whatever keeps the session here.
+                isReading = reads && (isReading || canReadAt(present) && !present.isAt(sessions.writer(view)));
+            }
+            return null;
+        }
         final ClusterMember reader = sessions.reader(view);
         if (!reads || reader == null || reader.equals(sessions.writer(view))) {
             return choose(false, command, present);
@@ -127,10 +153,10 @@ final class SessionRoute {
 
     /** Named locks exclude each other on one server only, so the open transaction is repeated at the writer. */
     private @Nullable Runnable toWriterWithin(final ServerConnection present) {
+        isReading = false;
         if (present.isAt(sessions.writer(sessions.cluster().view())) || !session.pinned().isEmpty()) {
             return null;
         }
-        isReading = false;
         return () -> present.end("a named lock needs the writer");
     }
 
@@ -172,6 +198,13 @@ final class SessionRoute {
         return null;
     }
 
+    /** The command that waits cannot run at {@code present}. The session ends if the writer does not take it. */
+    void moveToWriter(final ServerConnection present) {
+        needsWriter = true;
+        hasChosen = true;
+        new Relocation(session, present).begin();
+    }
+
     private boolean mayTry() {
         return System.nanoTime() - movesFromNs >= 0 && denied != session.credentials();
     }
@@ -189,26 +222,40 @@ final class SessionRoute {
 
     /** The view has changed, or time has passed. */
     void look() {
+        final ClusterView view = sessions.cluster().view();
+        endDumpIfDrained(view);
+        admission.look();
         if (session.isEnded()) {
             return;
         }
-        final ClusterView view = sessions.cluster().view();
-        if (!spare.isAt(sessions.writer(view)) && !(hasRead && spare.isAt(sessions.reader(view)))) {
+        final ClusterMember next = nextTarget(view);
+        if (!spare.isAt(next) && !spare.isAt(sessions.writer(view)) && !(hasRead && spare.isAt(sessions.reader(view)))) {
             spare.close();
         }
         final ServerConnection present = session.serverOrNull();
         final ClusterMember target = target(view);
         isMisplaced = present != null && target != null && !present.isAt(target);
-        if (!isMisplaced || present == null || target == null) {
+        if (present == null || next == null || present.isAt(next)) {
             return;
         }
         lookLater();
-        if (!spare.isAt(target)) {
+        if (!spare.isAt(next)) {
             if (!session.isPinnedWhileAlive() && !session.isHeld()) { // a move under way has taken the spare connection
-                prepare(target);
+                prepare(next);
             }
-        } else if (session.canMove(present) && session.idleNs() >= REST_NS) {
+        } else if (spare.isAt(target) && session.canMove(present) && session.idleNs() >= REST_NS) {
             new Relocation(session, present).begin();
+        }
+    }
+
+    /** A binlog dump never ends, and its positions belong to one server. The replica connects again, as after that server's restart. */
+    private void endDumpIfDrained(final ClusterView view) {
+        final ServerConnection present = session.serverOrNull();
+        final ClusterMember target = target(view);
+        if (present != null && target != null && !present.isAt(target)
+            && present.open().stream().anyMatch(command -> command.type == CommandType.BINLOG_DUMP)
+            && view.members().stream().anyMatch(member -> present.isAt(member) && member.isDraining())) {
+            session.breakOff("it reads the binary log of a server that is drained");
         }
     }
 
@@ -225,6 +272,9 @@ final class SessionRoute {
     /** The session goes on at {@code to}; {@code from} is null where that is gone. */
     void changed(final @Nullable ServerConnection from, final ServerConnection to) {
         needsWriter = false;
+        if (from != null) {
+            admission.leave(from);
+        }
         final ClusterView view = sessions.cluster().view();
         final boolean comesBack = from != null && hasRead && !from.isAt(to.member)
             && (from.isAt(sessions.writer(view)) || from.isAt(sessions.reader(view)));
@@ -246,7 +296,7 @@ final class SessionRoute {
         movesFromNs = System.nanoTime() + REST_NS;
         denied = ServerLogin.isDenied(why) ? session.credentials() : null;
         if (needsWriter) {
-            session.end("a named lock needs the writer, which does not take the session: " + why);
+            session.end("its statement needs the writer, which does not take the session: " + why);
         } else {
             sessions.log().stays(session, why);
             lookLater();

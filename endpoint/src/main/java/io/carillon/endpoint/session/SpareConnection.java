@@ -60,7 +60,7 @@ final class SpareConnection {
     }
 
     private boolean isWanted(final ClusterMember member) {
-        final ClusterMember target = session.route().target(session.sessions().cluster().view());
+        final ClusterMember target = session.route().nextTarget(session.sessions().cluster().view());
         final ServerConnection present = session.serverOrNull();
         return !session.isEnded() && target != null && target.session().equals(member.session()) && present != null
             && !present.isAt(member);

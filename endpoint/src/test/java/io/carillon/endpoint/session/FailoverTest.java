@@ -365,8 +365,8 @@ final class FailoverTest {
     void aServerThatHasNotHeardOfItsLostMajorityIsNotBelieved() throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             bed.cluster.tells(1);
-            bed.server(1).answers(WRITE, MockAnswer.error(1180));
-            bed.cluster.shows();
+            final MockAnswer majorityIsLost = to -> bed.cluster.shows();
+            bed.server(1).answers(WRITE, majorityIsLost.then(MockAnswer.error(1180)));
             client.send(WRITE);
             SessionBed.await("the log is asked", () -> !bed.cluster.asked.isEmpty());
             bed.cluster.shows(2, 3);

@@ -9,15 +9,20 @@ import io.carillon.endpoint.cluster.WriteSetFates.WriteSetFate;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.NodeState;
+import io.carillon.wsrep.WriterTerm;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster whose views and fates the test says. Its members are numbers from 1. */
 final class MockCluster implements ClusterSource {
@@ -30,24 +35,78 @@ final class MockCluster implements ClusterSource {
     volatile int self;
     /** The member that is drained, from the next view on; 0: none. */
     volatile int drained;
+    /** The members whose servers are read-only, from the next view on. */
+    volatile List<Integer> readOnly = List.of();
+    /** False: a member speaks a protocol without terms, from the next view on. */
+    volatile boolean hasTerms = true;
     /** Whether its server has what is asked for. */
     volatile CompletableFuture<Boolean> released = CompletableFuture.completedFuture(true);
     private final Map<UUID, CompletableFuture<WriteSetFates>> fates = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile ClusterView view = ClusterView.NONE;
+    private WriterTerm term = WriterTerm.VACANT;
+    private final Set<Object> seated = new HashSet<>();
+    /** The members of the view that follows the closing term; null: none does. */
+    private int @Nullable [] awaitingEnd;
 
     static UUID session(final int member) {
         return new UUID(1, member);
     }
 
-    /** The next view: {@code members}, of whom the first is the writer. None: it is not primary. */
+    /**
+     * The next view: {@code members}, of whom the first is the writer. None: it is not primary. The term of a former writer among them
+     * closes, and ends when its last connection has left it.
+     */
     synchronized void shows(final int... members) {
+        if (Arrays.stream(members).skip(1).anyMatch(member -> term.holder().equals("id" + member)) && !seated.isEmpty()) {
+            names(WriterTerm.Phase.CLOSING, members);
+            awaitingEnd = members;
+        } else {
+            begins(members);
+        }
+    }
+
+    /** The same without waiting for any connection, as when their time is over. */
+    synchronized void begins(final int... members) {
+        final String writer = members.length == 0 ? term.holder() : "id" + members[0];
+        if (!writer.equals(term.holder())) {
+            term = new WriterTerm(WriterTerm.Phase.OPEN, term.number() + 1, writer);
+            seated.clear();
+        }
+        show(term, members);
+    }
+
+    /** The first of {@code members} is to be the writer, and the term of the present one stays in {@code phase}. */
+    synchronized void names(final WriterTerm.Phase phase, final int... members) {
+        show(phase == WriterTerm.Phase.VACANT ? WriterTerm.VACANT : new WriterTerm(phase, term.number(), term.holder()), members);
+    }
+
+    synchronized void joins(final Object link, final long number) {
+        if (number == term.number()) {
+            seated.add(link);
+        }
+    }
+
+    synchronized void leaves(final Object link) {
+        if (seated.remove(link) && seated.isEmpty() && awaitingEnd != null) {
+            begins(awaitingEnd);
+        }
+    }
+
+    /** Connections that the next writer would wait for. */
+    synchronized int seated() {
+        return seated.size();
+    }
+
+    private void show(final WriterTerm shown, final int... members) {
+        awaitingEnd = null;
         final List<ClusterMember> all = new ArrayList<>();
         for (final int member : members) {
             all.add(new ClusterMember("id" + member, session(member), "node" + member, "", 0, 1, NodeState.SYNCED, "Synced", member == self,
-                "mock", member == drained));
+                "mock", member == drained, false, "", readOnly.contains(member)));
         }
-        view = new ClusterView(new UUID(3, 4), view.number() + 1, !all.isEmpty(), all, all.isEmpty() ? "" : all.getFirst().id());
+        view = new ClusterView(new UUID(3, 4), view.number() + 1, !all.isEmpty(), all, all.isEmpty() ? "" : all.getFirst().id(),
+            hasTerms ? shown : WriterTerm.UNSUPPORTED);
         listeners.forEach(Runnable::run);
     }
 

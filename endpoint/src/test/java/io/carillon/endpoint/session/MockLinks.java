@@ -23,7 +23,6 @@ import java.net.ConnectException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -38,18 +37,12 @@ final class MockLinks implements ServerLinks {
     /** What other endpoints say of their sessions; null: they do not answer. */
     volatile @Nullable List<String> others = List.of();
     private final Map<String, Path> sockets = new ConcurrentHashMap<>();
-    private final Set<Link> seated = ConcurrentHashMap.newKeySet();
     private final MockCluster cluster;
     private final ByteBufAllocator memory;
 
     MockLinks(final MockCluster cluster, final ByteBufAllocator memory) {
         this.cluster = cluster;
         this.memory = memory;
-    }
-
-    /** Open links that have joined a term, and have not left it. */
-    long seated() {
-        return seated.stream().filter(link -> link.channel.isActive()).count();
     }
 
     void add(final MockServer server) {
@@ -91,6 +84,7 @@ final class MockLinks implements ServerLinks {
 
         Link(final Channel channel) {
             this.channel = channel;
+            channel.closeFuture().addListener(closed -> cluster.leaves(this));
         }
 
         @Override
@@ -116,13 +110,13 @@ final class MockLinks implements ServerLinks {
         @Override
         public void joinTerm(final long number) {
             term = number;
-            seated.add(this);
+            cluster.joins(this, number);
         }
 
         @Override
         public void leaveTerm() {
             term = 0;
-            seated.remove(this);
+            cluster.leaves(this);
         }
 
         @Override

@@ -96,15 +96,14 @@ final class SessionInquiryTest {
     }
 
     @Test
-    void aTemporaryTableOfAProcedureKeepsTheSession() throws Exception {
+    void aTemporaryTableOfAProcedureEndsTheSessionWhenTheWriterChanges() throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             final CountDownLatch asked = new CountDownLatch(1);
             bed.server(1).answers(SessionInquiry.OBJECTS, MockAnswer.rows("1").then(to -> asked.countDown()));
             client.query("CALL p()");
             bed.cluster.shows(2, 1, 3);
             asked.await();
-            assertEquals("[1]", client.query("SELECT 1"));
-            assertEquals("node1", bed.place());
+            assertEquals("error 1927 08S01", client.query("SELECT 1"));
         }
     }
 

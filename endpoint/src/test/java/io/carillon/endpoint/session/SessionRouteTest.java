@@ -6,6 +6,7 @@ package io.carillon.endpoint.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.carillon.endpoint.protocol.ServerStatus;
+import io.carillon.wsrep.WriterTerm;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -102,10 +103,11 @@ final class SessionRouteTest {
         try (SessionBed bed = bed(); SessionClient client = bed.client()) {
             final CompletableFuture<Boolean> greets = new CompletableFuture<>();
             bed.server(3).answers(MockServer.GREETING, to -> greets.join());
-            bed.cluster.shows(3, 1, 2);
+            bed.cluster.names(WriterTerm.Phase.OPEN, 3, 1, 2);
             SessionBed.await("the login begins", () -> bed.links.channels.size() > 1);
             assertEquals("ok", client.query(WRITE));
             greets.complete(true);
+            bed.cluster.shows(3, 1, 2);
             SessionBed.await("the session moves", () -> "node3".equals(bed.place()));
             assertEquals(List.of("login app", WRITE), got(bed, 1));
         }

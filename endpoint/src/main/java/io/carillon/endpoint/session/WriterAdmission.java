@@ -1,0 +1,247 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.session;
+
+import io.carillon.endpoint.cluster.Routing;
+import io.carillon.endpoint.cluster.TermRule;
+import io.carillon.endpoint.cluster.TermRule.Verdict;
+import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.sql.SqlTraits;
+import io.carillon.wsrep.ClusterMember;
+import io.carillon.wsrep.ClusterView;
+import io.carillon.wsrep.WriterTerm;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies {@link TermRule} to one session: its statements reach only the server whose term is open, and its connection leaves a closing
+ * term as soon as it has nothing open.
+ *
+ * <p><b>Threading:</b> the client's event loop.
+ */
+final class WriterAdmission {
+    /** A session that cannot move keeps a closing term waiting while it pauses for less, since it may be about to finish. */
+    private static final long ACTIVE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** Between two looks at a session that waits, or keeps others waiting. A change of the view and an answer are seen at once. */
+    private static final long LOOK_MS = 50;
+    private static final long LOCKS = SqlTraits.NAMED_LOCK | SqlTraits.TABLE_LOCK;
+    private static final long MORE_THAN_ASKING = SqlTraits.CALLS | SqlTraits.MULTIPLE | SqlTraits.NAMED_LOCK | SqlTraits.NAMED_UNLOCK
+        | SqlTraits.SEQUENCE | SqlTraits.TEXT_PREPARE | SqlTraits.IMPLICIT_COMMIT;
+    private static final Pattern WITHOUT_TABLE = Pattern.compile("(?is)\\s*(select|show|get|set)\\b(?!.*(from|table|statement)).*");
+
+    private final ClientSession session;
+    private final ClientSessions sessions;
+    private final SessionRoute route;
+    private final boolean isNeeded;
+    /** While this is the latest view, {@link #admitted} takes any command. So an ordinary statement costs two comparisons. */
+    private @Nullable ClusterView admittedIn;
+    private @Nullable ServerConnection admitted;
+    private boolean mayHoldLock;
+    /** What goes on when the wait is over; null: the session does not wait. */
+    private @Nullable Runnable waiter;
+    private int waiterTurn;
+    /** Since when the session has waited without being admitted; valid while {@link #hasWaited}. */
+    private long waitsSinceNs;
+    private boolean hasWaited;
+    private boolean isLookDue;
+
+    WriterAdmission(final ClientSession session, final ClientSessions sessions, final SessionRoute route) {
+        this.session = session;
+        this.sessions = sessions;
+        this.route = route;
+        isNeeded = sessions.settings().oneWriter() && !sessions.settings().movesAlways();
+    }
+
+    /** What has to happen first, while {@code command} waits; null: it goes to {@code present}. */
+    @Nullable Runnable detour(final Command command, final ServerConnection present) {
+        if (command.type == CommandType.BINLOG_DUMP) {
+            leave(present); // it never ends, and writes nothing
+            return null;
+        }
+        final ClusterView view = sessions.cluster().view();
+        final Runnable detour = view == admittedIn && present == admitted || !isNeeded || route.isReading() || !needsWriter(command) ? null
+            : admit(view, present);
+        mayHoldLock |= detour == null && command.has(LOCKS);
+        return detour;
+    }
+
+    private boolean needsWriter(final Command command) {
+        return switch (command.type) {
+            case CommandType.PING, CommandType.STATISTICS, CommandType.SET_OPTION, CommandType.STMT_RESET, CommandType.REGISTER_SLAVE,
+                CommandType.RESET_CONNECTION, CommandType.CHANGE_USER -> false;
+            default -> session.isInTransaction() || !onlyLooksBack(command);
+        };
+    }
+
+    /** The server that ran the last statement may tell its warnings or counts, whoever is the writer by now. */
+    boolean onlyLooksBack(final Command command) {
+        final byte[] text = command.has(SqlTraits.LOOKS_BACK) && !command.has(MORE_THAN_ASKING) ? session.text(command) : null;
+        return text != null && WITHOUT_TABLE.matcher(new String(text, Packets.HEADER_LENGTH + 1, text.length - Packets.HEADER_LENGTH - 1,
+            StandardCharsets.ISO_8859_1)).matches();
+    }
+
+    private @Nullable Runnable admit(final ClusterView view, final ServerConnection present) {
+        final boolean isBusy = isBusy(present);
+        final Verdict verdict = verdict(view, present, isBusy);
+        if (verdict == Verdict.RUN || verdict == Verdict.JOIN) {
+            enter(view, present, verdict);
+            return null;
+        }
+        if (verdict == Verdict.ABORT) {
+            return () -> abort(present);
+        }
+        if (!isBusy) {
+            leave(present);
+        }
+        final ClusterMember writer = Routing.writer(view);
+        if (writer != null && !present.isAt(writer) && session.canMove(present)) {
+            return () -> route.moveToWriter(present); // also before its term has begun, which shortens the pause
+        }
+        return verdict == Verdict.MOVE && writer != null && session.isPinnedWhileAlive() ? this::endPinned
+            : () -> await(session.hold(SessionPhase.AWAITING_WRITER), session::resume);
+    }
+
+    private static Verdict verdict(final ClusterView view, final ServerConnection present, final boolean isBusy) {
+        return TermRule.verdict(view, present.member.session(), present.link().term(), isBusy);
+    }
+
+    private void enter(final ClusterView view, final ServerConnection present, final Verdict verdict) {
+        final WriterTerm.Phase phase = view.term().phase();
+        if (verdict == Verdict.JOIN) {
+            present.link().joinTerm(view.term().number());
+        } else if (phase == WriterTerm.Phase.UNSUPPORTED && present != admitted) {
+            present.await(sessions.cluster().certified()); // the nearest that is known here to the former writer's last commit
+        }
+        admitted = present;
+        admittedIn = phase == WriterTerm.Phase.OPEN || phase == WriterTerm.Phase.UNSUPPORTED ? view : null;
+        hasWaited = false;
+    }
+
+    /** The session uses {@code connection} no more, or has nothing open there. */
+    void leave(final ServerConnection connection) {
+        admittedIn = null;
+        if (!connection.isClosed()) {
+            connection.link().leaveTerm();
+        }
+    }
+
+    /** Tells whether the session has something at {@code present} that the next writer must wait for. */
+    private boolean isBusy(final ServerConnection present) {
+        mayHoldLock &= session.state().pinnedWhileAlive() != null || runsCommand(present);
+        if (session.isInTransaction() || mayHoldLock || session.statements().pinned() != null) {
+            return true;
+        }
+        return present.link().term() != 0 && (runsCommand(present) || session.phase().continuesWork()
+            || session.isPinnedWhileAlive() && session.idleNs() < ACTIVE_NS);
+    }
+
+    private static boolean runsCommand(final ServerConnection present) {
+        return present.open().stream().anyMatch(command -> command.internal == null);
+    }
+
+    /** A session that has lost its server is held in {@code turn}, and logged in at another one: {@code then} runs once that may write. */
+    void whenAdmitted(final int turn, final Runnable then) {
+        if (!isNeeded || route.isReading()) {
+            then.run();
+            return;
+        }
+        final ServerConnection present = session.server();
+        final ClusterView view = sessions.cluster().view();
+        final ClusterMember writer = Routing.writer(view);
+        final Verdict verdict = verdict(view, present, false);
+        if (verdict == Verdict.RUN || verdict == Verdict.JOIN) {
+            enter(view, present, verdict);
+            then.run();
+        } else if (writer != null && !present.isAt(writer)) {
+            present.end("another server has become the writer");
+        } else {
+            await(turn, () -> whenAdmitted(turn, then));
+        }
+    }
+
+    private void await(final int turn, final Runnable then) {
+        final long holdMs = sessions.settings().holdMs();
+        waitsSinceNs = hasWaited ? waitsSinceNs : System.nanoTime();
+        hasWaited = true;
+        if (System.nanoTime() - waitsSinceNs > TimeUnit.MILLISECONDS.toNanos(holdMs)) {
+            session.end("no server has begun as the writer within " + holdMs + " ms (option hold)");
+            return;
+        }
+        waiter = then;
+        waiterTurn = turn;
+        lookLater();
+    }
+
+    /** A command was answered. */
+    void answered() {
+        hasWaited = false;
+        if (admittedIn != sessions.cluster().view() && isNeeded && !route.isReading()) {
+            session.loop().execute(this::look); // not within the server's answer
+        }
+    }
+
+    /** The view has changed, a command was answered, or time has passed. */
+    void look() {
+        final ServerConnection present = session.serverOrNull();
+        if (session.isEnded() || present == null || present.isClosed() || !isNeeded) {
+            return;
+        }
+        final Runnable waiting = waiter;
+        waiter = null;
+        if (waiting != null && session.isTurn(waiterTurn)) {
+            waiting.run();
+        } else if (present.link().term() != 0 || !route.isReading() && !session.isHeld() && !runsCommand(present)) {
+            review(sessions.cluster().view(), present);
+        }
+    }
+
+    private void review(final ClusterView view, final ServerConnection present) {
+        final boolean isBusy = isBusy(present);
+        final Verdict verdict = verdict(view, present, isBusy);
+        if (verdict == Verdict.ABORT) {
+            abort(present);
+        } else if (verdict == Verdict.JOIN && isBusy) {
+            enter(view, present, verdict); // the transaction or lock is from before the group had terms
+        } else if (!isBusy && (verdict == Verdict.WAIT || verdict == Verdict.MOVE)) {
+            leave(present);
+            // Ended now, a pool finds the connection closed before it gives it to the application.
+            if (verdict == Verdict.MOVE && session.isPinnedWhileAlive() && !route.canReadAt(present) && !session.isHeld()) {
+                endPinned();
+            }
+        } else if (present.link().term() != 0 && view.term().phase() == WriterTerm.Phase.CLOSING) {
+            lookLater();
+        }
+    }
+
+    /** The server rolls the transaction back, and {@link Failover} replays it at the writer. */
+    private void abort(final ServerConnection present) {
+        if (session.isPinnedWhileAlive() && !runsCommand(present)) {
+            endPinned();
+        } else {
+            present.end("another server has become the writer");
+        }
+    }
+
+    private void endPinned() {
+        final String pinned = session.pinned();
+        session.end("another server has become the writer, and cannot be given what the session has: "
+            + (pinned.isEmpty() ? session.state().pinnedWhileAlive() : pinned));
+    }
+
+    private void lookLater() {
+        if (!isLookDue) {
+            isLookDue = true;
+            final ScheduledFuture<?> _ = session.loop().schedule(() -> {
+                isLookDue = false;
+                look();
+            }, LOOK_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+}
