@@ -4,6 +4,7 @@
 package io.carillon.replicator;
 
 import io.carillon.certification.Certifier;
+import io.carillon.certification.conflict.CommittedWriteSets;
 import io.carillon.certification.conflict.ConflictAttribution;
 import io.carillon.certification.conflict.ConflictJournal;
 import io.carillon.certification.log.VerdictFile;
@@ -12,8 +13,9 @@ import io.carillon.group.GroupListener;
 import io.carillon.group.MemberId;
 import io.carillon.group.ViewReader;
 import io.carillon.group.ring.RingResult;
-import io.carillon.replicator.members.MemberState;
+import io.carillon.replicator.delivery.Delivery;
 import io.carillon.replicator.members.MemberInfo;
+import io.carillon.replicator.members.MemberState;
 import io.carillon.replicator.members.ServerFacts;
 import io.carillon.replicator.message.Control;
 import io.carillon.replicator.submission.RepeatableCalls;
@@ -464,6 +466,16 @@ public final class Replicator implements ReplicationEngine {
      */
     public void outcomes(final Control.Fence fence, final long after, final long limitNs, final OutcomeAnswer answer) {
         outcomes.ask(fence, after, limitNs, answer);
+    }
+
+    /**
+     * The latest of the committed write sets above {@code after} and up to {@code until}. Null: this node has not certified as far in
+     * that {@code history}, or not yet.
+     */
+    public CommittedWriteSets.@Nullable Page committed(final UUID history, final long after, final long until) {
+        final Delivery delivery = feed.delivery();
+        return node.isActive() && history.equals(view.latest().history()) && delivery.isStarted() && delivery.seqno() >= until
+            ? new CommittedWriteSets().read(node.log(), delivery.verdicts(), after, until) : null;
     }
 
     /**

@@ -14,6 +14,7 @@ import io.carillon.group.LogEntry;
 import io.carillon.group.RingLog;
 import io.carillon.wsrep.WriteSetLayout;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A write set that the log holds, read again long after its verdict, whole or in fragments. Reused; engine's thread only; valid until
@@ -86,6 +87,21 @@ final class LoggedWriteSet {
     /** Its keys; none where the log does not hold them any more. */
     KeySource keys() {
         return !hasSections ? KeySource.EMPTY : writeSet.fragmentCount() == 0 ? writeSet.keys() : sections;
+    }
+
+    /** A copy of its section of names; null where the log does not hold that any more. */
+    byte @Nullable [] names() {
+        if (!hasSections) {
+            return null;
+        }
+        final byte[] names = new byte[writeSet.namesLength()];
+        final long from = writeSet.namesPosition();
+        if (writeSet.fragmentCount() == 0) {
+            writeSet.buffer().getBytes((int) (WriteSetLayout.HEADER_LENGTH + from), names);
+        } else {
+            sections.read(from, names.length, (at, buffer, offset, length) -> buffer.getBytes(offset, names, (int) (at - from), length));
+        }
+        return names;
     }
 
     /** As {@link WriteSetFlyweight#tableName}. */

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.SharedPositions;
+import io.carillon.wsrep.TableChanges;
 import io.carillon.wsrep.TermGate;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -23,6 +24,7 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +50,7 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
     private static final long OUTAGE_MS = 2_000;
     /** A group that has a majority orders again by then. */
     private static final long FATES_WITHIN_MS = 20_000;
+    private static final long CHANGES_WITHIN_MS = 5_000;
     /** The sidecar's word comes first, so that there is a reason. */
     private static final long MARGIN_MS = 1_000;
 
@@ -83,6 +86,7 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
     private final KnownEndpoints known;
     private final FeedLoan loan;
     private final FateQuestions fates = new FateQuestions(this::askFates);
+    private final ChangeQuestions changes = new ChangeQuestions(this::askChanges);
     /** This node's; null while it is not connected. */
     private @Nullable SidecarFeed own;
     /** Whose word counts now: the own one, a lent one, or nobody's. */
@@ -168,6 +172,25 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
             loop.schedule(() -> told.completeExceptionally(new FateUnknownException("the sidecar has not answered for "
                 + (FATES_WITHIN_MS + MARGIN_MS) / 1000 + " seconds")), FATES_WITHIN_MS + MARGIN_MS, TimeUnit.MILLISECONDS);
         }, () -> told.completeExceptionally(new FateUnknownException("this endpoint ends")));
+        return told;
+    }
+
+    @Override
+    public CompletableFuture<TableChanges> changes(final UUID history, final long after, final long until) {
+        if (after < 0 || until < 0) {
+            return CompletableFuture.completedFuture(TableChanges.UNKNOWN);
+        }
+        if (until <= after) {
+            return CompletableFuture.completedFuture(new TableChanges(after, until, Map.of()));
+        }
+        final CompletableFuture<TableChanges> told = new CompletableFuture<>();
+        execute(() -> {
+            changes.add(new ChangeQuestions.Question(history, after, until), told);
+            // Another question may be open before this one.
+            final Future<?> limit = loop.schedule(() -> told.complete(TableChanges.UNKNOWN), 2 * CHANGES_WITHIN_MS + MARGIN_MS,
+                TimeUnit.MILLISECONDS);
+            told.thenRun(() -> limit.cancel(false));
+        }, () -> told.complete(TableChanges.UNKNOWN));
         return told;
     }
 
@@ -284,6 +307,7 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
             outage = loop.schedule(this::sayOutage, OUTAGE_MS, TimeUnit.MILLISECONDS);
         } else {
             fates.askAgain();
+            changes.askAgain();
         }
     }
 
@@ -377,6 +401,19 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
 
     private void askReleasedLater(final long seqno, final long deadlineNs, final CompletableFuture<Boolean> released) {
         loop.schedule(() -> askReleasedUntil(seqno, deadlineNs, released), CONNECT_AGAIN_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void askChanges(final ChangeQuestions.Question question) {
+        final SidecarFeed asked = teller;
+        if (asked == null) {
+            return; // the next sidecar is asked
+        }
+        asked.ask(MAPPER.createObjectNode().put("changes", question.history().toString()).put("beyond", question.after())
+            .put("until", question.until()).put("withinMs", CHANGES_WITHIN_MS), answer -> {
+                if (answer.has("tables") || asked == teller) {
+                    changes.answered(question, FeedReader.changes(answer));
+                }
+            });
     }
 
     private void askFates(final FateQuestions.Question question) {

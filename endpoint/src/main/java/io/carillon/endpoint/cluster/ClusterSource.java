@@ -4,6 +4,7 @@
 package io.carillon.endpoint.cluster;
 
 import io.carillon.wsrep.ClusterView;
+import io.carillon.wsrep.TableChanges;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -42,4 +43,12 @@ public interface ClusterSource {
      * write sets beyond {@code after}. Nothing more of it commits then, so it must be closed. Fails when that cannot be told.
      */
     CompletableFuture<WriteSetFates> fates(UUID session, long connection, long after);
+
+    /**
+     * What the write sets above {@code after} and up to {@code until} of that {@code history} have changed. It never fails: where no
+     * sidecar can tell, the answer does not {@linkplain TableChanges#covers cover} these seqnos.
+     */
+    default CompletableFuture<TableChanges> changes(final UUID history, final long after, final long until) {
+        return CompletableFuture.completedFuture(TableChanges.UNKNOWN);
+    }
 }

@@ -8,9 +8,12 @@ import io.carillon.endpoint.cluster.WriteSetFates.WriteSetFate;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.NodeState;
+import io.carillon.wsrep.TableChanges;
 import io.carillon.wsrep.WriterTerm;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 
 /** What the feed's lines mean (docs/internals/formats.md, "Feed of the endpoint"). Fields of later versions are ignored. */
@@ -58,6 +61,37 @@ final class FeedReader {
             }
         }
         return NodeState.UNDEFINED;
+    }
+
+    /** An error tells nothing, and a sidecar of an earlier version answers with one. */
+    static TableChanges changes(final JsonNode answer) {
+        if (!answer.path("tables").isObject()) {
+            return TableChanges.UNKNOWN;
+        }
+        final Map<String, TableChanges.Table> tables = new HashMap<>();
+        for (final Map.Entry<String, JsonNode> told : answer.path("tables").properties()) {
+            final TableChanges.Table table = new TableChanges.Table();
+            table.changed = seqnos(told.getValue().path("changed"), 0);
+            table.unlisted = seqnos(told.getValue().path("unlisted"), 0);
+            told.getValue().path("columns").forEach(column -> table.columns.add(column(column)));
+            tables.put(told.getKey(), table);
+        }
+        return new TableChanges(answer.path("beyond").asLong(Long.MAX_VALUE), answer.path("until").asLong(-1), tables);
+    }
+
+    private static TableChanges.Column column(final JsonNode told) {
+        final TableChanges.Column column = new TableChanges.Column(told.path("width").asInt());
+        column.unlisted = seqnos(told.path("unlisted"), 0);
+        final JsonNode values = told.path("values");
+        for (int at = 0; at < values.size(); at += 3) {
+            column.values.put(values.path(at).asLong(), seqnos(values, at + 1));
+        }
+        return column;
+    }
+
+    private static TableChanges.Seqnos seqnos(final JsonNode numbers, final int at) {
+        return numbers.has(at + 1) ? new TableChanges.Seqnos(numbers.path(at).asLong(), numbers.path(at + 1).asLong())
+            : TableChanges.Seqnos.NONE;
     }
 
     static WriteSetFates fates(final JsonNode answer) {

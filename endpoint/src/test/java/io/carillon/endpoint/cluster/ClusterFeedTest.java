@@ -14,6 +14,7 @@ import io.carillon.sidecar.process.Sidecar;
 import io.carillon.sidecar.process.SidecarArguments;
 import io.carillon.sidecar.process.SidecarConfig;
 import io.carillon.wsrep.ClusterView;
+import io.carillon.wsrep.TableChanges;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -126,6 +127,19 @@ final class ClusterFeedTest {
             final var released = feed.released(seqno, 60_000);
             a.server.committed(seqno);
             assertTrue(released.get());
+        }
+    }
+
+    @Test
+    void tellsChangesOnceItHasCertifiedAsFar() throws Exception {
+        try (Node a = new Node("a", 1, null); ClusterFeed feed = new ClusterFeed(a.state)) {
+            a.server.found();
+            await(feed, () -> feed.view().isPrimary());
+            final long seqno = a.server.certify(2);
+            final var changes = feed.changes(feed.view().history(), seqno - 1, seqno + 1);
+            assertEquals(seqno + 1, a.server.certify(3));
+            assertTrue(changes.get().covers(seqno - 1, seqno + 1));
+            assertEquals(TableChanges.UNKNOWN, feed.changes(new UUID(7, 7), seqno - 1, seqno).get(), "another history");
         }
     }
 

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
+import io.carillon.wsrep.TableChanges;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -24,6 +25,7 @@ import io.netty.util.concurrent.Promise;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -123,6 +125,25 @@ final class FeedLoanTest {
     private static boolean isOwn(final ClusterView view) {
         final ClusterMember self = view.self();
         return view.isPrimary() && self != null && self.id().equals("1");
+    }
+
+    @Test
+    void aQuestionForChangesGoesToTheLenderWhenTheOwnSidecarEnds() throws Exception {
+        final CompletableFuture<TableChanges> changes = feed.changes(feed.view().history(), 10, 20);
+        own.asked.take();
+        own.close();
+        second.answer("{\"answer\":" + second.asked.take().path("ask") + ",\"beyond\":10,\"until\":20,\"tables\":{\"d.t\":{"
+            + "\"changed\":[11,15],\"unlisted\":[],\"columns\":[{\"width\":4,\"unlisted\":[],\"values\":[7,11,12,8,15,15]}]}}}");
+        final TableChanges.Column column = changes.get().tables().get("d.t").columns.getFirst();
+        assertEquals(List.of(true, false, true, false), List.of(column.mayHave(7, 10, 20), column.mayHave(7, 12, 20),
+            column.mayHave(8, 12, 20), column.mayHave(9, 10, 20)));
+    }
+
+    @Test
+    void aSidecarThatDoesNotKnowTheQuestionForChangesTellsNothing() throws Exception {
+        final CompletableFuture<TableChanges> changes = feed.changes(feed.view().history(), 10, 20);
+        own.answer("{\"answer\":" + own.asked.take().path("ask") + ",\"error\":\"it does not know the question\"}");
+        assertEquals(TableChanges.UNKNOWN, changes.get());
     }
 
     /** The own member is there until the others notice; the lender is not taken for it. */

@@ -77,7 +77,7 @@ final class ScriptedSidecar implements AutoCloseable {
                 final JsonNode said = MAPPER.readTree(line);
                 if (said.has("alive") && !hangs) {
                     say(endpoint, "{\"answer\":" + said.path("ask") + ",\"alive\":true}");
-                } else if (said.has("fates")) {
+                } else if (said.has("fates") || said.has("changes")) {
                     asked.add(said);
                 }
             }

@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
 final class FeedClient extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Logger LOG = LoggerFactory.getLogger(FeedClient.class);
     private static final int QUESTIONS_MAX = 4096;
+    /** Each search may hold some megabytes, and an endpoint asks for one at a time. */
+    private static final int SEARCHES_MAX = 4;
     private static final long MS = 1_000_000L;
     private static final long WITHIN_MS_MAX = 600_000;
     private static final long LOOK_MS = 500;
@@ -44,6 +46,7 @@ final class FeedClient extends SimpleChannelInboundHandler<ByteBuf> {
     private String address = "";
     private int served;
     private int questions;
+    private int searches;
     private @Nullable Future<?> looks;
     private int silentLooks;
 
@@ -160,6 +163,8 @@ final class FeedClient extends SimpleChannelInboundHandler<ByteBuf> {
             server.alive(() -> answer(FeedLines.alive(number)));
         } else if (asked.has("fates")) {
             fates(number, asked, withinNs);
+        } else if (asked.has("changes")) {
+            changes(number, asked, withinNs);
         } else {
             write(FeedLines.failure(number, "this version of the sidecar does not know the question"));
         }
@@ -193,6 +198,23 @@ final class FeedClient extends SimpleChannelInboundHandler<ByteBuf> {
                 answer(FeedLines.failure(number, why));
             }
         });
+    }
+
+    private void changes(final long number, final JsonNode asked, final long withinNs) {
+        final UUID history = server.history();
+        final long after = asked.path("beyond").asLong(-1);
+        final long until = asked.path("until").asLong(-1);
+        if (!history.toString().equals(asked.path("changes").asText()) || after < 0 || until < after) {
+            write(FeedLines.failure(number, "seqnos " + after + " to " + until + " are no span of the history " + history));
+        } else if (searches >= SEARCHES_MAX) {
+            write(FeedLines.failure(number, "more than " + SEARCHES_MAX + " questions for changes are open"));
+        } else {
+            searches++;
+            server.changes(history, after, until, withinNs, changes -> {
+                searches--;
+                write(FeedLines.changes(number, changes));
+            });
+        }
     }
 
     private void answer(final byte[] line) {

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.carillon.replicator.WriteSetOutcomes;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
+import io.carillon.wsrep.TableChanges;
 import io.carillon.wsrep.WriterTerm;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,30 @@ final class FeedLines {
                 .put("ends", one.isEnd());
         }
         return line(answer);
+    }
+
+    static byte[] changes(final long question, final TableChanges changes) {
+        final ObjectNode answer = answer(question).put("beyond", changes.after()).put("until", changes.until());
+        final ObjectNode tables = answer.putObject("tables");
+        changes.tables().forEach((key, table) -> {
+            final ObjectNode its = tables.putObject(key);
+            add(its.putArray("changed"), table.changed);
+            add(its.putArray("unlisted"), table.unlisted);
+            final ArrayNode columns = its.putArray("columns");
+            for (final TableChanges.Column column : table.columns) {
+                final ObjectNode one = columns.addObject().put("width", column.width);
+                add(one.putArray("unlisted"), column.unlisted);
+                final ArrayNode values = one.putArray("values");
+                column.values.forEach((value, seqnos) -> add(values.add(value), seqnos));
+            }
+        });
+        return line(answer);
+    }
+
+    private static void add(final ArrayNode to, final TableChanges.Seqnos seqnos) {
+        if (!seqnos.equals(TableChanges.Seqnos.NONE)) {
+            to.add(seqnos.first()).add(seqnos.last());
+        }
     }
 
     static byte[] failure(final long question, final String why) {

@@ -13,6 +13,7 @@ import io.carillon.replicator.message.Control;
 import io.carillon.sidecar.admin.AdminSocket;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.SharedPositions;
+import io.carillon.wsrep.TableChanges;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -25,6 +26,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -225,6 +227,14 @@ public final class FeedServer implements AutoCloseable {
                 execute(() -> answer.unknown(why));
             }
         });
+    }
+
+    UUID history() {
+        return source.view().history();
+    }
+
+    void changes(final UUID history, final long after, final long until, final long withinNs, final Consumer<TableChanges> answer) {
+        new ChangeSearch(source, loop.eventLoop(), history, after, until, answer).begin(withinNs);
     }
 
     /** Ends all connections, and removes the socket. */

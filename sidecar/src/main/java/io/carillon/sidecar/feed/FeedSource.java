@@ -3,9 +3,12 @@
 
 package io.carillon.sidecar.feed;
 
+import io.carillon.certification.conflict.CommittedWriteSets;
 import io.carillon.replicator.OutcomeAnswer;
 import io.carillon.replicator.message.Control;
 import io.carillon.wsrep.ClusterView;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,9 @@ public interface FeedSource {
 
     /** As {@link io.carillon.replicator.Replicator#outcomes}; {@code answer} hears on whichever thread. */
     void outcomes(Control.Fence fence, long after, long limitNs, OutcomeAnswer answer);
+
+    /** As {@link io.carillon.replicator.Replicator#committed}. It never completes if the engine hangs. */
+    CompletableFuture<CommittedWriteSets.@Nullable Page> committed(UUID history, long after, long until);
 
     /** {@code then} runs on the engine's thread: never, if that hangs. */
     void alive(Runnable then);

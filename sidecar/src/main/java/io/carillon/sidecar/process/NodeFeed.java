@@ -3,6 +3,7 @@
 
 package io.carillon.sidecar.process;
 
+import io.carillon.certification.conflict.CommittedWriteSets;
 import io.carillon.group.transport.EngineLoop;
 import io.carillon.mysql.ipc.ProviderServer;
 import io.carillon.replicator.OutcomeAnswer;
@@ -11,6 +12,8 @@ import io.carillon.replicator.message.Control;
 import io.carillon.sidecar.feed.FeedServer;
 import io.carillon.sidecar.feed.FeedSource;
 import io.carillon.wsrep.ClusterView;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +55,13 @@ final class NodeFeed implements FeedSource {
     public void outcomes(final Control.Fence fence, final long after, final long limitNs, final OutcomeAnswer answer) {
         // A sidecar that ends gives no answer: the endpoint asks another one when the connection closes.
         execute(() -> replicator.outcomes(fence, after, limitNs, answer));
+    }
+
+    @Override
+    public CompletableFuture<CommittedWriteSets.@Nullable Page> committed(final UUID history, final long after, final long until) {
+        final CompletableFuture<CommittedWriteSets.@Nullable Page> page = new CompletableFuture<>();
+        execute(() -> page.complete(replicator.committed(history, after, until)));
+        return page;
     }
 
     @Override
