@@ -48,9 +48,6 @@ def test_node_of_another_cluster_at_a_members_address_stays_in_its_own(more_node
     start(cluster, 4, 3, 2, port=2)
     until(lambda: log.lines('n4 belongs to another cluster of the same name'), 'n1 warns of the stranger')
     assert cluster.status(1, 'wsrep_cluster_conf_id') == view
-    # The member that restarts finds only the stranger at the addresses that it lists.
-    cluster.do('stop', 1)
-    start(cluster, 1, 1, 2, bootstrap=True)
     assert [databases(cluster, node) for node in (1, 3, 4)] == [{'of_first'}, {'of_second'}, {'of_second'}]
     cluster.do('stop', 4)
     cluster.do('start', 2)

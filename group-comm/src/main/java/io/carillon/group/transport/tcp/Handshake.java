@@ -58,7 +58,7 @@ final class Handshake {
         }
         c.remote = hello;
         // A bulk connection only completes a link, which was judged on its control connection.
-        final LinkRefusal refusal = hello.trafficClass() == TrafficClass.BULK ? mesh.identity().objection(hello)
+        final LinkRefusal refusal = !c.initiator && hello.trafficClass() == TrafficClass.BULK ? mesh.identity().objection(hello)
             : mesh.judge().objection(TcpMesh.remote(c, hello), nowNs);
         if (refusal != null) {
             refuseHello(c, hello, refusal);
