@@ -7,9 +7,7 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <grp.h>
 #include <limits.h>
-#include <pwd.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,95 +16,15 @@
 #include <sys/un.h>
 #include <sys/wait.h>
 
-#define XXH_INLINE_ALL
-#include <xxhash.h>
-
 enum { SOCKET_PATH_MAX = sizeof((struct sockaddr_un){0}.sun_path) - 1, INTERRUPT_AFTER_MS = 3000, KILL_AFTER_MS = 10000 };
 
 // The sidecar makes it under another name first, in a directory of its own beside it.
 enum { SOCKET_MARGIN = 16, STATE_FD_OF_CHILD = 3 };
 static const char SOCKET_NAME[] = "sidecar.sock";
-static const char SHARED_STATE_DIR[] = "/var/lib/carillon";
 
 static char *format_text(const char *format, const char *a, const char *b) {
     char *text = NULL;
     return asprintf(&text, format, a, b) < 0 ? NULL : text;
-}
-
-static bool make_dir(const char *path) {
-    struct stat info;
-    if (mkdir(path, 0700) == 0) {
-        return true;
-    }
-    const int saved = errno;
-    const bool ok = saved == EEXIST && stat(path, &info) == 0 && S_ISDIR(info.st_mode) && access(path, R_OK | W_OK | X_OK) == 0;
-    errno = saved == EEXIST ? EACCES : saved;
-    return ok;
-}
-
-static char *data_dir_path(struct provider *p) {
-    char *path = realpath(p->args.data_dir && *p->args.data_dir ? p->args.data_dir : ".", NULL);
-    return path ? path : strdup(p->args.data_dir ? p->args.data_dir : ".");
-}
-
-// Of this process, as chown takes them.
-static void own_names(char *user, char *group, size_t size) {
-    char buffer[1024];
-    struct passwd passwd;
-    struct passwd *found_user = NULL;
-    snprintf(user, size, "%u", (unsigned)geteuid());
-    if (getpwuid_r(geteuid(), &passwd, buffer, sizeof buffer, &found_user) == 0 && found_user) {
-        snprintf(user, size, "%s", found_user->pw_name);
-    }
-    struct group entry;
-    struct group *found_group = NULL;
-    snprintf(group, size, "%u", (unsigned)getegid());
-    if (getgrgid_r(getegid(), &entry, buffer, sizeof buffer, &found_group) == 0 && found_group) {
-        snprintf(group, size, "%s", found_group->gr_name);
-    }
-}
-
-// State is kept outside of the data directory, whose unknown entries snapshot scripts copy or delete.
-static bool choose_state_dir(struct provider *p, char *reason, size_t size) {
-    struct session *s = &p->session;
-    if (p->options.dir) {
-        s->state_dir = strdup(p->options.dir);
-        if (s->state_dir && make_dir(s->state_dir)) {
-            return true;
-        }
-        snprintf(reason, size, "the state directory carillon.dir=%s cannot be made or written to (%s)%s", p->options.dir, strerror(errno),
-                 confinement(errno));
-        return false;
-    }
-    char *data_dir = data_dir_path(p);
-    if (!data_dir) {
-        snprintf(reason, size, "memory ran out");
-        return false;
-    }
-    s->state_dir = format_text("%s%s", data_dir, ".carillon");
-    if (s->state_dir && make_dir(s->state_dir)) {
-        free(data_dir);
-        return true;
-    }
-    const int first = errno;
-    char hash[17];
-    snprintf(hash, sizeof hash, "%016llx", (unsigned long long)XXH3_64bits(data_dir, strlen(data_dir)));
-    char *beside = s->state_dir;
-    s->state_dir = format_text("%s/%s", SHARED_STATE_DIR, hash);
-    const bool ok = s->state_dir && make_dir(s->state_dir);
-    if (!ok) {
-        const int second = errno;
-        char user[64];
-        char group[64];
-        own_names(user, group, sizeof user);
-        snprintf(reason, size,
-            "no place for the node's state: %s (%s), %s (%s). Run this as root, once: install -d -o %s -g %s -m 700 %s ; or name a "
-                 "directory that the server may write to with the option carillon.dir%s", beside ? beside : data_dir, strerror(first),
-                     s->state_dir ? s->state_dir : SHARED_STATE_DIR, strerror(second), user, group, SHARED_STATE_DIR, confinement(second));
-    }
-    free(beside);
-    free(data_dir);
-    return ok;
 }
 
 static char *socket_beneath(int fd) {
@@ -162,7 +80,7 @@ bool child_prepare(struct provider *p, char *reason, size_t size) {
     struct session *s = &p->session;
     s->child = -1;
     if (!p->options.sidecar) {
-        return choose_state_dir(p, reason, size) && find_launcher(s, reason, size) && choose_socket(s, reason, size);
+        return state_dir_choose(p, reason, size) && find_launcher(s, reason, size) && choose_socket(s, reason, size);
     }
     static const char scheme[] = "unix:";
     const char *path = p->options.sidecar + sizeof scheme - 1;

@@ -280,6 +280,7 @@ wsrep_status_t session_start(struct provider *p) {
         provider_log(p, WSREP_LOG_ERROR, "Carillon cannot start: %s", s->failure ? s->failure : "no connection to the sidecar");
         return WSREP_NODE_FAIL;
     }
+    state_link_begin(p);
     return WSREP_OK;
 }
 
@@ -317,6 +318,7 @@ void session_stop(struct provider *p) {
     free(s->socket_address);
     free(s->launcher);
     free(s->state_dir);
+    free(s->state_link);
     pthread_cond_destroy(&s->changed);
     free(s->posts.bytes);
     pthread_mutex_destroy(&s->posts.lock);

@@ -70,6 +70,7 @@ struct session {
     int state_fd;             // state directory, where the path is too long for a socket; else -1
     char *launcher;
     char *state_dir;
+    char *state_link;         // carillon.dir, where that is in the data directory; else NULL
     pid_t child;
     bool child_served;        // it has welcomed this server
     int64_t child_started;
@@ -134,6 +135,16 @@ void child_cleanup(struct provider *p);
 void child_detach(pid_t parent, void (*on_term)(int));
 // The variables of this process but those that begin so, to be freed; NULL: memory ran out.
 char **environment_without(const char *start);
+
+// ---- state_dir.c
+
+bool state_dir_choose(struct provider *p, char *reason, size_t size);
+// Once the sidecar has taken the state: makes the link, and keeps the server from listing it as a database.
+void state_link_begin(struct provider *p);
+// Snapshot scripts follow the link, so it is removed while one runs, and made again afterwards.
+void state_link_hide(struct provider *p);
+void state_link_hide_from(struct provider *p, const char *method);
+void state_link_make(struct provider *p);
 
 // ---- disk_space.c
 

@@ -16,7 +16,8 @@ enum { HEAP_FIRST = 512 };
 void spill_place_choose(struct provider *p) {
     const char *data_dir = p->args.data_dir && *p->args.data_dir ? p->args.data_dir : ".";
     // Who runs his sidecar himself may have given no directory for state. What has no name disturbs no snapshot of the data directory.
-    p->spills.dir = p->session.state_dir ? p->session.state_dir : p->options.dir ? p->options.dir : data_dir;
+    const char *dir = p->session.state_dir ? p->session.state_dir : p->options.dir;
+    p->spills.dir = dir && !p->session.state_link ? dir : data_dir;
 }
 
 static int open_nameless(const char *dir) {

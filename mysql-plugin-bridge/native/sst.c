@@ -138,6 +138,7 @@ wsrep_status_t sst_request(struct provider *p, struct event *event) {
     p->feed.sst_code = 0;
     pthread_mutex_unlock(&p->feed.lock);
     debug_sync(&p->debug_sync, DEBUG_SYNC_AFTER_SHIFT_TO_JOINING);
+    state_link_hide(p);
     const wsrep_cb_status_t result = p->args.sst_request_cb(p->args.app_ctx, &request, &length);
     debug_sync(&p->debug_sync, DEBUG_SYNC_BEFORE_SEND_STATE_REQUEST);
     if (result != WSREP_CB_SUCCESS) {
@@ -155,6 +156,7 @@ wsrep_status_t sst_request(struct provider *p, struct event *event) {
     free(request);
     int code = 0;
     const bool received = await_snapshot(p, &code);
+    state_link_make(p);
     // One that disconnects gave it up by itself.
     if (starting && (received ? code != 0 : !atomic_load(&p->closing))) {
         end_server(p, !received ? "no donor gives it a snapshot any more"
@@ -238,6 +240,7 @@ static bool begin_sending(struct provider *p) {
 
 // Tells whether it was for the latest donation, and a sidecar is to hear of that.
 static bool end_sending(struct provider *p) {
+    state_link_make(p);
     pthread_mutex_lock(&p->feed.lock);
     const bool awaited = p->feed.donates && p->feed.sending == p->feed.donations;
     p->feed.sending = 0;
@@ -274,6 +277,7 @@ void sst_donate(struct provider *p, struct event *event, void *recv_ctx) {
         return;
     }
     const wsrep_buf_t request = {.ptr = event->text, .len = event->text_length};
+    state_link_hide_from(p, event->text);
     event->gtid.seqno = order_hold(p);
     applier_await(p, event->gtid.seqno, recv_ctx);
     const wsrep_cb_status_t result = p->args.sst_donate_cb(p->args.app_ctx, recv_ctx, &request, &event->gtid, NULL, event->bypass);

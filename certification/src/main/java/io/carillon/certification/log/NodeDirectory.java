@@ -27,6 +27,16 @@ public final class NodeDirectory implements AutoCloseable {
     private final Storage storage;
     private final FileChannel channel;
 
+    /** Decides where the files of a state directory really are. */
+    @FunctionalInterface
+    public interface Placement {
+        /** In the state directory itself. */
+        Placement PLAIN = directory -> Storage.FILES;
+
+        /** Called once {@code directory} is locked, before anything in it is read. The message of an exception says what to do. */
+        Storage prepare(Path directory) throws IOException;
+    }
+
     private NodeDirectory(final Path path, final Storage storage, final FileChannel channel) {
         this.path = path;
         this.storage = storage;
@@ -35,6 +45,11 @@ public final class NodeDirectory implements AutoCloseable {
 
     /** Opens and locks {@code path}. Throws {@link UncheckedIOException} saying why that cannot be. */
     public static NodeDirectory open(final Path path) {
+        return open(path, Placement.PLAIN);
+    }
+
+    /** The same, with the files where {@code placement} puts them. */
+    public static NodeDirectory open(final Path path, final Placement placement) {
         FileChannel channel = null;
         try {
             final boolean isNew = Files.notExists(path);
@@ -48,7 +63,7 @@ public final class NodeDirectory implements AutoCloseable {
                 throw taken(path);
             }
             requireRoom(Files.getFileStore(path).getUsableSpace());
-            return new NodeDirectory(path, new FailStopStorage(Storage.FILES), channel);
+            return new NodeDirectory(path, new FailStopStorage(placement.prepare(path)), channel);
         } catch (final OverlappingFileLockException e) {
             closeQuietly(channel, e);
             throw new UncheckedIOException(taken(path));
@@ -69,7 +84,7 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     /** The file system that it is in. */
-    Storage storage() {
+    public Storage storage() {
         return storage;
     }
 

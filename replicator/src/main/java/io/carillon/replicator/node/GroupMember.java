@@ -81,9 +81,15 @@ public final class GroupMember implements LogRetention, AutoCloseable {
     /** Opens the state and starts nothing yet. Throws {@link java.io.UncheckedIOException} when the directory cannot be used. */
     public static GroupMember open(final EngineLoop loop, final Path path, final NodeSettings settings, final Consumer<String> failed)
         throws OptionException, TlsException {
+        return open(loop, path, NodeDirectory.Placement.PLAIN, settings, failed);
+    }
+
+    /** The same, with the files where {@code placement} puts them. */
+    static GroupMember open(final EngineLoop loop, final Path path, final NodeDirectory.Placement placement, final NodeSettings settings,
+        final Consumer<String> failed) throws OptionException, TlsException {
         final TlsSettings wanted = settings.tls();
         final TlsSecurity tls = wanted == null ? null : TlsSecurity.of(wanted);
-        final NodeDirectory directory = NodeDirectory.open(path);
+        final NodeDirectory directory = NodeDirectory.open(path, placement);
         try {
             return new GroupMember(loop, settings, directory, tls, failed);
         } catch (final RuntimeException e) {

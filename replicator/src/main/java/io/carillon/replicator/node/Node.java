@@ -3,6 +3,7 @@
 
 package io.carillon.replicator.node;
 
+import io.carillon.certification.log.NodeDirectory;
 import io.carillon.certification.log.VerdictFile;
 import io.carillon.group.MemberId;
 import io.carillon.group.message.Configuration;
@@ -64,7 +65,13 @@ public final class Node implements AutoCloseable {
     /** Opens the state and starts nothing yet. Throws {@link java.io.UncheckedIOException} when the directory cannot be used. */
     public static Node open(final EngineLoop loop, final Path path, final NodeSettings settings, final Consumer<String> failed)
         throws OptionException, TlsException {
-        final GroupMember member = GroupMember.open(loop, path, settings, failed);
+        return open(loop, path, NodeDirectory.Placement.PLAIN, settings, failed);
+    }
+
+    /** The same, with the files where {@code placement} puts them. */
+    public static Node open(final EngineLoop loop, final Path path, final NodeDirectory.Placement placement, final NodeSettings settings,
+        final Consumer<String> failed) throws OptionException, TlsException {
+        final GroupMember member = GroupMember.open(loop, path, placement, settings, failed);
         try {
             return new Node(loop, settings, member);
         } catch (final RuntimeException e) {

@@ -15,6 +15,7 @@ import io.carillon.replicator.node.Node;
 import io.carillon.replicator.node.NodeSettings;
 import io.carillon.replicator.node.PeerAdmission;
 import io.carillon.sidecar.admin.Version;
+import io.carillon.sidecar.state.StatePlacement;
 import io.carillon.wsrep.LostTransaction;
 import io.carillon.wsrep.MetricSink;
 import io.carillon.wsrep.PositionStore;
@@ -30,6 +31,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +47,7 @@ final class NodeHost implements SessionHost {
 
     private final EngineLoop loop;
     private final Path directory;
+    private final boolean isChild;
     private final String ownOptions;
     private final Consumer<String> failed;
     private final Runnable standstill;
@@ -53,6 +56,7 @@ final class NodeHost implements SessionHost {
     private final LoopTimer looks;
     private final LoopTimer ends;
     private Node node;
+    private @Nullable StatePlacement placement;
     private SharedPositions positions = SharedPositions.unshared();
     /** The server's options that it was opened with, as they were typed. */
     private String options;
@@ -61,11 +65,12 @@ final class NodeHost implements SessionHost {
     private ServerProcess process = new ServerProcess(0, "");
 
     /** {@code standstill} is run when the server has stood still for longer than a member of the group may. */
-    NodeHost(final EngineLoop loop, final Path directory, final String ownOptions, final Consumer<String> failed,
+    NodeHost(final EngineLoop loop, final Path directory, final boolean isChild, final String ownOptions, final Consumer<String> failed,
         final Runnable standstill) {
         this.loop = loop;
         this.standstill = standstill;
         this.directory = directory;
+        this.isChild = isChild;
         this.ownOptions = ownOptions;
         this.failed = failed;
         peers = new PeerAdmission(loop::schedule);
@@ -122,7 +127,7 @@ final class NodeHost implements SessionHost {
             settings.http(); // said now if it is none
             if (node == null) {
                 LoggingSetup.debug(settings.options().bool("debug"));
-                node = Node.open(loop, directory, settings, failed);
+                node = open(hello, settings);
                 node.onDebug(LoggingSetup::debug);
                 node.group().admission(peers);
                 share();
@@ -140,6 +145,21 @@ final class NodeHost implements SessionHost {
             return new Session();
         } catch (final OptionException | TlsException | IllegalArgumentException | UncheckedIOException e) {
             throw new SessionRefusedException(WsrepStatus.NODE_FAIL, e.getMessage(), e);
+        }
+    }
+
+    private Node open(final Hello hello, final NodeSettings settings) throws OptionException, TlsException {
+        if (hello.dataDir().isEmpty()) {
+            return Node.open(loop, directory, settings, failed);
+        }
+        closePlacement(); // of an attempt that failed
+        placement = new StatePlacement(Path.of(hello.dataDir()), hello.nodeName(), settings.options().text("carillon.dir"), isChild);
+        return Node.open(loop, directory, placement, settings, failed);
+    }
+
+    private void closePlacement() {
+        if (placement != null) {
+            placement.close();
         }
     }
 
@@ -177,6 +197,7 @@ final class NodeHost implements SessionHost {
             node.close();
             node = null;
         }
+        closePlacement();
     }
 
     /** The node as one session uses it. */

@@ -84,7 +84,7 @@ public final class Sidecar implements SessionListener {
         loop = EngineLoop.start("carillon-engine");
         strangerLoggedNs = loop.nowNs() - STRANGERS_NS;
         loop.onFailure(this::engineFailed);
-        host = new NodeHost(loop, config.directory(), config.options(), this::nodeFailed, this::serverStandsStill);
+        host = new NodeHost(loop, config.directory(), parent != null, config.options(), this::nodeFailed, this::serverStandsStill);
         server = new ProviderServer(loop.eventLoop(), loop.allocator(), loop::afterPass, config.socket(), host, this);
     }
 
