@@ -24,6 +24,13 @@ def running_cluster(place: str, **settings: str) -> Iterator[Cluster]:
 @contextmanager
 def cluster_of_services(place: str, **settings: str) -> Iterator[Cluster]:
     """Three new nodes in `place`, all synced, whose sidecars outlive their servers, as with systemd."""
+    with services(place, **settings) as external:
+        yield external.cluster
+
+
+@contextmanager
+def services(place: str, **settings: str) -> Iterator[External]:
+    """The nodes of `cluster_of_services`, for a test that also kills and starts their sidecars."""
     ports = {'BASE': settings.pop('BASE')} if 'BASE' in settings else {}
     former = Cluster('carillon', RIG=f'{place}/services', **ports)
     former.do('wipe')
@@ -31,7 +38,7 @@ def cluster_of_services(place: str, **settings: str) -> Iterator[Cluster]:
     external.cluster.settings.update(settings)
     try:
         external.up()
-        yield external.cluster
+        yield external
     finally:
         external.cluster.do('thaw', check=False, quiet=True)
         external.close()
