@@ -1,0 +1,110 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Runs programs in rounds and has each judged; and starts the servers that this needs."""
+import asyncio
+import itertools
+import os
+import resource
+import shutil
+import tempfile
+from collections import defaultdict
+from contextlib import contextmanager
+from pathlib import Path
+
+import rig.endpoints
+from rig.clusters import services
+from rig.plain_server import PlainServer
+
+from endpoint.generator import schema
+from endpoint.generator.faults import Faults, administrator
+from endpoint.generator.judge import Judge
+from endpoint.generator.rounds import Round, in_batches
+
+SERVER_OPTIONS = ('--innodb-snapshot-isolation=ON', '--max-connections=4000', '--innodb-buffer-pool-size=128M',
+                  '--innodb-file-per-table=OFF', '--innodb-stats-persistent=OFF', '--innodb-log-file-size=32M', '--open-files-limit=16000',
+                  '--table-open-cache=8000', '--table-definition-cache=8000', '--thread-cache-size=1000', '--back-log=2000')
+JUDGE_OPTIONS = ('--innodb-autoinc-lock-mode=2', '--skip-networking', '--innodb-lock-wait-timeout=0', '--lock-wait-timeout=0')
+# Flow control would stop the writer in the rounds in which the other servers lag.
+PROVIDER_OPTIONS = 'gcs.fc_limit=100000'
+# A thousand sessions log in anew at the same moment, on a machine that runs the whole cluster.
+ENDPOINT_OPTIONS = {'hold': '30s'}
+JUDGES = 4
+
+
+@contextmanager
+def servers(logs):
+    """The Faults of three nodes with endpoints, and the lone server. Their files are in memory; their logs are copied to `logs` in the end."""
+    _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
+    with tempfile.TemporaryDirectory(prefix='carillon-', dir='/dev/shm') as place:
+        needed = rig.endpoints.options_of_servers(place)
+        settings = {**needed, 'EXTRA': ' '.join((needed['EXTRA'], *SERVER_OPTIONS)), 'OPTS': PROVIDER_OPTIONS, 'RECOVER': 'no'}
+        try:
+            with (PlainServer(f'{place}/judge', *SERVER_OPTIONS, *JUDGE_OPTIONS) as lone_server,
+                  services(place, **settings) as nodes, rig.endpoints.endpoints(nodes.cluster, **ENDPOINT_OPTIONS) as endpoints):
+                yield Faults(nodes, endpoints), lone_server
+        finally:
+            os.makedirs(logs, exist_ok=True)
+            for log in Path(place).glob('services/external/n?/*.log'):
+                shutil.copy(log, f'{logs}/{log.parent.name}-{log.name}')
+
+
+class Campaign:
+    """Up to `slots` programs share a round. The servers must be new."""
+
+    def __init__(self, faults, lone_server, slots):
+        self.faults, self.lone_server, self.slots = faults, lone_server, slots
+        self.uses = itertools.count(1)
+
+    async def create_schema(self):
+        async def create(socket, sequence):
+            client = await administrator(socket)
+            for statement in schema.COMMON:
+                await client.must(statement)
+            client.close()
+            await in_batches(socket, ['; '.join(schema.definitions(number, sequence)) for number in range(self.slots)])
+        await asyncio.gather(create(self.faults.cluster.socket(1), schema.SEQUENCE_OF_CLUSTER),
+                             create(self.lone_server.socket, schema.SEQUENCE_OF_JUDGE))
+        await self.faults.settle()
+
+    def rounds(self, programs):
+        """Programs with the same fault share rounds of equal size, and the faults take turns."""
+        alike = defaultdict(list)
+        for program in programs:
+            alike[program.shared_fault].append(program)
+        found = []
+        for group in alike.values():
+            count = -(-len(group) // self.slots)
+            found += [((number + 0.5) / count, group[number::count]) for number in range(count)]
+        return [batch for _, batch in sorted(found, key=lambda each: each[0])]
+
+    async def run(self, programs, report=None):
+        """The verdicts on all programs. `report` gets those of each round as soon as they are known."""
+        verdicts = []
+
+        async def judge(histories):
+            found = await self.judge(histories)
+            verdicts.extend(found)
+            if report:
+                report(found)
+        judging = None
+        for batch in self.rounds(programs):
+            use = next(self.uses)
+            histories = await Round(self.faults, batch, [schema.Slot.of(each, number, use) for number, each in enumerate(batch)]).play()
+            if judging:
+                await judging
+            judging = asyncio.create_task(judge(histories))  # while the cluster is repaired, and plays the next round
+            await self.faults.repair()
+        if judging:
+            await judging
+        return verdicts
+
+    async def judge(self, histories):
+        verdicts, remaining = [], iter(histories)
+
+        async def work():
+            async with Judge(self.lone_server.socket) as judge:
+                for history in remaining:
+                    verdicts.append(await judge.verdict(history))
+        await asyncio.gather(*(work() for _ in range(JUDGES)))
+        return verdicts

@@ -1,0 +1,151 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""The executions on one server that could explain a history.
+
+An execution gives each event a moment and a variant. A statement takes effect between its start and its end. In a transaction it may also
+take effect later, up to the transaction's end: a transaction that an endpoint replays with the same answers is one that began later. The
+variants stand for what the client was not told, such as whether a statement ran before its session ended.
+"""
+import re
+from typing import NamedTuple
+
+from rig.async_client import AUTOCOMMIT, IN_TRANSACTION
+
+from endpoint.generator.history import (DRAWS_TICKET, ENDS_SESSION, ENDS_TRANSACTION, GENERATES_KEY, LOCK_WAIT_TIMEOUT, READ_INCREMENT,
+                                        ROLLS_BACK)
+from endpoint.generator.schema import TICKETS
+from endpoint.generator.snapshots import witnesses
+
+# How an event is played: as it was sent; not at all; or as it was sent, after which its changes of rows are rolled back.
+RUN, SKIP, UNDO = 'run', 'skip', 'undo'
+NODES = 3
+# The client knows that these take effect at once, so no replay may move them.
+FIXED_IN_TIME = re.compile(r'GET_LOCK|RELEASE_|_lock\b|LOCK TABLES')
+SEVERAL_ROWS = re.compile(r'\), \(|\) SELECT ')
+
+
+class Variant(NamedTuple):
+    mode: str
+    # The key or ticket that the statement gets, 0 for one that nobody has seen; and the distance between the keys of several rows.
+    value: int = 0
+    increment: int = NODES
+
+
+class Choice(NamedTuple):
+    moment: float
+    variant: Variant
+
+
+class Executions:
+    """An execution is a tuple with one Choice for each event of the history."""
+
+    def __init__(self, history):
+        self.history, self.events = history, history.events + witnesses(history)
+        self.sessions = {name: [index for index, event in enumerate(self.events) if event.session == name]
+                         for name in {event.session for event in self.events}}
+        self.unexplained = self.unexplained_values()
+        self.variants = [self.variants_of(event) for event in self.events]
+        self.windows = {index: window for indexes in self.sessions.values() for index, window in self.windows_of(indexes)}
+
+    def first(self):
+        """Everything takes effect when it is answered, but the fault is the likeliest cause of a refusal after it."""
+        def moment(index, event):
+            earliest, fault = self.windows[index][0], self.history.fault_tick
+            return fault if event.answer.error in ROLLS_BACK + ENDS_SESSION and earliest < fault < event.end else event.end
+        return tuple(Choice(moment(index, event), self.variants[index][0]) for index, event in enumerate(self.events))
+
+    def order(self, execution):
+        """The events' indexes with their variants, in the order in which they are played."""
+        placed = []
+        for indexes in self.sessions.values():
+            moment = 0
+            for index in indexes:
+                choice = execution[index]
+                moment = max(moment, choice.moment, 0 if choice.variant.mode == SKIP else self.events[index].start)
+                placed.append((moment, index, choice.variant))
+        return tuple((index, variant) for _, index, variant in sorted(placed))
+
+    def neighbours(self, execution):
+        """The executions that differ in one choice."""
+        def changed(index, **choice):
+            return (*execution[:index], execution[index]._replace(**choice), *execution[index + 1:])
+        for index, variants in enumerate(self.variants):
+            yield from (changed(index, variant=variant) for variant in variants if variant != execution[index].variant)
+        for index, event in enumerate(self.events):
+            earliest, latest = self.windows[index]
+            # Two moments after each event of another session let two events that move there take either order.
+            moments = [other.end + offset for other in reversed(self.history.events) for offset in (0.3, 0.6)
+                       if other.session != event.session and earliest < other.end < latest]
+            if moments:
+                yield from (changed(index, moment=moment) for moment in (earliest + 0.1, *moments))
+
+    def windows_of(self, indexes):
+        """The earliest and the latest moment of each event of one session."""
+        is_open, is_manual, stays_open = False, False, []
+        for event in (self.events[index] for index in indexes):
+            if event.answer.error in ROLLS_BACK + ENDS_SESSION:
+                is_open = False
+            elif event.answer.results:
+                # Without autocommit a failing statement can begin a transaction that no status shows.
+                status = event.answer.results[-1].status
+                is_manual = not status & AUTOCOMMIT
+                is_open = bool(status & IN_TRANSACTION) or is_manual and is_open and not ENDS_TRANSACTION.search(event.sql)
+            else:
+                is_open |= is_manual
+            stays_open.append(is_open)
+        latest = 0
+        for position in reversed(range(len(indexes))):
+            event = self.events[indexes[position]]
+            if not stays_open[position] or FIXED_IN_TIME.search(event.sql) or indexes[position] >= len(self.history.events):
+                latest = event.end
+            elif position == len(indexes) - 1:
+                latest = max(other.end for other in self.events) + 1
+            # A transaction or a session can have ended long before its client hears of it.
+            is_noticed_late = event.answer.error in ROLLS_BACK + ENDS_SESSION and position > 0
+            yield indexes[position], (self.events[indexes[position - 1]].end if is_noticed_late else event.start, latest)
+
+    def variants_of(self, event):
+        error = event.answer.error
+        if error in ENDS_SESSION:
+            modes = (RUN,) if 'was committed as' in event.answer.message else (SKIP, RUN, UNDO)
+        elif error == LOCK_WAIT_TIMEOUT:
+            modes = (RUN, SKIP, UNDO)
+        elif error in ROLLS_BACK:
+            modes = (SKIP, UNDO)
+        else:
+            modes = (SKIP,) if event.is_refused else (RUN,)
+        if event.verb not in ('query', 'execute', 'queue') or ENDS_TRANSACTION.search(event.sql):
+            return [Variant(mode) for mode in modes if mode != UNDO]
+        return [Variant(mode, value, increment) for mode in modes
+                for value in ([0] if mode == SKIP else self.values_of(event)) for increment in self.increments_of(event)]
+
+    def values_of(self, event):
+        if DRAWS_TICKET.search(event.sql):
+            return [event.told_value] if event.answer.rows else [value for value in self.unexplained if value in TICKETS] + [0]
+        if not GENERATES_KEY.search(event.sql):
+            return [0]
+        return [0] + [value for value in self.unexplained if value not in TICKETS] if event.answer.error else [event.told_value]
+
+    def increments_of(self, event):
+        """
+        The servers' auto_increment_increment is the number of nodes, which a kill lowers. Keys that were told before the kill must keep
+        their distance, and so must all keys of a session that has read the variable.
+        """
+        if not (GENERATES_KEY.search(event.sql) and SEVERAL_ROWS.search(event.sql)):
+            return (NODES,)
+        for before in (self.events[index] for index in reversed(self.sessions[event.session]) if self.events[index].end < event.end):
+            if before.verb == 'reset':
+                break
+            if before.sql == READ_INCREMENT and before.answer.rows:
+                return (before.told_value,)
+        if self.history.program.fault != 'kill' or event.end < self.history.fault_tick:
+            return (NODES,)
+        return (NODES - 1, NODES) if self.history.program.with_sidecar else (NODES, NODES - 1)
+
+    def unexplained_values(self):
+        """Keys and tickets that somebody has seen, though no statement that generates them has told them."""
+        tables = [*self.history.contents, *(result.rows or [(result.insert_id,)] for event in self.events for result in event.answer.results)]
+        seen = {value for rows in tables for row in rows for value in row if isinstance(value, int)}
+        told = {event.told_value for event in self.events if DRAWS_TICKET.search(event.sql) and event.answer.rows}
+        highest = int(self.history.slot.render('{high}'))
+        return sorted(value for value in seen - told if value in TICKETS or highest < value < self.history.slot.keys.stop)
