@@ -218,6 +218,7 @@ final class RunningEndpoint implements EndpointControl, AutoCloseable {
             loop.scheduleWithFixedDelay(() -> links.refill((EventLoop) loop, cluster.view().members()), 0, 1, TimeUnit.SECONDS);
         }
         aside.scheduleWithFixedDelay(sessions::findSecrets, 1, 1, TimeUnit.SECONDS);
+        aside.scheduleWithFixedDelay(() -> sessions.findPrograms(loops.next()), 0, 1, TimeUnit.SECONDS);
         aside.execute(this::rehearse);
     }
 

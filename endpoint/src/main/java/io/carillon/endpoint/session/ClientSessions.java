@@ -11,6 +11,7 @@ import io.carillon.endpoint.link.ServerLinks;
 import io.carillon.endpoint.login.AccountSecrets;
 import io.carillon.endpoint.login.LoginQueue;
 import io.carillon.endpoint.login.SystemQueries;
+import io.carillon.endpoint.programs.ProgramCatalogs;
 import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
@@ -18,6 +19,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -44,6 +46,7 @@ public final class ClientSessions {
     private final Supplier<@Nullable SslContext> tls;
     private final SystemQueries queries;
     private final AccountSecrets secrets;
+    private final ProgramCatalogs programs;
     private final ClientLimits limits;
     private final SessionDirectory directory;
     private final AcknowledgedWrites writes = new AcknowledgedWrites();
@@ -72,6 +75,7 @@ public final class ClientSessions {
         directory = new SessionDirectory(open, cluster, links);
         queries = new SystemQueries(cluster, links, settings.systemUser());
         secrets = new AccountSecrets(queries);
+        programs = new ProgramCatalogs(cluster, links, settings.systemUser());
         for (final SessionFigure figure : SessionFigure.values()) {
             figures.put(figure, new LongAdder());
         }
@@ -158,6 +162,14 @@ public final class ClientSessions {
         }
     }
 
+    /** Reads the stored programs ahead of a failover, if the cluster has written anything since the last time. */
+    public void findPrograms(final EventLoop loop) {
+        final ClusterMember member = reader(cluster.view());
+        if (member != null) {
+            programs.refresh(member, loop);
+        }
+    }
+
     public LoneClient loneClient() {
         return loneClient;
     }
@@ -178,6 +190,10 @@ public final class ClientSessions {
 
     AccountSecrets secrets() {
         return secrets;
+    }
+
+    ProgramCatalogs programs() {
+        return programs;
     }
 
     SystemQueries queries() {

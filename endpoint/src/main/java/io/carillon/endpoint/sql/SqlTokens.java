@@ -101,12 +101,26 @@ final class SqlTokens {
 
     /** Begins with another text, of which it keeps a copy. */
     void read(final ByteBuf source, final int index, final int length, final int serverStatus, final int charset) {
-        final int read = Math.min(length, LIMIT);
-        if (text.length < read + 2) {
-            text = new byte[Integer.highestOneBit(read + 1) * 2];
+        makeRoom(length);
+        source.getBytes(index, text, 0, end);
+        begin(length, serverStatus, charset);
+    }
+
+    /** The same for a text that goes from {@code index} to the end of {@code source}. */
+    void read(final byte[] source, final int index, final int serverStatus, final int charset) {
+        makeRoom(source.length - index);
+        System.arraycopy(source, index, text, 0, end);
+        begin(source.length - index, serverStatus, charset);
+    }
+
+    private void makeRoom(final int length) {
+        end = Math.min(length, LIMIT);
+        if (text.length < end + 2) {
+            text = new byte[Integer.highestOneBit(end + 1) * 2];
         }
-        source.getBytes(index, text, 0, read);
-        end = read;
+    }
+
+    private void begin(final int length, final int serverStatus, final int charset) {
         while (end > 0 && (text[end - 1] == ';' || KINDS[text[end - 1] & 0xFF] == SPACE && text[end - 1] > 0)) {
             end--; // as the server does, so that any semicolon has something behind it
         }
@@ -406,6 +420,21 @@ final class SqlTokens {
     /** Which function the last word or name is; null: none of the server's. */
     @Nullable SqlFunction function() {
         return SqlFunction.find(text, from, to);
+    }
+
+    /** Tells whether the identifier from {@code begin} to {@code behind} is a function of the server. */
+    boolean isFunction(final int begin, final int behind) {
+        return SqlFunction.find(text, begin, behind) != null;
+    }
+
+    /** What the last word means among {@code words}; null: nothing. */
+    <T> @Nullable T find(final SqlWords<T> words) {
+        return words.find(text, from, to);
+    }
+
+    /** The hash that {@link SqlName#key} takes for the identifier from {@code begin} to {@code behind}. */
+    long hash(final int begin, final int behind) {
+        return SqlName.hash(text, begin, behind);
     }
 
     /** Where the last word, number, name or string begins, without its quotes. */

@@ -40,6 +40,7 @@ final class MockServer implements AutoCloseable {
     final Map<String, String> passwords = new ConcurrentHashMap<>();
     /** Plugins of users that do not have {@link Credentials#NATIVE}. */
     final Map<String, String> plugins = new ConcurrentHashMap<>();
+    final MockPrograms programs = new MockPrograms();
     /** Each byte is a packet of the transport's. */
     volatile boolean writesBytes;
     volatile String version = "11.4.0-MariaDB-mock";
@@ -155,6 +156,9 @@ final class MockServer implements AutoCloseable {
     /** What the test says; null: nothing. */
     synchronized @Nullable MockAnswer answerTo(final String command) {
         final Deque<MockAnswer> its = answers.get(command);
-        return its == null || its.isEmpty() ? INQUIRIES.get(command) : its.poll();
+        if (its != null && !its.isEmpty()) {
+            return its.poll();
+        }
+        return INQUIRIES.containsKey(command) ? INQUIRIES.get(command) : programs.answerTo(command);
     }
 }

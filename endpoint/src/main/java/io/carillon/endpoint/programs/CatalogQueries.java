@@ -1,0 +1,89 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.programs;
+
+import io.carillon.endpoint.programs.StoredProgram.Family;
+import io.carillon.endpoint.programs.StoredProgram.Type;
+import io.carillon.endpoint.sql.SqlProgram;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The queries by which the endpoint reads a server's stored programs, and the meaning of their rows. */
+public final class CatalogQueries {
+    /** The limit overrides a global {@code sql_select_limit}. */
+    private static final String ALL_ROWS = " LIMIT 100000000";
+    private static final int PARTS = 11;
+
+    /** How many statements of each kind the server has begun, for its clients and for the cluster. */
+    public static final String COUNTERS = "SHOW GLOBAL STATUS LIKE 'Com_%'";
+    /** A statement is counted when it begins. So a scan may miss a program whose CREATE is counted, but is still running. */
+    public static final String RUNNING_DDL = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO NOT LIKE 'SELECT%'"
+        + " AND INFO RLIKE '(?is)(create|alter).*(trigger|view|procedure|function|package)|rename'" + ALL_ROWS;
+    public static final String TRIGGERS = select("information_schema.TRIGGERS", "CONCAT(ACTION_TIMING, ' ', EVENT_MANIPULATION)",
+        "EVENT_OBJECT_SCHEMA", "EVENT_OBJECT_TABLE", "ACTION_STATEMENT", "SPACE(0)", "SQL_MODE", "CONCAT_WS(' ', TRIGGER_NAME, CREATED)");
+    public static final String VIEWS = select("information_schema.VIEWS", "'VIEW'", "TABLE_SCHEMA", "TABLE_NAME", "VIEW_DEFINITION",
+        "SPACE(0)", "SPACE(0)", "TABLE_NAME");
+    public static final String ROUTINES = select("mysql.proc", "type", "db", "name", "body_utf8", "param_list", "sql_mode",
+        "CONCAT(name, ' ', created)");
+    /** Together they list all programs. The first two visit every table, so they are slow where there are many. */
+    public static final List<String> SCAN = List.of(TRIGGERS, VIEWS, ROUTINES);
+
+    /** The counters of statements that create a program. */
+    static final Map<Family, List<String>> CREATES = Map.of(
+        Family.TRIGGERS, List.of("Com_create_trigger"),
+        Family.VIEWS, List.of("Com_create_view"),
+        Family.ROUTINES, List.of("Com_create_procedure", "Com_create_function", "Com_create_package", "Com_create_package_body"));
+    /** The counters of statements that drop one. */
+    static final Map<Family, List<String>> DROPS = Map.of(
+        Family.TRIGGERS, List.of("Com_drop_trigger", "Com_drop_table", "Com_drop_db"),
+        Family.VIEWS, List.of("Com_drop_view", "Com_drop_db"),
+        Family.ROUTINES, List.of("Com_drop_procedure", "Com_drop_function", "Com_drop_package", "Com_drop_package_body", "Com_drop_db"));
+    /** The counters of statements that can give a view, or a table with its triggers, another name. */
+    static final List<String> RENAMES = List.of("Com_rename_table", "Com_alter_table");
+
+    /** Stands for a body that the server does not show. */
+    private static final String HIDDEN_BODY = "EXECUTE IMMEDIATE hidden";
+
+    private CatalogQueries() {
+    }
+
+    private static String select(final String table, final String... columns) {
+        return Arrays.stream(columns).map(column -> "CAST(" + column + " AS BINARY)")
+            .collect(Collectors.joining(", ", "SELECT ", " FROM " + table + ALL_ROWS));
+    }
+
+    /** Queries that list the rows of one of {@link #SCAN} in smaller results; empty for any other query. */
+    static List<String> inParts(final String query) {
+        final String name = query.equals(TRIGGERS) ? "TRIGGER_NAME" : query.equals(VIEWS) ? "TABLE_NAME" : "name";
+        return IntStream.range(0, SCAN.contains(query) ? PARTS : 0).mapToObj(part ->
+            query.replace(ALL_ROWS, " WHERE MOD(CRC32(CONCAT(" + name + ")), " + PARTS + ") = " + part + ALL_ROWS)).toList();
+    }
+
+    /** The program in a row of {@link #SCAN}. {@code known} has programs by their digests, whose texts need not be read again. */
+    static StoredProgram program(final List<@Nullable String> row, final Map<UUID, StoredProgram> known) {
+        final List<String> values = row.stream().map(value -> Objects.requireNonNullElse(value, "")).toList();
+        final Type type = switch (values.get(0)) {
+            case "PROCEDURE" -> Type.PROCEDURE;
+            case "FUNCTION" -> Type.FUNCTION;
+            case "PACKAGE", "PACKAGE BODY" -> Type.PACKAGE;
+            case "VIEW" -> Type.VIEW;
+            case "BEFORE INSERT" -> Type.BEFORE_INSERT_TRIGGER;
+            default -> Type.OTHER_TRIGGER;
+        };
+        final String schema = values.get(1);
+        final String body = values.get(3).isEmpty() ? HIDDEN_BODY : values.get(3);
+        final UUID digest = UUID.nameUUIDFromBytes(String.join("\0", values.get(0), schema, body, values.get(4), values.get(5),
+            values.get(6)).getBytes(StandardCharsets.UTF_8));
+        final StoredProgram before = known.get(digest);
+        return new StoredProgram(type, schema, values.get(2), digest,
+            before != null ? before.code() : SqlProgram.stored(body, values.get(4), values.get(5), schema));
+    }
+}

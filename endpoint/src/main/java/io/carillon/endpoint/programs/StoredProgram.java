@@ -1,0 +1,31 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.programs;
+
+import io.carillon.endpoint.sql.SqlProgram;
+import java.util.UUID;
+
+/**
+ * A routine, a trigger or a view.
+ *
+ * @param name for a trigger, the name of its table.
+ * @param digest differs for each CREATE that made a program, as far as the server tells them apart.
+ */
+record StoredProgram(Type type, String schema, String name, UUID digest, SqlProgram code) {
+    enum Type {
+        PROCEDURE(Family.ROUTINES), FUNCTION(Family.ROUTINES), PACKAGE(Family.ROUTINES), VIEW(Family.VIEWS),
+        BEFORE_INSERT_TRIGGER(Family.TRIGGERS), OTHER_TRIGGER(Family.TRIGGERS);
+
+        final Family family;
+
+        Type(final Family family) {
+            this.family = family;
+        }
+    }
+
+    /** Programs that one query lists, and that statements reach in the same way. */
+    enum Family {
+        TRIGGERS, VIEWS, ROUTINES
+    }
+}
