@@ -48,7 +48,8 @@ class Answer(NamedTuple):
 class ErrorPacket(Exception):
     def __init__(self, payload: bytes) -> None:
         super().__init__()
-        self.answer = Answer((), int.from_bytes(payload[1:3], 'little'), payload[9 if payload[3:4] == b'#' else 3:].decode(errors='replace'))
+        message = payload[9 if payload[3:4] == b'#' else 3:]
+        self.answer = Answer((), int.from_bytes(payload[1:3], 'little'), message.decode(errors='replace'))
 
 
 def integer_at(data: bytes, at: int) -> tuple[int, int]:

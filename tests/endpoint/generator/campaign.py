@@ -33,7 +33,7 @@ JUDGES = 4
 
 @contextmanager
 def servers(logs):
-    """The Faults of three nodes with endpoints, and the lone server. Their files are in memory; their logs are copied to `logs` in the end."""
+    """The Faults of three nodes with endpoints, and the lone server. Their files are in memory; `logs` gets a copy of their logs."""
     _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
     with tempfile.TemporaryDirectory(prefix='carillon-', dir='/dev/shm') as place:

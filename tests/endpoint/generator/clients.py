@@ -110,9 +110,9 @@ class Clients:
             async with asyncio.timeout(PATIENCE_SECONDS):
                 return await command
         except TimeoutError:
-            self.history.breakdown = f'no answer within {PATIENCE_SECONDS} s to {what}'
+            self.history.breakdown = f'no answer within {PATIENCE_SECONDS} s: {what}'
         except Failure as failure:
-            self.history.breakdown = f'{failure}, in the answer to {what}'
+            self.history.breakdown = f'a reply breaks the protocol: {failure}, in the answer to {what}'
         client.connection.close()
         return None
 

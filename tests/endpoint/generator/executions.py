@@ -121,7 +121,10 @@ class Executions:
 
     def values_of(self, event):
         if DRAWS_TICKET.search(event.sql):
-            return [event.told_value] if event.answer.rows else [value for value in self.unexplained if value in TICKETS] + [0]
+            if event.answer.rows:
+                return [event.told_value]
+            stored = {row[1] for rows in self.history.contents for row in rows if f"'{row[0]}'" in event.sql}
+            return sorted((value for value in self.unexplained if value in TICKETS), key=lambda value: value not in stored) + [0]
         if not GENERATES_KEY.search(event.sql):
             return [0]
         return [0] + [value for value in self.unexplained if value not in TICKETS] if event.answer.error else [event.told_value]
@@ -144,8 +147,8 @@ class Executions:
 
     def unexplained_values(self):
         """Keys and tickets that somebody has seen, though no statement that generates them has told them."""
-        tables = [*self.history.contents, *(result.rows or [(result.insert_id,)] for event in self.events for result in event.answer.results)]
-        seen = {value for rows in tables for row in rows for value in row if isinstance(value, int)}
+        answered = [result.rows or [(result.insert_id,)] for event in self.events for result in event.answer.results]
+        seen = {value for rows in (*self.history.contents, *answered) for row in rows for value in row if isinstance(value, int)}
         told = {event.told_value for event in self.events if DRAWS_TICKET.search(event.sql) and event.answer.rows}
         highest = int(self.history.slot.render('{high}'))
         return sorted(value for value in seen - told if value in TICKETS or highest < value < self.history.slot.keys.stop)

@@ -45,7 +45,7 @@ class Faults:
         node = (self.writer - 1 + session.endpoint) % len(self.endpoints) + 1
         return self.first_port + node if session.direct else self.endpoints[node - 1].port
 
-    async def begin_round(self):
+    async def forbid_lock_waits(self):
         """
         A statement that meets a lock is to fail at once, so that the steps of a program cannot block each other unless it says so. This is
         no option of the servers, since appliers take the values that they find at their start, and they must wait.
@@ -54,6 +54,8 @@ class Faults:
             client = await administrator(self.cluster.socket(node))
             await client.must('SET GLOBAL innodb_lock_wait_timeout = 0, GLOBAL lock_wait_timeout = 0')
             client.close()
+
+    async def find_writer(self):
         self.writer = await self.agreed_writer()
         self.pid = int(self.cluster.do('pid', self.writer))
 
@@ -64,7 +66,7 @@ class Faults:
             said = set(await asyncio.gather(*map(self.server_behind, self.endpoints)))
             if len(said) == 1 and not said & {0, former}:
                 return said.pop()
-            require(time.monotonic() < deadline, f'after {WRITER_SECONDS} s the endpoints lead to the nodes {said}; the writer was {former}')
+            require(time.monotonic() < deadline, f'after {WRITER_SECONDS} s endpoints lead to the nodes {said}; the writer was {former}')
             await asyncio.sleep(0.05)
 
     @staticmethod

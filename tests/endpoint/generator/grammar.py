@@ -87,7 +87,8 @@ TOPICS = {
         ('SELEKT 1',), (INSERT,), (WRITE,)), ('SELECT LAST_INSERT_ID()',)),
     'row locks': Topic(4, (
         (f'{READ} FOR UPDATE', WRITE), (f'{READ} LOCK IN SHARE MODE',), (f'{READ} FOR UPDATE NOWAIT',),
-        ('SELECT id FROM account ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED',),
+        # With a timeout of 0, MariaDB 10.11 fails at a row that it should skip, and undoes the transaction on its own node alone.
+        ('SET STATEMENT innodb_lock_wait_timeout = 1 FOR SELECT id FROM account ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED',),
         ('SELECT id FROM account WHERE id = 1 FOR UPDATE', 'SELECT COUNT(*) FROM booking', 'INSERT INTO booking VALUES ([NEW], 1)'))),
     'table locks': Topic(1, (('LOCK TABLES account <READ|WRITE>', f'<{READ}|{WRITE}>', 'SELECT COUNT(*) FROM item', 'UNLOCK TABLES'),
                              (READ,), (WRITE,))),
@@ -120,7 +121,8 @@ TOPICS = {
         ('SELECT common.<twice|remember>([NUM])',), ('CALL common.<set_variable|select_into_variable>([NUM])',),
         ('CALL common.double_it([NUM], @v)',), ('UPDATE account SET n = n + 1 + common.count_up() WHERE id = [ID]',),
         ('BEGIN NOT ATOMIC SET @v = NUM; END',)), ('SELECT @v', 'SELECT LAST_INSERT_ID()')),
-    'triggers that set variables': Topic(2, (('INSERT INTO <sets_variable|selects_into_variable> VALUES ([NEW], [NUM])',),), ('SELECT @v',)),
+    'triggers that set variables': Topic(2, (('INSERT INTO <sets_variable|selects_into_variable> VALUES ([NEW], [NUM])',),),
+                                         ('SELECT @v',)),
     'triggers that lock': Topic(1, (('INSERT INTO takes_lock VALUES ([NEW], [NUM])',),), LOCK_PROBES),
     'triggers that make tables': Topic(1, (('INSERT INTO makes_table VALUES ([NEW], [NUM])',),), ('SELECT n FROM scratch ORDER BY n',)),
     'triggers that write': Topic(1, (('INSERT INTO counts_in_account VALUES ([NEW], [NUM])',), (READ,))),
@@ -145,16 +147,16 @@ PLOTS = {
         'b QUEUE <UPDATE account SET n = n + 1 WHERE id = 1|SELECT n FROM account WHERE id = 1 FOR UPDATE>', f'<{READ}|{INSERT}>',
         '<COMMIT|COMMIT|ROLLBACK>', 'b COMMIT'),
     'waiting for a name': (
-        "SELECT GET_LOCK('{lock}', 0)", "b QUEUE SELECT GET_LOCK('{lock}', 3 * {pause})", WRITE, "SELECT RELEASE_LOCK('{lock}')", f'b {READ}',
-        "b SELECT RELEASE_LOCK('{lock}')"),
-    'the next request': ('<BEGIN|DO 1>', f'<{WRITE}|{INSERT}>', WRITE, 'COMMIT', 'b SELECT * FROM account ORDER BY id',
-                         'b SELECT * FROM item ORDER BY id'),
+        "SELECT GET_LOCK('{lock}', 0)", "b QUEUE SELECT GET_LOCK('{lock}', 3 * {pause})", WRITE, "SELECT RELEASE_LOCK('{lock}')",
+        f'b {READ}', "b SELECT RELEASE_LOCK('{lock}')"),
+    'the next request': (
+        '<BEGIN|DO 1>', f'<{WRITE}|{INSERT}>', WRITE, 'COMMIT', 'b SELECT * FROM account ORDER BY id', 'b SELECT * FROM item ORDER BY id'),
     'a snapshot': ('<START TRANSACTION WITH CONSISTENT SNAPSHOT|BEGIN>', '<DO 1|SELECT COUNT(*) FROM item>',
                    'b UPDATE account SET n = n + 1', 'SELECT * FROM account ORDER BY id', f'<{READ}|{WRITE}>', 'COMMIT'),
     # The pause makes the replay slow, so that the other session gets the key first.
     'a rival for the key': (
         'BEGIN', 'SELECT SLEEP({pause})',
-        'INSERT INTO item (name) VALUES ([NEW]) ON DUPLICATE KEY UPDATE <id = LAST_INSERT_ID(id)|id = LAST_INSERT_ID(id)|n = n>',
+        f'{INSERT} ON DUPLICATE KEY UPDATE <id = LAST_INSERT_ID(id)|id = LAST_INSERT_ID(id)|n = n>',
         f'b <{INSERT}|{INSERT_SEVERAL}>', 'COMMIT', 'SELECT * FROM item WHERE id = [{key}]'),
     'keys of several rows': ('BEGIN', f'<{INSERT_SEVERAL}|INSERT INTO item (name) SELECT CONCAT([NEW], id) FROM account ORDER BY id>',
                              f'b {READ}', 'COMMIT'),

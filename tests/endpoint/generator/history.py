@@ -60,7 +60,7 @@ class History:
     refused_logins: list[Answer] = field(default_factory=list)
     # The rows of each table of the slot in the end.
     contents: tuple = ()
-    # What is wrong whatever a lone server says: a statement that hangs, or a reply that breaks the protocol.
+    # What is wrong whatever a lone server says: a statement that hangs, a reply that breaks the protocol, or servers that differ.
     breakdown: str = ''
 
     def __str__(self):
@@ -91,7 +91,8 @@ async def send(client, verb, sql, pause):
     if verb == 'prepare':
         return await client.prepare(with_placeholders(sql))
     if verb == 'execute':
-        return await client.execute(with_placeholders(sql), [each[1:-1] if each[0] == "'" else int(each) for each in PARAMETER.findall(sql)])
+        values = [each[1:-1] if each[0] == "'" else int(each) for each in PARAMETER.findall(sql)]
+        return await client.execute(with_placeholders(sql), values)
     if verb == 'ping':
         return await client.ping()
     if verb == 'reset':

@@ -81,7 +81,7 @@ class Judge:
 
     async def verdict(self, history):
         if history.breakdown:
-            return Verdict(history, Difference(0, 'breakdown', history.breakdown))
+            return Verdict(history, Difference(0, *history.breakdown.split(': ', 1)))
         if ticket := repeated_ticket(history):
             return Verdict(history, Difference(0, 'sequence ticket', f'the value {ticket} was told twice'))
         search = Search(Executions(history))

@@ -43,18 +43,27 @@ class Round:
     async def play(self):
         """The histories. The fault is not repaired yet."""
         histories = [player.history for player in self.players]
-        await self.faults.begin_round()
+        await self.faults.forbid_lock_waits()
+        await self.faults.find_writer()
         await in_batches(self.faults.cluster.socket(self.faults.writer), [each.slot.reset() for each in histories])
         await self.faults.settle()
         if self.fault in CHANGES_WRITER:
             await self.play_with_fault()
         else:
             await asyncio.gather(*map(self.play_through, self.players))
-        socket = self.faults.cluster.socket(await self.faults.agreed_writer())
-        await in_batches(socket, ['SET wsrep_sync_wait = 15; SELECT 1'])
-        for history, answer in zip(histories, await in_batches(socket, [each.slot.contents() for each in histories])):
-            history.contents = tuple(result.rows for result in answer.results)
+        await self.read_contents(histories)
         return histories
+
+    async def read_contents(self, histories):
+        """Every server that runs must have the same rows."""
+        for node in self.faults.others if self.fault == 'kill' else self.faults.cluster.nodes:
+            socket = self.faults.cluster.socket(node)
+            await in_batches(socket, ['SET wsrep_sync_wait = 15; SELECT 1'])
+            for history, answer in zip(histories, await in_batches(socket, [each.slot.contents() for each in histories])):
+                contents = tuple(result.rows for result in answer.results)
+                if history.contents and history.contents != contents:
+                    history.breakdown = f'the servers differ: n{node} has {contents}'
+                history.contents = history.contents or contents
 
     async def play_through(self, player):
         """A round without a change of the writer. A conflict within a statement is a rival's step that is sent together with it."""

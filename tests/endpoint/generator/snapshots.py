@@ -23,8 +23,9 @@ def transactions(events):
     """The answered statements of each transaction of one session."""
     found = [[]]
     for event in events:
-        results = event.answer.results
-        if event.is_refused or ENDS_TRANSACTION.search(event.sql) or results and not results[-1].status & IN_TRANSACTION:
+        is_closed = event.answer.results and not event.answer.results[-1].status & IN_TRANSACTION
+        # SET autocommit = 1 commits only if autocommit was off, which the status shows.
+        if event.is_refused or is_closed or ENDS_TRANSACTION.search(event.sql) and not event.sql.startswith('SET'):
             # What follows a refusal may be the rest of a transaction whose snapshot is not known.
             found.append([event] if event.is_refused or event.sql == SNAPSHOT else [])
         elif event.verb != 'prepare':
@@ -58,5 +59,6 @@ def witnesses(history):
             if len(reads) > 1:
                 name, status = f'snapshot_{reads[0].start}_of_{session.name}', IN_TRANSACTION | AUTOCOMMIT
                 found.append(replace(reads[0], session=name, verb='query', sql=SNAPSHOT, answer=Answer((Result(None, 0, 0, 0, status),))))
-                found += [replace(read, session=name, answer=Answer((read.answer.results[0]._replace(status=status),))) for read in reads[1:]]
+                found += [replace(read, session=name, answer=Answer((read.answer.results[0]._replace(status=status),)))
+                          for read in reads[1:]]
     return found
