@@ -7,11 +7,15 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.ref.Cleaner;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -34,6 +38,7 @@ record SharedFile(String name, int magic, int version, int length) {
     static final Path MEMORY = Path.of("/dev/shm");
     /** A younger file may not have its name yet. */
     private static final long FORSAKEN_S = 60;
+    private static final Cleaner CLEANER = Cleaner.create();
 
     /** Maps the file for writing. Where there is none yet, it is made in {@code memory}, and {@code first} sets what is not zero. */
     MemorySegment create(final Path stateDirectory, final Path memory, final Consumer<ByteBuffer> first) throws IOException {
@@ -48,7 +53,31 @@ record SharedFile(String name, int magic, int version, int length) {
             }
             Files.move(made, link, StandardCopyOption.ATOMIC_MOVE);
         }
-        return map(link, MapMode.READ_WRITE);
+        final MemorySegment mapped = map(link, MapMode.READ_WRITE);
+        markInUse(link, mapped);
+        return mapped;
+    }
+
+    /**
+     * Holds a lock for as long as the file is mapped. A sidecar in another container may share the memory's file system and not see this
+     * state directory, and would else remove the file as forsaken.
+     */
+    private static void markInUse(final Path link, final MemorySegment mapped) throws IOException {
+        final FileChannel file = FileChannel.open(link, StandardOpenOption.READ);
+        try {
+            final FileLock lock = file.lock(0, Long.MAX_VALUE, true);
+            CLEANER.register(mapped, () -> close(lock.channel()));
+        } catch (final OverlappingFileLockException heldByThisProcess) {
+            file.close();
+        }
+    }
+
+    private static void close(final FileChannel file) {
+        try {
+            file.close();
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Maps the file that a sidecar has made. Throws {@link IOException} when there is none, or one of another version. */
@@ -83,10 +112,20 @@ record SharedFile(String name, int magic, int version, int length) {
                     final byte[] bytes = Files.readAllBytes(file);
                     final Path link = Path.of(new String(bytes, Math.min(length, bytes.length), Math.max(0, bytes.length - length), UTF_8));
                     if (!Files.isSymbolicLink(link) || !Files.readSymbolicLink(link).equals(file)) {
-                        Files.deleteIfExists(file);
+                        removeUnlessInUse(file);
                     }
                 }
             }
+        }
+    }
+
+    private static void removeUnlessInUse(final Path path) throws IOException {
+        try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
+            if (file.tryLock() != null) {
+                Files.deleteIfExists(path);
+            }
+        } catch (final OverlappingFileLockException heldByThisProcess) {
+            Files.deleteIfExists(path); // this process sees its own state directory, which has another file
         }
     }
 

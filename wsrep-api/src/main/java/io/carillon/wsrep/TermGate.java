@@ -11,6 +11,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 import java.nio.channels.FileChannel.MapMode;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,7 @@ public final class TermGate {
 
     /** Tells whether a sidecar has made a gate in {@code stateDirectory}. */
     public static boolean isIn(final Path stateDirectory) {
-        return Files.exists(stateDirectory.resolve(FILE.name()));
+        return Files.exists(stateDirectory.resolve(FILE.name()), LinkOption.NOFOLLOW_LINKS);
     }
 
     /** For the endpoint. Throws {@link IOException} where no sidecar of this version has made the file. */
