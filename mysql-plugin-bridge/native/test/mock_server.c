@@ -167,6 +167,7 @@ static void *receive(void *arg) {
 
 void server_receive(struct server *s, int threads) {
     s->receiver_count = threads;
+    s->receivers_joined = 0;
     for (int i = 0; i < threads; i++) {
         struct receiver *r = malloc(sizeof *r);
         *r = (struct receiver){.s = s, .number = i};
@@ -185,8 +186,8 @@ void server_await_receivers(struct server *s, int count) {
 }
 
 void server_join_receivers(struct server *s) {
-    for (int i = 0; i < s->receiver_count; i++) {
-        pthread_join(s->receivers[i], NULL);
+    while (s->receivers_joined < s->receiver_count) {
+        pthread_join(s->receivers[s->receivers_joined++], NULL);
     }
 }
 

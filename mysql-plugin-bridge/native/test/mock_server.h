@@ -37,6 +37,7 @@ struct server {
     pthread_t receivers[4];
     wsrep_status_t receiver_result[4];
     int receiver_count;
+    int receivers_joined; // a thread must be joined only once
 };
 
 int wsrep_loader(wsrep_t *w);
