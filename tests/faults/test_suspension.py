@@ -36,8 +36,10 @@ def test_no_link_ends_and_no_commit_fails(cluster, transport):
         try:
             until(lambda: min(committed.values()) > 100, 'the clients commit')
             cluster.freeze()
-            time.sleep(SUSPENDED_SECONDS)
-            cluster.thaw()
+            try:
+                time.sleep(SUSPENDED_SECONDS)
+            finally:
+                cluster.thaw()
             time.sleep(8)  # bulk connections are judged every five seconds
         finally:
             is_done.set()

@@ -70,7 +70,7 @@ public final class GroupNode implements Group {
     private int isolation;
     private UUID history;
     private String cluster = "";
-    /** The group that the server's data is of; null as long as the server has none. */
+    /** The group that the server's data is of; null as long as the server has none. A founder's counts as data. */
     private UUID dataGroup;
     /** It was told to found a group, and has had no view since. */
     private boolean founds;
@@ -214,7 +214,7 @@ public final class GroupNode implements Group {
         }
         views.forget();
         cluster = clusterName;
-        dataGroup = history == null && wantedSeqno >= 0 ? Configuration.NO_GROUP : history;
+        dataGroup = history == null && (found || wantedSeqno >= 0) ? Configuration.NO_GROUP : history;
         founds = found;
         joinAgain = () -> join(clusterName, addresses, false, wantedSeqno, info);
         final RingDriver m = new RingDriver(loop, log, store, events, listener, journal, kept -> state = kept, this::fail);
@@ -408,7 +408,7 @@ public final class GroupNode implements Group {
     /** Acts on what the handshakes of this pass have shown of this node's place in its group. */
     private void reviewIdentity() {
         final GroupGate.Outcome outcome = membership.gate().outcome();
-        if (outcome == GroupGate.Outcome.START_OVER || membership.isApart() && dataGroup == null && !founds && isAlone()) {
+        if (outcome == GroupGate.Outcome.START_OVER || membership.isApart() && dataGroup == null && isAlone()) {
             joinOtherGroup();
         } else if (outcome == GroupGate.Outcome.NEW_ID) {
             joinUnderNewId();
@@ -439,7 +439,8 @@ public final class GroupNode implements Group {
      * on (docs/internals/ring.md, section 8).
      */
     private void joinOtherGroup() {
-        LOG.info("The server has no data and is alone in group {}: joining the other group with an empty log", view().group());
+        LOG.info("The server has no data and is alone in group {}: joining the other group with an empty log",
+            membership.latestConfiguration().group());
         abandon();
         log.reset(0, 0, 0);
         state = RingState.fresh(MemberId.create());

@@ -204,6 +204,14 @@ final class GroupGateTest {
     }
 
     @Test
+    void aFounderDoesNotJoinAClusterThatItLists() {
+        final Node founder = new Node(2, 4).primary();
+        founder.data = Configuration.NO_GROUP;
+        assertFalse(link(founder, new Node(4, 2).of(OTHER, 4).primary()));
+        assertEquals(GroupGate.Outcome.STAY, founder.gate.outcome());
+    }
+
+    @Test
     void theOnlyVoterStartsOverIfItsServerHasNoData() {
         final Node emptied = new Node(2, 4).of(HOME, 2).primary();
         emptied.data = null;
