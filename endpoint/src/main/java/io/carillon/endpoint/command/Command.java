@@ -3,12 +3,17 @@
 
 package io.carillon.endpoint.command;
 
+import io.carillon.endpoint.protocol.BinaryValues;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;
+import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlTraits;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One command at a server, and how it was answered. */
@@ -22,8 +27,10 @@ public final class Command {
     public final int type;
     /** With its header, as the client sent it; null: longer than what is kept. */
     public final byte @Nullable [] packet;
-    /** {@link io.carillon.endpoint.sql.SqlTraits} of its text. */
+    /** {@link SqlTraits} of its text. */
     public final long traits;
+    /** The same together with its {@link SqlFacts}. */
+    public final long scanned;
     /** Of a command of the endpoint's own: told when it is answered. Null: the client's. */
     public final @Nullable Consumer<Command> internal;
     /** Seqno certified beside the server before it got this. */
@@ -38,7 +45,7 @@ public final class Command {
     /** The client was given something that cannot be continued, such as the request for a file. */
     public boolean isBegun;
     /** Some values of this execution were sent ahead of it, and are not kept. */
-    boolean lacksValues;
+    public boolean lacksValues;
     /** The prepared statement that it names, and the types that hold for its values. */
     public @Nullable PreparedStatement statement;
     byte @Nullable [] types;
@@ -48,6 +55,15 @@ public final class Command {
     public @Nullable ErrorPacket refusal;
     /** Times that it was repeated. */
     public int attempts;
+    /** Its place among the commands that {@link #sentTo} got, without those that prepare statements. */
+    public long number;
+    /** {@code ROW_COUNT()} and {@code LAST_INSERT_ID()} before it was first sent; the latter is null until then. */
+    public long rowCountBefore;
+    public @Nullable Supplier<OptionalLong> keyBefore;
+    /** The distance between the keys of its rows; 0 where that is not known. */
+    public int keyStep;
+    /** The endpoint has put the session's step before its text. */
+    public boolean hasImposedStep;
 
     /** Number of an error; 0: none. */
     public int errorCode;
@@ -57,25 +73,33 @@ public final class Command {
     public int status = NOT_SAID;
     public long affectedRows;
     public long insertId;
+    /** The key of the first row that {@code INSERT ... RETURNING} showed; 0 where it showed none. */
+    long returnedKey;
+    /** What {@code ROW_COUNT()} is after the last result: -1 where that was a result set. */
+    public long rowCount = -1;
+    public int warnings;
+    /** The text of the last OK, such as "Records: 3  Duplicates: 0  Warnings: 0". */
+    public String info = "";
     /** Of the rows and their definitions. */
     long checksum;
     public long bodyLength;
     /** What rows an internal command got, where it asked for them. */
     @Nullable TextRows rows;
+    /** The beginning of the answer to {@code INSERT ... RETURNING}, while that arrives. */
+    @Nullable ReturnedKey returned;
 
-    public Command(final int type, final byte @Nullable [] packet, final long traits, final @Nullable Consumer<Command> internal) {
+    public Command(final int type, final byte @Nullable [] packet, final long scanned, final @Nullable Consumer<Command> internal) {
         this.type = type;
         this.packet = packet;
-        this.traits = traits;
+        this.scanned = scanned;
+        traits = scanned & ~SqlFacts.ALL;
         this.internal = internal;
     }
 
     /** The same once more. */
     public Command again() {
-        final Command next = new Command(type, packet, traits, internal);
+        final Command next = replay(internal);
         next.attempts = attempts + 1;
-        next.statement = statement;
-        next.types = types;
         next.namesNext = namesNext;
         next.sentAfter = sentAfter;
         next.sentTo = sentTo;
@@ -84,13 +108,59 @@ public final class Command {
         return next;
     }
 
+    /** The same as a command whose answer goes to {@code answered}; null stands for the client. */
+    public Command replay(final @Nullable Consumer<Command> answered) {
+        final Command next = new Command(type, packet, scanned, answered);
+        next.statement = statement;
+        next.types = types;
+        next.rowCountBefore = rowCountBefore;
+        next.keyBefore = keyBefore;
+        return next;
+    }
+
+    /** A copy with the key and the count of its answer, which can be kept without keeping its connection and the commands before it. */
+    public Command withoutHistory() {
+        final Command copy = new Command(type, packet, scanned, null);
+        copy.types = types;
+        copy.lacksValues = lacksValues;
+        copy.affectedRows = affectedRows;
+        copy.insertId = key();
+        return copy;
+    }
+
+    /** The key that the answer told the client, in its OK or in its rows; 0 where it told none. */
+    public long key() {
+        return insertId != 0 ? insertId : returnedKey;
+    }
+
+    /** Tells whether it is an insert that may make more than one row. */
+    public boolean makesSeveralRows() {
+        return has(SqlTraits.INSERTS) && (type == CommandType.STMT_BULK_EXECUTE || isStatement() && has(SqlFacts.SEVERAL_ROWS));
+    }
+
+    /** Tells whether it only asks the session itself, as {@code SHOW WARNINGS} and {@code SELECT FOUND_ROWS()} do. */
+    public boolean touchesNoTable() {
+        final long harmless = SqlTraits.SELECTS | SqlTraits.LOOKS_BACK | SqlTraits.LAST_INSERT_ID | SqlTraits.TIMES;
+        return has(SqlFacts.QUERY | SqlFacts.ASKS_WARNINGS) && !has(SqlFacts.MAY_OPEN_TABLE) && (traits & ~harmless) == 0;
+    }
+
+    /** The values of its parameters that are not NULL, as {@link BinaryValues#read} gives them; null where they are not all known. */
+    public @Nullable List<String> parameters() {
+        final byte[] its = types;
+        if (type == CommandType.STMT_BULK_EXECUTE || packet == null || lacksValues) {
+            return null;
+        }
+        return its == null ? List.of() : PreparedStatement.values(packet, its);
+    }
+
     /** Tells whether a second run goes on where an answer broke off: it only reads, and what the client has are rows. */
     public boolean isContinuable() {
         return !isBegun && (given == 0 || has(SqlTraits.SELECTS));
     }
 
-    public boolean has(final long trait) {
-        return (traits & trait) != 0;
+    /** Tells whether it has one of these {@link SqlTraits} or {@link SqlFacts}. */
+    public boolean has(final long bits) {
+        return (scanned & bits) != 0;
     }
 
     /** Tells whether it can make a write set that commits; {@code isAlone}: it is a transaction of its own. */
@@ -112,7 +182,7 @@ public final class Command {
     /** Tells whether a client cannot tell the answers apart. */
     public boolean isAnsweredLike(final Command other) {
         return errorCode == other.errorCode && affectedRows == other.affectedRows && insertId == other.insertId
-            && bodyLength == other.bodyLength && checksum == other.checksum;
+            && warnings == other.warnings && info.equals(other.info) && bodyLength == other.bodyLength && checksum == other.checksum;
     }
 
     /** Tells whether it leaves nothing in the session or the database that a rollback would not undo, and only statements do. */

@@ -3,12 +3,14 @@
 
 package io.carillon.endpoint.command;
 
-import io.carillon.endpoint.link.ServerLink;
+import io.carillon.endpoint.protocol.BinaryValues;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;
+import io.carillon.endpoint.protocol.MalformedPacketException;
 import io.carillon.endpoint.protocol.Packets;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -89,13 +91,17 @@ public final class PreparedStatement {
     void close() {
         for (final Handle handle : handles) {
             if (!handle.server.isClosed() && handle.refusal == null) {
-                final ServerLink link = handle.server.link();
-                link.write(link.channel().alloc().buffer(PreparedStatements.NUMBER_OFFSET + Integer.BYTES).writeMediumLE(1 + Integer.BYTES)
-                    .writeByte(0).writeByte(CommandType.STMT_CLOSE).writeIntLE(handle.number));
-                link.flush();
+                handle.server.link().write(closing(handle.server, handle.number));
+                handle.server.link().flush();
             }
         }
         handles.clear();
+    }
+
+    /** The command that closes the statement which {@code server} knows by {@code serverNumber}. */
+    static ByteBuf closing(final ServerConnection server, final int serverNumber) {
+        return server.link().channel().alloc().buffer(PreparedStatements.NUMBER_OFFSET + Integer.BYTES).writeMediumLE(1 + Integer.BYTES)
+            .writeByte(0).writeByte(CommandType.STMT_CLOSE).writeIntLE(serverNumber);
     }
 
     /** The types that hold for a new command of the client's, whether it has them or not; null: it has no values, or never said. */
@@ -109,6 +115,32 @@ public final class PreparedStatement {
             types = ByteBufUtil.getBytes(command, at + 1, Math.min(2 * parameters, command.writerIndex() - at - 1));
         }
         return types;
+    }
+
+    /** The values in {@code execution} that are not NULL, which have {@code types}; null where the packet does not have them all. */
+    static @Nullable List<String> values(final byte[] execution, final byte[] types) {
+        final ByteBuf in = Unpooled.wrappedBuffer(execution);
+        final int count = types.length / 2;
+        final List<String> values = new ArrayList<>(count);
+        try {
+            in.skipBytes(EXECUTE_VALUES + (count + 7) / 8);
+            in.skipBytes(in.readByte() == 0 ? 0 : types.length);
+            for (int nth = 0; nth < count; nth++) {
+                if (!BinaryValues.isNull(in, EXECUTE_VALUES, nth)) {
+                    values.add(BinaryValues.read(in, types[2 * nth] & 0xFF));
+                }
+            }
+        } catch (final IndexOutOfBoundsException | MalformedPacketException e) {
+            return null;
+        }
+        return values;
+    }
+
+    /** Stands for the same statement with another text, which {@code server} has just been told to prepare. */
+    PreparedStatement preparedLastAt(final ServerConnection server) {
+        final PreparedStatement variant = new PreparedStatement(prepare, schema, number, parameters);
+        variant.prepared(server, CommandType.LAST_PREPARED);
+        return variant;
     }
 
     private int typesAt() {

@@ -94,8 +94,8 @@ public final class PreparedStatements {
             : command.getIntLE(command.readerIndex() + NUMBER_OFFSET);
     }
 
-    /** The client's {@code command}, which names {@code statement}, goes to {@code present}: keeps what follows, and gives the bytes. */
-    public ByteBuf send(final Command command, final @Nullable PreparedStatement statement, final ByteBuf bytes,
+    /** The client's {@code command}, which names {@code statement}, goes to {@code present}: keeps what follows from that. */
+    public void sending(final Command command, final @Nullable PreparedStatement statement, final ByteBuf bytes,
         final ServerConnection present) {
         final boolean isValue = command.type == CommandType.STMT_SEND_LONG_DATA;
         if (statement == null) {
@@ -110,7 +110,19 @@ public final class PreparedStatements {
                 pin(statement, isValue);
             }
         }
-        return forServer(command, bytes, present);
+    }
+
+    /**
+     * Sends an execution, but of {@code text} in place of the text that the client prepared. The server prepares it for this once, and
+     * none of the three commands waits for the answer to the one before. Takes over {@code bytes}.
+     */
+    public void executeInstead(final Command command, final ByteBuf bytes, final byte[] text, final ServerConnection present) {
+        renumbered();
+        present.send(new Command(CommandType.STMT_PREPARE, null, 0, done -> command.refusal = done.refusal),
+            Unpooled.wrappedBuffer(Packets.command(CommandType.STMT_PREPARE, text)));
+        final PreparedStatement statement = command.statement;
+        present.send(command, statement == null ? bytes : statement.preparedLastAt(present).forServer(command, bytes, present));
+        present.link().write(PreparedStatement.closing(present, CommandType.LAST_PREPARED));
     }
 
     /** Takes over {@code bytes} of a command that names a statement, and gives them as {@code present} needs them. */

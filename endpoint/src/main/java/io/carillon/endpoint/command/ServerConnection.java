@@ -11,6 +11,8 @@ import io.carillon.endpoint.protocol.MalformedPacketException;
 import io.carillon.endpoint.protocol.OkPacket;
 import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.protocol.ReplyReader;
+import io.carillon.endpoint.sql.SqlFacts;
+import io.carillon.endpoint.sql.SqlTraits;
 import io.carillon.wsrep.ClusterMember;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -53,6 +55,10 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
 
         void answered(Command command);
 
+        /** The endpoint is about to send {@code query} to {@code server}, which displaces what the client's statements left there. */
+        default void beforeOwnQuery(final ServerConnection server, final String query) {
+        }
+
         /** Last seqno known to be certified beside this endpoint. */
         long certified();
 
@@ -91,6 +97,7 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
     private String unasked = "";
     private boolean isKilled;
     private long awaited = -1;
+    private long commandsSent;
 
     public ServerConnection(final ClusterMember member, final Login login) {
         this.member = member;
@@ -167,8 +174,19 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
         command.sentTo = this;
         if (CommandType.isAnswered(command.type)) {
             open.add(command);
+            command.number = command.type == CommandType.STMT_PREPARE ? commandsSent : ++commandsSent;
         }
         link().write(bytes);
+    }
+
+    /** Counts the commands that give {@code ROW_COUNT()} a new value. */
+    public long commandsSent() {
+        return commandsSent;
+    }
+
+    /** Tells whether result sets end in the older of the two forms. */
+    public boolean hasEof() {
+        return !hasNoEof;
     }
 
     /** Sends a statement of the endpoint's own; {@code answered} hears how it went. */
@@ -184,10 +202,22 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
 
     /** The same for one that returns rows: {@code answered} gets them, or null where it failed. */
     public void rows(final String text, final Consumer<@Nullable List<List<@Nullable String>>> answered) {
-        query(text, done -> {
-            final TextRows rows = done.rows;
-            answered.accept(done.errorCode != 0 || rows == null ? null : rows.rows(!hasNoEof));
-        });
+        client().beforeOwnQuery(this, text);
+        rowsUnannounced(text, answered);
+    }
+
+    /** The same for the query with which the client keeps what a query displaces. */
+    public void rowsUnannounced(final String text, final Consumer<@Nullable List<List<@Nullable String>>> answered) {
+        result(text, rows -> answered.accept(rows == null ? null : rows.rows(!hasNoEof)));
+    }
+
+    /** The same, but {@code answered} gets the packets of the result set without the last one. */
+    public void body(final String text, final Consumer<byte @Nullable []> answered) {
+        result(text, rows -> answered.accept(rows == null ? null : rows.body()));
+    }
+
+    private void result(final String text, final Consumer<@Nullable TextRows> answered) {
+        query(text, done -> answered.accept(done.errorCode == 0 ? done.rows : null));
         open.getLast().rows = new TextRows();
     }
 
@@ -342,11 +372,16 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
         command.isBegun |= !isLast;
         final int payload = packet + Packets.HEADER_LENGTH;
         if (in.getUnsignedByte(payload) == OkPacket.END_HEADER && !hasNoEof) {
+            command.warnings += in.getUnsignedShortLE(payload + 1);
             command.status = in.getUnsignedShortLE(payload + 3);
+            command.rowCount = -1;
             return command.internal != null ? Unpooled.EMPTY_BUFFER : null;
         }
         ok.read(in, payload, payloadLength);
         command.status = ok.status();
+        command.warnings += ok.warnings();
+        command.rowCount = ok.endsRows() ? -1 : ok.affectedRows();
+        command.info = ok.info();
         command.affectedRows += ok.affectedRows();
         command.insertId = ok.insertId() != 0 ? ok.insertId() : command.insertId;
         return command.internal != null ? Unpooled.EMPTY_BUFFER
@@ -411,6 +446,10 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
             return;
         }
         checksum.add(in, index, bodyLength);
+        if (command.has(SqlFacts.RETURNING) && command.has(SqlTraits.INSERTS) && command.isStatement()) {
+            command.returned = command.returned == null ? new ReturnedKey() : command.returned;
+            command.returned.add(in, index, bodyLength);
+        }
         if (command.internal == null) {
             client().data(command, in, index, length, bodyLength);
         } else if (command.rows != null) {
@@ -428,6 +467,11 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
         command.checksum = checksum.value();
         command.bodyLength = checksum.length();
         checksum.reset();
+        final ReturnedKey returned = command.returned;
+        if (returned != null && command.errorCode == 0 && !command.has(SqlTraits.MULTIPLE)) {
+            command.returnedKey = returned.key(command.type != CommandType.QUERY, !hasNoEof);
+        }
+        command.returned = null;
         if (command.internal != null) {
             command.internal.accept(command);
         } else {

@@ -5,6 +5,7 @@ package io.carillon.endpoint.command;
 
 import io.carillon.endpoint.protocol.Packets;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,6 +26,11 @@ final class TextRows {
         if (!isTooLong) {
             bytes.writeBytes(in, index, length);
         }
+    }
+
+    /** The body as the server sent it; null where it was too long. */
+    byte @Nullable [] body() {
+        return isTooLong ? null : ByteBufUtil.getBytes(bytes);
     }
 
     /** The rows; null: they were too long. {@code hasEof}: a packet separates them from the definitions. */

@@ -5,6 +5,7 @@ package io.carillon.endpoint.command;
 
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ServerStatus;
+import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlTraits;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +18,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransactionJournal {
     private static final int LENGTH_MAX = 1 << 20;
-    /** What may have an effect that a rollback leaves behind, or that nobody can repeat. */
-    private static final long UNREPEATABLE = SqlTraits.SETS_USER_VARIABLE | SqlTraits.TEMPORARY_TABLE | SqlTraits.NAMED_LOCK
-        | SqlTraits.TABLE_LOCK | SqlTraits.HANDLER | SqlTraits.TEXT_PREPARE | SqlTraits.XA | SqlTraits.MULTIPLE | SqlTraits.LOCAL_FILE
-        | SqlTraits.NO_REPLAY | SqlTraits.CALLS;
+    /**
+     * The traits of statements that are known to be safe to replay: a rollback undoes all that they did, and their answer shows whether
+     * the replay did the same. A statement with any other trait is not replayed.
+     */
+    private static final long REPLAYABLE = SqlTraits.ONLY_ALONE | SqlTraits.BEGIN_READ_ONLY | SqlTraits.IMPLICIT_COMMIT | SqlTraits.SELECTS
+        | SqlTraits.SHOWS | SqlTraits.INSERTS | SqlTraits.TIMES | SqlTraits.LAST_INSERT_ID | SqlTraits.LOOKS_BACK | SqlTraits.SEQUENCE
+        | SqlTraits.SETS_SESSION | SqlTraits.SETS_ROLE | SqlTraits.USE;
+    private static final long LITERALS = SqlTraits.SETS_USER_VARIABLE | SqlTraits.SETS_LITERALS;
+    /** What a replay gives the value that it had, before a statement asks for it. */
+    private static final long RESTORED = SqlFacts.ASKS_ROW_COUNT;
+    private static final long NOT_RESTORED = SqlFacts.ASKS_FOUND_ROWS | SqlFacts.ASKS_WARNINGS | SqlFacts.ASKS_LAST_GTID
+        | SqlTraits.SEQUENCE;
+    /** Settings that hold only from the next transaction on, and those of the whole server. */
+    private static final List<String> NOT_OF_THIS_TRANSACTION = List.of("transaction", "tx_", "global");
 
     private final ReplayBudget budget;
     private final List<Command> commands = new ArrayList<>(0);
@@ -40,6 +51,8 @@ public final class TransactionJournal {
         final byte[] packet = command.packet;
         if (its != null || packet == null) {
             forbid(its == null ? "a statement of more than 1 MiB" : its);
+        } else if (isSetting(command)) {
+            return; // the session has it when a replay begins, and SET x = @@x + 1 must not run twice
         } else if (length + packet.length > LENGTH_MAX) {
             forbid("more than 1 MiB of statements");
         } else if (!budget.take(packet.length)) {
@@ -52,11 +65,9 @@ public final class TransactionJournal {
 
     /** A replay begins in the session as it is at the end: earlier statements would write other values, with the same answers. */
     private @Nullable String obstacleBehindOthers(final Command command) {
-        if (isSetting(command) && !commands.stream().allMatch(before -> before.has(SqlTraits.BEGIN) || isSetting(before))) {
+        if (isSetting(command) && (!commands.stream().allMatch(before -> before.has(SqlTraits.BEGIN)) || command.has(SqlFacts.HAS_QUERY)
+            || command.has(SqlTraits.SETS_SESSION) && NOT_OF_THIS_TRANSACTION.stream().anyMatch(command::mentions))) {
             return "a setting changed within it";
-        }
-        if (command.has(SqlTraits.LAST_INSERT_ID) && commands.stream().allMatch(before -> before.insertId == 0)) {
-            return "LAST_INSERT_ID() of an earlier transaction";
         }
         return command.status != Command.NOT_SAID && (command.status & ServerStatus.CURSOR_EXISTS) != 0 ? "a cursor" : obstacle(command);
     }
@@ -74,15 +85,20 @@ public final class TransactionJournal {
         if (command.lacksValues) {
             return "values that were sent ahead";
         }
-        if (!command.has(UNREPEATABLE) || (command.traits & UNREPEATABLE) == SqlTraits.SETS_USER_VARIABLE
-            && command.has(SqlTraits.SETS_LITERALS)) {
+        // The value that a query shows is compared. The value that another statement writes is not, so the replay must have restored it.
+        if (command.has(SqlTraits.LOOKS_BACK) && command.has(SqlFacts.OPENS_TABLE) && !command.has(SqlFacts.QUERY)
+            && (!command.has(RESTORED) || command.has(NOT_RESTORED))) {
+            return "a write of what an earlier statement left in the session";
+        }
+        if ((command.traits & ~REPLAYABLE) == 0 || command.traits == LITERALS) {
             return null;
         }
         return command.has(SqlTraits.LOCAL_FILE) ? "LOAD DATA LOCAL"
+            : command.has(SqlTraits.SERVER_FILE) ? "a file of the server's"
             : command.has(SqlTraits.NO_REPLAY) ? "its comment"
             : command.has(SqlTraits.SETS_USER_VARIABLE) ? "a user variable"
             : command.has(SqlTraits.TEMPORARY_TABLE) ? "a temporary table"
-            : command.has(SqlTraits.NAMED_LOCK | SqlTraits.TABLE_LOCK) ? "a lock"
+            : command.has(SqlTraits.NAMED_LOCK | SqlTraits.NAMED_UNLOCK | SqlTraits.TABLE_LOCK) ? "a lock"
             : command.has(SqlTraits.CALLS) ? "a procedure"
             : command.has(SqlTraits.MULTIPLE) ? "several statements in one"
             : "a statement that depends on its session";

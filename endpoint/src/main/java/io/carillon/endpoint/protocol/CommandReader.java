@@ -28,8 +28,8 @@ public final class CommandReader {
 
     /** Longer commands are not kept, so never repeated. */
     public static final int WHOLE_MAX = 1 << 20;
-    /** The first piece of a long execution has the number of its statement, and the types of 65,535 values. */
-    private static final int EXECUTION_HEAD = 140 << 10;
+    /** The first piece of a long command shows what kind of statement it is, or has the types of an execution's 65,535 values. */
+    private static final int HEAD_LENGTH = 140 << 10;
 
     private final Commands commands;
     private final ByteBufAllocator allocator;
@@ -97,8 +97,8 @@ public final class CommandReader {
         if (length <= WHOLE_MAX) {
             return Packets.HEADER_LENGTH + length;
         }
-        return in.readableBytes() > Packets.HEADER_LENGTH
-            && CommandType.namesStatement(in.getUnsignedByte(in.readerIndex() + Packets.HEADER_LENGTH)) ? EXECUTION_HEAD
+        final int type = in.readableBytes() > Packets.HEADER_LENGTH ? in.getUnsignedByte(in.readerIndex() + Packets.HEADER_LENGTH) : 0;
+        return CommandType.namesStatement(type) || type == CommandType.QUERY || type == CommandType.STMT_PREPARE ? HEAD_LENGTH
             : Packets.HEADER_LENGTH + 1;
     }
 

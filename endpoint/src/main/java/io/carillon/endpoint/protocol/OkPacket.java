@@ -65,6 +65,20 @@ public final class OkPacket {
         return status;
     }
 
+    public int warnings() {
+        return warnings;
+    }
+
+    /** Its text for people, with a character for each byte. */
+    public String info() {
+        return infoLength == 0 ? "" : in.toString(infoAt, infoLength, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Tells whether it ends a result set. */
+    public boolean endsRows() {
+        return header == END_HEADER;
+    }
+
     /** Tells whether a client reads it as it is. */
     public boolean isPlain() {
         return changesLength == 0 && (status & ServerStatus.SESSION_STATE_CHANGED) == 0;
@@ -151,6 +165,15 @@ public final class OkPacket {
         final ByteBuf out = allocator.buffer(16);
         final int start = Packets.begin(out, sequence);
         out.writeByte(HEADER).writeByte(0).writeByte(0).writeShortLE(status).writeShortLE(0);
+        Packets.end(out, start);
+        return out;
+    }
+
+    /** The packet that ends a result set of our own; {@code hasEof}: the client expects the older of the two forms. */
+    public static ByteBuf endOfRows(final ByteBufAllocator allocator, final int sequence, final int status, final boolean hasEof) {
+        final ByteBuf out = allocator.buffer(16);
+        final int start = Packets.begin(out, sequence);
+        out.writeByte(END_HEADER).writeShortLE(0).writeShortLE(status).writeZero(hasEof ? 0 : Short.BYTES);
         Packets.end(out, start);
         return out;
     }

@@ -37,7 +37,11 @@ public final class Packets {
 
     /** A whole command that has nothing but a short text. */
     public static byte[] command(final int type, final String text) {
-        final byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        return command(type, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The same with a text in any character set. */
+    public static byte[] command(final int type, final byte[] bytes) {
         return ByteBuffer.allocate(HEADER_LENGTH + 1 + bytes.length).order(ByteOrder.LITTLE_ENDIAN).putInt(1 + bytes.length)
             .put((byte) type).put(bytes).array();
     }

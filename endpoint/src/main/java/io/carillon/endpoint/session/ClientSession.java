@@ -9,6 +9,7 @@ import io.carillon.endpoint.command.Conflicts;
 import io.carillon.endpoint.command.PreparedStatements;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.command.TransactionJournal;
+import io.carillon.endpoint.leftovers.Leftovers;
 import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.CommandType;
@@ -19,6 +20,7 @@ import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.protocol.ReplyReader;
 import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.protocol.WantedChanges;
+import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlScanner;
 import io.carillon.endpoint.sql.SqlTraits;
 import io.carillon.endpoint.state.SessionState;
@@ -54,13 +56,15 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     private final PreparedStatements statements = new PreparedStatements();
     private final TransactionJournal journal;
     private final CommandIntake intake;
+    private final Leftovers leftovers;
+    private final CommandSender sender;
     private volatile Credentials credentials;
     private volatile @Nullable ServerConnection server;
     private @Nullable ServerConnection next; // the one that is to become it
     private @Nullable Consumer<String> nextLost;
     private int status; // bits as of the last answer
+    private boolean hasOnlySavepoints; // the open transaction has touched no table, so the server does not count it as one
     private List<Command> repeating = List.of(); // neither answered nor at the server
-    private long insertId;
     private long seen = -1; // highest seqno that was certified beside a server when it answered this client
 
     private final int id;
@@ -84,6 +88,8 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         state = new SessionState(wanted);
         journal = new TransactionJournal(sessions.budget());
         intake = new CommandIntake(this, activity);
+        leftovers = new Leftovers(server);
+        sender = new CommandSender(this, leftovers);
     }
 
     /** The login was answered. */
@@ -122,6 +128,14 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
 
     PreparedStatements statements() {
         return statements;
+    }
+
+    Leftovers leftovers() {
+        return leftovers;
+    }
+
+    CommandSender sender() {
+        return sender;
     }
 
     TransactionJournal journal() {
@@ -219,16 +233,6 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         resume();
     }
 
-    /** Sends a command of the client's once more; its answer is the client's. */
-    void repeat(final Command command) {
-        final ServerConnection present = server();
-        final ByteBuf bytes = new Preparation(this).forServer(command, present);
-        if (bytes != null) {
-            present.send(command, bytes);
-            present.link().flush();
-        }
-    }
-
     /** Gives the client an error that it has not got, in answer to {@code command}. */
     void answerWithError(final Command command) {
         final byte[] error = command.error;
@@ -245,8 +249,14 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         repeating = commands;
     }
 
+    /** The commands that are to be sent again after the replay. */
+    List<Command> repeating() {
+        return repeating;
+    }
+
     /** The client gets an error: at once in answer to what it {@code awaits}, else to its next command. */
     void owe(final ErrorPacket error, final boolean awaits) {
+        leftovers.answeredByEndpoint(true);
         if (awaits) {
             channel.writeAndFlush(error.encode(channel.alloc(), 1));
         } else {
@@ -259,14 +269,9 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         return command.type == CommandType.QUERY ? command.packet : statements.text(command);
     }
 
-    /** The last number that a server gave to a row of this client; 0: none. */
-    long insertId() {
-        return insertId;
-    }
-
     /** Tells whether {@code command}, the next to be answered, can commit something. */
     boolean mayCommit(final Command command) {
-        return command.mayCommit(!isInTransaction() && (status & ServerStatus.AUTOCOMMIT) != 0);
+        return command.mayCommit(!isInTransaction() && isAutocommit());
     }
 
     /** Ends the session: the client is told in answer to what it waits for. */
@@ -470,18 +475,12 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     private void settle(final Command command) {
         final ServerConnection present = server;
         final boolean mayHaveCommitted = mayCommit(command);
-        if (command.status != Command.NOT_SAID) {
-            status = command.status;
-        }
-        if (Conflicts.endsTransaction(command.errorCode)) {
-            status &= ~ServerStatus.IN_TRANSACTION;
-        }
+        final boolean mayHaveBegun = command.errorCode != 0 && command.isStatement() && !isInTransaction() && !isAutocommit();
+        noteStatus(command, mayHaveBegun);
         state.done(command, text(command));
-        if (command.errorCode == 0) {
-            insertId = command.isStatement() && command.insertId != 0 ? command.insertId : insertId;
-            if (command.isStatement() && command.has(SqlTraits.BEGIN | SqlTraits.COMMIT | SqlTraits.ROLLBACK)) {
-                journal.clear(); // the next transaction may be open already, and this one must not be repeated with it
-            }
+        sender.answered(command);
+        if (command.errorCode == 0 && command.isStatement() && command.has(SqlTraits.BEGIN | SqlTraits.COMMIT | SqlTraits.ROLLBACK)) {
+            journal.clear(); // the next transaction may be open already, and this one must not be repeated with it
         }
         changed(command);
         statements.answered(command, isInTransaction());
@@ -500,7 +499,8 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
             if (mayHaveCommitted && !route.isReading()) {
                 sessions.wrote(present.member, seen);
             }
-            if (command.errorCode != 0 && isInTransaction() && (mayHaveCommitted || Conflicts.mayEndTransaction(command.errorCode))) {
+            if (command.errorCode != 0 && isInTransaction()
+                && (mayHaveCommitted || mayHaveBegun || Conflicts.mayEndTransaction(command.errorCode))) {
                 learnStatus(present);
             }
             if (state.resetsTracking()) {
@@ -514,10 +514,27 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         }
     }
 
+    /** Without autocommit a savepoint begins a transaction, and a statement that fails may, although no status says so. */
+    private void noteStatus(final Command command, final boolean mayHaveBegun) {
+        status = command.status == Command.NOT_SAID ? status : command.status;
+        final boolean ends = command.isStatement() && command.has(SqlTraits.ONLY_ALONE | SqlTraits.IMPLICIT_COMMIT);
+        hasOnlySavepoints = command.status == Command.NOT_SAID ? hasOnlySavepoints && !ends : !isAutocommit() && !isInTransaction() && !ends
+            && (hasOnlySavepoints || command.isStatement() && command.has(SqlFacts.SAVEPOINT));
+        if (Conflicts.endsTransaction(command.errorCode)) {
+            transactionEnded();
+        } else if (hasOnlySavepoints || mayHaveBegun) {
+            status |= ServerStatus.IN_TRANSACTION;
+        }
+    }
+
+    private boolean isAutocommit() {
+        return (status & ServerStatus.AUTOCOMMIT) != 0;
+    }
+
     /** An error does not say whether the transaction is still open. */
     private void learnStatus(final ServerConnection present) {
         present.ping(done -> {
-            if (done.status != Command.NOT_SAID && (done.status & ServerStatus.IN_TRANSACTION) == 0) {
+            if (done.status != Command.NOT_SAID && (done.status & ServerStatus.IN_TRANSACTION) == 0 && !hasOnlySavepoints) {
                 transactionEnded();
             }
             intake.proceed();
@@ -537,7 +554,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
             route.spare().close();
             statements.clear();
             transactionEnded();
-            insertId = 0;
+            sender.reset();
             final UserChange change = command.type == CommandType.CHANGE_USER ? intake.endUserChange() : null;
             if (change != null && command.errorCode == 0) {
                 credentials.forget();
@@ -546,6 +563,13 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
                 change.admit(this);
             }
             server().query(SessionState.TRACK, done -> { });
+        }
+    }
+
+    @Override
+    public void beforeOwnQuery(final ServerConnection at, final String query) {
+        if (at == server) {
+            leftovers.keep(at, query.contains(" FROM ") || query.startsWith("SHOW"));
         }
     }
 
@@ -604,17 +628,32 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
 
     /** The server has no transaction open any more. */
     void transactionEnded() {
+        hasOnlySavepoints = false;
         status &= ~ServerStatus.IN_TRANSACTION;
         journal.clear();
     }
 
     /** Answers a command that a server carried out, and whose answer was lost. */
     void answerOk(final Command command) {
-        status &= ~ServerStatus.IN_TRANSACTION;
-        journal.clear();
+        transactionEnded();
         channel.writeAndFlush(OkPacket.plain(channel.alloc(), 1, statusBits()));
         state.done(command, text(command));
+        leftovers.answeredByEndpoint(false);
         activity.answered(false, pinned());
+    }
+
+    /** Answers the client's command with a result set that a former server has sent, of which {@code body} lacks only the last packet. */
+    void answerWithRows(final byte[] body) {
+        final ByteBuf packets = Unpooled.wrappedBuffer(body);
+        int count = 0;
+        for (int at = 0; at < body.length; at += Packets.HEADER_LENGTH + Packets.payloadLength(packets, at)) {
+            count++;
+        }
+        channel.write(packets);
+        channel.writeAndFlush(OkPacket.endOfRows(channel.alloc(), count + 1, statusBits() | status & ServerStatus.IN_TRANSACTION,
+            server().hasEof()));
+        activity.answered(isInTransaction(), pinned());
+        route.admission().answered();
     }
 
     void replayed() {

@@ -195,8 +195,17 @@ final class CommandIntake implements CommandReader.Commands {
         } else if (statement != null && !statement.isKnownAt(present)) {
             waiting.putBack(bytes, isLast);
             new Preparation(session).prepareFirst(statement);
+        } else if (session.sender().restoresFirst(command, present, this::restored)) {
+            waiting.putBack(bytes, isLast);
+            session.hold(SessionPhase.RESTORING);
         } else {
             send(command, statement, bytes, present);
+        }
+    }
+
+    private void restored() {
+        if (session.phase() == SessionPhase.RESTORING) {
+            session.resume();
         }
     }
 
@@ -211,11 +220,12 @@ final class CommandIntake implements CommandReader.Commands {
             final int text = Packets.HEADER_LENGTH + 1;
             traits = SqlScanner.scan(bytes, bytes.readerIndex() + text, bytes.readableBytes() - text, session.statusBits(),
                 session.charset());
+            traits = isLast ? traits : SqlScanner.ofBeginning(traits);
         } else if (statement != null) {
-            traits = statement.prepare.traits;
+            traits = statement.prepare.scanned;
         } else if (CommandType.namesStatement(type) && present != null) {
             final Command prepare = present.preparing();
-            traits = prepare == null ? 0 : prepare.traits;
+            traits = prepare == null ? 0 : prepare.scanned;
         }
         return new Command(type, packet, traits, null);
     }
@@ -225,19 +235,21 @@ final class CommandIntake implements CommandReader.Commands {
         final ClientSessions sessions = session.sessions();
         sessions.count(SessionFigure.STATEMENTS);
         sessions.loneClient().statement(session.id());
-        final ByteBuf out = CommandType.namesStatement(command.type) ? session.statements().send(command, statement, bytes, present)
-            : bytes;
+        if (CommandType.namesStatement(command.type)) {
+            session.statements().sending(command, statement, bytes, present);
+        }
         if (!session.isInTransaction()) {
             present.await(sessions.neededAt(present.member));
         }
         activity.statement();
         if (session.state().asksForLostValue(command, session.text(command))) {
-            out.release();
+            bytes.release();
             session.end("it asks for the last value of a sequence, which its former server had");
         } else if (Kills.isKill(command)) {
-            kills.send(command, out, present);
+            kills.send(command, CommandType.namesStatement(command.type) ? session.statements().forServer(command, bytes, present) : bytes,
+                present);
         } else {
-            present.send(command, out);
+            session.sender().send(command, bytes, present);
         }
     }
 }

@@ -120,10 +120,7 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
         } else if (session.journal().obstacle() != null) {
             rolledBack("it cannot be repeated because of " + session.journal().obstacle());
         }
-        final List<String> statements = new ArrayList<>(session.state().literals());
-        if (session.insertId() != 0) {
-            statements.add("SET last_insert_id=" + Long.toUnsignedString(session.insertId()));
-        }
+        final List<String> statements = List.copyOf(session.state().literals());
         new ServerChange(session, turn, gone == null ? null : gone.member.session(), statements, session.seen(), this).begin();
     }
 
@@ -175,11 +172,11 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
     }
 
     private void goOn() {
-        new Preparation(session).prepareFor(unanswered, () -> {
+        new Preparation(session).prepareToRepeat(unanswered, () -> {
             session.repeating(List.of());
             for (final Command command : unanswered) {
                 if (!session.isEnded()) {
-                    session.repeat(command.again());
+                    session.sender().sendAgain(command.again());
                 }
             }
             session.resume();

@@ -9,12 +9,10 @@ import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.Packets;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a server what another one had: commands once more, and the statements that they execute.
@@ -30,15 +28,9 @@ final class Preparation {
         this.session = session;
     }
 
-    /** A command once more, as {@code present} needs it; null: it could not be made, and the session has ended. */
-    @Nullable ByteBuf forServer(final Command command, final ServerConnection present) {
-        final byte[] packet = command.packet;
-        if (packet == null) {
-            session.end("a command that was not kept cannot be repeated");
-            return null;
-        }
-        final ByteBuf bytes = session.channel().alloc().buffer(packet.length).writeBytes(packet);
-        return CommandType.namesStatement(command.type) ? session.statements().forServer(command, bytes, present) : bytes;
+    /** As {@link #prepareFor}, and puts back what the last of the commands asks of earlier statements. */
+    void prepareToRepeat(final List<Command> commands, final Runnable then) {
+        prepareFor(commands, commands.isEmpty() ? then : () -> session.sender().whenRestored(commands.getLast(), then));
     }
 
     /** Prepares what {@code commands} execute; {@code then} runs when it is done. */

@@ -28,7 +28,7 @@ final class Relocation implements ServerChange.Outcome {
 
     void begin() {
         turn = session.hold(SessionPhase.MOVING);
-        new SessionInquiry(session.state(), from, this::change).begin();
+        session.leftovers().leave(from, () -> new SessionInquiry(session.state(), from, this::change).begin());
     }
 
     private void change(final @Nullable List<String> statements) {

@@ -49,9 +49,9 @@ final class Repetition implements TransactionReplay.Outcome {
     public void same() {
         session.replayed();
         session.sessions().log().replayed(session, List.of(refused), "after error " + refused.errorCode);
-        new Preparation(session).prepareFor(List.of(refused), () -> {
+        new Preparation(session).prepareToRepeat(List.of(refused), () -> {
             session.repeating(List.of());
-            session.repeat(refused.again());
+            session.sender().sendAgain(refused.again());
             session.resume();
         });
     }
@@ -59,6 +59,7 @@ final class Repetition implements TransactionReplay.Outcome {
     @Override
     public void differs(final String why) {
         giveUp(why);
+        session.leftovers().answeredByEndpoint(true); // the replay has cleared the error from the server's list
         session.transactionEnded();
         session.resume();
     }

@@ -6,9 +6,9 @@ package io.carillon.endpoint.session;
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.Conflicts;
 import io.carillon.endpoint.command.ServerConnection;
-import io.carillon.endpoint.sql.SqlTraits;
-import io.netty.buffer.ByteBuf;
+import io.carillon.endpoint.sql.SqlFacts;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +54,12 @@ final class TransactionReplay {
 
     /** On a connection that has no transaction open. */
     void begin() {
+        final List<Command> all = new ArrayList<>(commands);
+        all.addAll(session.repeating());
+        if (!all.isEmpty()) {
+            final boolean asksKey = all.stream().anyMatch(command -> (session.sender().asks(command) & SqlFacts.ASKS_LAST_INSERT_ID) != 0);
+            session.leftovers().rewind(all.getFirst(), asksKey, server);
+        }
         new Preparation(session).prepareFor(commands, () -> next(0));
     }
 
@@ -78,32 +84,24 @@ final class TransactionReplay {
             return;
         }
         if (nth == commands.size()) {
+            session.leftovers().replayed(true);
             outcome.same();
             return;
         }
-        final Command before = commands.get(nth);
-        final boolean keepsKey = keepsKey(before);
-        if (keepsKey) {
-            server.query("SET insert_id=" + Long.toUnsignedString(before.insertId), done -> { });
+        final Command told = commands.get(nth);
+        final byte[] text = session.text(told);
+        if (!InsertReplay.isNeeded(told)) {
+            final Command replay = told.replay(done -> compare(nth, done));
+            session.sender().whenRestored(replay, () -> session.sender().sendAgain(replay));
+        } else if (text != null && InsertReplay.isPossible(told)) {
+            new InsertReplay(session, told, text, done -> compare(nth, done)).begin();
+        } else {
+            differs("the keys of statement " + (nth + 1) + " are not known");
         }
-        final ByteBuf bytes = new Preparation(session).forServer(before, server);
-        if (bytes == null) {
-            return;
-        }
-        server.send(new Command(before.type, null, before.traits, done -> compare(nth, done)), bytes);
-        if (keepsKey) {
-            server.query("SET insert_id=0", done -> { }); // a row that names its key leaves the number to the next one that does not
-        }
-        server.link().flush();
-    }
-
-    /** The key of a row that was rolled back is free, and the client was told it. Further rows get other keys on another server. */
-    private boolean keepsKey(final Command command) {
-        return command.has(SqlTraits.INSERTS) && command.insertId != 0 && command.errorCode == 0
-            && (command.affectedRows <= 1 || command.sentTo == server);
     }
 
     private void compare(final int nth, final Command done) {
+        session.sender().answered(done);
         if (commands.get(nth).isAnsweredLike(done)) {
             next(nth + 1);
         } else if (Conflicts.isUnavailable(done.errorCode)) {
@@ -111,8 +109,13 @@ final class TransactionReplay {
         } else if (Conflicts.isConflict(done.errorCode) && attempts < ATTEMPTS_MAX) {
             afterConflict(attempts);
         } else {
-            server.query("ROLLBACK", rolledBack -> { });
-            outcome.differs("statement " + (nth + 1) + (done.errorCode == 0 ? " has another result" : " gets error " + done.errorCode));
+            differs("statement " + (nth + 1) + (done.errorCode == 0 ? " has another result" : " gets error " + done.errorCode));
         }
+    }
+
+    private void differs(final String why) {
+        server.query("ROLLBACK", rolledBack -> { });
+        session.leftovers().replayed(false);
+        outcome.differs(why);
     }
 }

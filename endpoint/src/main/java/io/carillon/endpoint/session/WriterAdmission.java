@@ -9,15 +9,12 @@ import io.carillon.endpoint.cluster.TermRule.Verdict;
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.protocol.CommandType;
-import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.sql.SqlTraits;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.WriterTerm;
 import io.netty.util.concurrent.ScheduledFuture;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,9 +29,6 @@ final class WriterAdmission {
     /** Between two looks at a session that waits, or keeps others waiting. A change of the view and an answer are seen at once. */
     private static final long LOOK_MS = 50;
     private static final long LOCKS = SqlTraits.NAMED_LOCK | SqlTraits.TABLE_LOCK;
-    private static final long MORE_THAN_ASKING = SqlTraits.CALLS | SqlTraits.MULTIPLE | SqlTraits.NAMED_LOCK | SqlTraits.NAMED_UNLOCK
-        | SqlTraits.SEQUENCE | SqlTraits.TEXT_PREPARE | SqlTraits.IMPLICIT_COMMIT;
-    private static final Pattern WITHOUT_TABLE = Pattern.compile("(?is)\\s*(select|show|get|set)\\b(?!.*(from|table|statement)).*");
 
     private final ClientSession session;
     private final ClientSessions sessions;
@@ -82,9 +76,7 @@ final class WriterAdmission {
 
     /** The server that ran the last statement may tell its warnings or counts, whoever is the writer by now. */
     boolean onlyLooksBack(final Command command) {
-        final byte[] text = command.has(SqlTraits.LOOKS_BACK) && !command.has(MORE_THAN_ASKING) ? session.text(command) : null;
-        return text != null && WITHOUT_TABLE.matcher(new String(text, Packets.HEADER_LENGTH + 1, text.length - Packets.HEADER_LENGTH - 1,
-            StandardCharsets.ISO_8859_1)).matches();
+        return command.has(SqlTraits.LOOKS_BACK) && command.touchesNoTable();
     }
 
     private @Nullable Runnable admit(final ClusterView view, final ServerConnection present) {

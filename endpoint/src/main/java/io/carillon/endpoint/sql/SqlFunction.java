@@ -14,8 +14,12 @@ import org.jspecify.annotations.Nullable;
 enum SqlFunction {
     LOCK(SqlTraits.NAMED_LOCK, "get_lock"),
     UNLOCK(SqlTraits.NAMED_UNLOCK, "release_lock release_all_locks"),
-    /** Of the statement before. */
-    OUTCOME(SqlTraits.LOOKS_BACK, "found_rows row_count lastval wsrep_last_written_gtid wsrep_last_seen_gtid"),
+    FOUND_ROWS(SqlTraits.LOOKS_BACK | SqlFacts.ASKS_FOUND_ROWS, "found_rows"),
+    ROW_COUNT(SqlTraits.LOOKS_BACK | SqlFacts.ASKS_ROW_COUNT, "row_count"),
+    LAST_GTID(SqlTraits.LOOKS_BACK | SqlFacts.ASKS_LAST_GTID, "wsrep_last_written_gtid"),
+    /** Of an earlier statement. */
+    OUTCOME(SqlTraits.LOOKS_BACK, "lastval wsrep_last_seen_gtid"),
+    CONNECTION_ID(SqlFacts.ASKS_CONNECTION_ID, "connection_id"),
     GENERATED_KEY(SqlTraits.LAST_INSERT_ID, "last_insert_id"),
     CLOCK_OR_CHANCE(SqlTraits.TIMES, """
         now sysdate curdate curtime current_date current_time current_timestamp localtime localtimestamp utc_date utc_time
@@ -24,7 +28,7 @@ enum SqlFunction {
     UNIX_TIME(0, "unix_timestamp"),
     /** Answers for its server only, or writes. */
     OF_SERVER(0, """
-        binlog_gtid_pos connection_id is_free_lock is_used_lock load_file master_gtid_wait master_pos_wait nextval setval
+        binlog_gtid_pos is_free_lock is_used_lock load_file master_gtid_wait master_pos_wait nextval setval
         wsrep_sync_wait_upto_gtid gtid_subset gtid_subtract wait_for_executed_gtid_set source_pos_wait ps_current_thread_id
         ps_thread_id"""),
     /** Not a function, yet may stand before a parenthesis. */
@@ -88,7 +92,7 @@ enum SqlFunction {
 
     private static final SqlWords<SqlFunction> WORDS = words();
 
-    /** The bits of {@link SqlTraits} that it sets. */
+    /** The bits of {@link SqlTraits} and {@link SqlFacts} that it sets. */
     final long traits;
     private final String names;
 

@@ -30,6 +30,9 @@ enum SqlKeyword {
     PROFILES, QUERY, READ, RECURSIVE, SESSION, SHARE, SOFT, SQL_MODE, STAGE, STATEMENT, STATUS, TABLES, TO, TRANSACTION, TRUE,
     VALUE, WARNINGS, WORK, XML,
 
+    // Words that decide only about SqlFacts, or name a file.
+    DUAL, DUMPFILE, FROM, JOIN, OUTFILE, RETURNING, STRAIGHT_JOIN, VARIABLES,
+
     // The clock, without parentheses.
     CURRENT_DATE, CURRENT_TIME, CURRENT_TIMESTAMP, LOCALTIME, LOCALTIMESTAMP, SYSDATE, UTC_DATE, UTC_TIME, UTC_TIMESTAMP,
 
@@ -37,7 +40,7 @@ enum SqlKeyword {
     OPTIMIZER_TRACE, PROFILING, SESSION_STATUS,
 
     // System variables.
-    ERROR_COUNT, IDENTITY, LAST_GTID, LAST_INSERT_ID, TIMESTAMP, WARNING_COUNT;
+    AUTO_INCREMENT_INCREMENT, ERROR_COUNT, IDENTITY, LAST_GTID, LAST_INSERT_ID, TIMESTAMP, WARNING_COUNT;
 
     private static final SqlWords<SqlKeyword> WORDS = new SqlWords<>(Arrays.stream(values()).filter(word -> word != OTHER)
         .collect(Collectors.toMap(word -> word.name().toLowerCase(Locale.ROOT), Function.identity())));

@@ -7,8 +7,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.FastThreadLocal;
 
 /**
- * Tells what matters about the text of a statement: {@link SqlTraits}. It looks at the first words, and behind them only for the few words
- * that change the answer. It knows no grammar beyond that, so a text that servers refuse has some traits or other.
+ * Tells what matters about the text of a statement: {@link SqlTraits} and {@link SqlFacts}. It looks at the first words, and behind them
+ * only for the few words that change the answer. It knows no grammar beyond that, so a text that servers refuse has some traits or other.
  */
 public final class SqlScanner {
     private static final FastThreadLocal<SqlScanner> SCANNERS = new FastThreadLocal<>() {
@@ -20,11 +20,16 @@ public final class SqlScanner {
 
     /** Statements within statements, as in {@code SET STATEMENT ... FOR ANALYZE SELECT}. */
     private static final int NESTED_MAX = 3;
+    private static final long TABLE_FACTS = SqlFacts.OPENS_TABLE | SqlFacts.MAY_OPEN_TABLE;
+    /** A SHOW that is answered from a table of information_schema is a query. */
+    private static final long SHOW_FACTS = SqlFacts.HAS_QUERY | SqlFacts.MAY_OPEN_TABLE;
 
     /** How the rest of a statement is read: what a name before a parenthesis is, and what a variable. */
     private enum Rest {
         /** A name before a parenthesis is a function. */
         QUERY,
+        /** As {@link #QUERY}, and a comma before {@code SET} joins tables. */
+        TABLES,
         /** It is a table or an index, and a function behind {@code VALUES}, {@code SET} and {@code SELECT}. */
         ROWS,
         /** It is what the statement defines, and a function behind {@code SELECT}. */
@@ -60,6 +65,15 @@ public final class SqlScanner {
         return scanner.text();
     }
 
+    /**
+     * What holds of a text of which only the beginning was scanned. A long insert is a dump or a batch, and goes on with rows. Behind any
+     * other beginning there may be anything.
+     */
+    public static long ofBeginning(final long scanned) {
+        return (scanned & SqlTraits.INSERTS) != 0 ? scanned | SqlFacts.SEVERAL_ROWS
+            : scanned & ~(SqlTraits.ONLY_IF_CERTAIN | SqlTraits.ONLY_ALONE) | SqlTraits.MULTIPLE | SqlTraits.CALLS;
+    }
+
     /** The number that {@link #scan} takes for a value of {@code character_set_client}. */
     public static int charset(final String characterSetClient) {
         return SqlEncoding.collation(characterSetClient);
@@ -72,7 +86,7 @@ public final class SqlScanner {
             if (changesQuoting) {
                 tokens.quotingChanges();
             }
-            traits |= SqlTraits.MULTIPLE | statement(0);
+            traits |= SqlTraits.MULTIPLE | statement(0) & ~answeredWithin(traits);
         }
         if (tokens.isDoubtful()) {
             traits |= SqlTraits.MULTIPLE | SqlTraits.CALLS;
@@ -88,7 +102,14 @@ public final class SqlScanner {
             traits &= ~SqlTraits.ONLY_IF_CERTAIN;
         }
         final long reads = SqlTraits.SELECTS | SqlTraits.SHOWS;
-        return (traits & ~(reads | SqlTraits.TIMES | SqlTraits.NO_REPLAY)) == 0 ? traits : traits & ~reads;
+        return (traits & ~(reads | SqlTraits.TIMES | SqlTraits.NO_REPLAY | SqlFacts.ALL)) == 0 ? traits : traits & ~reads;
+    }
+
+    /** What a statement asks of the statements before it in the same text, which have {@code before}, and so of no earlier command. */
+    private static long answeredWithin(final long before) {
+        return SqlFacts.ASKS_ROW_COUNT | ((before & SqlFacts.QUERY) == 0 ? 0 : SqlFacts.ASKS_FOUND_ROWS)
+            | ((before & SqlFacts.OPENS_TABLE) == 0 ? 0 : SqlFacts.ASKS_WARNINGS)
+            | ((before & (SqlTraits.INSERTS | SqlFacts.SETS_LAST_INSERT_ID)) == 0 ? 0 : SqlFacts.ASKS_LAST_INSERT_ID);
     }
 
     /** Reads one more token, and tells which keyword it is. */
@@ -115,9 +136,12 @@ public final class SqlScanner {
 
     private long statement(final SqlKeyword verb, final int nested) {
         return switch (verb) {
-            case SELECT, VALUES, TABLE, WITH -> rest(Rest.QUERY, SqlTraits.SELECTS);
-            case UPDATE, DELETE, CHECKSUM, SAVEPOINT, RELEASE, SIGNAL, RESIGNAL -> rest(Rest.QUERY, 0);
-            case INSERT, REPLACE -> rest(Rest.ROWS, SqlTraits.INSERTS);
+            case SELECT, VALUES, TABLE, WITH -> rest(Rest.QUERY, SqlTraits.SELECTS | SqlFacts.QUERY | SqlFacts.HAS_QUERY);
+            case UPDATE, DELETE -> rest(Rest.TABLES, TABLE_FACTS);
+            case CHECKSUM -> rest(Rest.QUERY, TABLE_FACTS);
+            case SAVEPOINT -> rest(Rest.QUERY, SqlFacts.SAVEPOINT);
+            case RELEASE, SIGNAL, RESIGNAL -> rest(Rest.QUERY, 0);
+            case INSERT, REPLACE -> rest(Rest.ROWS, SqlTraits.INSERTS | TABLE_FACTS);
             case LOAD -> load();
             case SET -> set(nested);
             case BEGIN -> begin();
@@ -126,16 +150,16 @@ public final class SqlScanner {
             case ROLLBACK -> finish(SqlTraits.ROLLBACK);
             case XA -> rest(Rest.QUERY, SqlTraits.XA);
             case SHOW -> show();
-            case HELP -> rest(Rest.QUERY, SqlTraits.SHOWS);
+            case HELP -> rest(Rest.QUERY, SqlTraits.SHOWS | SHOW_FACTS);
             case DESC, DESCRIBE, EXPLAIN -> explain(nested);
             case ANALYZE -> analyze(nested);
-            case GET -> rest(Rest.QUERY_TO_VARIABLES, SqlTraits.LOOKS_BACK);
+            case GET -> rest(Rest.QUERY_TO_VARIABLES, SqlTraits.LOOKS_BACK | SqlFacts.ASKS_WARNINGS);
             case USE -> rest(Rest.QUERY, SqlTraits.USE);
             case CALL -> rest(Rest.QUERY_TO_VARIABLES, SqlTraits.CALLS);
             case PREPARE, DEALLOCATE -> rest(Rest.QUERY, SqlTraits.TEXT_PREPARE);
             case EXECUTE -> rest(Rest.QUERY_TO_VARIABLES,
                 next() == SqlKeyword.IMMEDIATE ? SqlTraits.CALLS : SqlTraits.CALLS | SqlTraits.TEXT_PREPARE);
-            case HANDLER -> rest(Rest.QUERY, SqlTraits.HANDLER);
+            case HANDLER -> rest(Rest.QUERY, SqlTraits.HANDLER | SqlFacts.MAY_OPEN_TABLE);
             case LOCK -> rest(Rest.QUERY, SqlTraits.TABLE_LOCK | SqlTraits.IMPLICIT_COMMIT);
             case UNLOCK -> rest(Rest.QUERY, SqlTraits.TABLE_UNLOCK | SqlTraits.IMPLICIT_COMMIT);
             case FLUSH -> flush();
@@ -263,13 +287,16 @@ public final class SqlScanner {
             what = next();
         }
         return switch (what) {
-            case COUNT, ERRORS, PROFILE, PROFILES, STATUS, WARNINGS -> rest(Rest.QUERY, SqlTraits.LOOKS_BACK);
-            default -> rest(Rest.QUERY, SqlTraits.SHOWS);
+            case ERRORS, WARNINGS -> rest(Rest.QUERY, SqlTraits.LOOKS_BACK | SqlFacts.ASKS_WARNINGS);
+            case COUNT -> rest(Rest.QUERY, SqlTraits.LOOKS_BACK | SqlFacts.ASKS_WARNINGS | SqlFacts.HAS_QUERY);
+            case PROFILE, PROFILES, STATUS -> rest(Rest.QUERY, SqlTraits.LOOKS_BACK | SHOW_FACTS);
+            case VARIABLES -> rest(Rest.QUERY, SqlTraits.SHOWS | SHOW_FACTS | SqlFacts.ASKS_KEY_STEP);
+            default -> rest(Rest.QUERY, SqlTraits.SHOWS | SHOW_FACTS);
         };
     }
 
     private long explain(final int nested) {
-        return next() == SqlKeyword.ANALYZE ? analyze(nested) : rest(Rest.ROWS, SqlTraits.SHOWS);
+        return next() == SqlKeyword.ANALYZE ? analyze(nested) : rest(Rest.ROWS, SqlTraits.SHOWS | SHOW_FACTS);
     }
 
     /** {@code ANALYZE TABLE}, or {@code ANALYZE [FORMAT = x]} before a statement, which is executed. */
@@ -298,7 +325,7 @@ public final class SqlScanner {
         while (how == SqlKeyword.LOW_PRIORITY || how == SqlKeyword.CONCURRENT) {
             how = next();
         }
-        return rest(Rest.ROWS_TO_VARIABLES, how == SqlKeyword.LOCAL ? SqlTraits.LOCAL_FILE : 0);
+        return rest(Rest.ROWS_TO_VARIABLES, TABLE_FACTS | (how == SqlKeyword.LOCAL ? SqlTraits.LOCAL_FILE : SqlTraits.SERVER_FILE));
     }
 
     private long flush() {
@@ -366,6 +393,7 @@ public final class SqlScanner {
         final boolean toVariables = rest == Rest.QUERY_TO_VARIABLES || rest == Rest.ROWS_TO_VARIABLES;
         boolean hasFunctions = !hasColumns && rest != Rest.DEFINITION;
         boolean beginsAssignment = rest == Rest.ASSIGNMENTS;
+        boolean listsTables = rest == Rest.TABLES;
         boolean isOwnName = false;
         boolean isNewName = false;
         boolean isSystemVariable = false;
@@ -385,7 +413,11 @@ public final class SqlScanner {
                     isSystemVariable &= isOwnName || before == SqlTokens.SYSTEM;
                     final SqlKeyword last = before == SqlTokens.WORD ? word : SqlKeyword.OTHER;
                     word = token == SqlTokens.WORD || isSystemVariable || rest == Rest.ASSIGNMENTS ? tokens.keyword() : SqlKeyword.OTHER;
+                    if (last == SqlKeyword.FROM && word != SqlKeyword.DUAL && depth == 0 && (traits & SqlFacts.QUERY) != 0) {
+                        traits |= SqlFacts.OPENS_TABLE;
+                    }
                     if (word != SqlKeyword.OTHER) {
+                        listsTables &= word != SqlKeyword.SET;
                         if (word == SqlKeyword.FOR && rest == Rest.UNTIL_FOR && depth == 0) {
                             return traits;
                         }
@@ -395,13 +427,19 @@ public final class SqlScanner {
                     }
                 }
                 case '(' -> {
+                    if (depth == 0 && before == ',' && (traits & SqlTraits.INSERTS) != 0) {
+                        traits |= SqlFacts.SEVERAL_ROWS;
+                    }
                     depth++;
                     if (hasFunctions && !isNewName && (before == SqlTokens.WORD || before == SqlTokens.NAME)) {
                         traits = call(isOwnName, traits);
                     }
                 }
                 case ')' -> depth--;
-                case ',' -> beginsAssignment = rest == Rest.ASSIGNMENTS && depth == 0;
+                case ',' -> {
+                    beginsAssignment = rest == Rest.ASSIGNMENTS && depth == 0;
+                    traits |= listsTables && depth == 0 ? SqlFacts.HAS_QUERY : 0;
+                }
                 case '.' -> {
                     if ((traits & SqlTraits.SELECTS) != 0 && tokens.isServersSchema()) {
                         traits &= ~SqlTraits.SELECTS;
@@ -448,6 +486,11 @@ public final class SqlScanner {
             case OPTIMIZER_TRACE, PROFILING, SESSION_STATUS -> isOwnName ? traits | SqlTraits.LOOKS_BACK : traits;
             case INTO, UPDATE, DELETE, LOCK -> isOwnName ? traits : traits & ~SqlTraits.SELECTS;
             case INSERT, REPLACE -> tokens.peek() == '(' ? traits : traits & ~SqlTraits.SELECTS; // else the function
+            case SELECT -> traits | SqlFacts.HAS_QUERY | ((traits & SqlTraits.INSERTS) == 0 ? 0 : SqlFacts.SEVERAL_ROWS);
+            case JOIN, STRAIGHT_JOIN -> traits | SqlFacts.HAS_QUERY;
+            case FROM -> traits | SqlFacts.MAY_OPEN_TABLE;
+            case RETURNING -> traits | SqlFacts.RETURNING;
+            case OUTFILE, DUMPFILE -> last == SqlKeyword.INTO && (traits & SqlFacts.QUERY) != 0 ? traits | SqlTraits.SERVER_FILE : traits;
             case SHARE -> last == SqlKeyword.FOR ? traits & ~SqlTraits.SELECTS : traits;
             case VALUE -> last == SqlKeyword.NEXT ? traits | SqlTraits.SEQUENCE
                 : last == SqlKeyword.PREVIOUS ? traits | SqlTraits.SEQUENCE | SqlTraits.LOOKS_BACK : traits;
@@ -460,8 +503,10 @@ public final class SqlScanner {
     /** A system variable is read, or written. */
     private static long variable(final SqlKeyword name) {
         return switch (name) {
-            case ERROR_COUNT, LAST_GTID, WARNING_COUNT -> SqlTraits.LOOKS_BACK;
-            case IDENTITY, LAST_INSERT_ID -> SqlTraits.LAST_INSERT_ID;
+            case ERROR_COUNT, WARNING_COUNT -> SqlTraits.LOOKS_BACK | SqlFacts.ASKS_WARNINGS;
+            case LAST_GTID -> SqlTraits.LOOKS_BACK | SqlFacts.ASKS_LAST_GTID;
+            case IDENTITY, LAST_INSERT_ID -> SqlTraits.LAST_INSERT_ID | SqlFacts.ASKS_LAST_INSERT_ID;
+            case AUTO_INCREMENT_INCREMENT -> SqlFacts.ASKS_KEY_STEP;
             case TIMESTAMP -> SqlTraits.TIMES;
             default -> 0;
         };
@@ -488,6 +533,9 @@ public final class SqlScanner {
         }
         return switch (function) {
             case OF_SERVER -> traits & ~SqlTraits.SELECTS;
+            case CONNECTION_ID -> traits & ~SqlTraits.SELECTS | function.traits;
+            case GENERATED_KEY -> traits | function.traits | (tokens.hasArgument() || tokens.peek() == '?' ? SqlFacts.SETS_LAST_INSERT_ID
+                : tokens.peek() == ')' ? SqlFacts.ASKS_LAST_INSERT_ID : SqlFacts.SETS_LAST_INSERT_ID | SqlFacts.ASKS_LAST_INSERT_ID);
             case UNIX_TIME -> tokens.hasArgument() ? traits : traits | SqlTraits.TIMES;
             default -> traits | function.traits;
         };

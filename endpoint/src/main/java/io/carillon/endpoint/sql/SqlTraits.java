@@ -74,6 +74,8 @@ public final class SqlTraits {
     public static final long INSERTS = 1L << 30;
     /** Draws from a sequence, or with {@link #LOOKS_BACK} asks for what was drawn. */
     public static final long SEQUENCE = 1L << 31;
+    /** Reads or writes a file on the server's machine: {@code LOAD DATA} without {@code LOCAL}, {@code SELECT ... INTO OUTFILE}. */
+    public static final long SERVER_FILE = 1L << 32;
 
     /** Never beside {@link #MULTIPLE} or {@link #CALLS}: {@link #IMPLICIT_COMMIT} is there instead. */
     public static final long ONLY_ALONE = BEGIN | COMMIT | ROLLBACK | CHAIN | RELEASE;
@@ -83,7 +85,7 @@ public final class SqlTraits {
     private static final String[] NAMES = {"BEGIN", "BEGIN_READ_ONLY", "COMMIT", "ROLLBACK", "CHAIN", "RELEASE", "IMPLICIT_COMMIT",
         "SETS_USER_VARIABLE", "SETS_LITERALS", "SETS_ROLE", "SETS_SESSION", "USE", "TEMPORARY_TABLE", "NAMED_LOCK", "NAMED_UNLOCK",
         "TABLE_LOCK", "TABLE_UNLOCK", "HANDLER", "TEXT_PREPARE", "XA", "KILL", "MULTIPLE", "LOCAL_FILE", "NO_REPLAY", "CALLS",
-        "LOOKS_BACK", "LAST_INSERT_ID", "TIMES", "SELECTS", "SHOWS", "INSERTS", "SEQUENCE"};
+        "LOOKS_BACK", "LAST_INSERT_ID", "TIMES", "SELECTS", "SHOWS", "INSERTS", "SEQUENCE", "SERVER_FILE"};
 
     private SqlTraits() {
     }

@@ -29,7 +29,7 @@ public final class SessionInquiry {
     /** Variables that change without a report, once they were set. */
     private static final String[] DRIFTING = {SystemVariables.INSERT_ID, "rand_seed1", "rand_seed2"};
 
-    public static final String FACTS = select("", "@@in_transaction", "LAST_INSERT_ID()", "CURRENT_ROLE()");
+    public static final String FACTS = select("", "@@in_transaction", "CURRENT_ROLE()");
     public static final String USER_VARIABLES = select(" FROM information_schema.USER_VARIABLES", "VARIABLE_NAME", "VARIABLE_TYPE");
     public static final String SETTINGS = select("", "@@insert_id", "@@rand_seed1", "@@rand_seed2", "@@collation_connection",
         "@@timestamp");
@@ -47,7 +47,6 @@ public final class SessionInquiry {
     private final ServerConnection server;
     private final Consumer<@Nullable List<String>> outcome;
     private final List<String> userVariables = new ArrayList<>();
-    private String insertId = "0";
     private @Nullable String role;
     private @Nullable String time;
     private boolean stays;
@@ -83,7 +82,7 @@ public final class SessionInquiry {
             return;
         }
         if (!state.isInquiryDue()) {
-            outcome.accept(state.following(state.literals()));
+            outcome.accept(List.copyOf(state.literals()));
             return;
         }
         if (isSet(DRIFTING) || isSet(SystemVariables.TIMESTAMP, "character_set_connection")) {
@@ -91,8 +90,7 @@ public final class SessionInquiry {
         }
         ask(FACTS, rows -> {
             stays |= !"0".equals(rows.getFirst().get(0)); // a statement that failed has begun it, and errors have no status
-            insertId = String.valueOf(rows.getFirst().get(1));
-            role = rows.getFirst().get(2);
+            role = rows.getFirst().get(1);
         });
         if (state.mayHaveHidden() || state.hasCalled()) { // CREATE TEMPORARY TABLE ... SELECT is not reported
             ask(OBJECTS, this::objects);
@@ -133,8 +131,8 @@ public final class SessionInquiry {
             outcome.accept(null);
             return;
         }
-        state.told(role, insertId, userVariables);
-        outcome.accept(state.following(userVariables));
+        state.told(role, userVariables);
+        outcome.accept(userVariables);
     }
 
     private void settings(final List<@Nullable String> row) {

@@ -83,8 +83,6 @@ public final class SessionState implements SessionChanges {
     private boolean setsGlobals;
     private boolean hasCalled;
     private boolean isInquiryDue;
-    /** {@code LAST_INSERT_ID()} as of the last inquiry; null: it was always 0. */
-    private @Nullable String insertId;
     /** What keeps the session until it is reset. */
     private @Nullable String pin;
 
@@ -109,10 +107,6 @@ public final class SessionState implements SessionChanges {
     private void keep(final String name, final String value) {
         switch (name) {
             case SystemVariables.TIMESTAMP -> setsClock = true;
-            case "last_insert_id", "identity" -> {
-                insertId = value;
-                isInquiryDue = true;
-            }
             case "rand_seed1", "rand_seed2" -> unknown = "seed of RAND()";
             case SystemVariables.COLLATION, SystemVariables.SQL_MODE, "character_set_client", "character_set_connection" -> {
                 setsCharset |= "character_set_connection".equals(name);
@@ -305,7 +299,7 @@ public final class SessionState implements SessionChanges {
         final long traits = command.traits & ~SqlTraits.IMPLICIT_COMMIT & ~SqlTraits.TIMES;
         isInquiryDue |= traits == 0 || (traits & ~REPORTED) != 0 || command.errorCode != 0 || setsCharset;
         setsGlobals |= command.has(SqlTraits.SETS_SESSION) && command.errorCode == 0 && command.mentions("global");
-        if (command.has(SqlTraits.INSERTS) && command.insertId != 0) {
+        if (command.has(SqlTraits.INSERTS) && command.key() != 0) {
             variables.zero(SystemVariables.INSERT_ID);
         }
     }
@@ -459,15 +453,6 @@ public final class SessionState implements SessionChanges {
         return isInquiryDue || unknown != null || mayHaveHidden() || mayHaveOtherVariables();
     }
 
-    /** Statements that follow {@link #restoring} while no inquiry is due. */
-    List<String> following(final List<String> userVariables) {
-        final List<String> statements = new ArrayList<>(userVariables);
-        if (insertId != null) {
-            statements.add("SET last_insert_id=" + insertId);
-        }
-        return statements;
-    }
-
     SystemVariables variables() {
         return variables;
     }
@@ -498,8 +483,7 @@ public final class SessionState implements SessionChanges {
     }
 
     /** The server has told all that was in doubt. {@code roleName} null: none; {@code userVariables}: statements that set them. */
-    void told(final @Nullable String roleName, final String lastInsertId, final List<String> userVariables) {
-        insertId = insertId == null && "0".equals(lastInsertId) ? null : lastInsertId;
+    void told(final @Nullable String roleName, final List<String> userVariables) {
         isInquiryDue = false;
         if (!role.isEmpty() || unknown != null || mayHaveHidden()) {
             role = roleName != null ? "SET ROLE " + Texts.name(roleName) : role.isEmpty() && !"role".equals(unknown) ? "" : "SET ROLE NONE";
@@ -533,7 +517,6 @@ public final class SessionState implements SessionChanges {
         setsGlobals = false;
         hasCalled = false;
         isInquiryDue = false;
-        insertId = null;
         pin = null;
     }
 }

@@ -23,9 +23,9 @@ final class SystemVariables {
     static final String SQL_MODE = "sql_mode";
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]+)?");
     private static final Pattern MICROSECONDS = Pattern.compile("[0-9]+\\.(?!0{6})[0-9]{6}");
-    /** Of one statement only, or not to be set. */
+    /** Of one statement only, not to be set, or kept with the other leftovers of statements. */
     private static final Set<String> NOT_KEPT = Set.of("last_gtid", "error_count", "warning_count", "in_transaction", "gtid_seq_no",
-        "wsrep_gtid_seq_no");
+        "wsrep_gtid_seq_no", "last_insert_id", "identity");
     /** Servers report NULL as an empty text, which these do not take. */
     private static final Set<String> NULLABLE = Set.of("character_set_results", "default_tmp_storage_engine", "enforce_storage_engine",
         "innodb_ft_user_stopword_table", "innodb_tmpdir");

@@ -31,6 +31,9 @@ final class FailoverTest {
     /** What the log says of an interrupted commit. */
     enum Fate { COMMITTED, REFUSED, NONE, ANOTHERS, UNKNOWN }
 
+    /** After a procedure, which may have generated a key that is not known. */
+    private static final String NO_KEY = "SET last_insert_id=0";
+
     @TempDir
     Path directory;
 
@@ -100,7 +103,7 @@ final class FailoverTest {
             SessionBed.await("another server takes over", () -> "node2".equals(bed.place()));
             assertEquals(answer, client.query(end));
             assertEquals("[1]", client.query("SELECT 1"));
-            assertEquals("ok".equals(answer) ? login(end, "SELECT 1") : login("SELECT 1"), bed.server(2).received());
+            assertEquals("ok".equals(answer) ? login(NO_KEY, end, "SELECT 1") : login(NO_KEY, "SELECT 1"), bed.server(2).received());
         }
     }
 
@@ -281,7 +284,7 @@ final class FailoverTest {
             client.write(Unpooled.wrappedBuffer(SessionClient.queryPacket(WRITE), SessionClient.queryPacket("COMMIT")));
             assertEquals(SessionClient.CONFLICT, client.nextReply());
             assertEquals("ok", client.nextReply());
-            assertEquals(login("COMMIT"), bed.server(2).received());
+            assertEquals(login(NO_KEY, "COMMIT"), bed.server(2).received());
         }
     }
 

@@ -3,6 +3,10 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.keys.KeyStep;
+import io.carillon.endpoint.leftovers.Leftovers;
+import io.carillon.endpoint.leftovers.Warnings;
+import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.state.SessionInquiry;
 import io.carillon.endpoint.state.SessionState;
 import java.io.IOException;
@@ -28,7 +32,8 @@ final class MockServer implements AutoCloseable {
     static final String GREETING = "greeting";
     static final String LOGIN = "login";
     /** What a session is asked before it moves, with the answers of one that has nothing to tell. They do not count as received. */
-    private static final Map<String, MockAnswer> INQUIRIES = Map.of(SessionInquiry.FACTS, MockAnswer.row("0", "0", null),
+    private static final Map<String, MockAnswer> INQUIRIES = Map.of(SessionInquiry.FACTS, MockAnswer.row("0", null),
+        Leftovers.QUERY, MockAnswer.row("0", "0", "0"), KeyStep.QUERY, MockAnswer.row("3", "1"),
         SessionInquiry.SETTINGS, MockAnswer.row("0", "0", "0", "utf8mb4_bin", "1.5"), SessionInquiry.USER_VARIABLES, MockAnswer.rows(),
         SessionInquiry.OBJECTS, MockAnswer.rows("0"), SessionInquiry.OWN_VARIABLES, MockAnswer.rows(),
         Relocation.RELEASE_LOCKS, MockAnswer.rows("0"));
@@ -146,7 +151,7 @@ final class MockServer implements AutoCloseable {
     // ---- for its connections
 
     synchronized void receive(final String command) {
-        if (INQUIRIES.containsKey(command)) {
+        if (INQUIRIES.containsKey(command) || Warnings.QUESTIONS.contains(command)) {
             return;
         }
         received.add(command.equals(SessionState.TRACK) ? "track" : command);

@@ -5,6 +5,7 @@ package io.carillon.endpoint.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.carillon.endpoint.leftovers.Leftovers;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.state.SessionInquiry;
@@ -43,7 +44,7 @@ final class RelocationTest {
                 to.ok(0, 0);
             });
             before.answers("INSERT INTO t VALUES (1)", MockAnswer.ok(1, 7));
-            before.answers(SessionInquiry.FACTS, MockAnswer.row("0", "7", null));
+            before.answers(Leftovers.QUERY, MockAnswer.row("0", "7", "0"));
             before.answers(SessionInquiry.USER_VARIABLES, MockAnswer.row("a", "INT"));
             before.answers(SessionInquiry.values(List.of("a")), MockAnswer.row("0", "35", "binary"));
             for (final String statement : List.of("SET NAMES utf8mb4", "SET character_set_results = NULL",
@@ -65,7 +66,7 @@ final class RelocationTest {
             assertEquals(List.of("login app shop", "track",
                 "SET @@session.character_set_client='utf8mb4', @@session.character_set_results=NULL, @@session.sql_mode='it''s ANSI',"
                 + " @@session.max_statement_time=1.500000", "SET @`a` = CAST(5 AS SIGNED)",
-                "SET last_insert_id=7", "PREPARE UPDATE t SET a = ?, b = ?", "EXECUTE UPDATE t SET a = ?, b = ? [1, 2]",
+                "PREPARE UPDATE t SET a = ?, b = ?", "SET last_insert_id=7", "EXECUTE UPDATE t SET a = ?, b = ? [1, 2]",
                 "PREPARE SELECT ?", "EXECUTE SELECT ? [3]", "EXECUTE UPDATE t SET a = ?, b = ? [4, 5]"), bed.server(2).received());
         }
     }
@@ -76,7 +77,7 @@ final class RelocationTest {
             final MockAnswer view = to -> bed.cluster.shows(2, 1, 3);
             bed.server(2).answers(SessionState.TRACK, view.then(MockAnswer.ok()));
             bed.server(2).answers("SET last_insert_id=7", view.then(MockAnswer.ok()));
-            bed.server(1).answers(SessionInquiry.FACTS, MockAnswer.row("0", "7", null));
+            bed.server(1).answers(Leftovers.QUERY, MockAnswer.row("0", "7", "0"));
             assertEquals("ok", client.query("UPDATE t SET a = 1"));
             bed.cluster.shows(2, 1, 3);
             movesTo(bed, 2);

@@ -191,7 +191,8 @@ final class RepetitionTest {
 
     /** The first statement would run in another session than it did, and might answer the same. */
     @ParameterizedTest
-    @ValueSource(strings = {"USE other", "SET @a = 2", "SET time_zone = '+01:00'", "UPDATE t SET a = LAST_INSERT_ID()"})
+    @ValueSource(strings = {"USE other", "SET @a = 2", "SET time_zone = '+01:00'", "UPDATE t SET a = FOUND_ROWS()",
+        "SELECT 1 INTO OUTFILE 'f'", "LOAD DATA INFILE 'f' INTO TABLE t", "SELECT RELEASE_LOCK('a')"})
     void doesNotRepeatInAnotherSessionState(final String statement) throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             bed.server(1).answers(REFUSED, MockAnswer.error(1213));

@@ -5,6 +5,7 @@ package io.carillon.endpoint.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.carillon.endpoint.leftovers.Leftovers;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.state.SessionInquiry;
 import io.netty.buffer.Unpooled;
@@ -59,7 +60,7 @@ final class SessionInquiryTest {
     @Test
     void aKeyThatTheClientChoseIsNotTheLastGeneratedOne() throws Exception {
         assertEquals(List.of("SET last_insert_id=3", "SELECT 1"), moved("INSERT INTO t VALUES (7)", Map.of(
-            "INSERT INTO t VALUES (7)", MockAnswer.ok(1, 7), SessionInquiry.FACTS, MockAnswer.row("0", "3", null))));
+            "INSERT INTO t VALUES (7)", MockAnswer.ok(1, 7), Leftovers.QUERY, MockAnswer.row("0", "3", "0"))));
     }
 
     @Test

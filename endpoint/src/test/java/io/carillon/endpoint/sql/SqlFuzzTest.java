@@ -46,7 +46,7 @@ final class SqlFuzzTest {
             final int status = random.nextInt(1 << 16);
             final int charset = CHARSETS[random.nextInt(CHARSETS.length)];
             final long traits = SqlScanner.scan(Unpooled.wrappedBuffer(text), 0, text.length, status, charset);
-            seen |= traits;
+            seen |= traits & ~SqlFacts.ALL;
             final ByteBuf within = Unpooled.buffer(text.length + 64);
             within.writeBytes("GET_LOCK('".getBytes(StandardCharsets.US_ASCII)).writeBytes(text).writeBytes("'*/ ); COMMIT `".getBytes(
                 StandardCharsets.US_ASCII));

@@ -164,7 +164,7 @@ final class SqlScannerTest {
             SETS_USER_VARIABLE                              | UPDATE t SET a = (@r := @r + 1) ORDER BY b
             SETS_USER_VARIABLE INSERTS                      | INSERT INTO t SELECT @r := @r + 1 FROM u
             SETS_USER_VARIABLE                              | DELETE FROM t WHERE (@a := id) > 5
-            SETS_USER_VARIABLE                              | LOAD DATA INFILE 'f' INTO TABLE t (a, @b) SET c = @b
+            SETS_USER_VARIABLE SERVER_FILE                  | LOAD DATA INFILE 'f' INTO TABLE t (a, @b) SET c = @b
             SETS_USER_VARIABLE CALLS                        | CALL p(1, @out)
             SETS_USER_VARIABLE LOOKS_BACK                   | GET DIAGNOSTICS CONDITION 1 @state = RETURNED_SQLSTATE
             SETS_USER_VARIABLE CALLS                        | DO @a := 1
@@ -219,7 +219,7 @@ final class SqlScannerTest {
             LOCAL_FILE                                      | LOAD DATA LOCAL INFILE 'f' INTO TABLE t FIELDS TERMINATED BY ','
             LOCAL_FILE                                      | LOAD DATA LOW_PRIORITY LOCAL INFILE 'f' REPLACE INTO TABLE t (a, b)
             LOCAL_FILE                                      | LOAD XML LOCAL INFILE 'f' INTO TABLE t
-                                                            | LOAD DATA CONCURRENT INFILE 'local' INTO TABLE t
+            SERVER_FILE                                     | LOAD DATA CONCURRENT INFILE 'local' INTO TABLE t
                                                             | CHECKSUM TABLE t
                                                             | SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'x'
             SHOWS                                           | SHOW TABLES
@@ -274,9 +274,9 @@ final class SqlScannerTest {
                                                             | SELECT * FROM t FOR SHARE
                                                             | SELECT * FROM t LOCK IN SHARE MODE
                                                             | (SELECT * FROM t FOR UPDATE)
-                                                            | SELECT 1 INTO OUTFILE '/tmp/x'
-                                                            | SELECT a INTO DUMPFILE 'x' FROM t
-                                                            | TABLE t INTO OUTFILE 'x'
+            SERVER_FILE                                     | SELECT 1 INTO OUTFILE '/tmp/x'
+            SERVER_FILE                                     | SELECT a INTO DUMPFILE 'x' FROM t
+            SERVER_FILE                                     | TABLE t INTO OUTFILE 'x'
                                                             | WITH c AS (SELECT 1) UPDATE t SET a = 1
                                                             | WITH c AS (SELECT 1) DELETE FROM t
                                                             | WITH c AS (SELECT 1) REPLACE t SELECT * FROM c

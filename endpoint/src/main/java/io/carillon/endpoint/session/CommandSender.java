@@ -1,0 +1,187 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.session;
+
+import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.PreparedStatement;
+import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.keys.InsertedKey;
+import io.carillon.endpoint.keys.KeyStep;
+import io.carillon.endpoint.leftovers.ConnectionId;
+import io.carillon.endpoint.leftovers.Leftovers;
+import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.ServerStatus;
+import io.carillon.endpoint.sql.SqlFacts;
+import io.carillon.endpoint.sql.SqlTraits;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last step of a command on its way to a server, the first time and in a replay. It sees to it that the server's answer can be true:
+ * it puts back what the command asks of earlier statements, and keeps the step of generated keys. Where that is not possible, the command
+ * does not run and the client gets an error.
+ *
+ * <p><b>Threading:</b> the client's event loop.
+ */
+final class CommandSender {
+    private static final int TEXT = Packets.HEADER_LENGTH + 1;
+
+    private final ClientSession session;
+    private final Leftovers leftovers;
+    private final ConnectionId connectionId = new ConnectionId();
+    private final KeyStep keyStep = new KeyStep();
+
+    CommandSender(final ClientSession session, final Leftovers leftovers) {
+        this.session = session;
+        this.leftovers = leftovers;
+    }
+
+    /** What {@code command} asks of earlier statements, as {@link SqlFacts}. */
+    long asks(final Command command) {
+        return command.isStatement() ? command.scanned & Leftovers.ASKS : 0;
+    }
+
+    /** True: statements of the endpoint's own go first, and {@code then} runs when {@code command} is to be tried again. */
+    boolean restoresFirst(final Command command, final ServerConnection present, final Runnable then) {
+        return leftovers.restoresFirst(command, asks(command), present, then);
+    }
+
+    /** Runs {@code then} as soon as {@code command} can be sent. */
+    void whenRestored(final Command command, final Runnable then) {
+        if (!restoresFirst(command, session.server(), () -> whenRestored(command, then))) {
+            then.run();
+        }
+    }
+
+    /** Sends a command that was sent before, or a {@link Command#replay} of one. */
+    void sendAgain(final Command command) {
+        sendAgain(command, null);
+    }
+
+    /** The same with another {@code text} of its statement, unless that is null. */
+    void sendAgain(final Command command, final byte @Nullable [] text) {
+        final ServerConnection present = session.server();
+        final byte[] packet = command.packet;
+        if (packet == null) {
+            session.end("a command that was not kept cannot be repeated");
+            return;
+        }
+        send(command, session.channel().alloc().buffer(packet.length).writeBytes(packet), text, present);
+        if (!present.isClosed()) {
+            present.link().flush();
+        }
+    }
+
+    /** Sends {@code bytes}, which are the whole command or its beginning as the client sent them, and takes them over. */
+    void send(final Command command, final ByteBuf bytes, final ServerConnection present) {
+        send(command, bytes, null, present);
+    }
+
+    private void send(final Command command, final ByteBuf bytes, final byte @Nullable [] otherText, final ServerConnection present) {
+        final String missing = leftovers.missing(asks(command));
+        leftovers.sending(command);
+        if (missing != null) {
+            bytes.release();
+            answerWithout(missing, command, present);
+        } else if (connectionId.hasChanged(command, text(command, present), present)) {
+            sendInstead(connectionId.withFormerNumber(command, text(command, present)), command, bytes, present,
+                "it has used CONNECTION_ID() at its former server, and the number is another one here");
+        } else if (otherText != null) {
+            sendInstead(otherText, command, bytes, present, "a statement that was prepared in another schema cannot be replayed");
+        } else {
+            sendWithStep(command, bytes, present);
+        }
+    }
+
+    private void sendWithStep(final Command command, final ByteBuf bytes, final ServerConnection present) {
+        final String prefix = keyStep.prefix(command, present, members());
+        if (prefix == null) {
+            present.send(command, CommandType.namesStatement(command.type) ? session.statements().forServer(command, bytes, present)
+                : bytes);
+            return;
+        }
+        final int length = Packets.payloadLength(bytes, bytes.readerIndex()) + prefix.length();
+        if (command.type == CommandType.QUERY && !command.has(SqlTraits.MULTIPLE) && length < Packets.PAYLOAD_MAX) {
+            final ByteBuf out = bytes.alloc().buffer(bytes.readableBytes() + prefix.length()); // the rest of a long command follows
+            out.writeBytes(bytes, TEXT).setMediumLE(0, length).writeCharSequence(prefix, StandardCharsets.US_ASCII);
+            out.writeBytes(bytes);
+            bytes.release();
+            present.send(command, out);
+            return;
+        }
+        final byte[] text = command.type == CommandType.QUERY ? null : text(command, present);
+        sendInstead(text == null ? null : prefixed(prefix, Arrays.copyOfRange(text, TEXT, text.length)), command, bytes, present,
+            "auto_increment_increment has changed since its client read it, so its driver would compute wrong keys");
+    }
+
+    /** The ASCII {@code prefix}, followed by {@code text}. */
+    static byte[] prefixed(final String prefix, final byte[] text) {
+        return (prefix + new String(text, StandardCharsets.ISO_8859_1)).getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    /** Runs {@code text} in place of the statement's own. Where there is none, or that cannot be done, the session ends. */
+    private void sendInstead(final byte @Nullable [] text, final Command command, final ByteBuf bytes, final ServerConnection present,
+        final String whyItEnds) {
+        final PreparedStatement statement = command.statement;
+        if (text == null || command.lacksValues || statement != null && !statement.schema.equals(Preparation.schema(session))) {
+            bytes.release();
+            session.end(whyItEnds);
+        } else if (command.type == CommandType.QUERY) {
+            bytes.release();
+            present.send(command, Unpooled.wrappedBuffer(Packets.command(CommandType.QUERY, text)));
+        } else {
+            session.statements().executeInstead(command, bytes, text, present);
+        }
+    }
+
+    /** The statement asks for {@code missing}, which the server does not have. */
+    private void answerWithout(final String missing, final Command command, final ServerConnection present) {
+        final boolean isNext = command.internal == null && present.open().stream().allMatch(open -> open.internal != null);
+        final byte[] kept = isNext ? leftovers.keptAnswer(command) : null;
+        final String why = "cannot answer this statement: it asks for " + missing + " of an earlier statement, which was lost when the"
+            + " session changed its server or replayed a transaction. Run both statements again";
+        if (kept != null) {
+            leftovers.answeredFromKept();
+            session.answerWithRows(kept);
+        } else if (command.packet == null || command.lacksValues) {
+            session.end("it " + why); // the server would be left with a part of the command
+        } else {
+            // The error comes from the server, so that it stays in order with the answers to commands that were sent ahead.
+            present.send(command, Unpooled.wrappedBuffer(Packets.command(CommandType.QUERY,
+                "SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT='The endpoint " + why + "'")));
+        }
+    }
+
+    private byte @Nullable [] text(final Command command, final ServerConnection present) {
+        final Command prepare = command.type != CommandType.QUERY && command.statement == null ? present.preparing() : null;
+        return prepare != null ? prepare.packet : session.text(command);
+    }
+
+    private int members() {
+        return session.sessions().cluster().view().members().size();
+    }
+
+    /** The server has answered {@code command}, which is the client's or the replay of one. */
+    void answered(final Command command) {
+        final boolean isInTransaction = command.status == Command.NOT_SAID ? session.isInTransaction()
+            : (command.status & ServerStatus.IN_TRANSACTION) != 0;
+        leftovers.answered(command, isInTransaction, command.key() == 0 ? OptionalLong::empty
+            : InsertedKey.of(command, session.text(command), session.statusBits(), session.charset()));
+        final ServerConnection present = session.serverOrNull();
+        if (present != null && !present.isClosed() && command.internal == null) {
+            keyStep.answered(command, present, members(), isInTransaction);
+        }
+    }
+
+    /** The server has reset the session. A driver remembers the step of keys beyond that. */
+    void reset() {
+        leftovers.reset();
+        connectionId.reset();
+    }
+}

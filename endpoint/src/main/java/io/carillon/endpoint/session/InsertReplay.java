@@ -1,0 +1,103 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.session;
+
+import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.keys.KeyStep;
+import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.sql.SqlFacts;
+import io.carillon.endpoint.sql.SqlInsert;
+import io.carillon.endpoint.sql.SqlTraits;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replays an insert so that its rows get the keys that the client was told. The endpoint gives the server the first key and the step.
+ *
+ * <p>Another client's row may have such a key by then. A plain insert fails on it. An upsert or {@code REPLACE} would change that row, and
+ * could answer just as before. So keys are forced only on a form of the statement that does nothing but insert. If that form meets a row,
+ * the statement runs as the client wrote it, with keys of the server's choice, and its answer shows whether it did the same as before.
+ *
+ * <p><b>Threading:</b> the client's event loop.
+ */
+final class InsertReplay {
+    private static final int DUPLICATE_KEY = 1062;
+    /** What {@link SqlInsert#textThatOnlyInserts} makes of a duplicate in an upsert. */
+    private static final int SUBQUERY_HAS_SEVERAL_ROWS = 1242;
+    /** The second number in "Records: 3  Duplicates: 1  Warnings: 0", in any language. */
+    private static final Pattern HAS_DUPLICATES = Pattern.compile("\\D*\\d+\\D+[1-9].*");
+
+    private final ClientSession session;
+    private final Command told;
+    private final SqlInsert insert;
+    private final byte[] text;
+    private final Consumer<Command> answered;
+
+    /** {@code packet} has the text of {@code told}, which {@link #isNeeded needs this}. {@code answered} gets the replay's answer. */
+    InsertReplay(final ClientSession session, final Command told, final byte[] packet, final Consumer<Command> answered) {
+        this.session = session;
+        this.told = told;
+        this.answered = answered;
+        insert = new SqlInsert(packet, session.statusBits(), session.charset());
+        text = Arrays.copyOfRange(packet, Packets.HEADER_LENGTH + 1, packet.length);
+    }
+
+    /** Tells whether {@code command} is an insert whose answer has a key. */
+    static boolean isNeeded(final Command command) {
+        return command.has(SqlTraits.INSERTS) && command.errorCode == 0 && command.key() != 0;
+    }
+
+    /** Tells whether the keys of all its rows are known, or can only be the ones that the answer shows. */
+    static boolean isPossible(final Command command) {
+        return !command.makesSeveralRows() || command.keyStep != 0 || command.insertId == 0;
+    }
+
+    void begin() {
+        final byte[] onlyInserts = insert.toleratesDuplicates() ? insert.textThatOnlyInserts() : text;
+        if (onlyInserts == null || insert.toleratesDuplicates() && hasMetRows()) {
+            asWritten();
+            return;
+        }
+        final ServerConnection server = session.server();
+        final Command replay = told.replay(this::forced);
+        server.query("SET insert_id=" + Long.toUnsignedString(told.key()), done -> { });
+        session.sender().whenRestored(replay, () -> {
+            session.sender().sendAgain(replay, withStep(onlyInserts));
+            if (!session.isEnded()) {
+                server.query("SET insert_id=0", done -> { }); // a row that names its key leaves the number to the next one that does not
+            }
+        });
+    }
+
+    private boolean hasMetRows() {
+        return told.makesSeveralRows() ? HAS_DUPLICATES.matcher(told.info).matches()
+            : !told.has(SqlFacts.RETURNING) && told.affectedRows != 1;
+    }
+
+    /** The text to send for {@code statement}; null where that is the client's own. */
+    private byte @Nullable [] withStep(final byte[] statement) {
+        if (told.makesSeveralRows() && told.keyStep != 0) {
+            return CommandSender.prefixed(KeyStep.prefix(told.key(), told.keyStep), statement);
+        }
+        return Arrays.equals(statement, text) ? null : statement;
+    }
+
+    private void forced(final Command done) {
+        if (insert.toleratesDuplicates() && (done.errorCode == DUPLICATE_KEY || done.errorCode == SUBQUERY_HAS_SEVERAL_ROWS)) {
+            session.sender().answered(done);
+            session.leftovers().rewind(told, true, session.server());
+            asWritten();
+        } else {
+            answered.accept(done);
+        }
+    }
+
+    private void asWritten() {
+        final Command replay = told.replay(answered);
+        session.sender().whenRestored(replay, () -> session.sender().sendAgain(replay, withStep(text)));
+    }
+}
