@@ -137,29 +137,33 @@ TOPICS = {
 }
 
 # Plots are the meetings of two sessions that chance would arrange too rarely. Statements of the second session begin with "b ".
+# The fault can come anywhere, but most often comes at CLIMAX.
+CLIMAX = 'CLIMAX'
 PLOTS = {
     'the last seat': (
-        'BEGIN', 'SELECT id FROM account WHERE id = 1 FOR UPDATE', 'SELECT COUNT(*) FROM booking', 'b BEGIN',
+        'BEGIN', 'SELECT id FROM account WHERE id = 1 FOR UPDATE', 'SELECT COUNT(*) FROM booking', CLIMAX, 'b BEGIN',
         'b SELECT id FROM account WHERE id = 1 FOR UPDATE', 'b SELECT COUNT(*) FROM booking', 'b INSERT INTO booking VALUES ([NEW], 1)',
         'b COMMIT', 'INSERT INTO booking VALUES ([NEW], 1)', 'COMMIT'),
     'waiting for a row': (
-        'b SET innodb_lock_wait_timeout = 3 * {pause}', 'BEGIN', 'UPDATE account SET n = n * 2 WHERE id = 1', 'b <BEGIN|DO 1>',
+        'b SET innodb_lock_wait_timeout = 3 * {pause}', 'BEGIN', 'UPDATE account SET n = n * 2 WHERE id = 1', 'b <BEGIN|DO 1>', CLIMAX,
         'b QUEUE <UPDATE account SET n = n + 1 WHERE id = 1|SELECT n FROM account WHERE id = 1 FOR UPDATE>', f'<{READ}|{INSERT}>',
         '<COMMIT|COMMIT|ROLLBACK>', 'b COMMIT'),
     'waiting for a name': (
-        "SELECT GET_LOCK('{lock}', 0)", "b QUEUE SELECT GET_LOCK('{lock}', 3 * {pause})", WRITE, "SELECT RELEASE_LOCK('{lock}')",
+        "SELECT GET_LOCK('{lock}', 0)", CLIMAX, "b QUEUE SELECT GET_LOCK('{lock}', 3 * {pause})", WRITE, "SELECT RELEASE_LOCK('{lock}')",
         f'b {READ}', "b SELECT RELEASE_LOCK('{lock}')"),
-    'the next request': (
-        '<BEGIN|DO 1>', f'<{WRITE}|{INSERT}>', WRITE, 'COMMIT', 'b SELECT * FROM account ORDER BY id', 'b SELECT * FROM item ORDER BY id'),
-    'a snapshot': ('<START TRANSACTION WITH CONSISTENT SNAPSHOT|BEGIN>', '<DO 1|SELECT COUNT(*) FROM item>',
-                   'b UPDATE account SET n = n + 1', 'SELECT * FROM account ORDER BY id', f'<{READ}|{WRITE}>', 'COMMIT'),
+    'an interrupted commit': (
+        '<BEGIN|DO 1>', f'<{WRITE}|{INSERT}>', WRITE, CLIMAX, f'<COMMIT|COMMIT|COMMIT AND CHAIN|BEGIN|{WRITE}|{INSERT}>',
+        'b SELECT * FROM account ORDER BY id', 'b SELECT * FROM item ORDER BY id', 'COMMIT'),
+    'a snapshot': (
+        '<START TRANSACTION WITH CONSISTENT SNAPSHOT|BEGIN>', '<DO 1|SELECT COUNT(*) FROM item>', 'b UPDATE account SET n = n + 1', CLIMAX,
+        'SELECT * FROM account ORDER BY id', f'<{READ}|{WRITE}>', 'COMMIT'),
     # The pause makes the replay slow, so that the other session gets the key first.
     'a rival for the key': (
-        'BEGIN', 'SELECT SLEEP({pause})',
-        f'{INSERT} ON DUPLICATE KEY UPDATE <id = LAST_INSERT_ID(id)|id = LAST_INSERT_ID(id)|n = n>',
-        f'b <{INSERT}|{INSERT_SEVERAL}>', 'COMMIT', 'SELECT * FROM item WHERE id = [{key}]'),
-    'keys of several rows': ('BEGIN', f'<{INSERT_SEVERAL}|INSERT INTO item (name) SELECT CONCAT([NEW], id) FROM account ORDER BY id>',
-                             f'b {READ}', 'COMMIT'),
+        'BEGIN', 'SELECT SLEEP({pause})', f'{INSERT} ON DUPLICATE KEY UPDATE <id = LAST_INSERT_ID(id)|id = LAST_INSERT_ID(id)|n = n>',
+        CLIMAX, f'b <{INSERT}|{INSERT_SEVERAL}>', 'COMMIT', 'SELECT * FROM item WHERE id = [{key}]'),
+    'keys of several rows': (
+        'BEGIN', f'<{INSERT_SEVERAL}|INSERT INTO item (name) SELECT CONCAT([NEW], id) FROM account ORDER BY id>', CLIMAX, f'b {READ}',
+        'COMMIT'),
 }
 PLOT_SHARE = 0.25
 # What a session does at another server to cause a conflict.
@@ -226,28 +230,41 @@ class Author:
             del script[:count]
         return steps
 
+    def plot(self, prepares):
+        """The steps, and the number of them that come before the fault."""
+        lines = self.random.choice(list(PLOTS.values()))
+        steps = [self.step('b', line[2:], prepares['b']) if line.startswith('b ') else self.step('a', line, prepares['a'])
+                 for line in lines if line != CLIMAX]
+        return steps, lines.index(CLIMAX) if self.random.random() < 0.5 else self.random.randrange(1, len(steps))
+
+    def mixture(self, prepares, may_read_elsewhere):
+        """As `plot`, but from topics."""
+        topics = self.random.choices(list(TOPICS.values()), [topic.weight for topic in TOPICS.values()], k=self.random.randint(1, 3))
+        steps = self.interleave([[self.step(name, template, prepares[name]) for template in self.statements(topics, may_read_elsewhere)]
+                                 for name in prepares])
+        return steps, self.random.randrange(1, len(steps))
+
     def program(self):
         chance = self.random
         fault, lag, with_sidecar = FAULT_MIX[self.seed % len(FAULT_MIX)]
         has_plot = chance.random() < PLOT_SHARE
-        sessions = [Session(name, chance.randrange(3), chance.random() < 0.6, chance.random() < 0.5)
-                    for name in 'abc'[:2 if has_plot else chance.choice((1, 2, 2, 2, 3))]]
+        # An endpoint waits for all commits that it has acknowledged, also to other programs, and that would hide a lag. So where servers
+        # lag, the third endpoint is left to a late reader.
+        sessions = tuple(Session(name, chance.randrange(2 if lag else 3), chance.random() < 0.6, chance.random() < 0.5)
+                         for name in 'abc'[:2 if has_plot else chance.choice((1, 2, 2, 2, 3))])
         prepares = {session.name: chance.random() < 0.3 for session in sessions}
-        if has_plot:
-            lines = [('b', line[2:]) if line.startswith('b ') else ('a', line) for line in chance.choice(list(PLOTS.values()))]
-            steps = [self.step(name, template, prepares[name]) for name, template in lines]
-        else:
-            topics = chance.choices(list(TOPICS.values()), [topic.weight for topic in TOPICS.values()], k=chance.randint(1, 3))
-            # A read-only transaction runs beside its endpoint, and is promised only the writes that went through that endpoint.
-            is_one_endpoint = len({session.endpoint for session in sessions}) == 1
-            steps = self.interleave([[self.step(name, template, prepares[name]) for template in self.statements(topics, is_one_endpoint)]
-                                     for name in prepares])
-        border, within = chance.randrange(1, len(steps)), chance.random() < 0.3
-        program = Program(f'seed {self.seed}', tuple(sessions), tuple(steps[:border]), tuple(steps[border:]), fault, within, lag,
+        # A read-only transaction runs beside its endpoint, and is promised only the writes that went through that endpoint.
+        steps, border = self.plot(prepares) if has_plot else self.mixture(prepares, len({each.endpoint for each in sessions}) == 1)
+        program = Program(f'seed {self.seed}', sessions, tuple(steps[:border]), tuple(steps[border:]), fault, chance.random() < 0.3, lag,
                           fault != 'conflict' and chance.random() < 0.5, with_sidecar)
         if fault == 'conflict':
             rival = Session('rival', chance.choice((1, 2)), direct=True)
             return replace(program, sessions=(*sessions, rival), after=(self.step(rival.name, RIVALRY), *program.after))
+        if lag and not program.within and not program.rest:
+            login = (Step('late', 'ping'),) if chance.random() < 0.5 else ()
+            return replace(program, sessions=(*sessions, Session('late', 2)), before=(*login, *program.before),
+                           after=(*(Step('late', 'query', f'SELECT * FROM {table} ORDER BY 1') for table in ('account', 'item')),
+                                  *program.after))
         return program
 
 
