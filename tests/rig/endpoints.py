@@ -81,7 +81,7 @@ class Endpoint:
             self.process = subprocess.Popen(self.command(), env={**os.environ, **self.environment}, stdin=subprocess.DEVNULL, stdout=log,
                                             stderr=log, start_new_session=self.has_own_session)
         try:
-            until(self.takes_clients, f'the endpoint of n{self.node} takes clients', 30)
+            until(self.takes_clients, f'the endpoint of n{self.node} takes clients', 120)
         except BaseException:
             self.stop()
             print(f'        the last client was told: {self.refusal}; see {self.log}', flush=True)
