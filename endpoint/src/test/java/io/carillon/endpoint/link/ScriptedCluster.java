@@ -4,12 +4,14 @@
 package io.carillon.endpoint.link;
 
 import io.carillon.endpoint.cluster.ClusterSource;
+import io.carillon.endpoint.cluster.TermSeats;
 import io.carillon.endpoint.cluster.WriteSetFates;
 import io.carillon.wsrep.ClusterView;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster whose facts the test sets. */
 final class ScriptedCluster implements ClusterSource {
@@ -19,6 +21,12 @@ final class ScriptedCluster implements ClusterSource {
 
     final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
     volatile long certified = -1;
+    volatile @Nullable TermSeats seats;
+
+    @Override
+    public @Nullable TermSeats seats() {
+        return seats;
+    }
 
     @Override
     public ClusterView view() {
