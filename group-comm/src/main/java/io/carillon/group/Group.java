@@ -31,6 +31,23 @@ public interface Group {
      */
     void history(UUID group);
 
+    /** For the next {@link #join}: the server kept running while its sidecar was replaced, so this node's state is no old copy. */
+    default void serverRanOn() {
+    }
+
+    /** Tells whether a majority is here, and only waits for the other members after a total outage. */
+    default boolean awaitsMembers() {
+        return false;
+    }
+
+    /** Before the layer above gives the log up, outside of a group: saves the write sets after that seqno, and reports their loss. */
+    default void abandonLog(final long afterSeqno, final String why) {
+    }
+
+    /** As {@link #abandonLog}, but reports no loss: the group is not known to lack these write sets. */
+    default void saveLog(final long afterSeqno) {
+    }
+
     /** See {@link io.carillon.group.ring.RingCore#isMajorityAway}. */
     boolean isMajorityAway();
 

@@ -13,7 +13,7 @@ import java.util.UUID;
 import org.agrona.DirectBuffer;
 
 /** Takes the place of a server whose process is gone, so that certification can go on a little: takes everything, and does nothing. */
-final class AbsentApplication implements ReplicatedApplication {
+public class AbsentApplication implements ReplicatedApplication {
     @Override
     public void onVerdict(final long call, final long seqno, final long dependsOn, final boolean commit, final long conflict) {
         // Nobody waits.

@@ -166,6 +166,9 @@ final class Membership {
         donors = donor;
         transfer.begin(donors, resumed);
         node.takeover.begin(resumed);
+        if (resumed) {
+            node.group.serverRanOn();
+        }
         node.group.history(node.progress.position.isDefined() ? node.progress.position.uuid() : null);
         found = this.bootstrap.begin(found);
         final long wanted = node.progress.position.isDefined() ? node.progress.position.seqno() + 1 : -1;
@@ -371,6 +374,9 @@ final class Membership {
 
     /** Time passed, or the application committed more. */
     void tick(final long nowNs) {
+        if (node.group.awaitsMembers()) {
+            connectDeadlineNs = nowNs + node.config.waitPrimaryNs(); // a majority is there: the server must outlast the wait for the rest
+        }
         if (node.lifecycle.is(NodePhase.CONNECTING) && isAwaited() && nowNs - connectDeadlineNs >= 0) {
             answerConnect(WsrepStatus.NODE_FAIL, "no primary view within " + node.config.waitPrimaryNs() / 1_000_000_000L
                 + " s: " + node.group.whyNotPrimary());

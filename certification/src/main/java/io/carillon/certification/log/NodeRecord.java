@@ -37,6 +37,10 @@ record NodeRecord(RingState state, boolean isRelied, UUID group, Durability dura
     private static final int RELIED = 1;
     private static final int COUNTED_IN = 2;
     private static final int FAILED = 4;
+    /** The record ends with the member's former id. */
+    private static final int FORMER_ID = 8;
+    /** What may follow the awaited view: the checksum of a failure, and the former id. */
+    private static final int END_LENGTH = 20;
     private static final int AWAITED_LENGTH = 28;
     private static final int VOTE_LENGTH = 24;
 
@@ -50,19 +54,24 @@ record NodeRecord(RingState state, boolean isRelied, UUID group, Durability dura
     }
 
     byte[] encode() {
+        final boolean hasFormerId = !state.former().equals(MemberId.NONE);
         final ByteBuffer bytes = ByteBuffer.allocate(LENGTH_MAX).order(LITTLE_ENDIAN);
         bytes.putInt(VERSION).putInt(durability.ordinal());
         bytes.putLong(state.self().msb()).putLong(state.self().lsb()).putLong(state.promisedEpoch()).putLong(state.stableIndex());
         bytes.putLong(group.getMostSignificantBits()).putLong(group.getLeastSignificantBits());
         bytes.putLong(boot.getMostSignificantBits()).putLong(boot.getLeastSignificantBits());
         bytes.putLong(logId).putLong(cleanEnd)
-            .putInt((isRelied ? RELIED : 0) | (state.countedIn() ? COUNTED_IN : 0) | (failedAt != null ? FAILED : 0));
+            .putInt((isRelied ? RELIED : 0) | (state.countedIn() ? COUNTED_IN : 0) | (failedAt != null ? FAILED : 0)
+                | (hasFormerId ? FORMER_ID : 0));
         bytes.putLong(state.givenUpEpoch()).putLong(state.keepsSince());
         if (state.awaited() != null) {
             put(bytes, state.awaited());
         }
         if (failedAt != null) {
             bytes.putInt(failedAt);
+        }
+        if (hasFormerId) {
+            bytes.putLong(state.former().msb()).putLong(state.former().lsb());
         }
         return Arrays.copyOf(bytes.array(), bytes.position());
     }
@@ -71,7 +80,7 @@ record NodeRecord(RingState state, boolean isRelied, UUID group, Durability dura
     private static void put(final ByteBuffer bytes, final AwaitedView awaited) {
         final List<byte[]> names = awaited.voters().votes().stream().map(vote -> vote.name().getBytes(StandardCharsets.UTF_8)).toList();
         final int length = Integer.BYTES + names.stream().mapToInt(name -> VOTE_LENGTH + name.length).sum();
-        final boolean fits = length <= bytes.remaining() - AWAITED_LENGTH;
+        final boolean fits = length <= bytes.remaining() - AWAITED_LENGTH - END_LENGTH;
         bytes.putLong(awaited.group().getMostSignificantBits()).putLong(awaited.group().getLeastSignificantBits());
         bytes.putLong(awaited.voters().index()).putInt(fits ? names.size() : -1);
         for (int i = 0; fits && i < names.size(); i++) {
@@ -119,8 +128,9 @@ record NodeRecord(RingState state, boolean isRelied, UUID group, Durability dura
         final long keepsSince = isFormer ? givenUpEpoch : bytes.getLong();
         final AwaitedView awaited = givenUpEpoch == 0 ? null
             : isFormer ? new AwaitedView(group, new Electorate(givenUpEpoch, 0, List.of())) : awaited(bytes, givenUpEpoch);
-        final RingState state = new RingState(self, promisedEpoch, stableIndex, awaited, keepsSince, (flags & COUNTED_IN) != 0);
-        return new NodeRecord(state, (flags & RELIED) != 0, group, Durability.values()[durability], boot, logId, cleanEnd,
-            (flags & FAILED) != 0 ? bytes.getInt() : null);
+        final Integer failedAt = (flags & FAILED) != 0 ? bytes.getInt() : null;
+        final MemberId formerId = (flags & FORMER_ID) != 0 ? new MemberId(bytes.getLong(), bytes.getLong()) : MemberId.NONE;
+        final RingState state = new RingState(self, promisedEpoch, stableIndex, awaited, keepsSince, (flags & COUNTED_IN) != 0, formerId);
+        return new NodeRecord(state, (flags & RELIED) != 0, group, Durability.values()[durability], boot, logId, cleanEnd, failedAt);
     }
 }

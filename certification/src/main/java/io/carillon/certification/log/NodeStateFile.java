@@ -57,7 +57,8 @@ public final class NodeStateFile implements RingStateStore, AutoCloseable {
         loaded = doubt == null ? record.state() : null;
         state = loaded;
         unproven = record == null || record.logId() != log.id() ? RingState.fresh(MemberId.NONE)
-            : new RingState(MemberId.NONE, 0, Math.min(record.state().stableIndex(), log.endIndex()), record.state().awaited(), 0, false);
+            : new RingState(MemberId.NONE, 0, Math.min(record.state().stableIndex(), log.endIndex()), record.state().awaited(), 0, false,
+                record.state().former().equals(MemberId.NONE) ? record.state().self() : record.state().former());
         group = record == null ? Gtid.UNDEFINED_UUID : record.group();
         sync = storage.worker("carillon-state-sync");
         // In both places: the word of an orderly end must not come to light again when what replaced it is torn.

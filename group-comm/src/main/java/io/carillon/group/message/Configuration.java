@@ -10,6 +10,7 @@ import io.carillon.group.RingMember;
 import io.carillon.group.RingView;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Content of a VIEW or CONFIG entry, with the place of that entry in the log.
@@ -23,9 +24,10 @@ import java.util.UUID;
  * @param members sorted by id.
  * @param previous electorates of which each must hold the entry by majority, beside this one, before it is stable.
  * @param marks the highest originSeq ordered of each origin before this entry.
+ * @param lineage where the history comes from; null where an older version made the configuration.
  */
 public record Configuration(long epoch, long index, UUID group, long number, long foundedEpoch, String reason,
-    List<RingMember> members, List<Electorate> previous, List<OriginMark> marks) {
+    List<RingMember> members, List<Electorate> previous, List<OriginMark> marks, @Nullable Lineage lineage) {
     /** Of a member whose log names none. */
     public static final UUID NO_GROUP = new UUID(0, 0);
 
@@ -37,6 +39,17 @@ public record Configuration(long epoch, long index, UUID group, long number, lon
         members = List.copyOf(members);
         previous = List.copyOf(previous);
         marks = List.copyOf(marks);
+    }
+
+    /** A configuration without a lineage. */
+    public Configuration(final long epoch, final long index, final UUID group, final long number, final long foundedEpoch,
+        final String reason, final List<RingMember> members, final List<Electorate> previous, final List<OriginMark> marks) {
+        this(epoch, index, group, number, foundedEpoch, reason, members, previous, marks, null);
+    }
+
+    /** Its lineage, or one that knows nothing. */
+    public Lineage knownLineage() {
+        return lineage == null ? Lineage.unknownThrough(epoch) : lineage;
     }
 
     /** The view that the VIEW or CONFIG entry {@code entry} brings, for the layer above. */

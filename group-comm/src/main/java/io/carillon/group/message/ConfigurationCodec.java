@@ -52,6 +52,10 @@ public final class ConfigurationCodec {
         for (final OriginMark mark : configuration.marks()) {
             builder.addMarks(RingMessages.Mark.newBuilder().setOrigin(message(mark.origin())).setOriginSeq(mark.originSeq()));
         }
+        final Lineage lineage = configuration.lineage();
+        if (lineage != null) {
+            builder.setLineage(LineageCodec.message(lineage));
+        }
         return builder.build();
     }
 
@@ -70,7 +74,7 @@ public final class ConfigurationCodec {
         final List<OriginMark> marks = new ArrayList<>(message.getMarksCount());
         message.getMarksList().forEach(mark -> marks.add(new OriginMark(of(mark.getOrigin()), mark.getOriginSeq())));
         return new Configuration(epoch, index, uuid(message.getGroup()), message.getNumber(), message.getFoundedEpoch(),
-            message.getReason(), members, previous, marks);
+            message.getReason(), members, previous, marks, message.hasLineage() ? LineageCodec.of(message.getLineage()) : null);
     }
 
     public static RingMessages.Member message(final RingMember member) {

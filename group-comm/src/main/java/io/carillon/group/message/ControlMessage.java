@@ -7,6 +7,7 @@ import io.carillon.group.MemberId;
 import io.carillon.group.RingMember;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Messages of a change of ring (docs/internals/ring.md, section 4). They are rare; protobuf carries them. */
 public sealed interface ControlMessage {
@@ -26,14 +27,23 @@ public sealed interface ControlMessage {
      * @param overrides its operator's word.
      * @param stableKnown whether the first of {@code electorates} is known stable.
      * @param electorates of the latest stable configuration and of the newer ones in the sender's log, of the same votes the newest.
+     * @param descent which history the sender's log is of; null if it names no configuration, or the sender is of an older version.
      */
     record Join(long promisedEpoch, long ringEpoch, boolean gathering, boolean primary, UUID group, int weight,
         List<MemberId> reach, List<MemberId> heardBy, List<MemberId> choice, GatherReason reason, Overrides overrides,
-        boolean stableKnown, List<Electorate> electorates) implements ControlMessage {
+        boolean stableKnown, List<Electorate> electorates, @Nullable Descent descent) implements ControlMessage {
+        /** A JOIN without a descent. */
+        public Join(final long promisedEpoch, final long ringEpoch, final boolean gathering, final boolean primary, final UUID group,
+            final int weight, final List<MemberId> reach, final List<MemberId> heardBy, final List<MemberId> choice,
+            final GatherReason reason, final Overrides overrides, final boolean stableKnown, final List<Electorate> electorates) {
+            this(promisedEpoch, ringEpoch, gathering, primary, group, weight, reach, heardBy, choice, reason, overrides, stableKnown,
+                electorates, null);
+        }
+
         /** The same, but hearing others. */
         public Join withReach(final List<MemberId> other) {
             return new Join(promisedEpoch, ringEpoch, gathering, primary, group, weight, other, heardBy, choice, reason, overrides,
-                stableKnown, electorates);
+                stableKnown, electorates, descent);
         }
     }
 
@@ -59,10 +69,20 @@ public sealed interface ControlMessage {
      * @param countedIn whether a primary view had this member, under this id.
      * @param keepsSince see {@code RingState.keepsSince}; {@link Long#MAX_VALUE} when unknown.
      * @param awaited see {@code RingState.awaited}; null where the log proves what it holds.
+     * @param standing what it says of its own start.
      */
     record State(long epoch, RingMember member, long logEnd, long endSeqno, long stableIndex, EpochTable table,
         boolean stableKnown, List<Configuration> configurations, Overrides overrides, boolean rotates, UUID history,
-        long applied, boolean countedIn, long keepsSince, AwaitedView awaited) implements ControlMessage {
+        long applied, boolean countedIn, long keepsSince, AwaitedView awaited, Standing standing) implements ControlMessage {
+        /** The state of a member that says nothing of its start. */
+        public State(final long epoch, final RingMember member, final long logEnd, final long endSeqno, final long stableIndex,
+            final EpochTable table, final boolean stableKnown, final List<Configuration> configurations, final Overrides overrides,
+            final boolean rotates, final UUID history, final long applied, final boolean countedIn, final long keepsSince,
+            final AwaitedView awaited) {
+            this(epoch, member, logEnd, endSeqno, stableIndex, table, stableKnown, configurations, overrides, rotates, history, applied,
+                countedIn, keepsSince, awaited, Standing.UNKNOWN);
+        }
+
         /** The state of a member without a server that would have the token parked. */
         public State(final long epoch, final RingMember member, final long logEnd, final long endSeqno, final long stableIndex,
             final EpochTable table, final boolean stableKnown, final List<Configuration> configurations, final Overrides overrides) {
@@ -77,6 +97,12 @@ public sealed interface ControlMessage {
         public boolean vouchesFor(final Electorate electorate) {
             return configurations.isEmpty() && keepsSince <= electorate.epoch() && lastEpoch() < electorate.epoch()
                 && electorate.weightOf(member.id()) > 0;
+        }
+
+        /** This state with a log that counts for nothing, as that of a member that has lost its memory. */
+        public State discounted() {
+            return new State(epoch, member, logEnd, endSeqno, stableIndex, table, false, List.of(), overrides, rotates, history, applied,
+                false, Long.MAX_VALUE, awaited, standing);
         }
 
         public long lastEpoch() {
@@ -100,8 +126,15 @@ public sealed interface ControlMessage {
      * @param table its epochs.
      * @param view what the VIEW entry will say; marks are filled in by the winner.
      * @param rotates whether the token goes round.
+     * @param obstacle why it is not primary; null if it is, or if it merely lacks a majority.
+     * @param mayLoseCommits whether it is founded anew with a log that may lack acknowledged entries.
      */
     record Install(long epoch, boolean primary, MemberId winner, long winnerEnd, long winnerSeqno, EpochTable table,
-        Configuration view, boolean rotates) implements ControlMessage {
+        Configuration view, boolean rotates, @Nullable Obstacle obstacle, boolean mayLoseCommits) implements ControlMessage {
+        /** A decision without an obstacle or a loss. */
+        public Install(final long epoch, final boolean primary, final MemberId winner, final long winnerEnd, final long winnerSeqno,
+            final EpochTable table, final Configuration view, final boolean rotates) {
+            this(epoch, primary, winner, winnerEnd, winnerSeqno, table, view, rotates, null, false);
+        }
     }
 }

@@ -67,6 +67,9 @@ public final class ControlMessageCodec {
                 join.electorates().forEach(electorate -> builder.addElectorates(ConfigurationCodec.message(electorate)));
                 join.reach().forEach(id -> builder.addReach(ConfigurationCodec.message(id)));
                 join.choice().forEach(id -> builder.addChoice(ConfigurationCodec.message(id)));
+                if (join.descent() != null) {
+                    builder.setDescent(LineageCodec.message(join.descent()));
+                }
                 yield builder.build();
             }
             case ControlMessage.Commit commit -> {
@@ -85,6 +88,9 @@ public final class ControlMessageCodec {
                     builder.setAwaitedGroup(ConfigurationCodec.message(state.awaited().group()))
                         .setAwaitedVoters(ConfigurationCodec.message(state.awaited().voters()));
                 }
+                if (!state.standing().equals(Standing.UNKNOWN)) {
+                    builder.setStanding(LineageCodec.message(state.standing()));
+                }
                 state.table().runs().forEach(run -> builder.addRuns(message(run)));
                 for (final Configuration configuration : state.configurations()) {
                     builder.addConfigurations(RingMessages.LoggedConfiguration.newBuilder().setEpoch(configuration.epoch())
@@ -96,7 +102,11 @@ public final class ControlMessageCodec {
                 final RingMessages.Install.Builder builder = RingMessages.Install.newBuilder().setEpoch(install.epoch())
                     .setPrimary(install.primary()).setWinner(ConfigurationCodec.message(install.winner()))
                     .setWinnerEnd(install.winnerEnd()).setWinnerSeqno(install.winnerSeqno())
-                    .setView(ConfigurationCodec.message(install.view())).setRotates(install.rotates());
+                    .setView(ConfigurationCodec.message(install.view())).setRotates(install.rotates())
+                    .setMayLoseCommits(install.mayLoseCommits());
+                if (install.obstacle() != null) {
+                    builder.setObstacle(LineageCodec.message(install.obstacle()));
+                }
                 install.table().runs().forEach(run -> builder.addRuns(message(run)));
                 yield builder.build();
             }
@@ -110,7 +120,8 @@ public final class ControlMessageCodec {
         return new ControlMessage.Join(join.getPromisedEpoch(), join.getRingEpoch(), join.getGathering(), join.getPrimary(),
             ConfigurationCodec.uuid(join.getGroup()), Math.min(Math.max(join.getWeight(), 0), 255), ids(join.getReachList()),
             ids(join.getHeardByList()), ids(join.getChoiceList()), GatherReason.of(join.getReason()),
-            Overrides.of(join.getOverrides()), join.getStableKnown() && !electorates.isEmpty(), List.copyOf(electorates));
+            Overrides.of(join.getOverrides()), join.getStableKnown() && !electorates.isEmpty(), List.copyOf(electorates),
+            join.hasDescent() ? LineageCodec.of(join.getDescent()) : null);
     }
 
     private static ControlMessage commit(final RingMessages.Commit commit) {
@@ -128,13 +139,15 @@ public final class ControlMessageCodec {
             state.getStableKnown() && !configurations.isEmpty(), configurations, Overrides.of(state.getOverrides()), state.getRotates(),
             ConfigurationCodec.uuid(state.getHistory()), Math.max(state.getWantedSeqno(), 0) - 1, state.getCountedIn(),
             state.getKeepsSince() <= 0 ? Long.MAX_VALUE : state.getKeepsSince() - 1, !state.hasAwaitedVoters() ? null
-                : new AwaitedView(ConfigurationCodec.uuid(state.getAwaitedGroup()), ConfigurationCodec.of(state.getAwaitedVoters())));
+                : new AwaitedView(ConfigurationCodec.uuid(state.getAwaitedGroup()), ConfigurationCodec.of(state.getAwaitedVoters())),
+            state.hasStanding() ? LineageCodec.of(state.getStanding()) : Standing.UNKNOWN);
     }
 
     private static ControlMessage install(final RingMessages.Install install) {
         return new ControlMessage.Install(install.getEpoch(), install.getPrimary(), ConfigurationCodec.of(install.getWinner()),
             install.getWinnerEnd(), install.getWinnerSeqno(), table(install.getRunsList()),
-            ConfigurationCodec.of(install.getEpoch(), install.getWinnerEnd() + 1, install.getView()), install.getRotates());
+            ConfigurationCodec.of(install.getEpoch(), install.getWinnerEnd() + 1, install.getView()), install.getRotates(),
+            install.hasObstacle() ? LineageCodec.of(install.getObstacle()) : null, install.getMayLoseCommits());
     }
 
     private static EpochTable table(final List<RingMessages.EpochRun> messages) {

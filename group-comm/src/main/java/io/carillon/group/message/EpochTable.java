@@ -6,6 +6,7 @@ package io.carillon.group.message;
 import io.carillon.group.RingLog;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which epochs ordered which entries of a log: the latest runs, ascending, without gap. Two logs that hold the same
@@ -101,6 +102,21 @@ public record EpochTable(List<Run> runs) {
             longer.addAll(runs);
         }
         return new EpochTable(longer.subList(Math.max(0, longer.size() - RUNS_MAX), longer.size()));
+    }
+
+    /**
+     * As {@link #common(EpochTable)} for histories that may have used an epoch twice. From its first restart that the other history
+     * lacks, the epochs of a history are its own, whatever their numbers.
+     */
+    public long common(final Lineage lineage, final EpochTable other, final Lineage otherLineage) {
+        final EpochTable mine = before(lineage.firstMissingIn(otherLineage));
+        final EpochTable theirs = other.before(otherLineage.firstMissingIn(lineage));
+        final long common = mine.common(theirs);
+        return common == 0 && !(startsAtOne() && other.startsAtOne()) ? -1 : common;
+    }
+
+    private EpochTable before(final Lineage.@Nullable Restart restart) {
+        return restart == null ? this : new EpochTable(runs.stream().filter(run -> run.epoch < restart.epoch()).toList());
     }
 
     private boolean startsAtOne() {

@@ -8,11 +8,15 @@ import io.carillon.group.DurableRingLog;
 import io.carillon.group.EntryKind;
 import io.carillon.group.Group;
 import io.carillon.group.GroupListener;
+import io.carillon.group.LogEntry;
+import io.carillon.group.LossListener;
 import io.carillon.group.MemberId;
 import io.carillon.group.RingLog;
 import io.carillon.group.RingReport;
 import io.carillon.group.RingView;
 import io.carillon.group.message.Configuration;
+import io.carillon.group.message.Obstacle;
+import io.carillon.group.ring.OutagePolicy;
 import io.carillon.group.ring.RingConfig;
 import io.carillon.group.ring.RingResult;
 import io.carillon.group.ring.RingState;
@@ -68,6 +72,10 @@ public final class GroupNode implements Group {
     private boolean ignoresSplitBrain;
     private boolean ignoresQuorum;
     private int isolation;
+    private OutagePolicy outagePolicy = OutagePolicy.NO_WAIT;
+    private LossListener losses = LossListener.NOBODY;
+    /** This process, or the server beside it, was in a primary view: the state is no old copy. */
+    private boolean ranOn;
     private UUID history;
     private String cluster = "";
     /** The group that the server's data is of; null as long as the server has none. A founder's counts as data. */
@@ -110,6 +118,7 @@ public final class GroupNode implements Group {
     private void viewed(final RingView view) {
         journal.view(loop.nowNs(), view, view.primary() ? List.of() : missingVoters());
         formerMembers.keep(view, links());
+        ranOn |= view.primary();
         // Beside other members the server may get a snapshot at any time, so from then on it counts as having the group's data.
         if (founds || view.primary() && view.members().size() > 1) {
             founds = false;
@@ -135,6 +144,50 @@ public final class GroupNode implements Group {
         if (membership != null) {
             membership.call(ring -> ring.silences(loop.nowNs(), config));
         }
+    }
+
+    /** Sets how the node waits for the other members after a total outage; at once. */
+    public void outagePolicy(final OutagePolicy policy) {
+        outagePolicy = policy;
+        if (membership != null) {
+            membership.call(ring -> ring.outagePolicy(policy));
+        }
+    }
+
+    /** Sets who saves write sets and keeps reports when commits may be lost; before {@link #join}. */
+    public void losses(final LossListener lossListener) {
+        losses = lossListener;
+    }
+
+    /** Why this node is not primary, where the count of the connected members does not explain it; else null. */
+    public Obstacle obstacle() {
+        return membership == null ? null : membership.obstacle();
+    }
+
+    @Override
+    public boolean awaitsMembers() {
+        final Obstacle obstacle = obstacle();
+        return obstacle != null && obstacle.kind() == Obstacle.Kind.AWAITED;
+    }
+
+    @Override
+    public void serverRanOn() {
+        ranOn = true;
+    }
+
+    @Override
+    public void abandonLog(final long afterSeqno, final String why) {
+        losses.abandoning(afterSeqno, stableSeqno(), why);
+    }
+
+    @Override
+    public void saveLog(final long afterSeqno) {
+        losses.settingAside(afterSeqno, stableSeqno());
+    }
+
+    private long stableSeqno() {
+        final LogEntry entry = new LogEntry();
+        return log.read(state.stableIndex(), entry) ? entry.seqno : -1;
     }
 
     /** Sets the transport's settings for the next {@link #join}. */
@@ -217,7 +270,7 @@ public final class GroupNode implements Group {
         dataGroup = history == null && (found || wantedSeqno >= 0) ? Configuration.NO_GROUP : history;
         founds = found;
         joinAgain = () -> join(clusterName, addresses, false, wantedSeqno, info);
-        final RingDriver m = new RingDriver(loop, log, store, events, listener, journal, kept -> state = kept, this::fail);
+        final RingDriver m = new RingDriver(loop, log, store, events, listener, losses, journal, kept -> state = kept, this::fail);
         final GroupGate gate = new GroupGate(state.self(), ringConfig.name(), !addresses.isEmpty(), loop.nowNs(),
             () -> new GroupGate.Situation(m.latestConfiguration(), dataGroup, founds || view() != null && view().primary()), m::onStranger);
         final Mesh mesh = meshes.open(clusterName, ringConfig, state.self(), gate, m);
@@ -227,6 +280,8 @@ public final class GroupNode implements Group {
         m.call(ring -> ring.overrides(loop.nowNs(), ignoresSplitBrain, ignoresQuorum));
         m.call(ring -> {
             ring.history(history);
+            ring.process(MemberId.create().lsb() | 1, !ranOn);
+            ring.outagePolicy(outagePolicy);
             ring.start(loop.nowNs(), found, wantedSeqno, info);
         });
         mesh.start(seeds);
@@ -441,6 +496,7 @@ public final class GroupNode implements Group {
     private void joinOtherGroup() {
         LOG.info("The server has no data and is alone in group {}: joining the other group with an empty log",
             membership.latestConfiguration().group());
+        abandonLog(log.baseSeqno(), "this node had no data, and joins another group");
         abandon();
         log.reset(0, 0, 0);
         state = RingState.fresh(MemberId.create());

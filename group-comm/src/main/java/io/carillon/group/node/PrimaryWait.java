@@ -4,6 +4,7 @@
 package io.carillon.group.node;
 
 import io.carillon.group.RingView;
+import io.carillon.group.message.Obstacle;
 import io.carillon.group.transport.EngineLoop;
 import io.carillon.group.transport.LinkStatus;
 import java.util.List;
@@ -62,7 +63,10 @@ final class PrimaryWait {
         if (!linked.isEmpty()) {
             said.add("connected to " + String.join(", ", linked));
         }
-        if (!missing.isEmpty()) {
+        final Obstacle obstacle = node.obstacle();
+        if (obstacle != null) {
+            said.add(obstacle.text());
+        } else if (!missing.isEmpty()) {
             said.add("waiting for voting members " + String.join(", ", missing) + " (not connected): start them");
         } else if (!wasEverInGroup() && (linked.isEmpty() || isInViewWith(linked.size()))) {
             said.add((unlinked.isEmpty() ? "no connected node was ever in a group: begin one"

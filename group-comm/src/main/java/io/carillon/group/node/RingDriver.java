@@ -6,10 +6,12 @@ package io.carillon.group.node;
 import io.carillon.group.DurableRingLog;
 import io.carillon.group.EntryKind;
 import io.carillon.group.GroupListener;
+import io.carillon.group.LossListener;
 import io.carillon.group.MemberId;
 import io.carillon.group.RingView;
 import io.carillon.group.blackbox.BlackBox;
 import io.carillon.group.message.Configuration;
+import io.carillon.group.message.Obstacle;
 import io.carillon.group.ring.RingConfig;
 import io.carillon.group.ring.RingCore;
 import io.carillon.group.ring.RingEffects;
@@ -50,6 +52,7 @@ final class RingDriver implements RingEffects, MeshListener {
     private final RingStateStore store;
     private final GroupEvents events;
     private final GroupListener listener;
+    private final LossListener losses;
     private final RingJournal journal;
     private final BlackBox box;
     private final Consumer<RingState> stateKept;
@@ -70,12 +73,14 @@ final class RingDriver implements RingEffects, MeshListener {
     private RuntimeException broken;
 
     RingDriver(final EngineLoop loop, final DurableRingLog log, final RingStateStore store, final GroupEvents events,
-        final GroupListener listener, final RingJournal journal, final Consumer<RingState> stateKept, final Consumer<String> listenFailed) {
+        final GroupListener listener, final LossListener losses, final RingJournal journal, final Consumer<RingState> stateKept,
+        final Consumer<String> listenFailed) {
         this.loop = loop;
         this.log = log;
         this.store = store;
         this.events = events;
         this.listener = listener;
+        this.losses = losses;
         this.journal = journal;
         box = journal.box();
         this.stateKept = stateKept;
@@ -196,6 +201,11 @@ final class RingDriver implements RingEffects, MeshListener {
     /** See {@link RingCore#missingVoters}. */
     List<String> missingVoters() {
         return ring.missingVoters();
+    }
+
+    /** See {@link RingCore#obstacle}. */
+    Obstacle obstacle() {
+        return ring.obstacle();
     }
 
     /** See {@link RingCore#isMajorityAway}. */
@@ -422,6 +432,20 @@ final class RingDriver implements RingEffects, MeshListener {
     @Override
     public void historyDiffers(final String what) {
         events.historyDiffers(what);
+    }
+
+    @Override
+    public LossListener losses() {
+        return losses;
+    }
+
+    @Override
+    public void obstructed(final Obstacle obstacle) {
+        if (obstacle.kind() == Obstacle.Kind.AWAITED) {
+            LOG.info("Not primary yet: {}", obstacle.text());
+        } else {
+            LOG.error("This node cannot become primary by itself: {}", obstacle.text());
+        }
     }
 
     @Override

@@ -366,9 +366,9 @@ final class CatchUp {
         if (held) {
             // What was offered in the history given up is of no meaning in this one.
             machine.ordering.onPrimaryLost();
-            machine.effects.historyDiffers(resetWhy);
+            machine.historyDiffers(resetWhy);
         } else if (wanted > 0 && baseSeqno >= wanted) {
-            machine.effects.historyDiffers("seqno " + wanted + " is needed, but the group's logs begin after " + baseSeqno);
+            machine.historyDiffers("seqno " + wanted + " is needed, but the group's logs begin after " + baseSeqno);
         }
     }
 

@@ -8,6 +8,7 @@ import io.carillon.group.RingMember;
 import io.carillon.group.message.Configuration;
 import io.carillon.group.message.ControlMessage;
 import io.carillon.group.message.GatherReason;
+import io.carillon.group.message.Obstacle;
 import io.carillon.group.message.Overrides;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,13 +80,14 @@ final class Committer {
         final Overrides word = machine.word();
         final long epoch = epochAfter(machine.promisedEpoch, word);
         final ControlMessage.Install install =
-            RingDecision.decide(epoch, List.of(state(epoch)), machine.gatherer.reason().text());
+            RingDecision.decide(epoch, List.of(state(epoch)), machine.gatherer.reason().text(), machine.rules);
+        final Obstacle contradiction = machine.outage.obstacleAlone();
         looks = install.primary() && looksAround();
-        if (install.primary() && !looks) {
+        if (install.primary() && !looks && contradiction == null) {
             apart = !word.equals(Overrides.NONE);
             promise(epoch, machine.self, List.of(machine.self));
         } else {
-            machine.installer.standAlone(install);
+            machine.installer.standAlone(install, contradiction == null ? install.obstacle() : contradiction);
         }
     }
 
@@ -173,8 +175,8 @@ final class Committer {
             machine.config.speaks());
         return new ControlMessage.State(epoch, member, tail.end(), tail.log().endSeqno(), tail.stable(),
             tail.table(), tail.isFirstProvenStable(), tail.proven(), machine.word(), machine.config.rotation().rotates(),
-            machine.history == null ? Configuration.NO_GROUP : machine.history, Math.max(machine.wantedSeqno, 0) - 1,
-            machine.countedIn, machine.keepsSince, tail.proves() ? null : machine.awaited);
+            machine.history == null ? Configuration.NO_GROUP : machine.history, machine.appliedSeqno,
+            machine.countedIn, machine.keepsSince, tail.proves() ? null : machine.awaited, machine.outage.state());
     }
 
     void onState(final Peer peer, final ControlMessage.State state) {

@@ -220,7 +220,8 @@ final class ConfigurationRequests {
         }
         final Configuration next = new Configuration(machine.ring.epoch, machine.tail.end() + 1, latest.group(),
             latest.number() + (left ? 1 : 0), latest.foundedEpoch(), String.join(", ", reasons), members,
-            List.of(latest.electorate()), machine.tail.marks().marks(members));
+            List.of(latest.electorate()), machine.tail.marks().marks(members),
+            latest.lineage() == null ? null : latest.knownLineage().following(latest.members(), members));
         machine.ordering.appendConfiguration(left ? EntryKind.VIEW : EntryKind.CONFIG, ConfigurationCodec.encode(next));
     }
 

@@ -8,9 +8,11 @@ import io.carillon.group.RingMember;
 import io.carillon.group.message.Configuration;
 import io.carillon.group.message.ControlMessage;
 import io.carillon.group.message.GatherReason;
+import io.carillon.group.message.Lineage;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** The first ring of a group, or the one with which an operator lets a single member go on. */
 final class Founding {
@@ -73,9 +75,22 @@ final class Founding {
         final Configuration view = new Configuration(machine.promisedEpoch, tail.end() + 1,
             latest != null ? latest.group() : machine.history != null ? machine.history : groupOf(machine.self, machine.promisedEpoch),
             latest == null ? 1 : latest.number() + 1,
-            machine.promisedEpoch, GatherReason.FOUNDED.text(), List.of(self), List.of(), List.of());
+            machine.promisedEpoch, GatherReason.FOUNDED.text(), List.of(self), List.of(), List.of(),
+            lineage(machine, List.of(self)));
         return new ControlMessage.Install(machine.promisedEpoch, true, machine.self, tail.end(), tail.log().endSeqno(),
             tail.table(), view, machine.config.rotation().rotates());
+    }
+
+    /** The lineage of the view with which {@code machine} founds; null if it keeps none. */
+    private static @Nullable Lineage lineage(final RingMachine machine, final List<RingMember> members) {
+        if (machine.outage.stamp() == 0) {
+            return null;
+        }
+        final Configuration latest = machine.tail.configurations().latest();
+        final Lineage before = latest == null ? Lineage.unknownThrough(machine.promisedEpoch - 1)
+            : latest.knownLineage().following(latest.members(), members);
+        return before.with(new Lineage.Restart(machine.promisedEpoch, machine.tail.log().endSeqno() + 1, machine.outage.stamp(),
+            Lineage.Cause.BOOTSTRAP));
     }
 
     /** A UUID (version 4 by its bits) that only this member derives, and only for this epoch. */
@@ -85,7 +100,8 @@ final class Founding {
         return new UUID(upper & ~0xF000L | 0x4000L, lower & 0x3FFFFFFFFFFFFFFFL | 0x8000000000000000L);
     }
 
-    private static long mix(final long value) {
+    /** Spreads the bits of a number; only 0 gives 0. */
+    static long mix(final long value) {
         long mixed = (value ^ value >>> 32) * MIX;
         mixed = (mixed ^ mixed >>> 29) * 0xBF58476D1CE4E5B9L;
         return mixed ^ mixed >>> 32;

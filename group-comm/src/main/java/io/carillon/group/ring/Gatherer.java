@@ -70,7 +70,7 @@ final class Gatherer {
         final TreeSet<MemberId> ids = new TreeSet<>();
         ids.add(machine.self);
         for (final Peer peer : machine.peers.all()) {
-            if (!peer.suspected && !(machine.phase() == Phase.GATHER && failed.contains(peer.id))) {
+            if (!peer.suspected && !(machine.phase() == Phase.GATHER && failed.contains(peer.id)) && !machine.divergence.separates(peer)) {
                 ids.add(peer.id);
             }
         }
@@ -101,7 +101,7 @@ final class Gatherer {
         return new ControlMessage.Join(machine.promisedEpoch, takesPart ? machine.ring.epoch : 0, gathering,
             takesPart && machine.ring.primary, machine.group(), machine.weight(), reach(), heardBy(),
             gathering ? choice : takesPart ? machine.ring.present() : List.of(), reason, machine.word(), machine.tail.isFirstProvenStable(),
-            machine.tail.proven().stream().map(Configuration::electorate).toList());
+            machine.tail.proven().stream().map(Configuration::electorate).toList(), machine.divergence.descent());
     }
 
     private void broadcast() {
@@ -150,6 +150,11 @@ final class Gatherer {
         }
         final boolean heardBefore = hearsThis(peer);
         peer.join = join;
+        machine.divergence.onJoin(peer, join);
+        if (machine.divergence.separates(peer)) {
+            onDiverged(peer, join);
+            return;
+        }
         if (heardBefore != hearsThis(peer)) {
             onHearersChanged();
         }
@@ -163,6 +168,19 @@ final class Gatherer {
                 }
             }
             case RECOVERY, OPERATIONAL, NOT_PRIMARY -> onJoinInstalled(peer, join);
+        }
+    }
+
+    /** The JOIN is from a peer with which this member makes no ring. */
+    private void onDiverged(final Peer peer, final ControlMessage.Join join) {
+        heard.remove(peer.id);
+        if (join.gathering() && join.reach().contains(machine.self)) {
+            probe(peer); // it does not know yet, and waits for an answer
+        }
+        if (machine.phase() != Phase.COMMIT && machine.takesPart() && machine.ring.isMember(machine.ring.slotOf(peer.id))) {
+            enter(GatherReason.PEER_GATHERS);
+        } else {
+            step();
         }
     }
 

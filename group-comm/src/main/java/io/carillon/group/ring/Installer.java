@@ -12,8 +12,10 @@ import io.carillon.group.message.Configuration;
 import io.carillon.group.message.ConfigurationCodec;
 import io.carillon.group.message.ControlMessage;
 import io.carillon.group.message.GatherReason;
+import io.carillon.group.message.Obstacle;
 import io.carillon.group.message.Overrides;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** RECOVERY: the winner's log becomes everybody's, its VIEW entry becomes stable (docs/internals/ring.md, section 4). */
 final class Installer {
@@ -47,16 +49,23 @@ final class Installer {
     }
 
     /** Without a ring and without a majority. */
-    void standAlone(final ControlMessage.Install install) {
+    void standAlone(final ControlMessage.Install install, final @Nullable Obstacle obstacle) {
         final boolean news = machine.ring != null || reportedAlone.isEmpty();
         machine.ring = null;
         machine.begins = false;
         link();
         machine.enter(Phase.NOT_PRIMARY);
+        machine.outage.onDecided(obstacle);
         if (news) {
             reportedAlone = List.of(machine.self);
             notPrimary(install);
         }
+    }
+
+    /** Leaves a ring that is not primary, so that the next gathering leads to a new decision. */
+    void dropRing() {
+        machine.ring = null;
+        link();
     }
 
     private void notPrimary(final ControlMessage.Install install) {
@@ -91,11 +100,17 @@ final class Installer {
         machine.wishes.onInstalled();
         machine.welcome.onInstalled(former, machine.ring);
         machine.enter(install.primary() ? Phase.RECOVERY : Phase.NOT_PRIMARY);
+        final boolean isMixed = !install.primary() && machine.divergence.onNotPrimary();
+        machine.outage.onDecided(isMixed ? new Obstacle(Obstacle.Kind.MIXED, machine.divergence.names()) : install.obstacle());
+        if (install.mayLoseCommits()) {
+            machine.effects.losses().mayHaveLost(install.winnerSeqno(), install.view().reason());
+        }
         if (install.primary()) {
             recover(install);
             machine.ordering.onInstalled(install.winnerEnd());
         } else {
             machine.ordering.onInstalled(machine.tail.end());
+            machine.outage.onNotPrimary(install);
             notPrimary(install);
         }
         progressEnd = machine.tail.end();
@@ -137,7 +152,8 @@ final class Installer {
                 machine.tail.end(), install.winnerEnd());
             final Configuration view = install.view();
             final Configuration marked = new Configuration(view.epoch(), view.index(), view.group(), view.number(),
-                view.foundedEpoch(), view.reason(), view.members(), view.previous(), machine.tail.marks().marks(view.members()));
+                view.foundedEpoch(), view.reason(), view.members(), view.previous(), machine.tail.marks().marks(view.members()),
+                view.lineage());
             machine.ordering.appendConfiguration(EntryKind.VIEW, ConfigurationCodec.encode(marked));
             return;
         }
@@ -147,38 +163,8 @@ final class Installer {
             machine.awaited = AwaitedView.of(install.view());
             machine.persist();
         }
-        adopt(install);
+        new LogAdoption(machine, install).adopt();
         machine.catchUp.pull();
-    }
-
-    /** Keeps of the own log what the winner's log holds too. */
-    private void adopt(final ControlMessage.Install install) {
-        final Configuration latest = machine.tail.configurations().latest();
-        final LogTail tail = machine.tail;
-        final boolean isAnew = latest != null && latest.foundedEpoch() != install.view().foundedEpoch();
-        final long applied = machine.wantedSeqno - 1;
-        if (applied > install.winnerSeqno()) {
-            machine.effects.historyDiffers("seqno " + applied + " is applied here, but the group's history ends at "
-                + install.winnerSeqno());
-        } else if (isAnew && applied > tail.log().endSeqno()) {
-            machine.effects.historyDiffers("the group was founded anew; seqno " + applied + " is applied here, but its history is unknown:"
-                + " the log lost all entries after " + tail.log().endSeqno());
-        }
-        if (latest == null) {
-            machine.catchUp.startOver("the log holds no view of a group");
-            return;
-        }
-        final long common = tail.table().common(install.table());
-        if (!latest.group().equals(install.view().group())) {
-            machine.catchUp.startOver("the log belongs to group " + latest.group() + ", the other members to group "
-                + install.view().group());
-        } else if (common < tail.log().baseIndex() || common <= 0) {
-            machine.catchUp.startOver("the log shares no entry with the group's log, which ends at " + install.winnerEnd());
-        } else if (isAnew && common < Math.max(tail.stable(), tail.log().indexOfSeqno(applied))) {
-            machine.catchUp.startOver("the group was founded anew from an older state: entries after " + common + " are not in it");
-        } else {
-            tail.truncateAfter(common);
-        }
     }
 
     /** A configuration entry was appended. */

@@ -23,6 +23,7 @@ final class LogTail {
     private final ConfigurationHistory configurations = new ConfigurationHistory();
     private final OriginMarks marks = new OriginMarks();
     private final LogEntry entry = new LogEntry();
+    private final LogEntry probe = new LogEntry();
     private long logged;
     private long stable;
     private long reported;
@@ -105,7 +106,7 @@ final class LogTail {
      * proves nothing.
      */
     List<Configuration> proven() {
-        return proves() && !yields() ? configurations.distinct() : List.of();
+        return proves() && !yields() && !machine.divergence.yields() ? configurations.distinct() : List.of();
     }
 
     /** Tells whether the log is of a history that members without a majority went on with, since their settings say so. */
@@ -142,6 +143,17 @@ final class LogTail {
 
     long stable() {
         return stable;
+    }
+
+    /** The last seqno of the log that is known to be stable: by the stable index, or because the server has applied it. */
+    long stableSeqno() {
+        final boolean isApplied = machine.group().equals(machine.history) && machine.appliedSeqno <= log.endSeqno();
+        return Math.max(stable > log.baseIndex() ? seqnoAt(stable) : -1, isApplied ? machine.appliedSeqno : -1);
+    }
+
+    /** Seqno as of the entry {@code index}, which is held or is the base. */
+    long seqnoAt(final long index) {
+        return log.read(index, probe) ? probe.seqno : log.baseSeqno();
     }
 
     /** What this member has logged and may therefore acknowledge. */
@@ -224,6 +236,7 @@ final class LogTail {
         stable = 0;
         configurations.clear();
         marks.clear();
+        machine.divergence.onLogReplaced();
     }
 
     /** Raises the stable index. True if a configuration became stable with it. */

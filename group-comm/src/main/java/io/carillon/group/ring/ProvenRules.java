@@ -106,6 +106,48 @@ class ProvenRules {
         return isTakenIn;
     }
 
+    // ---- Old copies of a member's state (section 8)
+
+    /** Whether restarted members wait for missing ones, where they are {@code patient}. */
+    boolean waitsAfterOutage(final boolean patient) {
+        return patient;
+    }
+
+    /** What tells the ring of a restart from every other one of its epoch. */
+    long stampOfRestart(final long stamp) {
+        return stamp;
+    }
+
+    /** Whether two members make no ring together, whose histories have {@code diverged}. */
+    boolean staysApart(final boolean diverged) {
+        return diverged;
+    }
+
+    /** Whether a log cannot win that {@code lacksStable} entries of another member. */
+    boolean isStale(final boolean lacksStable) {
+        return lacksStable;
+    }
+
+    /** Whether a voter does not count that {@code mustStartOver}. */
+    boolean cannotVote(final boolean mustStartOver) {
+        return mustStartOver;
+    }
+
+    /** Whether voters that are all back continue by themselves, where their logs hold half of the votes if {@code keepHalf}. */
+    boolean continuesByNames(final boolean keepHalf) {
+        return keepHalf;
+    }
+
+    /** Whether the end of a log may have been acknowledged, which a ring of restarted members has {@code replaced}. */
+    boolean doubtsTail(final boolean replaced) {
+        return replaced;
+    }
+
+    /** Whether the owner is asked to save entries before they go, where there are {@code some}. */
+    boolean savesAbandoned(final boolean some) {
+        return some;
+    }
+
     // ---- Offers (rule 8) and packets
 
     /** Whether an own offer whose entry was cut is offered again. */

@@ -8,15 +8,19 @@ import io.carillon.group.RingMember;
 import io.carillon.group.message.AwaitedView;
 import io.carillon.group.message.ControlMessage;
 import io.carillon.group.message.Electorate;
+import io.carillon.group.message.Obstacle;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Members of a group that are here, those among them that lost their memory recognised by their names (docs/internals/ring.md, section 8).
- * Names need not differ: whom a primary view had as itself is not taken for another one.
+ * Members of a group that are here, those among them that lost their memory recognised by their former ids or their names
+ * (docs/internals/ring.md, section 8). Names need not differ: whom a primary view had as itself is not taken for another one.
  */
 final class ReturningMembers {
     private final List<ControlMessage.State> states;
@@ -33,6 +37,38 @@ final class ReturningMembers {
     /** Tells whether every voter of each configuration in play is here, as itself or by its name. */
     boolean isEverybody() {
         return known().stream().allMatch(this::isBack);
+    }
+
+    /**
+     * Why everybody's return does not suffice, or null. Logs that hold half of the votes meet every majority, so they had all that was
+     * acknowledged. A name alone has nothing, and neither have logs of which none reaches the configuration in which they vote.
+     */
+    @Nullable Obstacle obstacle() {
+        for (final Electorate electorate : known()) {
+            final List<Electorate.Vote> empty = electorate.votes().stream()
+                .filter(vote -> !isPresent(vote, electorate) && logsOf(vote).findAny().isEmpty()).toList();
+            if (2 * empty.stream().mapToInt(Electorate.Vote::weight).sum() > electorate.total()) {
+                return new Obstacle(Obstacle.Kind.EMPTY_VOTERS, names(empty));
+            }
+            if (isKnownStable(electorate)
+                && electorate.votes().stream().flatMap(this::logsOf).noneMatch(state -> state.logEnd() >= electorate.index())) {
+                return new Obstacle(Obstacle.Kind.STALE_VOTERS, names(electorate.votes()));
+            }
+        }
+        return null;
+    }
+
+    private Stream<ControlMessage.State> logsOf(final Electorate.Vote vote) {
+        return states.stream().filter(state -> present.contains(state.member().id()))
+            .filter(state -> state.member().id().equals(vote.id()) || !state.countedIn() && nameOf(state).equals(vote.name()));
+    }
+
+    private boolean isKnownStable(final Electorate electorate) {
+        return states.stream().anyMatch(state -> electorate.equals(VoteEvidence.of(state).stable()));
+    }
+
+    private static List<String> names(final List<Electorate.Vote> votes) {
+        return votes.stream().map(Electorate.Vote::name).toList();
     }
 
     /** As {@link VoteEvidence#known}: who came back without its memory testifies as who it was. */
@@ -64,13 +100,20 @@ final class ReturningMembers {
             final VoteEvidence testimony = VoteEvidence.of(witness);
             for (final Electorate electorate : testimony.isOf(group) ? testimony.electorates() : List.<Electorate>of()) {
                 for (final Electorate.Vote vote : electorate.votes()) {
-                    if (vote.name().equals(state.member().name()) && !present.contains(vote.id())) {
+                    if (vote.name().equals(nameOf(state)) && !present.contains(vote.id())) {
                         return vote.id();
                     }
                 }
             }
         }
         return state.member().id();
+    }
+
+    /** The name under which a member voted: that of its former id, since a host's name may have changed; else its present name. */
+    private String nameOf(final ControlMessage.State state) {
+        return states.stream().flatMap(witness -> witness.configurations().stream())
+            .map(configuration -> configuration.member(state.standing().former())).filter(Objects::nonNull).map(RingMember::name)
+            .findFirst().orElse(state.member().name());
     }
 
     private boolean isBack(final Electorate electorate) {
@@ -93,7 +136,7 @@ final class ReturningMembers {
         for (final ControlMessage.State state : states) {
             final RingMember member = state.member();
             final boolean isSomebodyElse = state.countedIn() || electorate.weightOf(member.id()) > 0 && present.contains(member.id());
-            if (member.name().equals(vote.name()) && !isSomebodyElse) {
+            if (nameOf(state).equals(vote.name()) && !isSomebodyElse) {
                 found++;
             }
         }

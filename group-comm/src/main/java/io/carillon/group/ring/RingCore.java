@@ -9,11 +9,13 @@ import io.carillon.group.RingLog;
 import io.carillon.group.RingMember;
 import io.carillon.group.message.Configuration;
 import io.carillon.group.message.GatherReason;
+import io.carillon.group.message.Obstacle;
 import io.carillon.group.message.Overrides;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ring protocol of one member as a pure state machine (docs/internals/ring.md): no clock, socket, disk, thread, random
@@ -44,12 +46,33 @@ public final class RingCore {
     }
 
     /**
+     * Before {@link #start}: says which process this is. Without the call the member acts as one of a version that keeps no lineage.
+     *
+     * @param stamp a random number other than 0, drawn for this start.
+     * @param restarted whether the member knows its state from its disk only, which may be an old copy.
+     */
+    public void process(final long stamp, final boolean restarted) {
+        machine.outage.process(stamp, restarted);
+    }
+
+    /** Sets how a restarted member waits for the others after a total outage; at once. */
+    public void outagePolicy(final OutagePolicy policy) {
+        machine.outage.policy(policy);
+    }
+
+    /** Why the present ring is not primary; null if it is, or if it merely lacks a majority. */
+    public @Nullable Obstacle obstacle() {
+        return machine.outage.obstacle();
+    }
+
+    /**
      * Begins: with {@code found} it starts a new group, or continues the one of its log, alone; else it gathers with
      * the peers that get linked. {@code wantedSeqno} is the first seqno that the server lacks, or -1.
      */
     public void start(final long nowNs, final boolean found, final long wantedSeqno, final byte[] info) {
         machine.nowNs = nowNs;
         machine.wantedSeqno = wantedSeqno;
+        machine.appliedSeqno = Math.max(wantedSeqno, 0) - 1;
         machine.info = info.clone();
         machine.wishes.reset();
         machine.ring = null;
@@ -125,6 +148,7 @@ public final class RingCore {
             machine.gatherer.onTimer();
             machine.committer.onTimer();
             machine.installer.onTimer();
+            machine.outage.onTimer();
             machine.token.onTimer();
             machine.rotation.onTimer();
             machine.offers.onTimer();
@@ -145,6 +169,7 @@ public final class RingCore {
         deadline = Math.min(deadline, machine.gatherer.deadlineNs());
         deadline = Math.min(deadline, machine.committer.deadlineNs());
         deadline = Math.min(deadline, machine.installer.deadlineNs());
+        deadline = Math.min(deadline, machine.outage.deadlineNs());
         deadline = Math.min(deadline, machine.token.deadlineNs());
         deadline = Math.min(deadline, machine.rotation.deadlineNs());
         deadline = Math.min(deadline, machine.offers.deadlineNs());
@@ -281,11 +306,12 @@ public final class RingCore {
 
     /**
      * An operator has this member begin the group that it was in: for the next ring half of the weight suffices. Whoever is outside can
-     * then neither have more nor go on. No effect in a primary ring.
+     * then neither have more nor go on. It also ends the wait after an outage. No effect in a primary ring, or on another obstacle.
      */
     public void begin(final long nowNs) {
         enter(nowNs);
-        if (machine.phase() == Phase.NOT_PRIMARY) {
+        machine.outage.waive();
+        if (machine.phase() == Phase.NOT_PRIMARY && machine.outage.obstacle() == null) {
             machine.begins = true;
             machine.gatherer.enter(GatherReason.OPERATOR);
         }

@@ -3,8 +3,10 @@
 
 package io.carillon.group.ring;
 
+import io.carillon.group.LossListener;
 import io.carillon.group.MemberId;
 import io.carillon.group.RingView;
+import io.carillon.group.message.Obstacle;
 import java.util.List;
 import java.util.UUID;
 import org.agrona.DirectBuffer;
@@ -71,6 +73,15 @@ public interface RingEffects {
 
     /** A linked peer is in a primary ring of {@code group}, which is not this ring's: both go on, apart. Once for each link. */
     void apart(MemberId peer, UUID group);
+
+    /** Who is told when acknowledged entries may be lost. */
+    default LossListener losses() {
+        return LossListener.NOBODY;
+    }
+
+    /** The ring is not primary because of {@code obstacle}. Once for each change. */
+    default void obstructed(final Obstacle obstacle) {
+    }
 
     /** Protocol event, for the black box and the simulator. */
     void trace(TraceEvent event, long a, long b, long c);

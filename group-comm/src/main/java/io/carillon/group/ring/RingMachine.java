@@ -40,6 +40,8 @@ final class RingMachine {
     final Gatherer gatherer;
     final Committer committer;
     final Installer installer;
+    final OutageWait outage;
+    final Divergence divergence;
 
     long nowNs;
     private Phase phase = Phase.CLOSED;
@@ -56,6 +58,8 @@ final class RingMachine {
     /** Installed last; null before the first, and alone without a majority. */
     Ring ring;
     long wantedSeqno = -1;
+    /** Seqno up to which the server had applied when this member started; -1 when unknown, and once its history was given up. */
+    long appliedSeqno = -1;
     /** Group that the server's data is of, or null; a founder without entries continues it. */
     UUID history;
     byte[] info = {};
@@ -65,6 +69,7 @@ final class RingMachine {
     /** See {@link RingCore#begin}; until the next ring. */
     boolean begins;
     final ProvenRules rules;
+    private final MemberId former;
     private long ticket;
 
     RingMachine(final RingConfig config, final RingState restored, final RingLog log, final RingEffects effects,
@@ -78,6 +83,7 @@ final class RingMachine {
         this.awaited = restored.awaited();
         this.keepsSince = restored.keepsSince();
         this.countedIn = restored.countedIn();
+        this.former = restored.former();
         this.tail = new LogTail(this, log, restored.stableIndex());
         this.transmitter = new Transmitter(this);
         this.horizons = new StabilityTracker(this);
@@ -97,6 +103,8 @@ final class RingMachine {
         this.gatherer = new Gatherer(this);
         this.committer = new Committer(this);
         this.installer = new Installer(this);
+        this.outage = new OutageWait(this);
+        this.divergence = new Divergence(this);
     }
 
     Phase phase() {
@@ -147,8 +155,19 @@ final class RingMachine {
 
     /** The same with a stable index that stays true whatever becomes of the log. */
     long persist(final long stableIndex) {
-        effects.persist(++ticket, new RingState(self, promisedEpoch, stableIndex, awaited, keepsSince, countedIn));
+        effects.persist(++ticket, new RingState(self, promisedEpoch, stableIndex, awaited, keepsSince, countedIn, former()));
         return ticket;
+    }
+
+    /** See {@link RingEffects#historyDiffers}. The server's data is replaced, so its former position says nothing in later rings. */
+    void historyDiffers(final String what) {
+        appliedSeqno = -1;
+        effects.historyDiffers(what);
+    }
+
+    /** See {@link RingState#former}. */
+    MemberId former() {
+        return countedIn ? MemberId.NONE : former;
     }
 
     UUID group() {

@@ -29,6 +29,8 @@ final class RingWorldNode implements RingEffects {
     RingConfig config;
     /** Group that its server's data is of. */
     UUID history;
+    /** Null: it keeps no lineage and never waits, as an older version. */
+    OutagePolicy outage;
     boolean alive;
     boolean paused;
     boolean left;
@@ -64,6 +66,10 @@ final class RingWorldNode implements RingEffects {
         armedNs = Long.MAX_VALUE; // the timer of a life before is none of this one
         core = new RingCore(config, state, log, this);
         core.history(history);
+        if (outage != null) {
+            core.process(100L * life + number, true);
+            core.outagePolicy(outage);
+        }
         core.start(world.nowNs, found, wantedSeqno, new byte[0]);
         settle();
         for (final RingWorldNode other : world.nodes) {

@@ -172,7 +172,7 @@ final class GroupHistory {
     }
 
     private static boolean isFounded(final String reason) {
-        return reason.contains("commits may be lost") || reason.contains("an operator's word");
+        return reason.contains("all voters are back") || reason.contains("an operator's word");
     }
 
     /** {@code lastFounded}: see there; what was founded before that, and never came into force, asks nobody either. */

@@ -14,6 +14,7 @@ import io.carillon.group.transport.tls.TlsException;
 import io.carillon.group.transport.tls.TlsSecurity;
 import io.carillon.group.transport.tls.TlsSettings;
 import io.carillon.replicator.LogRetention;
+import io.carillon.replicator.loss.Losses;
 import io.carillon.wsrep.options.OptionException;
 import io.netty.util.internal.PlatformDependent;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +45,7 @@ public final class GroupMember implements LogRetention, AutoCloseable {
     private final WriteSetLog log;
     private final NodeStateFile stateFile;
     private final GroupNode group;
+    private final Losses losses;
     private final LoopTimer following;
     /** Null where connections are not encrypted. */
     private TlsSecurity tls;
@@ -55,17 +58,20 @@ public final class GroupMember implements LogRetention, AutoCloseable {
         this.directory = directory;
         this.tls = tls;
         log = WriteSetLog.open(directory, settings.log(), loop::execute);
-        stateFile = openState();
+        losses = openBesideLog(() -> new Losses(directory.storage(), directory.path(), log, settings.replicator().certifier()));
+        stateFile = openBesideLog(() -> NodeStateFile.open(directory, settings.durability(), log, loop::execute));
         LOG.info("Log: {}; this node {}", log.recovery(), stateFile.description());
         group = new GroupNode(loop, settings.ring(), settings.transport(), log, stateFile, failed);
         group.stateDirectory(directory.path());
+        group.losses(losses);
         following = loop.timer(this::follow);
         follow();
     }
 
-    private NodeStateFile openState() {
+    /** Closes the log if that fails. */
+    private <T> T openBesideLog(final Supplier<T> opening) {
         try {
-            return NodeStateFile.open(directory, settings.durability(), log, loop::execute);
+            return opening.get();
         } catch (final RuntimeException e) {
             try (log) {
                 throw e;
@@ -102,6 +108,10 @@ public final class GroupMember implements LogRetention, AutoCloseable {
         return group;
     }
 
+    public Losses losses() {
+        return losses;
+    }
+
     public NodeDirectory directory() {
         return directory;
     }
@@ -115,6 +125,7 @@ public final class GroupMember implements LogRetention, AutoCloseable {
         secure();
         group.overrides(settings.options().bool("pc.ignore_sb"), settings.options().bool("pc.ignore_quorum"));
         group.ringConfig(settings.ring());
+        group.outagePolicy(settings.outagePolicy());
         group.transportConfig(settings.transport());
         log.retain(settings.options().durationNs("carillon.log.retention"));
         group.segment((int) settings.options().integer("gmcast.segment"));

@@ -54,6 +54,7 @@ public final class Node implements AutoCloseable {
         replicator = new Replicator(settings.replicator(), Configuration::viewOf, new SegmentDonorChoice(), member,
             loop::nowNs);
         replicator.verdictFile(verdicts);
+        member.losses().verdictFile(verdicts);
         replicator.waitingDirectory(member.directory().path());
         replicator.options(new LiveOptions(this));
         replicator.group(member.group());

@@ -5,6 +5,7 @@ package io.carillon.replicator.node;
 
 import io.carillon.certification.log.Durability;
 import io.carillon.certification.log.LogConfig;
+import io.carillon.group.ring.OutagePolicy;
 import io.carillon.group.ring.RingConfig;
 import io.carillon.group.ring.TokenRotation;
 import io.carillon.group.transport.LinkConfig;
@@ -183,6 +184,10 @@ public final class NodeSettings {
                 + " is too short: an idle token would keep the processors busy; it must be PT0.01S at least");
         }
         return new TokenRotation("rotate".equals(options.text("carillon.ring.token")), window, personal, accelerated, holdNs);
+    }
+
+    OutagePolicy outagePolicy() {
+        return new OutagePolicy(options.durationNs("carillon.outage_wait"), options.bool("carillon.outage_wait_for_all"));
     }
 
     TransportConfig transport() {

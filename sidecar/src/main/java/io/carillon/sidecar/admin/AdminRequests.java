@@ -41,6 +41,7 @@ public final class AdminRequests {
                 case "blackbox" -> Map.of("file", service.blackBox().toString());
                 case "bootstrap" -> Map.of("said", service.bootstrap(false));
                 case "bootstrap force" -> Map.of("said", service.bootstrap(true));
+                case "confirm-loss" -> Map.of("said", service.confirmLoss());
                 case RESTART -> Map.of("said", "Process " + service.restart() + " takes the place of this sidecar");
                 case String drain when drain.startsWith(DRAIN_ON) -> Map.of("id", service.drain(drain.substring(DRAIN_ON.length()), true));
                 case String drain when drain.startsWith(DRAIN_OFF) -> drainOff(drain.substring(DRAIN_OFF.length()));

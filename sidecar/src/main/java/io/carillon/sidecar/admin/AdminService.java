@@ -87,6 +87,11 @@ public final class AdminService {
         return ask(report -> report.bootstrap(force));
     }
 
+    /** Removes the node's reports of lost commits, by the operator's word; says which these were. */
+    public String confirmLoss() throws RequestRefusedException {
+        return ask(Report::confirmLoss);
+    }
+
     /**
      * Has endpoints send the clients of the server of {@code named} elsewhere, or lets it have some again. The id of that member, once all
      * members know.

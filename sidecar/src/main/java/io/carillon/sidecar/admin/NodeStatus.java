@@ -3,6 +3,7 @@
 
 package io.carillon.sidecar.admin;
 
+import io.carillon.replicator.loss.LossReport;
 import java.util.List;
 
 /**
@@ -19,6 +20,8 @@ import java.util.List;
  * @param protocol version that the members speak with each other, 0 outside of a view.
  * @param protocolHeldBy who speaks no newer one, where others do.
  * @param missing who votes, and is not linked, where there is no primary view.
+ * @param obstacle why there is no primary view, where the count of the members does not explain it, and what to do; else empty.
+ * @param losses reports that commits may have been lost, until an operator confirms them.
  * @param writer name of the member to which endpoints send writes; empty: none.
  * @param members of the view.
  * @param positions by name, seqnos and indexes.
@@ -28,7 +31,8 @@ import java.util.List;
  * @param metrics what the engine measures, by name; none of an arbitrator.
  */
 record NodeStatus(String node, String version, long pid, long serverPid, String state, boolean primary, String group, long view,
-    int protocol, List<String> protocolHeldBy, List<String> missing, String writer, List<MemberStatus> members,
+    int protocol, List<String> protocolHeldBy, List<String> missing, String obstacle, List<LossReport> losses, String writer,
+    List<MemberStatus> members,
     java.util.Map<String, Long> positions, java.util.Map<String, Long> queues, java.util.Map<String, Long> memory, List<String> ring,
     java.util.Map<String, Object> metrics) {
     /**

@@ -4,6 +4,8 @@
 package io.carillon.sidecar.admin;
 
 import io.carillon.group.RingView;
+import io.carillon.group.message.Obstacle;
+import io.carillon.replicator.loss.LossReport;
 import io.carillon.replicator.node.GroupMember;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
@@ -15,7 +17,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a member of the group says of itself to people.
@@ -23,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> the engine's thread.
  */
 public abstract class Report {
+    private static final Logger LOG = LoggerFactory.getLogger(Report.class);
+
     private final String name;
     private final GroupMember member;
     private final ClusterView cluster;
@@ -65,8 +72,21 @@ public abstract class Report {
             primary,
             view == null ? "" : view.group().toString(), view == null ? -1 : view.number(),
             view == null ? 0 : view.protocol(), view == null ? List.of() : view.protocolHeldBy(),
-            primary ? List.of() : member.group().missingVoters(), writer(), members(), positions, queues, member.memory(),
-            member.group().describe(), metrics.values());
+            primary ? List.of() : member.group().missingVoters(), obstacle(), member.losses().reports().all(), writer(), members(),
+            positions, queues, member.memory(), member.group().describe(), metrics.values());
+    }
+
+    private String obstacle() {
+        final Obstacle obstacle = member.group().obstacle();
+        return obstacle == null ? "" : obstacle.text();
+    }
+
+    /** The answer to {@code carillon confirm-loss}: removes the reports of lost commits, and says which these were. */
+    final String confirmLoss() {
+        final List<LossReport> confirmed = member.losses().reports().confirm();
+        confirmed.forEach(report -> LOG.info("An operator has confirmed the report of {}: {}", report.time(), report.text()));
+        return confirmed.isEmpty() ? "This node has no report of lost commits." : confirmed.stream()
+            .map(report -> "Confirmed: " + report.time() + " " + report.text()).collect(Collectors.joining("\n"));
     }
 
     /** The answer to {@code carillon conflicts}. */
@@ -91,6 +111,9 @@ public abstract class Report {
         final RingView view = member.group().view();
         if (view != null && view.primary()) {
             throw new RequestRefusedException("this node is in a primary view: there is nothing to bootstrap");
+        }
+        if (!force && !obstacle().isEmpty()) {
+            throw new RequestRefusedException(obstacle());
         }
         final List<String> missing = member.group().missingVoters();
         if (!force && !missing.isEmpty()) {

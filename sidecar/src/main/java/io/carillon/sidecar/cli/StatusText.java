@@ -29,6 +29,15 @@ public final class StatusText {
             status.path("missing").forEach(name -> missing.add(name.asText()));
             out.append(missing);
         }
+        if (!text(status, "obstacle").isEmpty()) {
+            out.append("blocked   ").append(text(status, "obstacle")).append('\n');
+        }
+        for (final JsonNode loss : status.path("losses")) {
+            out.append("LOSS      ").append(text(loss, "time")).append(' ').append(text(loss, "text")).append('\n');
+        }
+        if (!status.path("losses").isEmpty()) {
+            out.append("          Commits may be lost. This stands until somebody runs: carillon confirm-loss\n");
+        }
         out.append("members\n");
         for (final JsonNode member : status.path("members")) {
             out.append("  ").append(member.path("self").asBoolean() ? "* " : "  ")

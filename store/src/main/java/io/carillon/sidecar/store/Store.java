@@ -56,7 +56,8 @@ public final class Store implements AutoCloseable {
         member = new StoreMember(applier, transfer, this::fail);
         try {
             node = new EmbeddedNode(config.name(), directory.resolve("log"), "gmcast.listen_addr=tcp://" + config.address()
-                + ";pc.wait_prim_timeout=" + config.patience() + ";" + config.options(), data.position(), member, this::fail);
+                + ";pc.wait_prim_timeout=" + config.patience() + ";carillon.outage_wait=0;" + config.options(), data.position(), member,
+                this::fail);
         } catch (final RuntimeException e) {
             closeData();
             throw e;

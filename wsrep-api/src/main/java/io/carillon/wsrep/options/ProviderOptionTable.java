@@ -186,6 +186,8 @@ final class ProviderOptionTable {
         add(fixed("carillon.log.durability", DURABILITY, null));
         add(dynamic("carillon.log.retention", DURATION, null));
         add(dynamic("carillon.mixed_writer", BOOL, null));
+        add(dynamic("carillon.outage_wait", DURATION, null));
+        add(dynamic("carillon.outage_wait_for_all", BOOL, null));
         add(fixed("carillon.ring.accelerated_window", INTEGER, null).within(0, 4096));
         add(fixed("carillon.ring.key", TEXT, null));
         add(fixed("carillon.ring.link_mode", LINK_MODE, null));

@@ -36,6 +36,8 @@ public final class ProviderOptions {
         Map.entry("carillon.log.durability", "os"),
         Map.entry("carillon.log.retention", "PT1M"),
         Map.entry("carillon.mixed_writer", "yes"),
+        Map.entry("carillon.outage_wait", "PT40S"),
+        Map.entry("carillon.outage_wait_for_all", "no"),
         Map.entry("carillon.ring.accelerated_window", "15"),
         Map.entry("carillon.ring.link_mode", "passive"),
         Map.entry("carillon.ring.personal_window", "20"),

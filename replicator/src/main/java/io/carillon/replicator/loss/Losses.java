@@ -1,0 +1,84 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.replicator.loss;
+
+import io.carillon.certification.CertifierConfig;
+import io.carillon.certification.log.Storage;
+import io.carillon.certification.log.VerdictFile;
+import io.carillon.group.LossListener;
+import io.carillon.group.RingLog;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a node does when acknowledged commits may be lost: it saves the write sets that it has, logs an error, and keeps a report until an
+ * operator confirms it. The errors begin with Galera's phrases for these events, which tools and MariaDB's tests know.
+ *
+ * <p><b>Threading:</b> the engine's thread.
+ */
+public final class Losses implements LossListener {
+    private static final Logger LOG = LoggerFactory.getLogger(Losses.class);
+
+    private final RingLog log;
+    private final LossReports reports;
+    private final SavedWriteSets saved;
+
+    /** Reads the reports in the state directory {@code directory}. Throws {@link java.io.UncheckedIOException}. */
+    public Losses(final Storage storage, final Path directory, final RingLog log, final CertifierConfig config) {
+        this.log = log;
+        reports = new LossReports(storage, directory);
+        saved = new SavedWriteSets(storage, directory, log, config);
+        reports.all().forEach(report -> LOG.info("Not confirmed since {}: {}", report.time(), report.text()));
+    }
+
+    /** Sets where the node keeps its verdicts. An arbitrator keeps none. */
+    public void verdictFile(final VerdictFile file) {
+        saved.verdictFile(file);
+    }
+
+    public LossReports reports() {
+        return reports;
+    }
+
+    @Override
+    public void abandoning(final long afterSeqno, final long stableSeqno, final String why) {
+        final String purged = afterSeqno >= log.baseSeqno() ? ""
+            : ". The log had purged seqnos " + (afterSeqno + 1) + " to " + log.baseSeqno() + ", which are not saved";
+        saved.save(afterSeqno, stableSeqno, files -> reportGap("this node has write sets that the group lacks (" + why + "). Saved: "
+            + files + purged + ". Read them with mariadb-binlog -v"));
+    }
+
+    @Override
+    public void settingAside(final long afterSeqno, final long stableSeqno) {
+        saved.save(afterSeqno, stableSeqno, files -> LOG.info("The log is replaced. Saved: {}", files));
+    }
+
+    @Override
+    public void serverAhead(final long loggedSeqno, final long appliedSeqno) {
+        reportGap("this node's server has applied up to seqno " + appliedSeqno + ", and the group may lack what follows seqno "
+            + loggedSeqno + ". The log has lost these write sets, so they cannot be saved");
+    }
+
+    @Override
+    public void diverged(final String name, final long forkSeqno) {
+        reportGap("the histories of " + name + " and this node have diverged after seqno " + forkSeqno + ", probably because a node was"
+            + " started from an old copy of its state. They are not mixed. The log of " + name + " says which side continues, and what to"
+            + " do");
+    }
+
+    private void reportGap(final String text) {
+        if (reports.add(text)) {
+            LOG.error("Gap in state sequence. Need state transfer. Commits may be lost: {}. Confirm with: carillon confirm-loss", text);
+        }
+    }
+
+    @Override
+    public void mayHaveLost(final long seqno, final String reason) {
+        final String text = "the group continues after seqno " + seqno + " (" + reason + "), and later commits may have been acknowledged";
+        if (reports.add(text)) {
+            LOG.error("Quorum: No node with complete state. Commits may be lost: {}. Confirm with: carillon confirm-loss", text);
+        }
+    }
+}

@@ -1,0 +1,26 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.sidecar.cli;
+
+import io.carillon.sidecar.admin.AdminClient;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code carillon confirm-loss}: the operator has seen that commits may have been lost. */
+@Command(name = "confirm-loss", mixinStandardHelpOptions = true, description = {
+    "Removes this node's reports of lost commits from 'carillon status'.",
+    "The files of saved write sets stay. Each node keeps its own reports."})
+final class ConfirmLossCommand implements Callable<Integer> {
+    @Mixin
+    private NodeAddress node;
+
+    @Override
+    public Integer call() throws IOException {
+        final String answer = AdminClient.ask(node.socket(StateDirectories.PACKAGED), "confirm-loss");
+        System.out.println(AdminAnswer.of(answer).granted().path("said").asText());
+        return 0;
+    }
+}
