@@ -6,6 +6,7 @@ package io.carillon.group.simulator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.group.ring.OutagePolicy;
 import io.carillon.group.ring.RingConfig;
 import io.carillon.group.ring.RingCore;
 import io.carillon.group.ring.TraceEvent;
@@ -51,6 +52,23 @@ class SimulatorSeedsTest {
             for (int answer = 0; answer < answers.length; answer++) {
                 assertTrue(answers[answer] > 0, "an offer was never answered by " + -answer);
             }
+        }
+    }
+
+    /** The other seeds run members without stamps, which keep no lineage, as older versions do. Without an old copy nothing diverges. */
+    @Test
+    void everyInvariantHoldsWithLineagesAndTheWaitAfterAnOutage() {
+        final long first = Long.getLong("carillon.sim.seed", Long.getLong("carillon.sim.first", 1));
+        final long count = Long.getLong("carillon.sim.seed") == null ? Long.getLong("carillon.sim.seeds", 100) : 1;
+        for (long seed = first; seed < first + count; seed++) {
+            final Xoshiro256 stamps = Xoshiro256.stream(seed, "stamps");
+            final OutagePolicy policy = new OutagePolicy(stamps.spread(1_000_000, 1_000_000_000), false);
+            assertTrue(Simulator.run(seed, EVENTS, MESSAGES, (config, restored, log, effects) -> {
+                final RingCore core = new RingCore(config, restored, log, effects);
+                core.process(stamps.nextLong() | 1, true);
+                core.outagePolicy(policy);
+                return core;
+            }).messages() >= MESSAGES, "seed " + seed);
         }
     }
 
