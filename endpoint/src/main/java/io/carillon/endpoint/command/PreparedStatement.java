@@ -45,6 +45,7 @@ public final class PreparedStatement {
     public final Command prepare;
     /** Where its tables are, whatever the session uses later; empty: it had none. */
     public final String schema;
+    public final ParserSettings settings;
     /** The number that the client knows. */
     final int number;
     private final int parameters;
@@ -52,9 +53,10 @@ public final class PreparedStatement {
     /** Types that the client gave last: later executions may leave them out. */
     private byte @Nullable [] types;
 
-    PreparedStatement(final Command prepare, final String schema, final int number, final int parameters) {
+    PreparedStatement(final Command prepare, final String schema, final ParserSettings settings, final int number, final int parameters) {
         this.prepare = prepare;
         this.schema = schema;
+        this.settings = settings;
         this.number = number;
         this.parameters = parameters;
     }
@@ -138,7 +140,7 @@ public final class PreparedStatement {
 
     /** Stands for the same statement with another text, which {@code server} has just been told to prepare. */
     PreparedStatement preparedLastAt(final ServerConnection server) {
-        final PreparedStatement variant = new PreparedStatement(prepare, schema, number, parameters);
+        final PreparedStatement variant = new PreparedStatement(prepare, schema, settings, number, parameters);
         variant.prepared(server, CommandType.LAST_PREPARED);
         return variant;
     }

@@ -39,9 +39,9 @@ public final class PreparedStatements {
     /** A number that the client does not know may be a statement's at the server. */
     private boolean isRenumbered;
 
-    /** A server prepared what {@code prepare} says, in {@code schema}; the number for the client. */
-    public int add(final Command prepare, final String schema, final ServerConnection server, final int serverNumber,
-        final int parameters) {
+    /** A server prepared what {@code prepare} says, in {@code schema} and under {@code settings}; the number for the client. */
+    public int add(final Command prepare, final String schema, final ParserSettings settings, final ServerConnection server,
+        final int serverNumber, final int parameters) {
         if (all.isEmpty()) {
             all = new HashMap<>(4);
         }
@@ -50,7 +50,7 @@ public final class PreparedStatements {
         } while (all.containsKey(highest));
         last = highest;
         isRenumbered |= last != serverNumber;
-        final PreparedStatement statement = new PreparedStatement(prepare, schema, last, parameters);
+        final PreparedStatement statement = new PreparedStatement(prepare, schema, settings, last, parameters);
         statement.prepared(server, serverNumber);
         all.put(last, statement);
         pin(statement, isNextPinned);

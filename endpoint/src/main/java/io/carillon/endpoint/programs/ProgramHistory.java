@@ -14,7 +14,7 @@ import java.util.Set;
 
 /**
  * The last catalog that was read, and the effects of programs that have been dropped or replaced: what a trigger left in a session outlasts
- * the trigger. Each change of the history begins a new <i>edition</i>, so that former programs burden only sessions that could use them.
+ * the trigger. Each such loss begins a new <i>edition</i>, so that former programs burden only sessions that could use them.
  *
  * <p><b>Threading:</b> immutable.
  */
@@ -78,7 +78,7 @@ public final class ProgramHistory {
             all.addFirst(new Gap(oldest.family == second.family ? oldest.family : Family.VIEWS,
                 Math.min(oldest.afterSeqno, second.afterSeqno), second.lastEdition));
         }
-        return new ProgramHistory(edition + 1, next, gone, all);
+        return new ProgramHistory(gone.equals(former) && all.equals(gaps) ? edition : edition + 1, next, gone, all);
     }
 
     /** The effects of a name for a session that has used it since {@code firstEdition}, and has seen nothing beyond {@code seqno}. */

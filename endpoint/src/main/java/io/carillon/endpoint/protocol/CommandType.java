@@ -11,9 +11,11 @@ public final class CommandType {
     public static final int FIELD_LIST = 0x04;
     public static final int CREATE_DB = 0x05;
     public static final int DROP_DB = 0x06;
+    public static final int REFRESH = 0x07;
     public static final int STATISTICS = 0x09;
     public static final int PROCESS_INFO = 0x0A;
     public static final int PROCESS_KILL = 0x0C;
+    public static final int DEBUG = 0x0D;
     public static final int PING = 0x0E;
     public static final int CHANGE_USER = 0x11;
     public static final int BINLOG_DUMP = 0x12;

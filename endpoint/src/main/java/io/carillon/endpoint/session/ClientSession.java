@@ -58,6 +58,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     private final CommandIntake intake;
     private final Leftovers leftovers;
     private final CommandSender sender;
+    private final SessionPrograms programs;
     private volatile Credentials credentials;
     private volatile @Nullable ServerConnection server;
     private @Nullable ServerConnection next; // the one that is to become it
@@ -90,6 +91,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         intake = new CommandIntake(this, activity);
         leftovers = new Leftovers(server);
         sender = new CommandSender(this, leftovers);
+        programs = new SessionPrograms(this, sessions.programs());
     }
 
     /** The login was answered. */
@@ -138,6 +140,10 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         return sender;
     }
 
+    SessionPrograms programs() {
+        return programs;
+    }
+
     TransactionJournal journal() {
         return journal;
     }
@@ -182,7 +188,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         next = null;
         nextLost = null;
         activity.server(other.member.name());
-        state.serverChanged();
+        state.serverChanged(before, other);
         route.changed(before, other);
     }
 
@@ -429,7 +435,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
 
     @Override
     public int prepared(final Command command, final int statement, final int columns, final int parameters) {
-        return statements.add(command, Preparation.schema(this), server(), statement, parameters);
+        return statements.add(command, Preparation.schema(this), state.parserSettings(), server(), statement, parameters);
     }
 
     @Override
@@ -475,8 +481,10 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     private void settle(final Command command) {
         final ServerConnection present = server;
         final boolean mayHaveCommitted = mayCommit(command);
-        final boolean mayHaveBegun = command.errorCode != 0 && command.isStatement() && !isInTransaction() && !isAutocommit();
+        final boolean mayHaveBegun = command.errorCode != 0 && command.isStatement() && !isInTransaction()
+            && (!isAutocommit() || command.has(SqlTraits.CALLS | SqlTraits.MULTIPLE)); // a program may fail behind its START TRANSACTION
         noteStatus(command, mayHaveBegun);
+        programs.answered(command);
         state.done(command, text(command));
         sender.answered(command);
         if (command.errorCode == 0 && command.isStatement() && command.has(SqlTraits.BEGIN | SqlTraits.COMMIT | SqlTraits.ROLLBACK)) {
@@ -536,6 +544,10 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         present.ping(done -> {
             if (done.status != Command.NOT_SAID && (done.status & ServerStatus.IN_TRANSACTION) == 0 && !hasOnlySavepoints) {
                 transactionEnded();
+                activity.answered(false, pinned());
+                if (sessions.isDraining()) {
+                    loop().execute(this::leaveWhenIdle);
+                }
             }
             intake.proceed();
         });
@@ -543,7 +555,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
 
     /** Why no other server could go on; empty: one could. */
     String pinned() {
-        final String its = state.pinned() != null ? state.pinned() : statements.pinned();
+        final String its = state.pinned() != null ? state.pinned() : statements.pinned() != null ? statements.pinned() : programs.pinned();
         return its != null ? its : credentials.isReusable() ? "" : "login by another way than " + Credentials.NATIVE;
     }
 
@@ -551,6 +563,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     private void changed(final Command command) {
         if (command.type == CommandType.RESET_CONNECTION && command.errorCode == 0 || command.type == CommandType.CHANGE_USER) {
             state.reset();
+            programs.clear();
             route.spare().close();
             statements.clear();
             transactionEnded();

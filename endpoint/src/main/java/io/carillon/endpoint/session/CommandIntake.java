@@ -195,6 +195,8 @@ final class CommandIntake implements CommandReader.Commands {
         } else if (statement != null && !statement.isKnownAt(present)) {
             waiting.putBack(bytes, isLast);
             new Preparation(session).prepareFirst(statement);
+        } else if (session.programs().checksLastValues(command, statement, present)) {
+            waiting.putBack(bytes, isLast);
         } else if (session.sender().restoresFirst(command, present, this::restored)) {
             waiting.putBack(bytes, isLast);
             session.hold(SessionPhase.RESTORING);
@@ -242,10 +244,10 @@ final class CommandIntake implements CommandReader.Commands {
             present.await(sessions.neededAt(present.member));
         }
         activity.statement();
-        if (session.state().asksForLostValue(command, session.text(command))) {
-            bytes.release();
-            session.end("it asks for the last value of a sequence, which its former server had");
-        } else if (Kills.isKill(command)) {
+        if (command.isStatement()) {
+            session.programs().sending();
+        }
+        if (Kills.isKill(command)) {
             kills.send(command, CommandType.namesStatement(command.type) ? session.statements().forServer(command, bytes, present) : bytes,
                 present);
         } else {

@@ -93,7 +93,7 @@ final class CommandSender {
             sendInstead(connectionId.withFormerNumber(command, text(command, present)), command, bytes, present,
                 "it has used CONNECTION_ID() at its former server, and the number is another one here");
         } else if (otherText != null) {
-            sendInstead(otherText, command, bytes, present, "a statement that was prepared in another schema cannot be replayed");
+            sendInstead(otherText, command, bytes, present, "a statement prepared in another schema or SQL mode cannot be replayed");
         } else {
             sendWithStep(command, bytes, present);
         }
@@ -129,7 +129,8 @@ final class CommandSender {
     private void sendInstead(final byte @Nullable [] text, final Command command, final ByteBuf bytes, final ServerConnection present,
         final String whyItEnds) {
         final PreparedStatement statement = command.statement;
-        if (text == null || command.lacksValues || statement != null && !statement.schema.equals(Preparation.schema(session))) {
+        if (text == null || command.lacksValues || statement != null
+            && !(statement.schema.equals(Preparation.schema(session)) && statement.settings.equals(session.state().parserSettings()))) {
             bytes.release();
             session.end(whyItEnds);
         } else if (command.type == CommandType.QUERY) {

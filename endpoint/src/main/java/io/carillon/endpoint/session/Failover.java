@@ -100,7 +100,8 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
             .toList();
         if (its.isEmpty()) {
             change();
-        } else if (unanswered.size() == 1 && uncertain.has(SqlTraits.COMMIT) && !uncertain.has(SqlTraits.CHAIN | SqlTraits.RELEASE)) {
+        } else if (unanswered.size() == 1 && uncertain.has(SqlTraits.COMMIT) && !uncertain.has(SqlTraits.CHAIN | SqlTraits.RELEASE)
+            && !session.state().commitDoesMore()) {
             unanswered.clear();
             session.answerOk(uncertain);
             change();
@@ -143,7 +144,13 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
     @Override
     public void ready(final ServerConnection server) {
         session.changed(server);
-        session.route().admission().whenAdmitted(turn, this::replay);
+        session.programs().afterFailure(server, unanswered, loss -> {
+            if (session.isTurn(turn) && loss == null) {
+                session.route().admission().whenAdmitted(turn, this::replay);
+            } else if (session.isTurn(turn)) {
+                session.end(loss);
+            }
+        });
     }
 
     private void replay() {

@@ -155,6 +155,8 @@ final class Kills {
                 goOn(text(victim.present()), present);
             } else if (member == null) {
                 unknown("");
+            } else if (session.state().hasOtherUser()) {
+                answered(NOT_OWNER); // another connection would have the privileges that the session has given up
             } else if (session.credentials().isReusable()) {
                 new SecondLogin(session, member, (there, why) -> hitAt(there, why, victim)).begin();
             } else if (victim.owner().equals(killer.owner())) {

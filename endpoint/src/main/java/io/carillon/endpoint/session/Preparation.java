@@ -4,6 +4,7 @@
 package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.ParserSettings;
 import io.carillon.endpoint.command.PreparedStatement;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.protocol.CommandType;
@@ -52,7 +53,7 @@ final class Preparation {
 
     /** The default schema of a session; empty: none. */
     static String schema(final ClientSession session) {
-        final String changed = session.state().schema();
+        final String changed = session.state().defaultSchema();
         return changed != null ? changed : new String(session.credentials().login.database(), StandardCharsets.UTF_8);
     }
 
@@ -66,7 +67,7 @@ final class Preparation {
         });
     }
 
-    /** Prepares one, in its own schema. Where that fails, the statement keeps the error for the client. */
+    /** Prepares one, in its own schema and under its own settings. Where that fails, the statement keeps the error for the client. */
     private void prepare(final PreparedStatement statement, final Runnable then) {
         final byte[] packet = statement.prepare.packet;
         if (packet == null) {
@@ -97,6 +98,27 @@ final class Preparation {
     }
 
     private void prepareHere(final PreparedStatement statement, final byte[] packet, final ServerConnection present, final Runnable then) {
+        final ParserSettings now = session.state().parserSettings();
+        if (statement.settings.equals(now)) {
+            send(statement, packet, present, then);
+            return;
+        }
+        final int collation = session.credentials().login.charset();
+        set(present, statement.settings.inPlaceOf(now, collation), () -> send(statement, packet, present,
+            () -> set(present, now.inPlaceOf(statement.settings, collation), then)));
+    }
+
+    private static void set(final ServerConnection present, final String statement, final Runnable then) {
+        present.query(statement, done -> {
+            if (done.errorCode == 0) {
+                then.run();
+            } else {
+                present.end("it refuses the settings of a prepared statement with error " + done.errorCode);
+            }
+        });
+    }
+
+    private void send(final PreparedStatement statement, final byte[] packet, final ServerConnection present, final Runnable then) {
         session.statements().renumbered();
         present.send(new Command(CommandType.STMT_PREPARE, null, 0, done -> {
             if (done.refusal == null) {

@@ -4,6 +4,7 @@
 package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.sql.ProgramEffects;
 import io.carillon.endpoint.state.SessionInquiry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ final class Relocation implements ServerChange.Outcome {
     private final ClientSession session;
     private final ServerConnection from;
     private int turn;
+    private int programEffects;
 
     Relocation(final ClientSession session, final ServerConnection from) {
         this.session = session;
@@ -28,7 +30,14 @@ final class Relocation implements ServerChange.Outcome {
 
     void begin() {
         turn = session.hold(SessionPhase.MOVING);
-        session.leftovers().leave(from, () -> new SessionInquiry(session.state(), from, this::change).begin());
+        session.programs().beforeMove(from, this::inquire);
+    }
+
+    private void inquire(final int effects) {
+        if (session.isTurn(turn)) {
+            programEffects = effects;
+            session.leftovers().leave(from, () -> new SessionInquiry(session.state(), effects, from, this::change).begin());
+        }
     }
 
     private void change(final @Nullable List<String> statements) {
@@ -44,13 +53,13 @@ final class Relocation implements ServerChange.Outcome {
 
     @Override
     public void ready(final ServerConnection server) {
-        if (!session.state().hasCalled()) {
+        if ((programEffects & ProgramEffects.NAMED_LOCK) == 0) {
             goOn(server);
             return;
         }
         session.changingTo(server, this::failed);
         from.rows(RELEASE_LOCKS, rows -> {
-            if (rows != null && !"0".equals(rows.getFirst().getFirst())) {
+            if (rows == null || !"0".equals(rows.getFirst().getFirst())) {
                 session.end("it had to change its server, and lost a lock that a stored program took by GET_LOCK");
             } else if (session.isTurn(turn)) {
                 goOn(server);
@@ -60,6 +69,7 @@ final class Relocation implements ServerChange.Outcome {
 
     private void goOn(final ServerConnection server) {
         session.changed(server);
+        session.programs().moved(programEffects);
         session.resume();
     }
 

@@ -32,14 +32,21 @@ final class Repetition implements TransactionReplay.Outcome {
         }
         final int turn = session.hold(SessionPhase.REPLAYING);
         session.repeating(List.of(refused));
-        new TransactionReplay(session, turn, this).afterConflict(refused.attempts);
+        session.programs().beforeReplay(refused, ofPrograms -> {
+            if (session.isTurn(turn) && ofPrograms == null) {
+                new TransactionReplay(session, turn, this).afterConflict(refused.attempts);
+            } else if (session.isTurn(turn)) {
+                giveUp(ofPrograms);
+                session.resume();
+            }
+        });
     }
 
     private @Nullable String obstacle() {
         return !session.sessions().settings().replays() ? "replay is off"
             : session.server().open().stream().anyMatch(command -> command.internal == null) ? "commands were sent ahead"
             : refused.attempts >= TransactionReplay.ATTEMPTS_MAX ? refused.attempts + " conflicts in a row"
-            : session.state().wroteOutside() ? "a write to a table that has no transactions"
+            : session.state().obstacleToReplay() != null ? session.state().obstacleToReplay()
             : refused.isDefinition() ? "a data definition, which may have run all the same"
             : session.journal().obstacle() != null ? session.journal().obstacle()
             : TransactionJournal.obstacle(refused);

@@ -113,6 +113,9 @@ final class ServerChange {
     }
 
     private void connect(final ClusterMember member, final int attempt) {
+        if (session.serverOrNull() == null) {
+            session.programs().readAhead(member);
+        }
         final ServerConnection spare = session.route().spare().take(member);
         if (spare != null) {
             restore(spare, attempt);

@@ -20,7 +20,9 @@ public record SqlEffect(Kind kind, String schema, String name) {
         PREPARE, DEALLOCATE, OPEN_HANDLER, CLOSE_HANDLER, GET_LOCK, RELEASE_LOCK, RELEASE_ALL_LOCKS,
         /** The name tells which {@link #UNLOCK} ends it. */
         LOCK, UNLOCK,
-        NEXT_VALUE, LAST_VALUE, FLUSH_STATUS,
+        BEGIN_XA, END_XA, FLUSH_STATUS,
+        /** {@code SET SESSION AUTHORIZATION}. */
+        AUTHORIZE,
         /** A system variable of the session gets a value, and gets one for this statement only. */
         ASSIGN, ASSIGN_FOR_STATEMENT,
         /** {@code SET NAMES ... COLLATE name}. */

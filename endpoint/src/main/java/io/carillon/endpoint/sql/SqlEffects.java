@@ -130,6 +130,7 @@ public final class SqlEffects {
             case "flush" -> flush();
             case "backup" -> add(is(at, "unlock") || is(at, "stage") && is(at + 1, "end") ? Kind.UNLOCK : Kind.LOCK,
                 is(at, "stage") ? "backup stage" : "backup");
+            case "xa" -> xa();
             case "set" -> assignments(Kind.ASSIGN);
             default -> {
                 // makes nothing, unless by a function
@@ -164,6 +165,14 @@ public final class SqlEffects {
             add(Kind.OPEN_HANDLER, at < statement.size() ? statement.getLast().text : table);
         } else if (skip("close")) {
             add(Kind.CLOSE_HANDLER, table);
+        }
+    }
+
+    private void xa() {
+        if (is(at, "start") || is(at, "begin")) {
+            add(Kind.BEGIN_XA, "xa");
+        } else if (is(at, "commit") || is(at, "rollback")) {
+            add(Kind.END_XA, "xa");
         }
     }
 
@@ -203,6 +212,7 @@ public final class SqlEffects {
                     add(Kind.COLLATE, folded());
                 }
             }
+            case "authorization" -> add(Kind.AUTHORIZE, "");
             case "transaction" -> List.of("tx_isolation", "tx_read_only").forEach(one -> add(kind, one));
             default -> {
                 if (!"password".equals(name) && (is(at, "=") || token(at).type == SqlTokens.ASSIGN)) {
@@ -240,12 +250,6 @@ public final class SqlEffects {
                 add(Kind.RELEASE_LOCK, lockName());
             } else if (runs && skip("release_all_locks", "(")) {
                 add(Kind.RELEASE_ALL_LOCKS, "");
-            } else if (skip("nextval", "(") || skip("next", "value", "for")) {
-                table(Kind.NEXT_VALUE);
-            } else if (skip("lastval", "(") || skip("previous", "value", "for")) {
-                table(Kind.LAST_VALUE);
-            } else if (skip(".", "nextval") || skip(".", "currval")) {
-                add(is(index + 1, "nextval") ? Kind.NEXT_VALUE : Kind.LAST_VALUE, token(index - 1).text);
             }
             depth += is(index, "(") ? 1 : is(index, ")") ? -1 : 0;
         }

@@ -3,49 +3,98 @@
 
 package io.carillon.endpoint.state;
 
-import java.util.HashMap;
-import java.util.Map;
+import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.sql.SqlName;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The sequences from which a session has drawn. No statement sets what {@code LASTVAL} answers, and most clients that draw never ask. So
- * only a session that has asked stays at its server, and one that first asks after a change of servers is told.
+ * Knows whether a session's server can answer {@code LASTVAL}. No statement sets that value, and any write may draw from a sequence through
+ * a column's default or a trigger. Most clients never ask, so sessions move all the same. After a move the server's answer is right unless
+ * it is NULL, because a value that was drawn at the present server is later than all others.
  *
  * <p><b>Threading:</b> the client's event loop.
  */
-final class SequenceValues {
-    private static final int NAMES_MAX = 1024;
+public final class SequenceValues {
+    private static final int NAMES_MAX = 64;
 
-    /** Name -> whether the last value is at an earlier server. */
-    private final Map<String, Boolean> isLost = new HashMap<>();
-    private boolean pins;
+    /** Sequences of which the present connection is known to have a value. */
+    private final Set<SqlName> present = new HashSet<>();
+    /** The connection before the present one, to which a session returns between reads and writes. */
+    private @Nullable ServerConnection previous;
+    private boolean mayHaveDrawnHere;
+    private boolean mayHaveDrawnAtPrevious;
+    private boolean mayHaveDrawnElsewhere;
+    /** The session has returned to a connection whose values may be older than those of the other connection. */
+    private boolean mayBeOutdated;
+    private boolean hasAsked;
 
-    void drawn(final String name) {
-        if (isLost.size() < NAMES_MAX) {
-            isLost.put(name, false);
-        } else {
-            isLost.replace(name, false);
-            pins = true;
-        }
+    /** A statement has run that may have drawn from a sequence. */
+    void mayHaveDrawn() {
+        mayHaveDrawnHere = true;
     }
 
+    /** The same for a statement at a server that the session has left. */
+    public void mayHaveDrawnBefore() {
+        mayHaveDrawnElsewhere = true;
+        mayHaveDrawnAtPrevious = true;
+    }
+
+    /** The client has asked for a last value. It is likely to ask again, so the session stays at its server. */
     void asked() {
-        pins = true;
+        hasAsked = true;
     }
 
     boolean pins() {
-        return pins;
+        return hasAsked;
     }
 
-    boolean isLost(final String name) {
-        return isLost.getOrDefault(name, false);
+    /** Tells whether another connection may have had a last value that the present one lacks. */
+    public boolean isInDoubt() {
+        return mayHaveDrawnElsewhere;
     }
 
-    void serverChanged() {
-        isLost.replaceAll((name, before) -> true);
+    /** Tells whether the present connection surely has the last values of these sequences. */
+    public boolean hasValues(final Set<SqlName> sequences) {
+        return !mayHaveDrawnElsewhere || present.containsAll(sequences);
+    }
+
+    /** Asks {@code server}, and tells {@code outcome} whether it has the last values of these sequences. */
+    public void check(final Set<SqlName> sequences, final ServerConnection server, final Consumer<Boolean> outcome) {
+        final String isAnyNull = sequences.stream().map(one -> "LASTVAL(" + Texts.name(one.schema()) + "." + Texts.name(one.name()) + ")")
+            .collect(Collectors.joining(" IS NULL OR ", "SELECT CAST((", " IS NULL) AS BINARY) FROM DUAL LIMIT 1"));
+        server.rows(isAnyNull, rows -> {
+            final boolean hasAll = !mayBeOutdated && List.of(List.of("0")).equals(rows);
+            if (present.size() > NAMES_MAX) {
+                present.clear();
+            }
+            present.addAll(hasAll ? sequences : Set.of());
+            outcome.accept(hasAll);
+        });
+    }
+
+    /** {@code from} is null where that server is gone. */
+    void serverChanged(final @Nullable ServerConnection from, final ServerConnection to) {
+        final boolean hasOwnValues = to == previous && mayHaveDrawnAtPrevious;
+        mayBeOutdated = hasOwnValues && mayHaveDrawnHere;
+        mayHaveDrawnElsewhere |= mayHaveDrawnHere;
+        mayHaveDrawnAtPrevious = mayHaveDrawnHere;
+        mayHaveDrawnHere = hasOwnValues;
+        previous = from;
+        present.clear();
     }
 
     void clear() {
-        isLost.clear();
-        pins = false;
+        present.clear();
+        previous = null;
+        mayHaveDrawnHere = false;
+        mayHaveDrawnAtPrevious = false;
+        mayHaveDrawnElsewhere = false;
+        mayBeOutdated = false;
+        hasAsked = false;
     }
 }

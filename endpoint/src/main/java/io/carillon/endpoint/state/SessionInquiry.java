@@ -4,6 +4,7 @@
 package io.carillon.endpoint.state;
 
 import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.sql.ProgramEffects;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,8 +36,10 @@ public final class SessionInquiry {
         "@@timestamp");
     static final String CLOCK = select("", "@@timestamp");
     /** Servers count these also within stored programs. */
-    public static final String OBJECTS = select(" FROM information_schema.SESSION_STATUS WHERE VARIABLE_NAME IN"
-        + " (_utf8'COM_CREATE_TEMPORARY_TABLE', _utf8'COM_CREATE_SEQUENCE', _utf8'COM_PREPARE_SQL', _utf8'COM_HA_OPEN')", "VARIABLE_VALUE");
+    public static final String OBJECTS = counters("CREATE_TEMPORARY_TABLE", "CREATE_SEQUENCE", "HA_OPEN");
+    public static final String STATEMENTS = counters("PREPARE_SQL", "DEALLOC_SQL");
+    /** Statements that take locks beyond their end, and that only dynamic SQL can hide. */
+    public static final String LOCKS = counters("FLUSH", "BACKUP", "BACKUP_LOCK", "XA_START");
     public static final String OWN_VARIABLES = select(" FROM information_schema.SYSTEM_VARIABLES WHERE VARIABLE_SCOPE = _utf8'SESSION'"
         + " AND READ_ONLY = _utf8'NO' AND NOT (SESSION_VALUE <=> GLOBAL_VALUE) ORDER BY VARIABLE_NAME", "VARIABLE_NAME", "SESSION_VALUE");
     /** These belong to the node, the schema or the endpoint, or a session cannot set them. */
@@ -44,6 +47,7 @@ public final class SessionInquiry {
         "auto_increment_.*|session_track_.*|.*_database|max_allowed_packet|net_buffer_length|max_user_connections");
 
     private final SessionState state;
+    private final int programEffects;
     private final ServerConnection server;
     private final Consumer<@Nullable List<String>> outcome;
     private final List<String> userVariables = new ArrayList<>();
@@ -52,9 +56,14 @@ public final class SessionInquiry {
     private boolean stays;
     private int open;
 
-    /** {@code outcome} gets statements that are to follow {@link SessionState#restoring}; null: the session has to stay. */
-    public SessionInquiry(final SessionState state, final ServerConnection server, final Consumer<@Nullable List<String>> outcome) {
+    /**
+     * {@code programEffects}: the {@link ProgramEffects} that the session may have. {@code outcome} gets statements that are to follow
+     * {@link SessionState#restoring}; null: the session has to stay.
+     */
+    public SessionInquiry(final SessionState state, final int programEffects, final ServerConnection server,
+        final Consumer<@Nullable List<String>> outcome) {
         this.state = state;
+        this.programEffects = programEffects;
         this.server = server;
         this.outcome = outcome;
     }
@@ -62,6 +71,12 @@ public final class SessionInquiry {
     private static String select(final String from, final String... columns) {
         return Arrays.stream(columns).map(column -> "CAST(CONVERT(" + column + " USING utf8mb4) AS BINARY)")
             .collect(Collectors.joining(", ", "SELECT ", from + " LIMIT " + (USER_VARIABLES_MAX + 1)));
+    }
+
+    private static String counters(final String... statements) {
+        return select(Arrays.stream(statements).map(statement -> "_utf8'COM_" + statement + "'")
+            .collect(Collectors.joining(", ", " FROM information_schema.SESSION_STATUS WHERE VARIABLE_NAME IN (", ")")),
+            "IF(VARIABLE_NAME = _utf8'COM_DEALLOC_SQL', -1, 1) * CAST(VARIABLE_VALUE AS SIGNED)");
     }
 
     /** The query for these user variables: their list has neither all of a long value nor its collation. */
@@ -81,28 +96,58 @@ public final class SessionInquiry {
             server.ping(done -> begin()); // answered behind them
             return;
         }
-        if (!state.isInquiryDue()) {
+        if (mayHave(ProgramEffects.UNLISTED) || mayHave(ProgramEffects.OBJECT) && state.hasResetCounters()) {
+            state.pin(ProgramEffects.describe(ProgramEffects.UNLISTED));
+            outcome.accept(null);
+            return;
+        }
+        if (!state.isInquiryDue() && !mayHave(ProgramEffects.LASTING)) {
             outcome.accept(List.copyOf(state.literals()));
             return;
         }
-        if (isSet(DRIFTING) || isSet(SystemVariables.TIMESTAMP, "character_set_connection")) {
+        final boolean mayHaveAny = mayHave(ProgramEffects.UNREADABLE);
+        if (mayHave(ProgramEffects.SYSTEM_VARIABLE)) {
+            askAgain(state.variables().names().stream().filter(name -> !SystemVariables.TIMESTAMP.equals(name)).toList());
+        }
+        if (mayHaveAny || isSet(DRIFTING) || isSet(SystemVariables.TIMESTAMP, "character_set_connection")) {
             ask(SETTINGS, rows -> settings(rows.getFirst()));
         }
         ask(FACTS, rows -> {
             stays |= !"0".equals(rows.getFirst().get(0)); // a statement that failed has begun it, and errors have no status
             role = rows.getFirst().get(1);
         });
-        if (state.mayHaveHidden() || state.hasCalled()) { // CREATE TEMPORARY TABLE ... SELECT is not reported
-            ask(OBJECTS, this::objects);
+        if (mayHave(ProgramEffects.OBJECT)) {
+            ask(OBJECTS, rows -> pinIfMore(rows, state.objects().made()));
+            ask(STATEMENTS, rows -> pinIfMore(rows, state.objects().prepared()));
         }
-        if (state.mayHaveOtherVariables()) {
+        if (mayHaveAny) {
+            ask(LOCKS, rows -> pinIfMore(rows, 0));
+        }
+        if (state.setsGlobals() || mayHave(ProgramEffects.SYSTEM_VARIABLE)) {
             ask(OWN_VARIABLES, rows -> rows.forEach(this::ownVariable));
         }
         ask(USER_VARIABLES, this::userVariables);
-        if (isSet(SystemVariables.TIMESTAMP)) {
+        if (mayHaveAny || isSet(SystemVariables.TIMESTAMP)) {
             ask(CLOCK, rows -> {
-                if (!Objects.equals(time, rows.getFirst().getFirst())) {
+                if (time != null && time.equals(rows.getFirst().getFirst())) {
+                    state.variables().put(SystemVariables.TIMESTAMP, time);
+                } else {
                     state.variables().zero(SystemVariables.TIMESTAMP);
+                }
+            });
+        }
+    }
+
+    private boolean mayHave(final int effects) {
+        return (programEffects & effects) != 0;
+    }
+
+    /** A program may have given these variables the server's global values, and {@link #OWN_VARIABLES} does not list those. */
+    private void askAgain(final List<String> names) {
+        if (!names.isEmpty()) {
+            ask(systemValues(names), rows -> {
+                for (int column = 0; column < names.size(); column++) {
+                    state.variables().update(names.get(column), Objects.requireNonNullElse(rows.getFirst().get(column), ""));
                 }
             });
         }
@@ -131,13 +176,13 @@ public final class SessionInquiry {
             outcome.accept(null);
             return;
         }
-        state.told(role, userVariables);
+        state.told(role, mayHave(ProgramEffects.UNREADABLE), userVariables);
         outcome.accept(userVariables);
     }
 
     private void settings(final List<@Nullable String> row) {
         for (int column = 0; column < DRIFTING.length; column++) {
-            if (isSet(DRIFTING[column])) {
+            if (isSet(DRIFTING[column]) || column == 0 && !"0".equals(row.getFirst())) {
                 state.variables().put(DRIFTING[column], String.valueOf(row.get(column)));
             }
         }
@@ -145,8 +190,8 @@ public final class SessionInquiry {
         time = row.getLast();
     }
 
-    private void objects(final List<List<@Nullable String>> rows) {
-        if (rows.stream().mapToLong(row -> Long.parseLong(String.valueOf(row.getFirst()))).sum() > state.objectsMade()) {
+    private void pinIfMore(final List<List<@Nullable String>> rows, final long known) {
+        if (rows.stream().mapToLong(row -> Long.parseLong(String.valueOf(row.getFirst()))).sum() > known) {
             pin(SessionState.HIDDEN);
         }
     }

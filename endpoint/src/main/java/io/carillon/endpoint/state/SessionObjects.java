@@ -11,15 +11,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What exists at a session's server alone: temporary tables, locks, handlers, statements of {@code PREPARE}. In doubt a thing was made, and
- * was not ended. One whose name is not known lasts as long as the session.
+ * What exists at a session's server alone: temporary tables, locks, handlers, statements of {@code PREPARE}, an XA transaction. In doubt a
+ * thing was made, and was not ended. One whose name is not known lasts as long as the session.
  *
  * <p><b>Threading:</b> the client's event loop.
  */
 final class SessionObjects {
     /** Traits of statements that make them. */
     static final long MAKES = SqlTraits.TEMPORARY_TABLE | SqlTraits.NAMED_LOCK | SqlTraits.TABLE_LOCK | SqlTraits.HANDLER
-        | SqlTraits.TEXT_PREPARE;
+        | SqlTraits.TEXT_PREPARE | SqlTraits.XA;
     private static final int HELD_MAX = 256;
     private static final int NAME_LENGTH_MAX = 256;
 
@@ -28,7 +28,8 @@ final class SessionObjects {
         NAMED_LOCK("GET_LOCK", SqlTraits.NAMED_LOCK),
         TABLE_LOCK("table lock", SqlTraits.TABLE_LOCK),
         HANDLER("handler", SqlTraits.HANDLER),
-        STATEMENT("PREPARE", SqlTraits.TEXT_PREPARE);
+        STATEMENT("PREPARE", SqlTraits.TEXT_PREPARE),
+        XA("XA transaction", SqlTraits.XA);
 
         final String reason;
         final long trait;
@@ -45,20 +46,27 @@ final class SessionObjects {
     /** A named lock is here as often as it was taken. */
     private final List<Held> held = new ArrayList<>();
     private long made;
+    private long prepared;
 
     /** Why the session cannot leave its server; null: it can. */
     @Nullable String pin() {
         return held.isEmpty() ? null : held.getFirst().type.reason;
     }
 
-    /** How many temporary tables, handlers and statements the server has counted at least, if all were made in plain sight. */
+    /** How many temporary tables and handlers the server has counted at least, if all were made in plain sight. */
     long made() {
         return made;
+    }
+
+    /** The same for statements of {@code PREPARE}. */
+    long prepared() {
+        return prepared;
     }
 
     /** The server counts from 0. */
     void countAnew() {
         made = 0;
+        prepared = 0;
     }
 
     /** A command ran whose text is not known for certain. */
@@ -80,6 +88,8 @@ final class SessionObjects {
             case OPEN_HANDLER -> make(command, new Held(Type.HANDLER, "", effect.name()), isDone);
             case GET_LOCK -> make(command, new Held(Type.NAMED_LOCK, "", effect.name()), false);
             case LOCK -> make(command, new Held(Type.TABLE_LOCK, "", effect.name()), false);
+            case BEGIN_XA -> make(command, new Held(Type.XA, "", effect.name()), false);
+            case END_XA -> end(new Held(Type.XA, "", effect.name()), isDone);
             case DROP_TABLE -> end(new Held(Type.TABLE, its, table), isDone);
             case DEALLOCATE -> end(new Held(Type.STATEMENT, "", effect.name()), isDone);
             case CLOSE_HANDLER -> end(new Held(Type.HANDLER, "", effect.name()), isDone);
@@ -102,7 +112,8 @@ final class SessionObjects {
         final boolean mayHaveRun = command.errorCode == 0 || command.has(SqlTraits.MULTIPLE) || one.type == Type.NAMED_LOCK;
         if (mayHaveRun && command.has(one.type.trait)) {
             add(one.type, one.schema, one.name);
-            made += isCounted ? 1 : 0;
+            made += isCounted && one.type != Type.STATEMENT ? 1 : 0;
+            prepared += isCounted && one.type == Type.STATEMENT ? 1 : 0;
         }
     }
 
@@ -122,6 +133,6 @@ final class SessionObjects {
 
     void clear() {
         held.clear();
-        made = 0;
+        countAnew();
     }
 }

@@ -4,6 +4,7 @@
 package io.carillon.endpoint.state;
 
 import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.ParserSettings;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ServerStatus;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,12 @@ public final class SessionState implements SessionChanges {
     /** A statement with only these traits changes nothing without a report. Others may generate a key, or run a trigger. */
     private static final long REPORTED = SqlTraits.SELECTS | SqlTraits.SHOWS | SqlTraits.ONLY_ALONE | SqlTraits.BEGIN_READ_ONLY
         | SqlTraits.SETS_SESSION | SqlTraits.USE;
+
+    /** Commands that leave nothing in a session, or only what this class and the session's prepared statements keep. */
+    private static final Set<Integer> KNOWN_COMMANDS = Set.of(CommandType.INIT_DB, CommandType.FIELD_LIST, CommandType.CREATE_DB,
+        CommandType.DROP_DB, CommandType.STATISTICS, CommandType.PROCESS_INFO, CommandType.PROCESS_KILL, CommandType.PING,
+        CommandType.CHANGE_USER, CommandType.STMT_PREPARE, CommandType.STMT_RESET, CommandType.SET_OPTION, CommandType.STMT_FETCH,
+        CommandType.RESET_CONNECTION, CommandType.DEBUG, CommandType.REFRESH);
 
     private final WantedChanges wanted;
     private final SystemVariables variables = new SystemVariables();
@@ -76,15 +84,16 @@ public final class SessionState implements SessionChanges {
 
     /** What only the session's server could tell; null: nothing. */
     private @Nullable String unknown;
-    /** A stored program changed something: a user variable, or one of {@link SessionObjects}. */
-    private boolean hasHidden;
-    /** The same may have happened: errors and EOF packets have no room for a report, which then comes with the next one. */
-    private boolean isReportDue;
+    /** The server has reported a change without its name, which no statement of the client's own explains. */
+    private boolean hasUnnamedReport;
+    /** The server's counters do not show all objects that were made in this session. */
+    private boolean hasResetCounters;
     private boolean setsGlobals;
-    private boolean hasCalled;
     private boolean isInquiryDue;
     /** What keeps the session until it is reset. */
     private @Nullable String pin;
+    /** Another connection would have the user of the login. A reset keeps the other user. */
+    private boolean hasOtherUser;
 
     public SessionState(final WantedChanges wanted) {
         this.wanted = wanted;
@@ -108,6 +117,10 @@ public final class SessionState implements SessionChanges {
         switch (name) {
             case SystemVariables.TIMESTAMP -> setsClock = true;
             case "rand_seed1", "rand_seed2" -> unknown = "seed of RAND()";
+            // Another server would lack what the session has written to this one alone.
+            case "wsrep_on" -> pin = "OFF".equals(value) ? "wsrep_on=OFF" : pin;
+            case "wsrep_osu_method" -> pin = "TOI".equals(value) ? pin : "wsrep_OSU_method=" + value;
+            case "gtid_seq_no", "wsrep_gtid_seq_no" -> pin = "0".equals(value) ? pin : name; // no server tells whether it is used up
             case SystemVariables.COLLATION, SystemVariables.SQL_MODE, "character_set_client", "character_set_connection" -> {
                 setsCharset |= "character_set_connection".equals(name);
                 collation = SystemVariables.COLLATION.equals(name) ? value : collation;
@@ -188,7 +201,6 @@ public final class SessionState implements SessionChanges {
         resetsTracking = false;
         unreported = List.of();
         retracking++;
-        hasHidden |= isReportDue; // that report comes with an answer that nobody reads
         if (!names.isEmpty()) {
             server.rows(SessionInquiry.systemValues(names), rows -> learn(names, rows == null ? null : rows.getFirst()));
         }
@@ -223,9 +235,11 @@ public final class SessionState implements SessionChanges {
 
     /** A command was answered, be it with an error. {@code text}: the packet with its statement; null: not known. */
     public void done(final Command command, final byte @Nullable [] text) {
-        if (isReported) {
-            hasHidden |= isUnnamed && (isReportDue || command.has(SqlTraits.CALLS) || !isNamed && !command.has(UNNAMED));
-            isReportDue = false;
+        final boolean mayDropTemporary = command.has(SqlTraits.IMPLICIT_COMMIT) && objects.pin() != null;
+        hasUnnamedReport |= isUnnamed && !isNamed && !command.has(UNNAMED) && !mayDropTemporary;
+        if (!command.isStatement() && command.errorCode == 0) {
+            pin = KNOWN_COMMANDS.contains(command.type) ? pin : "command " + command.type + " of the protocol";
+            hasResetCounters |= command.type == CommandType.REFRESH;
         }
         if (text != null && command.isStatement() && command.errorCode != PARSE_ERROR) {
             correctReport(command, text);
@@ -289,15 +303,15 @@ public final class SessionState implements SessionChanges {
         if (isWithheld && (command.status & ServerStatus.IN_TRANSACTION) == 0) {
             characteristics = ""; // the statement was the transaction that they were for
         }
-        if (command.has(SqlTraits.CALLS)) {
-            hasCalled = true;
-            if (Objects.requireNonNullElse(variables.get(SystemVariables.SQL_MODE), "").contains("ORACLE")) {
-                pin = "variables of packages"; // no server reports or lists them
-            }
-            isReportDue |= isWithheld || command.errorCode != 0;
-        }
         final long traits = command.traits & ~SqlTraits.IMPLICIT_COMMIT & ~SqlTraits.TIMES;
-        isInquiryDue |= traits == 0 || (traits & ~REPORTED) != 0 || command.errorCode != 0 || setsCharset;
+        final boolean mayChangeUnreported = traits == 0 || (traits & ~REPORTED) != 0;
+        isInquiryDue |= mayChangeUnreported || command.errorCode != 0 || setsCharset;
+        if (mayChangeUnreported) {
+            sequences.mayHaveDrawn();
+        }
+        if (command.has(SqlTraits.SEQUENCE) && command.has(SqlTraits.LOOKS_BACK)) {
+            sequences.asked();
+        }
         setsGlobals |= command.has(SqlTraits.SETS_SESSION) && command.errorCode == 0 && command.mentions("global");
         if (command.has(SqlTraits.INSERTS) && command.key() != 0) {
             variables.zero(SystemVariables.INSERT_ID);
@@ -321,8 +335,10 @@ public final class SessionState implements SessionChanges {
     }
 
     private void noteEffects(final Command command, final byte @Nullable [] text) {
-        final boolean mayEnd = command.has(ENDS) && (objects.pin() != null || objects.made() > 0 || mayHaveHidden() || hasCalled);
-        if (!command.has(SessionObjects.MAKES | SqlTraits.SEQUENCE) && !mayEnd && !setsClock && !setsCharset) {
+        final boolean mayEnd = command.has(ENDS) && objects.pin() != null;
+        final boolean mayFlush = command.isDefinition() && command.mentions("flush");
+        final boolean mayAuthorize = command.has(SqlTraits.CALLS) && command.has(SqlTraits.SETS_SESSION);
+        if (!command.has(SessionObjects.MAKES) && !mayEnd && !mayFlush && !mayAuthorize && !setsClock && !setsCharset) {
             return;
         }
         final SqlEffects effects = text == null ? null : effects(command, text);
@@ -345,15 +361,10 @@ public final class SessionState implements SessionChanges {
 
     private void apply(final Command command, final SqlEffect effect, final boolean isDone) {
         switch (effect.kind()) {
-            case NEXT_VALUE -> {
-                if (command.errorCode == 0) {
-                    sequences.drawn(effect.name());
-                }
-            }
-            case LAST_VALUE -> sequences.asked();
-            case FLUSH_STATUS -> {
-                pin = mayHaveHidden() || hasCalled ? HIDDEN : pin; // the server's counters would have told
-                objects.countAnew();
+            case FLUSH_STATUS -> hasResetCounters = true;
+            case AUTHORIZE -> {
+                hasOtherUser = true;
+                resetsTracking = true; // the server resets the session
             }
             case COLLATE -> {
                 if (isDone && !command.has(SqlTraits.MULTIPLE)) {
@@ -374,22 +385,6 @@ public final class SessionState implements SessionChanges {
         }
     }
 
-    /** Tells whether a command asks for the last value of a sequence, and an earlier server had that. */
-    public boolean asksForLostValue(final Command command, final byte @Nullable [] text) {
-        if (text == null || !command.isStatement() || !command.has(SqlTraits.SEQUENCE) || !command.has(SqlTraits.LOOKS_BACK)) {
-            return false;
-        }
-        final List<String> drawn = new ArrayList<>();
-        for (final SqlEffect effect : effects(command, text).all()) {
-            if (effect.kind() == SqlEffect.Kind.NEXT_VALUE) {
-                drawn.add(effect.name());
-            } else if (effect.kind() == SqlEffect.Kind.LAST_VALUE && sequences.isLost(effect.name()) && !drawn.contains(effect.name())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     // ---- for another server
 
     /** Why the session cannot go on at another server although its own still answers; null: it can. */
@@ -402,13 +397,63 @@ public final class SessionState implements SessionChanges {
 
     private @Nullable String held() {
         final String object = objects.pin();
-        return object != null ? object : letters.endsWith("L") ? "table lock" : sequences.pins() ? "LASTVAL" : pin;
+        return hasOtherUser ? "SET SESSION AUTHORIZATION" : object != null ? object : letters.endsWith("L") ? "table lock"
+            : sequences.pins() ? "LASTVAL" : pin;
     }
 
     /** The same when its server is gone. */
     public @Nullable String pinned() {
         final String always = held();
-        return always != null ? always : unknown != null ? unknown : mayHaveHidden() || retracking > 0 ? HIDDEN : null;
+        return always != null ? always : unknown != null ? unknown : retracking > 0 ? HIDDEN : null;
+    }
+
+    /** Why a transaction that lost a conflict must not be replayed in this session; null: it may. */
+    public @Nullable String obstacleToReplay() {
+        return wroteOutside() ? "a write to a table that has no transactions"
+            : hasSeed() ? "a seed of RAND(), which has moved on"
+            : hasOtherUser ? "SET SESSION AUTHORIZATION" : null;
+    }
+
+    private boolean hasSeed() {
+        return variables.get("rand_seed1") != null || variables.get("rand_seed2") != null;
+    }
+
+    /** Tells whether {@code SET SESSION AUTHORIZATION} may have given the session another user than that of its login. */
+    public boolean hasOtherUser() {
+        return hasOtherUser;
+    }
+
+    /** Tells whether the server has reported a change that no statement of the client's own explains. */
+    public boolean hasUnnamedReport() {
+        return hasUnnamedReport;
+    }
+
+    /** The session has moved with whatever {@link #hasUnnamedReport} was about. */
+    public void forgetReport() {
+        hasUnnamedReport = false;
+    }
+
+    public SequenceValues sequences() {
+        return sequences;
+    }
+
+    public boolean isOracleMode() {
+        final String mode = variables.get(SystemVariables.SQL_MODE);
+        return mode != null && mode.contains("ORACLE");
+    }
+
+    /** Tells whether a plain COMMIT also begins the next transaction or closes the connection, by {@code completion_type}. */
+    public boolean commitDoesMore() {
+        return !"NO_CHAIN".equals(Objects.requireNonNullElse(variables.get("completion_type"), "NO_CHAIN"));
+    }
+
+    public ParserSettings parserSettings() {
+        return variables.parserSettings();
+    }
+
+    /** The default schema; null: that of the login. */
+    public @Nullable String defaultSchema() {
+        return schema;
     }
 
     /** The default schema for a login; null: that of the first one. */
@@ -434,11 +479,11 @@ public final class SessionState implements SessionChanges {
         return literals;
     }
 
-    /** The session goes on at another server. */
-    public void serverChanged() {
+    /** The session goes on at another server; {@code from} is null where that is gone. */
+    public void serverChanged(final @Nullable ServerConnection from, final ServerConnection to) {
         objects.countAnew();
-        sequences.serverChanged();
-        hasCalled = false;
+        sequences.serverChanged(from, to);
+        hasResetCounters = false;
     }
 
     // ---- for who asks its server
@@ -450,31 +495,24 @@ public final class SessionState implements SessionChanges {
 
     /** Tells whether the server may know more than is kept here. */
     boolean isInquiryDue() {
-        return isInquiryDue || unknown != null || mayHaveHidden() || mayHaveOtherVariables();
+        return isInquiryDue || unknown != null || setsGlobals;
     }
 
     SystemVariables variables() {
         return variables;
     }
 
-    /** Tells whether a stored program may have made one of {@link SessionObjects}. */
-    boolean mayHaveHidden() {
-        return hasHidden || isReportDue;
-    }
-
     /** Tells whether system variables may differ from those of a new session without a report. */
-    boolean mayHaveOtherVariables() {
-        return hasCalled || setsGlobals;
+    boolean setsGlobals() {
+        return setsGlobals;
     }
 
-    /** Tells whether a stored program ran at this server. */
-    public boolean hasCalled() {
-        return hasCalled;
+    boolean hasResetCounters() {
+        return hasResetCounters;
     }
 
-    /** As {@link SessionObjects#made}. */
-    long objectsMade() {
-        return objects.made();
+    SessionObjects objects() {
+        return objects;
     }
 
     /** The session stays at its server until it is reset. */
@@ -482,18 +520,19 @@ public final class SessionState implements SessionChanges {
         pin = why;
     }
 
-    /** The server has told all that was in doubt. {@code roleName} null: none; {@code userVariables}: statements that set them. */
-    void told(final @Nullable String roleName, final List<String> userVariables) {
+    /**
+     * The server has told all that was in doubt. {@code roleName} null: none; {@code mayHaveSetRole}: in SQL that was not read;
+     * {@code userVariables}: statements that set them.
+     */
+    void told(final @Nullable String roleName, final boolean mayHaveSetRole, final List<String> userVariables) {
         isInquiryDue = false;
-        if (!role.isEmpty() || unknown != null || mayHaveHidden()) {
-            role = roleName != null ? "SET ROLE " + Texts.name(roleName) : role.isEmpty() && !"role".equals(unknown) ? "" : "SET ROLE NONE";
+        if (!role.isEmpty() || "role".equals(unknown) || mayHaveSetRole) {
+            role = roleName != null ? "SET ROLE " + Texts.name(roleName) : "SET ROLE NONE";
         }
         final boolean fits = userVariables.stream().mapToInt(String::length).sum() <= LITERAL_LENGTH_MAX;
         literals.clear();
         literals.addAll(fits ? userVariables : List.of());
-        unknown = !fits ? "user variable" : variables.get("rand_seed1") != null ? "seed of RAND()" : null;
-        hasHidden = false;
-        isReportDue = false;
+        unknown = !fits ? "user variable" : hasSeed() ? "seed of RAND()" : null;
         setsGlobals = false;
     }
 
@@ -501,6 +540,7 @@ public final class SessionState implements SessionChanges {
     public void forgetSchema() {
         schema = null;
         role = "";
+        hasOtherUser = false;
     }
 
     /** The session begins anew, with the user and the role that it has. */
@@ -512,10 +552,9 @@ public final class SessionState implements SessionChanges {
         letters = "";
         characteristics = "";
         unknown = null;
-        hasHidden = false;
-        isReportDue = false;
+        hasUnnamedReport = false;
+        hasResetCounters = false;
         setsGlobals = false;
-        hasCalled = false;
         isInquiryDue = false;
         pin = null;
     }

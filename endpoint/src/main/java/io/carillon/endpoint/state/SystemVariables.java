@@ -3,7 +3,9 @@
 
 package io.carillon.endpoint.state;
 
+import io.carillon.endpoint.command.ParserSettings;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -33,12 +35,15 @@ final class SystemVariables {
         "tx_read_only");
 
     private final Map<String, String> values = new LinkedHashMap<>(4);
+    /** Null: a value has changed since they were made. */
+    private @Nullable ParserSettings parserSettings;
 
     void put(final String name, final String value) {
         if (!NOT_KEPT.contains(name)) {
             values.remove(name);
             values.remove(SYNONYMS.getOrDefault(name, name));
             values.put(name, value);
+            parserSettings = null;
         }
     }
 
@@ -62,18 +67,47 @@ final class SystemVariables {
         values.replace(name, "0");
     }
 
+    /** Gives a variable its present value without changing the order. A query shows ON and OFF as 1 and 0, which SET takes, too. */
+    void update(final String name, final String value) {
+        values.replace(name, value);
+        parserSettings = null;
+    }
+
     void remove(final String name) {
         values.remove(name);
     }
 
     void clear() {
         values.clear();
+        parserSettings = null;
+    }
+
+    List<String> names() {
+        return List.copyOf(values.keySet());
+    }
+
+    ParserSettings parserSettings() {
+        if (parserSettings == null) {
+            parserSettings = new ParserSettings(lastAssignment(SQL_MODE), lastAssignment("character_set_client"),
+                lastAssignment("character_set_connection", COLLATION));
+        }
+        return parserSettings;
+    }
+
+    /** The assignment of the one among {@code names} that was changed last; empty: none was. */
+    private String lastAssignment(final String... names) {
+        return values.entrySet().stream().filter(variable -> List.of(names).contains(variable.getKey())).reduce((first, second) -> second)
+            .map(variable -> assignment(variable.getKey(), variable.getValue())).orElse("");
+    }
+
+    private static String assignment(final String name, final String value) {
+        return "@@session." + name + '=' + literal(name, value);
     }
 
     /** The statement that sets all; empty: there are none. A server reads all of it before it changes the SQL mode or a character set. */
     String statement() {
         final StringJoiner set = new StringJoiner(", ", "SET ", "").setEmptyValue("");
-        values.forEach((name, value) -> set.add("@@session." + name + '=' + literal(name, value)));
+        values.forEach((name, value) -> set.add(assignment(name, value)));
         return set.toString();
     }
 

@@ -35,6 +35,7 @@ final class MockServer implements AutoCloseable {
     private static final Map<String, MockAnswer> INQUIRIES = Map.of(SessionInquiry.FACTS, MockAnswer.row("0", null),
         Leftovers.QUERY, MockAnswer.row("0", "0", "0"), KeyStep.QUERY, MockAnswer.row("3", "1"),
         SessionInquiry.SETTINGS, MockAnswer.row("0", "0", "0", "utf8mb4_bin", "1.5"), SessionInquiry.USER_VARIABLES, MockAnswer.rows(),
+        SessionInquiry.STATEMENTS, MockAnswer.rows("0"), SessionInquiry.LOCKS, MockAnswer.rows("0"),
         SessionInquiry.OBJECTS, MockAnswer.rows("0"), SessionInquiry.OWN_VARIABLES, MockAnswer.rows(),
         Relocation.RELEASE_LOCKS, MockAnswer.rows("0"));
 

@@ -82,7 +82,7 @@ final class RelocationTest {
             bed.cluster.shows(2, 1, 3);
             movesTo(bed, 2);
             assertEquals("ok", client.query("UPDATE t SET a = 2"));
-            assertEquals(3, bed.links.channels.size(), "one at each server, and one that read the account");
+            assertEquals(4, bed.links.channels.size(), "one at each server, one that read the account, and one that read the programs");
         }
     }
 

@@ -122,6 +122,12 @@ final class SessionBed implements AutoCloseable {
         return servers.stream().flatMap(server -> server.received().stream()).filter("track"::equals).count();
     }
 
+    /** All servers get a stored program, as {@link MockPrograms#add} takes it, by a write set of its own. */
+    void define(final String type, final String name, final String body) {
+        servers.forEach(server -> server.programs.add(type, name, body));
+        cluster.certified.incrementAndGet();
+    }
+
     /** A server ends, and then the cluster knows it. */
     void dies(final int number) throws IOException {
         server(number).stop();

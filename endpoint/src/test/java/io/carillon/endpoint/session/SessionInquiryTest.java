@@ -100,6 +100,7 @@ final class SessionInquiryTest {
     void aTemporaryTableOfAProcedureEndsTheSessionWhenTheWriterChanges() throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             final CountDownLatch asked = new CountDownLatch(1);
+            bed.define("PROCEDURE", "p", "CREATE TEMPORARY TABLE t SELECT 1");
             bed.server(1).answers(SessionInquiry.OBJECTS, MockAnswer.rows("1").then(to -> asked.countDown()));
             client.query("CALL p()");
             bed.cluster.shows(2, 1, 3);
@@ -124,6 +125,7 @@ final class SessionInquiryTest {
     @Test
     void aLockOfAProcedureIsNotLostInSilence() throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.define("PROCEDURE", "p", "DO GET_LOCK('a', 1)");
             bed.server(1).answers(Relocation.RELEASE_LOCKS, MockAnswer.rows("1"));
             client.query("CALL p()");
             bed.cluster.shows(2, 1, 3);

@@ -84,6 +84,8 @@ final class SessionStateTest {
                         | FLUSH TABLES WITH READ LOCK / UNLOCK TABLES
         table lock      | BACKUP STAGE START / UNLOCK TABLES
                         | BACKUP STAGE START / BACKUP STAGE END
+        XA transaction  | XA START 'a' / XA END 'a' / XA PREPARE 'a'
+                        | XA START 'a' / XA END 'a' / XA COMMIT 'a' ONE PHASE / XA RECOVER
                         | SELECT NEXTVAL(s)
         LASTVAL         | SELECT NEXTVAL(s) / SELECT LASTVAL(s)
         """)
@@ -150,14 +152,6 @@ final class SessionStateTest {
     }
 
     @Test
-    void staysWhereAPackageMayHaveVariables() {
-        run("SET sql_mode = ORACLE", "sql_mode", "PIPES_AS_CONCAT,ORACLE");
-        assertNull(state.pinnedWhileAlive());
-        run("CALL counter.increase()");
-        assertEquals("variables of packages", state.pinnedWhileAlive());
-    }
-
-    @Test
     void staysUntilTheEndOfATransactionThatWroteToMyIsamOnly() {
         state.transaction("I__w____");
         assertEquals("write to a table without transactions", state.pinnedWhileAlive());
@@ -182,16 +176,31 @@ final class SessionStateTest {
     }
 
     @Test
-    void learnsFromTheNextReportWhatAFailedProcedureDid() {
-        run("!CALL p()");
-        assertEquals(SessionState.HIDDEN, state.pinned());
-        state.transaction("T_______");
-        run("BEGIN");
-        assertNull(state.pinned());
-        run("!CALL p()");
-        state.unnamed();
-        run("SET @a = 1");
-        assertEquals(SessionState.HIDDEN, state.pinned());
+    void knowsAReportThatNoStatementOfTheClientsExplains() {
+        for (final String statement : List.of("SET @a = 1", "CREATE TEMPORARY TABLE t (a INT)", "DROP TABLE t", "CALL p()")) {
+            assertFalse(state.hasUnnamedReport(), statement);
+            state.unnamed();
+            run(statement);
+        }
+        assertTrue(state.hasUnnamedReport());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"wsrep_on, OFF, ON, wsrep_on=OFF", "wsrep_osu_method, RSU, TOI, wsrep_OSU_method=RSU", "gtid_seq_no, 7, 0, gtid_seq_no"})
+    void staysOnceItMayHaveWrittenToOneServerOnly(final String variable, final String unsafe, final String safe, final String pin) {
+        run("SET " + variable + " = " + safe, variable, safe);
+        assertNull(state.pinnedWhileAlive());
+        run("SET " + variable + " = " + unsafe, variable, unsafe);
+        run("SET " + variable + " = " + safe, variable, safe);
+        assertEquals(pin, state.pinnedWhileAlive());
+    }
+
+    @Test
+    void staysAfterACommandThatItDoesNotKnow() {
+        state.done(new Command(CommandType.PING, null, 0, null), null);
+        assertNull(state.pinnedWhileAlive());
+        state.done(new Command(CommandType.REGISTER_SLAVE, null, 0, null), null);
+        assertEquals("command 21 of the protocol", state.pinnedWhileAlive());
     }
 
     @Test
@@ -199,15 +208,5 @@ final class SessionStateTest {
         run("SET @a = 'ä'");
         run("SET NAMES latin1", "character_set_client", "latin1");
         assertEquals("user variable", state.pinned());
-    }
-
-    @Test
-    void knowsThatTheLastValueOfASequenceStayedBehind() {
-        final Command asks = query("SELECT PREVIOUS VALUE FOR s");
-        run("SELECT NEXTVAL(s)");
-        state.serverChanged();
-        assertTrue(state.asksForLostValue(asks, asks.packet));
-        run("SELECT NEXT VALUE FOR s");
-        assertFalse(state.asksForLostValue(asks, asks.packet));
     }
 }

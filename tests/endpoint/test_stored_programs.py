@@ -1,0 +1,258 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""What triggers, routines and dynamic SQL leave in a session is kept, or the session gets an error.
+
+A story runs in a database of its own, whose programs are defined at a server's own port just before. All stories share one drain and one
+kill.
+"""
+import asyncio
+from contextlib import closing
+from typing import NamedTuple
+
+import pymysql
+import pytest
+
+from rig import until
+from rig.async_client import AsyncClient
+from rig.endpoints import drain, writer
+
+ROLLED_BACK, SESSION_ENDED = 1213, 1927
+TABLE = 'create table t (id int primary key, n int)'
+INSERT = 'insert into t values (1, 0)'
+HOLDS_LOCK = 'select is_used_lock(database()) is not null'
+LOCK = 'do get_lock(database(), 0)'
+ZONE = "set @@time_zone = '+01:00'"
+FAIL = "signal sqlstate '45000'"
+ALWAYS, AFTER_DRAIN, NEVER = ('drain', 'kill'), ('drain',), ()
+
+
+class Story(NamedTuple):
+    """After the `statements`, of which those with an exclamation mark fail, the `question` gets the `answer` or error 1927."""
+    definitions: tuple
+    statements: tuple
+    question: str
+    answer: object
+    survives: tuple
+
+
+def procedure(body, name='p'):
+    return f'create procedure {name}() begin {body}; end'
+
+
+def function(body):
+    return f'create function f() returns int begin {body}; return 1; end'
+
+
+def trigger(body):
+    return f'create trigger g before insert on t for each row begin {body}; end'
+
+
+# The ways in which a statement reaches a body: the definitions, and the statement.
+WAYS = {
+    'procedure': lambda body: ((procedure(body),), 'call p()'),
+    'failed-procedure': lambda body: ((procedure(f'{body}; {FAIL}'),), '!call p()'),
+    'trigger': lambda body: ((trigger(body),), INSERT),
+    'trigger-of-routine': lambda body: ((procedure(body, 'q'), trigger('call q()'), procedure(INSERT)), 'call p'),
+    'view': lambda body: ((function(body), 'create view v as select f() as one'), 'select * from v'),
+    'block': lambda body: ((), f'begin not atomic {body}; end'),
+    'dynamic': lambda body: ((), f'execute immediate concat("", "{body}")'),
+}
+# What a body leaves: the body, the question, its answer, and the events that the session survives.
+STATES = {
+    'into': ('select 7 into @n', 'select @n', 7, AFTER_DRAIN),
+    'system-variable': (ZONE, "select @@time_zone = '+01:00'", 1, AFTER_DRAIN),
+    'temporary-table': ('create temporary table x select 7 as n', 'select n from x', 7, NEVER),
+    'lock': (LOCK, HOLDS_LOCK, 1, NEVER),
+}
+STORIES = {f'{state}-by-{way}': Story(reach(body)[0], (reach(body)[1],), *rest)
+           for state, (body, *rest) in STATES.items() for way, reach in WAYS.items()}
+
+HARMLESS = {
+    'locals': 'declare a, b int default 1; select 2 into a; set b = a + @outer',
+    'cursor': 'declare a, done int default 0; declare c cursor for select 1; declare continue handler for not found set done = 1; open c;'
+              ' l: loop fetch c into a; if done then leave l; end if; end loop; close c',
+    'sql-mode': "set sql_mode = 'NO_ZERO_DATE'",
+    'own-temporary-table': 'create temporary table x select 1 as n; drop temporary table x',
+    'own-lock': "if get_lock('own', 9) then do release_lock('own'); end if",
+}
+STORIES |= {f'{name}-in-{way}': Story(WAYS[way](body)[0], ('set @outer = 7', WAYS[way](body)[1]), 'select @outer', 7, ALWAYS)
+            for name, body in HARMLESS.items() for way in ('procedure', 'trigger', 'view')}
+STORIES |= {
+    'failed-call': Story((procedure(FAIL),), ('!call p()', '!call missing()'), 'select 7', 7, ALWAYS),
+    'function': Story((function('do 1'),), ('select f()',), 'select f()', 1, ALWAYS),
+    'routine-of-another-schema': Story((), ("select length(sys.format_bytes(1))",), 'select 7', 7, ALWAYS),
+    'routine-of-another-mode': Story(("set sql_mode = 'ORACLE'", 'create procedure p as a int := 1; begin a := 2; end'), ('call p()',),
+                                     'select 7', 7, ALWAYS),
+    'literal-dynamic-sql': Story((procedure("prepare s from 'delete from t'; execute s; deallocate prepare s"),),
+                                 ('call p()', f"execute immediate '{INSERT}'"), 'select count(*) from t', 1, ALWAYS),
+    'built-dynamic-sql': Story((procedure("prepare s from concat('delete ', 'from t'); execute s; deallocate prepare s"),), ('call p()',),
+                               'select 7', 7, AFTER_DRAIN),
+    'definition-without-call': Story((), (procedure(f'{LOCK}; set @n = 1'),), 'select 7', 7, ALWAYS),
+    'trigger-not-fired': Story((trigger(LOCK), 'create table u (id int primary key)'), ('select * from t', 'insert into u values (1)'),
+                               HOLDS_LOCK, 0, ALWAYS),
+    'branch-not-taken': Story((procedure(f'if 0 then {LOCK}; create temporary table x (n int); end if'),), ('call p()',), HOLDS_LOCK, 0,
+                              AFTER_DRAIN),
+    'failure-before-drop': Story((procedure(f'create temporary table x select 7 as n; {FAIL}; drop temporary table x'),), ('!call p()',),
+                                 'select n from x', 7, NEVER),
+    'variable-set-back': Story((procedure("set @@time_zone = 'SYSTEM'"),), ("set time_zone = '+02:00'", 'call p()'),
+                               "select @@time_zone = 'SYSTEM'", 1, AFTER_DRAIN),
+    'clock-stopped-by-dynamic-sql': Story((), ("execute immediate concat('set @@timestamp', ' = 5')",), 'select unix_timestamp()', 5,
+                                          AFTER_DRAIN),
+    'counting-trigger-in-transaction': Story((trigger('set @n = @n + 1'),), ('set @n = 0', 'begin', INSERT), 'select @n', 1, NEVER),
+    'harmless-trigger-in-transaction': Story((trigger('set new.n = @n'),), ('set @n = 7', 'begin', INSERT), 'select n from t', 7, ALWAYS),
+    'xa': Story((), ("xa start 'a'", "xa end 'a'"), "xa rollback 'a'", None, NEVER),
+    'unreplicated-write': Story((), ('set wsrep_on = off', INSERT), 'select count(*) from t', 1, NEVER),
+}
+NUMBERED = ('create sequence s', 'create table u (id int primary key default nextval(s))')
+STORIES |= {
+    'lastval-of-default': Story(NUMBERED, ('insert into u () values ()',), 'select lastval(s)', 1, NEVER),
+    'lastval-of-view': Story((*NUMBERED, 'create view v as select nextval(s) as n'), ('select * from v',), 'select lastval(s)', 1, NEVER),
+    'lastval-in-function': Story((*NUMBERED, 'create function f() returns int return lastval(s)'), ('insert into u () values ()',),
+                                 'select f()', 1, NEVER),
+    'lastval-drawn-again': Story(NUMBERED, ('insert into u () values ()',),
+                                 'insert into u () values () / select lastval(s) in (select id from u where id > 1)', 1, ALWAYS),
+    'lastval-never-drawn': Story(NUMBERED, ('select * from u',), 'select lastval(s) is null', 1, ALWAYS),
+}
+
+
+def define(cluster, node, database, *definitions):
+    cluster.sql(node, f'create database {database}', f'use {database}', TABLE, *definitions)
+
+
+async def connected(endpoint, database):
+    client = AsyncClient()
+    assert not (await client.connect(endpoint.port, 'root', '', database)).error
+    return client
+
+
+async def ask(client, question):
+    """The first value of the last statement, or the first error."""
+    for statement in question.split(' / '):
+        answer = await client.query(statement)
+        if answer.error:
+            return f'error {answer.error}'
+    return answer.rows[0][0] if answer.rows else None
+
+
+async def perform(endpoints, event):
+    """Gives what each story's question was answered with after the event."""
+    cluster, former = endpoints[0].cluster, writer(endpoints)
+    node, clients = int(former[1:]), {}
+    for number, (name, story) in enumerate(STORIES.items()):
+        define(cluster, node, f'{event}{number}', *story.definitions)
+        clients[name] = await connected(endpoints[number % 3], f'{event}{number}')
+        for statement in story.statements:
+            answer = await clients[name].query(statement.removeprefix('!'))
+            assert bool(answer.error) == statement.startswith('!'), f'{name}: {statement}: {answer}'
+    prepared = await connected(endpoints[0], f'{event}0')
+    await prepared.must("set names latin1, sql_mode = 'PIPES_AS_CONCAT'")
+    told = (await prepared.execute("select length('ä' || 'b'), char_length('ä')", [])).rows
+    await prepared.must("set names utf8mb4, sql_mode = ''")
+    opened = await connected(endpoints[0], f'{event}0')
+    await opened.query(f'begin not atomic start transaction; insert into t values (9, 9); {FAIL}; end')
+
+    if event == 'drain':
+        drain(cluster, node)
+    else:
+        cluster.do('kill', node)
+    writer(endpoints, former)
+
+    answers = {name: await ask(client, STORIES[name].question) for name, client in clients.items()}
+    answers['prepared'] = (told, (await prepared.execute("select length('ä' || 'b'), char_length('ä')", [])).rows,
+                           await ask(prepared, "select char_length('ä') + (1 || 1)"))
+    answers['opened'] = await ask(opened, 'commit')
+    for client in (prepared, opened, *clients.values()):
+        client.close()
+    if event == 'drain':
+        drain(cluster, node, '--off')
+    return answers
+
+
+def value(connection, *statements):
+    with connection.cursor() as cursor:
+        for statement in statements:
+            cursor.execute(statement)
+        return (cursor.fetchone() or [None])[0]
+
+
+@pytest.fixture
+def beside(shared_endpoints):
+    """The cluster, the writer's number, and an endpoint whose own server is not the writer."""
+    node = int(writer(shared_endpoints)[1:])
+    return shared_endpoints[0].cluster, node, next(endpoint for endpoint in shared_endpoints if endpoint.node != node)
+
+
+@pytest.mark.parametrize('database, body, before, is_replayed', [
+    ('harmless', 'set new.n = @n', 'do 1', True),
+    ('counting', 'set @n = @n + 1', 'do 1', False),
+    ('counting_unreported', 'select @n + 1 into @n', 'do 1', False),
+    ('locking', LOCK, 'do 1', False),
+    ('seeded', 'set new.n = rand() * 1000', 'set rand_seed1 = 1, rand_seed2 = 2', False)])
+def test_conflict_is_replayed_only_if_nothing_would_happen_twice(beside, database, body, before, is_replayed):
+    cluster, node, other = beside
+    define(cluster, node, database, 'insert into t values (5, 0)', trigger(body))
+    with closing(other.connect(database=database)) as client:
+        value(client, 'set @n = 0', before, 'begin', INSERT, 'update t set n = n + 1 where id = 5')
+        cluster.drained(other.node)
+        cluster.sql(other.node, f'update {database}.t set n = 100 where id = 5')
+        if is_replayed:
+            assert value(client, 'commit', 'select n from t where id = 5') == 101
+        else:
+            with pytest.raises(pymysql.MySQLError) as refused:
+                value(client, 'commit')
+            assert refused.value.args[0] == ROLLED_BACK
+        assert value(client, 'select @n') == ('@n + 1' in body)
+
+
+def read_elsewhere(client, node, question):
+    """The answer in a read-only transaction at another server than the writer."""
+    answers = []
+
+    def has_moved():
+        place = value(client, 'start transaction read only', 'select @@wsrep_node_name')
+        answers.append(value(client, question))
+        value(client, 'commit')
+        return place != f'n{node}'
+    until(has_moved, 'a read-only transaction runs beside the endpoint')
+    return answers[-1]
+
+
+def test_trigger_that_was_dropped_at_once_has_still_left_its_setting(beside):
+    cluster, node, other = beside
+    define(cluster, node, 'dropped')
+    with closing(other.connect(database='dropped')) as client:
+        cluster.sql(node, 'use dropped', trigger(ZONE))
+        value(client, INSERT)
+        cluster.sql(node, 'drop trigger dropped.g')
+        assert read_elsewhere(client, node, 'select @@time_zone') == '+01:00'
+
+
+def test_variables_of_a_package_keep_the_session_at_its_server(beside):
+    cluster, node, other = beside
+    define(cluster, node, 'packaged', 'set sql_mode = ORACLE', 'create package k as function f return int; end',
+           'create package body k as n int := 0; function f return int as begin n := n + 1; return n; end; end')
+    with closing(other.connect(database='packaged')) as client:
+        assert value(client, 'select packaged.k.f()') == 1
+        cluster.drained(other.node)
+        assert value(client, 'start transaction read only', 'select packaged.k.f()') == 2
+    cluster.sql(node, 'drop database packaged')
+
+
+@pytest.fixture(scope='module', params=['drain', 'kill'])
+def after(request, shared_endpoints):
+    """The event and the answers. The kill comes last, since it leaves the cluster a node short."""
+    return request.param, asyncio.run(perform(shared_endpoints, request.param))
+
+
+@pytest.mark.parametrize('name', STORIES)
+def test_session_keeps_its_state_or_gets_an_error(after, name):
+    event, answers = after
+    assert answers[name] == (STORIES[name].answer if event in STORIES[name].survives else f'error {SESSION_ENDED}')
+
+
+def test_prepared_statement_keeps_its_sql_mode_and_character_set(after):
+    assert after[1]['prepared'] == (((3, 2),), ((3, 2),), 2)
+
+
+def test_transaction_that_a_failed_block_left_open_is_not_lost_in_silence(after):
+    assert after[1]['opened'] == f'error {ROLLED_BACK}'
