@@ -22,7 +22,7 @@ class Machines:
 
     def __init__(self, cluster, pool):
         self.cluster, self.pool = cluster, pool
-        cluster.settings['WAIT'] = '150'
+        cluster.settings['WAIT'] = '300'
         cluster.sql(1, 'create database d', 'create table d.t (id int primary key, v longtext)')
         self.insert(1, 1, 100)
         for node in cluster.nodes:

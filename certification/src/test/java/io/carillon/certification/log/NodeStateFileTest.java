@@ -149,7 +149,7 @@ final class NodeStateFileTest {
             assertNull(file.load());
             assertTrue(file.description().contains(i == 0 ? "the disk did not take all" : "had discarded its membership"),
                 file.description());
-            assertEquals(new RingState(MemberId.NONE, 0, 3, AWAITED, 0, false), file.unproven());
+            assertEquals(new RingState(MemberId.NONE, 0, 3, AWAITED, 0, false, STATE.self()), file.unproven());
             log.abandon();
         }
     }
@@ -181,7 +181,7 @@ final class NodeStateFileTest {
             final NodeStateFile file = NodeStateFile.open(directory, Durability.OS, log, OTHER_BOOT, owner);
             assertNull(file.load());
             // What its log proves nothing of is true of it all the same.
-            assertEquals(new RingState(MemberId.NONE, 0, 3, AWAITED, 0, false), file.unproven());
+            assertEquals(new RingState(MemberId.NONE, 0, 3, AWAITED, 0, false, STATE.self()), file.unproven());
             log.abandon();
         }
     }

@@ -33,6 +33,7 @@ import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.LongArrayList;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -204,7 +205,7 @@ final class RingDriver implements RingEffects, MeshListener {
     }
 
     /** See {@link RingCore#obstacle}. */
-    Obstacle obstacle() {
+    @Nullable Obstacle obstacle() {
         return ring.obstacle();
     }
 

@@ -7,6 +7,7 @@ import io.carillon.group.MemberId;
 import io.carillon.group.message.Configuration;
 import io.carillon.group.message.ControlMessage;
 import io.carillon.group.message.Descent;
+import io.carillon.group.message.Obstacle;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -61,13 +62,22 @@ final class Divergence {
             yieldsTo = yieldsTo == peer ? null : yieldsTo;
             return;
         }
-        if (met.size() < REMEMBERED_MAX && met.put(peer.id, theirs.name()) == null) {
-            machine.effects.losses().diverged(theirs.name(), own.lineage().forkSeqno(theirs.lineage()));
-        }
         final boolean hasNoData = machine.history == null && !machine.wasPrimary;
         if (theirs.leads() && !own.leads() || join.primary() && hasNoData) {
             yieldsTo = peer;
         }
+        if (met.size() < REMEMBERED_MAX && met.put(peer.id, theirs.name()) == null) {
+            machine.effects.losses().diverged(theirs.name(), own.lineage().forkSeqno(theirs.lineage()));
+            final Obstacle obstacle = obstacle();
+            if (obstacle != null) {
+                machine.effects.obstructed(obstacle);
+            }
+        }
+    }
+
+    /** The diverged members as the reason why this member stays outside; null if there are none, or it is primary, or it yields. */
+    @Nullable Obstacle obstacle() {
+        return met.isEmpty() || machine.orders() || yields() ? null : new Obstacle(Obstacle.Kind.DIVERGED, names());
     }
 
     /** Tells whether this member gives its history up for a peer's. */

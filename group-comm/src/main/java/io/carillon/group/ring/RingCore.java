@@ -62,7 +62,8 @@ public final class RingCore {
 
     /** Why the present ring is not primary; null if it is, or if it merely lacks a majority. */
     public @Nullable Obstacle obstacle() {
-        return machine.outage.obstacle();
+        final Obstacle decided = machine.outage.obstacle();
+        return decided != null ? decided : machine.divergence.obstacle();
     }
 
     /**
@@ -311,7 +312,7 @@ public final class RingCore {
     public void begin(final long nowNs) {
         enter(nowNs);
         machine.outage.waive();
-        if (machine.phase() == Phase.NOT_PRIMARY && machine.outage.obstacle() == null) {
+        if (machine.phase() == Phase.NOT_PRIMARY && obstacle() == null) {
             machine.begins = true;
             machine.gatherer.enter(GatherReason.OPERATOR);
         }

@@ -13,6 +13,7 @@ import io.carillon.group.RingMember;
 import io.carillon.group.message.Configuration;
 import io.carillon.group.message.ControlMessage;
 import io.carillon.group.message.EpochTable;
+import io.carillon.group.message.Obstacle;
 import io.carillon.group.message.Overrides;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,8 +126,16 @@ class RingDecisionTest {
     }
 
     @Test
-    void whenEveryVoterIsBackByNameTheRestStartsAnew() {
-        final Configuration all = configuration(5, 1, "A1 B1 C1");
+    void emptyNodesDoNotStandForAMajorityOfTheVoters() {
+        final ControlMessage.Install install =
+            decide(state('C', 5, 100, true, configuration(5, 1, "A1 B1 C1")), amnesiac('X', "node A"), amnesiac('Y', "node B"));
+        assertFalse(install.primary());
+        assertEquals(new Obstacle(Obstacle.Kind.EMPTY_VOTERS, List.of("node A", "node B")), install.obstacle());
+    }
+
+    @Test
+    void whenEveryVoterIsBackByNameAndHalfOfTheVotesHaveLogsTheRestStartsAnew() {
+        final Configuration all = configuration(5, 1, "A1 B1 C2");
         final ControlMessage.Install install =
             decide(state('C', 5, 100, true, all), amnesiac('X', "node A"), amnesiac('Y', "node B"));
         assertTrue(install.primary());

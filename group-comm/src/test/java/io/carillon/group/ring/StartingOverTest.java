@@ -240,8 +240,8 @@ class StartingOverTest {
         }
         for (int number = 0; number < 2; number++) {
             three.node(number).state = RingState.fresh(new MemberId(1, number));
-            three.node(number).log = new MemoryLog();
         }
+        three.node(0).log = new MemoryLog();
         three.run(MS);
         three.node(2).start(false, -1);
         three.node(0).start(false, -1);

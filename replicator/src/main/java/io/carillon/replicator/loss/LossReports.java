@@ -27,12 +27,14 @@ public final class LossReports {
     static final int REPORTS_MAX = 100;
 
     private final Storage storage;
+    private final Path directory;
     private final Path file;
     private List<LossReport> reports;
 
     /** Reads the reports in the state directory {@code directory}. */
     public LossReports(final Storage storage, final Path directory) {
         this.storage = storage;
+        this.directory = directory;
         file = directory.resolve("losses");
         reports = storage.exists(file) ? read() : List.of();
     }
@@ -87,7 +89,7 @@ public final class LossReports {
                 storage.force(channel, true);
             }
             storage.move(draft, file);
-            storage.forceDirectory(file.getParent());
+            storage.forceDirectory(directory);
         } catch (final IOException e) {
             throw new UncheckedIOException("cannot write the reports of lost commits to " + file + ": " + e.getMessage(), e);
         }

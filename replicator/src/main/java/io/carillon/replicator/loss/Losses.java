@@ -64,8 +64,9 @@ public final class Losses implements LossListener {
     @Override
     public void diverged(final String name, final long forkSeqno) {
         reportGap("the histories of " + name + " and this node have diverged after seqno " + forkSeqno + ", probably because a node was"
-            + " started from an old copy of its state. They are not mixed. The log of " + name + " says which side continues, and what to"
-            + " do");
+            + " started from an old copy of its state. They are not mixed. If the nodes stay apart, choose a side: stop the nodes whose"
+            + " data you give up, remove their grastate.dat, and start them; they save their write sets. If the side that you keep is not"
+            + " primary, run 'carillon bootstrap --force' there instead");
     }
 
     private void reportGap(final String text) {

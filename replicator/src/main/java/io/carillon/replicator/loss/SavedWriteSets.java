@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SavedWriteSets {
     private final Storage storage;
+    private final Path stateDirectory;
     private final Path directory;
     private final RingLog log;
     private final CertifierConfig config;
@@ -36,6 +38,7 @@ final class SavedWriteSets {
 
     SavedWriteSets(final Storage storage, final Path stateDirectory, final RingLog log, final CertifierConfig config) {
         this.storage = storage;
+        this.stateDirectory = stateDirectory;
         this.directory = stateDirectory.resolve("saved");
         this.log = log;
         this.config = config;
@@ -76,11 +79,11 @@ final class SavedWriteSets {
                 uncertain.publish();
             }
             storage.forceDirectory(directory);
-            storage.forceDirectory(directory.getParent());
+            storage.forceDirectory(stateDirectory);
         } catch (final IOException e) {
             throw cannotSave(e);
         } catch (final UncheckedIOException e) {
-            throw cannotSave(e.getCause());
+            throw cannotSave(Objects.requireNonNull(e.getCause()));
         }
     }
 
@@ -137,7 +140,7 @@ final class SavedWriteSets {
 
     private void replay(final @Nullable VerdictWindow verdicts, final long from, final long last,
         final LongFunction<@Nullable BinlogFile> files) throws IOException {
-        try (TransactionWriter writer = new TransactionWriter(files, directory.getParent())) {
+        try (TransactionWriter writer = new TransactionWriter(files, stateDirectory)) {
             LogReplay.run(log, config, verdicts, from, last, writer);
         }
     }
