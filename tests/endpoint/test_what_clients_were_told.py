@@ -199,6 +199,24 @@ async def upsert_whose_key_is_taken(stage, kind):
 
 
 @story()
+async def trigger_does_not_take_the_forced_key(stage):
+    await stage.run(ITEMS, 'create table tally (id int auto_increment primary key, name char(9) unique, n int)',
+                    "insert into tally values (50, 'other', 0)",
+                    'create trigger counted after insert on item for each row'
+                    " insert into tally (name, n) values ('items', 1) on duplicate key update n = n + 1",
+                    'begin', 'insert into item (id) values (50)')
+    await stage.fault()
+    assert (await stage.run('commit', 'select name, n from tally order by id')).rows == (('other', 0), ('items', 1))
+
+
+@story()
+async def procedure_reads_its_callers_count(stage):
+    await stage.run(ITEMS, 'create procedure counted() select row_count()', "insert into item (name) values ('a'), ('b')")
+    await stage.fault()
+    assert await stage.value('call counted()') == 2
+
+
+@story()
 async def connection_id(stage):
     told = await stage.value('select connection_id()')
     await stage.run(ITEMS, 'insert into item (n) values (connection_id())')

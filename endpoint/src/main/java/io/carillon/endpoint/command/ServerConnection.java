@@ -238,6 +238,9 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
             if (reader == null) {
                 readLogin(context, in);
             }
+            if (reader != null && !open.isEmpty() && current().internal == null && link().isBehind()) {
+                end("it lacks transactions that the session has seen"); // so its answer may be older than an earlier one
+            }
             if (reader != null && !isClosed) {
                 reader.read(in);
             }

@@ -98,6 +98,12 @@ public final class Leftovers {
         return (displaced & values) == 0;
     }
 
+    /** Tells whether {@code present} would answer one of the questions that stored programs ask wrongly. */
+    public boolean isAnyDisplaced(final ServerConnection present) {
+        lookAt(present);
+        return !isInPlace(ASKS & ~GTID);
+    }
+
     // ---- the client's commands
 
     /**

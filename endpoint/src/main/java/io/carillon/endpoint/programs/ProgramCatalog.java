@@ -157,6 +157,18 @@ public final class ProgramCatalog {
     /** The columns, in small letters, that BEFORE INSERT triggers may assign in the table that a text writes, also through a view. */
     public Set<String> columnsAssignedBeforeInsert(final SqlText text) {
         final Set<String> columns = new HashSet<>();
+        triggersBeforeInsert(text).forEach(trigger -> columns.addAll(trigger.assignedColumns()));
+        return columns;
+    }
+
+    /** Tells whether a BEFORE INSERT trigger of the table that a text writes may write to a table itself. */
+    public boolean writesBeforeInsert(final SqlText text) {
+        return triggersBeforeInsert(text).stream().flatMap(trigger -> closure(trigger.names()).stream())
+            .anyMatch(name -> name.access() == Access.WRITTEN);
+    }
+
+    private List<SqlProgram> triggersBeforeInsert(final SqlText text) {
+        final List<SqlProgram> triggers = new ArrayList<>();
         final Set<SqlName> visited = new HashSet<>();
         final Deque<SqlName> open = new ArrayDeque<>(SqlNames.of(text));
         while (!open.isEmpty()) {
@@ -165,15 +177,14 @@ public final class ProgramCatalog {
                 continue;
             }
             for (final StoredProgram program : reached.getOrDefault(name.key(), List.of())) {
-                final SqlProgram code = program.code();
                 if (program.type() == Type.BEFORE_INSERT_TRIGGER) {
-                    columns.addAll(code.assignedColumns());
+                    triggers.add(program.code());
                 } else if (program.type() == Type.VIEW) {
                     open.addAll(names(program, Access.WRITTEN));
                 }
             }
         }
-        return columns;
+        return triggers;
     }
 
     List<StoredProgram> programs() {

@@ -10,15 +10,19 @@ import io.carillon.endpoint.keys.InsertedKey;
 import io.carillon.endpoint.keys.KeyStep;
 import io.carillon.endpoint.leftovers.ConnectionId;
 import io.carillon.endpoint.leftovers.Leftovers;
+import io.carillon.endpoint.programs.ProgramCatalog;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.protocol.ServerStatus;
+import io.carillon.endpoint.sql.ProgramEffects;
 import io.carillon.endpoint.sql.SqlFacts;
+import io.carillon.endpoint.sql.SqlText;
 import io.carillon.endpoint.sql.SqlTraits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +35,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandSender {
     private static final int TEXT = Packets.HEADER_LENGTH + 1;
+    /** What a stored program reads of its caller's earlier statements, and the fact of a statement that asks for the same. */
+    private static final Map<Integer, Long> ASKED_BY_PROGRAMS = Map.of(ProgramEffects.READS_FOUND_ROWS, SqlFacts.ASKS_FOUND_ROWS,
+        ProgramEffects.READS_ROW_COUNT, SqlFacts.ASKS_ROW_COUNT, ProgramEffects.READS_DIAGNOSTICS, SqlFacts.ASKS_WARNINGS,
+        ProgramEffects.READS_INSERT_ID_FIRST, SqlFacts.ASKS_LAST_INSERT_ID);
+    private static final int READS = ASKED_BY_PROGRAMS.keySet().stream().reduce(0, (all, one) -> all | one);
 
     private final ClientSession session;
     private final Leftovers leftovers;
@@ -42,14 +51,39 @@ final class CommandSender {
         this.leftovers = leftovers;
     }
 
-    /** What {@code command} asks of earlier statements, as {@link SqlFacts}. */
-    long asks(final Command command) {
+    /** What {@code command} itself asks of earlier statements, as {@link SqlFacts}. */
+    private static long asks(final Command command) {
         return command.isStatement() ? command.scanned & Leftovers.ASKS : 0;
+    }
+
+    /** The same together with what the triggers and routines ask that it reaches. */
+    long asksWithPrograms(final Command command) {
+        final boolean mayAsk = command.has(SqlTraits.CALLS | SqlTraits.TEXT_PREPARE) || (catalog().anyEffects() & READS) != 0;
+        final SqlText text = mayAsk && command.isStatement() ? sqlText(command) : null;
+        final int effects = text == null ? 0 : catalog().effects(text, false);
+        return effects == 0 ? asks(command) : ASKED_BY_PROGRAMS.entrySet().stream().filter(read -> (effects & read.getKey()) != 0)
+            .mapToLong(Map.Entry::getValue).reduce(asks(command), (all, one) -> all | one);
+    }
+
+    /** Programs are looked at only while that can make a difference. */
+    private long asksAt(final Command command, final ServerConnection present) {
+        return leftovers.isAnyDisplaced(present) ? asksWithPrograms(command) : asks(command);
+    }
+
+    ProgramCatalog catalog() {
+        return session.sessions().programs().latest().catalog();
+    }
+
+    /** The statement that {@code command} runs; null where that is not kept. */
+    @Nullable SqlText sqlText(final Command command) {
+        final byte[] packet = session.text(command);
+        return packet == null ? null : SqlText.ofCommand(packet, session.statusBits(), session.charset(),
+            command.statement == null ? Preparation.schema(session) : command.statement.schema);
     }
 
     /** True: statements of the endpoint's own go first, and {@code then} runs when {@code command} is to be tried again. */
     boolean restoresFirst(final Command command, final ServerConnection present, final Runnable then) {
-        return leftovers.restoresFirst(command, asks(command), present, then);
+        return leftovers.restoresFirst(command, asksAt(command, present), present, then);
     }
 
     /** Runs {@code then} as soon as {@code command} can be sent. */
@@ -84,7 +118,7 @@ final class CommandSender {
     }
 
     private void send(final Command command, final ByteBuf bytes, final byte @Nullable [] otherText, final ServerConnection present) {
-        final String missing = leftovers.missing(asks(command));
+        final String missing = leftovers.missing(asksAt(command, present));
         leftovers.sending(command);
         if (missing != null) {
             bytes.release();
@@ -150,8 +184,9 @@ final class CommandSender {
         if (kept != null) {
             leftovers.answeredFromKept();
             session.answerWithRows(kept);
-        } else if (command.packet == null || command.lacksValues) {
-            session.end("it " + why); // the server would be left with a part of the command
+        } else if (command.packet == null || command.lacksValues || leftovers.missing(asks(command)) == null) {
+            // The server would be left with a part of the command. Or a program asks, and the client would not know what to run again.
+            session.end("it " + why);
         } else {
             // The error comes from the server, so that it stays in order with the answers to commands that were sent ahead.
             present.send(command, Unpooled.wrappedBuffer(Packets.command(CommandType.QUERY,
@@ -173,7 +208,7 @@ final class CommandSender {
         final boolean isInTransaction = command.status == Command.NOT_SAID ? session.isInTransaction()
             : (command.status & ServerStatus.IN_TRANSACTION) != 0;
         leftovers.answered(command, isInTransaction, command.key() == 0 ? OptionalLong::empty
-            : InsertedKey.of(command, session.text(command), session.statusBits(), session.charset()));
+            : InsertedKey.of(command, sqlText(command), this::catalog));
         final ServerConnection present = session.serverOrNull();
         if (present != null && !present.isClosed() && command.internal == null) {
             keyStep.answered(command, present, members(), isInTransaction);

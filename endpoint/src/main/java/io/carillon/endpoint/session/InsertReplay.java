@@ -5,10 +5,13 @@ package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.keys.InsertedKey;
 import io.carillon.endpoint.keys.KeyStep;
-import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.programs.ProgramCatalog;
+import io.carillon.endpoint.sql.ProgramEffects;
 import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlInsert;
+import io.carillon.endpoint.sql.SqlText;
 import io.carillon.endpoint.sql.SqlTraits;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -33,17 +36,19 @@ final class InsertReplay {
 
     private final ClientSession session;
     private final Command told;
+    private final SqlText statement;
     private final SqlInsert insert;
     private final byte[] text;
     private final Consumer<Command> answered;
 
-    /** {@code packet} has the text of {@code told}, which {@link #isNeeded needs this}. {@code answered} gets the replay's answer. */
-    InsertReplay(final ClientSession session, final Command told, final byte[] packet, final Consumer<Command> answered) {
+    /** {@code statement} is that of {@code told}, which {@link #isNeeded needs this}. {@code answered} gets the replay's answer. */
+    InsertReplay(final ClientSession session, final Command told, final SqlText statement, final Consumer<Command> answered) {
         this.session = session;
         this.told = told;
         this.answered = answered;
-        insert = new SqlInsert(packet, session.statusBits(), session.charset());
-        text = Arrays.copyOfRange(packet, Packets.HEADER_LENGTH + 1, packet.length);
+        this.statement = statement;
+        insert = new SqlInsert(statement.bytes(), statement.serverStatus(), statement.charset());
+        text = Arrays.copyOfRange(statement.bytes(), statement.from(), statement.bytes().length);
     }
 
     /** Tells whether {@code command} is an insert whose answer has a key. */
@@ -58,7 +63,7 @@ final class InsertReplay {
 
     void begin() {
         final byte[] onlyInserts = insert.toleratesDuplicates() ? insert.textThatOnlyInserts() : text;
-        if (onlyInserts == null || insert.toleratesDuplicates() && hasMetRows()) {
+        if (onlyInserts == null || insert.toleratesDuplicates() && hasMetRows() || mayTriggerTakeKey()) {
             asWritten();
             return;
         }
@@ -73,17 +78,24 @@ final class InsertReplay {
         });
     }
 
+    /** The forced key goes to the first row that needs one, which is a trigger's if that comes before, or if the client chose its key. */
+    private boolean mayTriggerTakeKey() {
+        final ProgramCatalog catalog = session.sender().catalog();
+        return catalog.writesBeforeInsert(statement)
+            || (catalog.effects(statement, false) & ProgramEffects.TRIGGER) != 0 && InsertedKey.mayBeChosen(told, insert);
+    }
+
     private boolean hasMetRows() {
         return told.makesSeveralRows() ? HAS_DUPLICATES.matcher(told.info).matches()
             : !told.has(SqlFacts.RETURNING) && told.affectedRows != 1;
     }
 
-    /** The text to send for {@code statement}; null where that is the client's own. */
-    private byte @Nullable [] withStep(final byte[] statement) {
+    /** The text to send for {@code form}; null where that is the client's own. */
+    private byte @Nullable [] withStep(final byte[] form) {
         if (told.makesSeveralRows() && told.keyStep != 0) {
-            return CommandSender.prefixed(KeyStep.prefix(told.key(), told.keyStep), statement);
+            return CommandSender.prefixed(KeyStep.prefix(told.key(), told.keyStep), form);
         }
-        return Arrays.equals(statement, text) ? null : statement;
+        return Arrays.equals(form, text) ? null : form;
     }
 
     private void forced(final Command done) {

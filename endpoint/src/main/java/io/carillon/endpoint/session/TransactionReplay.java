@@ -7,6 +7,7 @@ import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.Conflicts;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.sql.SqlFacts;
+import io.carillon.endpoint.sql.SqlText;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,8 @@ final class TransactionReplay {
         final List<Command> all = new ArrayList<>(commands);
         all.addAll(session.repeating());
         if (!all.isEmpty()) {
-            final boolean asksKey = all.stream().anyMatch(command -> (session.sender().asks(command) & SqlFacts.ASKS_LAST_INSERT_ID) != 0);
+            final boolean asksKey = all.stream().mapToLong(session.sender()::asksWithPrograms)
+                .anyMatch(asks -> (asks & SqlFacts.ASKS_LAST_INSERT_ID) != 0);
             session.leftovers().rewind(all.getFirst(), asksKey, server);
         }
         new Preparation(session).prepareFor(commands, () -> next(0));
@@ -89,7 +91,7 @@ final class TransactionReplay {
             return;
         }
         final Command told = commands.get(nth);
-        final byte[] text = session.text(told);
+        final SqlText text = InsertReplay.isNeeded(told) ? session.sender().sqlText(told) : null;
         if (!InsertReplay.isNeeded(told)) {
             final Command replay = told.replay(done -> compare(nth, done));
             session.sender().whenRestored(replay, () -> session.sender().sendAgain(replay));
