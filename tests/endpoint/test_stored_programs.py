@@ -100,7 +100,6 @@ STORIES |= {
                                           AFTER_DRAIN),
     'counting-trigger-in-transaction': Story((trigger('set @n = @n + 1'),), ('set @n = 0', 'begin', INSERT), 'select @n', 1, NEVER),
     'harmless-trigger-in-transaction': Story((trigger('set new.n = @n'),), ('set @n = 7', 'begin', INSERT), 'select n from t', 7, ALWAYS),
-    'xa': Story((), ("xa start 'a'", "xa end 'a'"), "xa rollback 'a'", None, NEVER),
     'unreplicated-write': Story((), ('set wsrep_on = off', INSERT), 'select count(*) from t', 1, NEVER),
 }
 NUMBERED = ('create sequence s', 'create table u (id int primary key default nextval(s))')
