@@ -121,5 +121,8 @@ class Clients:
         for client in self.clients.values():
             if client.queued:
                 await client.queued
+        if 'LOCK' in str(self.history.program).upper():  # others may have got the lock of a session that has ended without hearing of it
+            for client in self.clients.values():
+                await self.record(client, 'query', 'DO 1')
         for client in self.clients.values():
             client.connection.close()

@@ -65,13 +65,13 @@ class Executions:
                 placed.append((moment, index, choice.variant))
         return tuple((index, variant) for _, index, variant in sorted(placed))
 
-    def neighbours(self, execution):
-        """The executions that differ in one choice."""
+    def neighbours(self, execution, tick):
+        """The executions that differ in one choice; first those that move an event near `tick`."""
         def changed(index, **choice):
             return (*execution[:index], execution[index]._replace(**choice), *execution[index + 1:])
         for index, variants in enumerate(self.variants):
             yield from (changed(index, variant=variant) for variant in variants if variant != execution[index].variant)
-        for index, event in enumerate(self.events):
+        for index, event in sorted(enumerate(self.events), key=lambda each: abs(each[1].end - tick)):
             earliest, latest = self.windows[index]
             # Two moments after each event of another session let two events that move there take either order.
             moments = [other.end + offset for other in reversed(self.history.events) for offset in (0.3, 0.6)
@@ -143,7 +143,7 @@ class Executions:
                 return (before.told_value,)
         if self.history.program.fault != 'kill' or event.end < self.history.fault_tick:
             return (NODES,)
-        return (NODES - 1, NODES) if self.history.program.with_sidecar else (NODES, NODES - 1)
+        return sorted((NODES - 1, NODES), key=lambda increment: event.told_value + increment not in self.unexplained)
 
     def unexplained_values(self):
         """Keys and tickets that somebody has seen, though no statement that generates them has told them."""

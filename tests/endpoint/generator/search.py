@@ -36,7 +36,7 @@ class Search:
         # All that the clients were told before this tick is explained. Merely putting off a wrong answer is no progress.
         progress = min((self.executions.events[index].end for index, _ in order[position:]), default=math.inf)
         futile += progress <= former_progress
-        heapq.heappush(self.queue, (futile, -progress, next(self.tiebreak), self.executions.neighbours(execution)))
+        heapq.heappush(self.queue, (futile, -progress, next(self.tiebreak), self.executions.neighbours(execution, progress)))
         is_best, self.most_progress = progress > self.most_progress, max(progress, self.most_progress)
         return is_best
 
