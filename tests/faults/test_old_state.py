@@ -136,7 +136,7 @@ def test_commits_that_the_group_lacks_are_saved_as_sql_and_reported(site):
     assert [site.rows(node) for node in cluster.nodes] == [105] * 3
     assert '4 transactions that committed' in site.losses(2)
     assert any('Commits may be lost' in line for line in site.errors(2))
-    assert 'histories of n2 and this node have diverged' in site.losses(1)
+    assert 'histories of n2 and this node have diverged' in site.losses(1) + site.losses(3)
     sql = site.saved(2)
     assert "###   @2='row 110'" in sql and 'create table d.later' in sql and 'rolled back' not in sql
     cluster.sql(1, 'delete from d.t where id > 500')

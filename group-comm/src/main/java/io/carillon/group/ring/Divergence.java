@@ -64,6 +64,10 @@ final class Divergence {
         }
         final boolean hasNoData = machine.history == null && !machine.wasPrimary;
         if (theirs.leads() && !own.leads() || join.primary() && hasNoData) {
+            if (!yields()) {
+                // Later JOINs name no history, and the group has to report the divergence too.
+                machine.peers.all().forEach(machine.gatherer::probe);
+            }
             yieldsTo = peer;
         }
         if (met.size() < REMEMBERED_MAX && met.put(peer.id, theirs.name()) == null) {

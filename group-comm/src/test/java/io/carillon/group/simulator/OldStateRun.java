@@ -57,7 +57,6 @@ public final class OldStateRun {
     private final Set<History> overwritten = new HashSet<>();
     /** Members whose disks were touched since all were last together. */
     private final Set<Machine> damaged = new HashSet<>();
-    private Configuration latestConfiguration;
     private long now = MS;
     private long eventNumber;
     private long writes;
@@ -148,11 +147,13 @@ public final class OldStateRun {
         damaged.clear();
     }
 
-    /** Tells whether untouched members are a majority of all, and of the voters that acknowledged last, and have every write. */
+    /** Tells whether untouched members are a majority of all, and of the voters by each of their logs, and yet none is primary. */
     private boolean hasHealthyMajority() {
         final List<Machine> healthy = members.stream().filter(member -> !damaged.contains(member)).toList();
-        return 2 * healthy.size() > members.size() && latestConfiguration != null && members.stream().noneMatch(Machine::isPrimary)
-            && latestConfiguration.electorate().hasMajority(healthy.stream().map(Machine::self).toList());
+        final List<MemberId> ids = healthy.stream().map(Machine::self).toList();
+        return 2 * healthy.size() > members.size() && members.stream().noneMatch(Machine::isPrimary)
+            && healthy.stream().map(member -> member.core.latestConfiguration())
+                .allMatch(latest -> latest != null && latest.electorate().hasMajority(ids));
     }
 
     /** Not at an empty node while others have logs: that would begin a second cluster. */
@@ -285,7 +286,6 @@ public final class OldStateRun {
     void acknowledged(final Machine machine, final History write) {
         if (machine != stranger) {
             ledger.acknowledged(write, eventNumber);
-            latestConfiguration = machine.core.latestConfiguration();
         }
     }
 

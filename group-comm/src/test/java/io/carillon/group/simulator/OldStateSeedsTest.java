@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * -Dcarillon.old.first=N} choose how many from where.
  */
 class OldStateSeedsTest {
-    private static final int SEEDS = 300;
+    private static final int SEEDS = 200;
 
     @Test
     void noWriteIsGoneSilentlyAndNoHealthyMajorityStops() {

@@ -56,7 +56,7 @@ public final class LossReports {
 
     /** Adds a report, which is on the disk when this returns. False if the same text stands already. */
     boolean add(final String text) {
-        final String line = text.replaceAll("\\p{Cntrl}", "?");
+        final String line = oneLine(text);
         if (reports.stream().anyMatch(report -> report.text().equals(line))) {
             return false;
         }
@@ -64,6 +64,11 @@ public final class LossReports {
         more.add(new LossReport(Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(), line));
         write(more);
         return true;
+    }
+
+    /** Names come from other nodes, and must not forge a line of the file or of the error log. */
+    static String oneLine(final String text) {
+        return text.replaceAll("\\p{Cntrl}", "?");
     }
 
     /** Removes all reports, and returns them. */

@@ -71,7 +71,8 @@ public final class Losses implements LossListener {
 
     private void reportGap(final String text) {
         if (reports.add(text)) {
-            LOG.error("Gap in state sequence. Need state transfer. Commits may be lost: {}. Confirm with: carillon confirm-loss", text);
+            LOG.error("Gap in state sequence. Need state transfer. Commits may be lost: {}. Confirm with: carillon confirm-loss",
+                LossReports.oneLine(text));
         }
     }
 
@@ -79,7 +80,8 @@ public final class Losses implements LossListener {
     public void mayHaveLost(final long seqno, final String reason) {
         final String text = "the group continues after seqno " + seqno + " (" + reason + "), and later commits may have been acknowledged";
         if (reports.add(text)) {
-            LOG.error("Quorum: No node with complete state. Commits may be lost: {}. Confirm with: carillon confirm-loss", text);
+            LOG.error("Quorum: No node with complete state. Commits may be lost: {}. Confirm with: carillon confirm-loss",
+                LossReports.oneLine(text));
         }
     }
 }
