@@ -164,6 +164,9 @@ static wsrep_status_t handle(struct provider *p, struct event *event, void *recv
         break;
     }
     const bool inconsistent = event->type == EVENT_INCONSISTENT;
+    if (event->evicted) {
+        services_report_eviction();
+    }
     if (inconsistent) {
         recv_give_up(p, event->text ? event->text : "no reason given", event->sound);
     } else {

@@ -144,6 +144,7 @@ bool on_inconsistent(struct incoming *f) {
         event_free(event);
         return false;
     }
+    event->evicted = f->flags & FRAME_INCONSISTENT_EVICTED;
     atomic_store(&f->p->inconsistent, true);
     atomic_store(&f->p->primary, false);
     const bool pushed = incoming_push(f, event);

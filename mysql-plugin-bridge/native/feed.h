@@ -48,6 +48,7 @@ struct event {
     bool bypass;
     char *text;
     size_t text_length;
+    bool evicted;
     bool sound; // the node cannot go on, but its data are the group's
 };
 

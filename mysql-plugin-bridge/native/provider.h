@@ -117,6 +117,11 @@ void vote(struct provider *p, int64_t seqno, const void *error, size_t length);
 void votes_again(struct provider *p);
 void votes_forget(struct provider *p);
 
+// ---- services.c
+
+// For the server's wsrep_status_file.
+void services_report_eviction(void);
+
 // ---- coordinator.c
 
 // Removes the server's tc.log if nothing is in it that the server could read.

@@ -49,12 +49,24 @@ EXPORT void wsrep_deinit_allowlist_service_v1(void) {
     pthread_mutex_unlock(&allowlist_lock);
 }
 
-// The server offers to hear of events; there are none to tell.
+static pthread_mutex_t events_lock = PTHREAD_MUTEX_INITIALIZER; // held during the call, which only writes a file
+static wsrep_event_service_v1_t events;
+
+void services_report_eviction(void) {
+    pthread_mutex_lock(&events_lock);
+    if (events.event_cb) {
+        events.event_cb(events.context, "event", "{\"status\": \"evicted\", \"message\": \"This node was evicted. Restart its server\"}");
+    }
+    pthread_mutex_unlock(&events_lock);
+}
+
 EXPORT int wsrep_init_event_service_v1(const wsrep_event_service_v1_t *service);
 EXPORT int wsrep_init_event_service_v1(const wsrep_event_service_v1_t *service) {
-    (void)service;
+    pthread_mutex_lock(&events_lock);
+    events = *service;
+    pthread_mutex_unlock(&events_lock);
     return 0;
 }
 
 EXPORT void wsrep_deinit_event_service_v1(void);
-EXPORT void wsrep_deinit_event_service_v1(void) {}
+EXPORT void wsrep_deinit_event_service_v1(void) { wsrep_init_event_service_v1(&(wsrep_event_service_v1_t){0}); }

@@ -5,6 +5,7 @@ package io.carillon.replicator;
 
 import io.carillon.group.Group;
 import io.carillon.group.MemberId;
+import io.carillon.group.RingView;
 import io.carillon.replicator.members.MemberState;
 import io.carillon.replicator.message.Control;
 import io.carillon.replicator.submission.SubmissionQueue;
@@ -26,10 +27,16 @@ final class Eviction {
     }
 
     private final ReplicatorContext node;
+    private final AutoEviction automatic;
     private final List<Asked> open = new ArrayList<>();
 
     Eviction(final ReplicatorContext node) {
         this.node = node;
+        automatic = new AutoEviction(node);
+    }
+
+    AutoEviction automatic() {
+        return automatic;
     }
 
     /** Has {@code member} leave. {@code answer} hears null once it is in the view no more, else why not. */
@@ -67,7 +74,8 @@ final class Eviction {
     }
 
     /** A primary view: whoever is not in it is gone. */
-    void view() {
+    void view(final RingView view) {
+        automatic.view(view);
         for (final Asked asked : List.copyOf(open)) {
             if (node.state.member(asked.member) == null) {
                 answer(asked.member, null);
@@ -84,6 +92,7 @@ final class Eviction {
 
     /** This node is in no primary view any more. */
     void primaryLost() {
+        automatic.primaryLost();
         List.copyOf(open).forEach(asked -> answer(asked.member,
             "this node lost the primary view: without that member the others may have no majority"));
     }

@@ -455,6 +455,11 @@ public final class Replicator implements ReplicationEngine {
         return self == null || self.weight() == 0 || self.weight() == weight;
     }
 
+    /** {@code evs.auto_evict} and {@code evs.delayed_keep_period}. */
+    public void autoEvict(final int lossesMax, final long periodNs) {
+        node.eviction.automatic().configure(lossesMax, periodNs);
+    }
+
     /** Has {@code member} leave: {@code evs.evict}. {@code answer} hears null once it is in the view no more, else why not. */
     public void evict(final MemberId member, final Consumer<String> answer) {
         node.eviction.ask(member, answer);

@@ -83,7 +83,7 @@ final class ReplicatorStatus {
         sink.add(Metric.CLUSTER_WEIGHT, Long.toString(node.lifecycle.primary ? weight : 0));
         sink.add(Metric.DESYNC_COUNT, Integer.toString(node.local.desyncCount()));
         sink.add(Metric.EVS_DELAYED, "");
-        sink.add(Metric.EVS_EVICT_LIST, "");
+        sink.add(Metric.EVS_EVICT_LIST, node.eviction.automatic().list());
         sink.add(Metric.EVS_REPL_LATENCY, sender.latency().toString());
         sink.add(Metric.EVS_STATE, node.lifecycle.primary || node.local.state() != NodeState.UNDEFINED ? "OPERATIONAL" : "GATHER");
         // As views have it, and the server's table of members.

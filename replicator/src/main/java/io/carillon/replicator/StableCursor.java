@@ -95,7 +95,7 @@ final class StableCursor {
         node.groupUuid = view.group();
         ballot.view();
         flow.view(node.now());
-        node.eviction.view();
+        node.eviction.view(view);
         ownState.view();
         if (node.handover != null) {
             node.handover.view();

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /** {@code evs.evict}: who is named leaves, or is left alone, and the statement says what came of it. */
 final class EvictionTest {
     private static final String DONE = "done";
+    private static final long MINUTE_NS = 60_000_000_000L;
 
     private final ToyCluster cluster = new ToyCluster();
     private final ToyServer a = cluster.seed();
@@ -75,6 +76,39 @@ final class EvictionTest {
         cluster.settle();
         assertTrue(c.events.contains("inconsistent evicted by evs.evict at another node"), c.events.toString());
         assertTrue(c.events.contains("final"), c.events.toString());
+    }
+
+    private void flap(final ToyServer server) {
+        cluster.isolate(server.group);
+        cluster.settle();
+        cluster.heal(server.group);
+        cluster.settle();
+    }
+
+    @Test
+    void aMemberThatIsLostTooOftenIsEvictedByThoseWhoStayed() {
+        final ToyServer c = cluster.joined("c");
+        List.of(a, b, c).forEach(server -> server.replicator.autoEvict(2, MINUTE_NS));
+        flap(c);
+        assertEquals(List.of(), a.group.evicted);
+        cluster.isolate(c.group);
+        cluster.settle();
+        assertEquals(List.of(c.group.id), a.group.evicted.stream().distinct().toList());
+        assertEquals(List.of(), c.group.evicted);
+    }
+
+    @Test
+    void lossesFarApartAndOrderlyLeavesEvictNobody() {
+        final ToyServer c = cluster.joined("c");
+        a.replicator.autoEvict(2, MINUTE_NS);
+        flap(c);
+        a.clockNs += 2 * MINUTE_NS;
+        flap(c);
+        a.replicator.autoEvict(1, MINUTE_NS);
+        c.replicator.disconnect(++c.call);
+        cluster.settle();
+        assertEquals(2, a.replicator.members().size());
+        assertEquals(List.of(), a.group.evicted);
     }
 
     @Test

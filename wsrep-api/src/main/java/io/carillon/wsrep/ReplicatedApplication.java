@@ -124,6 +124,11 @@ public interface ReplicatedApplication {
     /** The node may not go on with its state (it lost a vote, or its history differs). */
     void onInconsistent(String reason);
 
+    /** The node may not go on either, but its data is the group's: it was evicted. */
+    default void onEvicted(final String reason) {
+        onInconsistent(reason);
+    }
+
     /** Last event after {@link ReplicationEngine#disconnect}. */
     void onFinal();
 

@@ -98,6 +98,8 @@ public final class Frames {
     public static final int DISCONNECT_GIVES_UP = 1;
     /** REJECTED flag: it was lost with its connection, or with the sidecar that had it, and may be sent again. */
     public static final int REJECTED_LOST = 1;
+    /** INCONSISTENT flag: the node was evicted, and its data is the group's. */
+    public static final int INCONSISTENT_EVICTED = 1;
     /** LOST flag: further keys of the transaction that the next LOST names. */
     public static final int LOST_KEYS = 1;
     /** WRITE_SET flag: its data came before it, as AHEAD. */

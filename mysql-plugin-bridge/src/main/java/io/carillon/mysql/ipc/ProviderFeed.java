@@ -222,6 +222,11 @@ final class ProviderFeed implements ReplicatedApplication {
     }
 
     @Override
+    public void onEvicted(final String reason) {
+        fed += out.begin(Frames.INCONSISTENT, Frames.INCONSISTENT_EVICTED, 0).str(reason).end();
+    }
+
+    @Override
     public void onFinal() {
         fed += out.begin(Frames.FINAL, 0, 0).end();
     }

@@ -56,7 +56,6 @@ public final class ProviderOptions {
         Map.entry("cert.length_check", List.of("127", "the index of keys is cut with each write set")),
         Map.entry("cert.max_length", List.of("16384", "the limit is 16384 on all nodes, whose verdicts must agree")),
         Map.entry("repl.commit_order", List.of("3", "transactions always commit in their order")),
-        Map.entry("evs.auto_evict", List.of("0", "slow members are not evicted")),
         Map.entry(GCACHE_DIR, List.of("", "write sets are kept in carillon.dir, which can be set")),
         Map.entry("gcache.keep_pages_size", List.of("0", "the log keeps what gcache.size and carillon.log.retention say")),
         Map.entry("gcomm.thread_prio", List.of("", "the sidecar is a process; set its priority with renice or in its unit")),
@@ -190,6 +189,15 @@ public final class ProviderOptions {
     public long integer(final String name) {
         final String value = text(name);
         return value.isEmpty() ? 0 : OptionValue.integer(value);
+    }
+
+    /** A whole number, which may be written as yes (1) or no (0). */
+    public long count(final String name) {
+        try {
+            return integer(name);
+        } catch (final IllegalArgumentException truthValue) {
+            return bool(name) ? 1 : 0;
+        }
     }
 
     /** A number; 0 when unset. */

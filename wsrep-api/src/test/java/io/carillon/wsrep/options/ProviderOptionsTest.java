@@ -125,9 +125,9 @@ class ProviderOptionsTest {
     void saysWhatHasNoEffect() throws OptionException {
         assertEquals(List.of("provider option repl.commit_order = 1 has no effect: transactions always commit in their order"),
             options.withoutEffect(options.initialise("repl.commit_order=1; gcs.stateless=0; gcs.fc_limit=7")));
-        assertEquals(List.of("provider option evs.auto_evict = 5 has no effect: slow members are not evicted",
+        assertEquals(List.of("provider option pc.npvo = yes has no effect: two primary views cannot exist",
                 "provider option pc.wait_prim = no has no effect: a server that connects waits for its primary view"),
-            options.withoutEffect(options.initialise("evs.auto_evict=5; gmcast.mcast_addr=; pc.wait_prim=no")));
+            options.withoutEffect(options.initialise("pc.npvo=yes; gmcast.mcast_addr=; pc.wait_prim=no")));
         assertEquals(List.of(), options.withoutEffect(options.initialise("repl.commit_order=3; repl.key_format=flat8")));
     }
 
