@@ -48,6 +48,9 @@ public interface Group {
     default void saveLog(final long afterSeqno) {
     }
 
+    /** Outside of a group: empties the log and takes a new id, so that the next {@link #join} is that of a member without a vote. */
+    void startOver();
+
     /** See {@link io.carillon.group.ring.RingCore#isMajorityAway}. */
     boolean isMajorityAway();
 

@@ -97,6 +97,11 @@ final class Bootstrap {
         }
         LOG.info("The log belongs to group {} and ends at {}, the server's data is at {}: {}", logged, node.log().endSeqno(), position,
             goesOn ? "the history continues from there" : "a new history begins");
+        if (node.log().endIndex() > 0) {
+            final boolean isOfTheData = position.isDefined() && position.uuid().equals(logged);
+            final long afterSeqno = isOfTheData ? position.seqno() : node.log().baseSeqno();
+            node.group.abandonLog(afterSeqno, "a cluster begins from other data than the log's");
+        }
         node.log().reset(0, Math.max(position.seqno(), 0), 0);
         feed.forgetHistory();
     }

@@ -45,6 +45,7 @@ final class Membership {
     private final CommittedPosition commitCut;
     private final Departure departure;
     private final Bootstrap bootstrap;
+    private final RestoredData restored;
     private final LogEntry entry = new LogEntry();
     private String donors = "";
     private boolean found;
@@ -71,6 +72,7 @@ final class Membership {
         this.departure = departure;
         transfer = feed.transfer();
         bootstrap = new Bootstrap(node, views, feed);
+        restored = new RestoredData(node, feed, bootstrap::isLogged);
     }
 
     /** An application's session begins, or is continued. */
@@ -151,6 +153,7 @@ final class Membership {
             node.local.nextSession = null;
         }
         departure.connects();
+        restored.beforeJoin(found);
         node.lifecycle.enter(NodePhase.CONNECTING, "the application connects");
         node.progress.stableIndex = 0;
         // What was committed in another group says nothing here; the same is known again as soon as it is fed.
@@ -260,6 +263,7 @@ final class Membership {
             // What the process before this one had and was not ordered until here died with it.
             node.openCalls.inheritedUntil(joinView.index());
             node.showGtidDomain(joinView);
+            node.progress.position = restored.positionInGroup(node.progress.position);
             transfer.entered(joinView, found, node.progress.position);
             ownState.entered(joinView);
             answerConnect(WsrepStatus.OK, "");
@@ -355,7 +359,7 @@ final class Membership {
         final String why = "evicted by evs.evict " + by;
         if (node.application != null) {
             node.local.show(NodeState.ERROR, NodeState.ERROR.comment());
-            node.application.onInconsistent(why);
+            node.application.onEvicted(why);
         }
         departure.leave();
     }

@@ -108,6 +108,15 @@ final class PositionRecord {
         return !doubts.isEmpty() || doubtfulUntil != NEVER;
     }
 
+    PositionStore.Origin origin() {
+        return store.origin();
+    }
+
+    /** The data is this node's from now on: the log is for it, or a snapshot replaces it. */
+    void adopt() {
+        store.adopt();
+    }
+
     boolean safeToBootstrap() {
         return safeToBootstrap;
     }

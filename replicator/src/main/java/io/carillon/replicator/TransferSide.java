@@ -128,6 +128,7 @@ final class TransferSide implements TransferContext {
     @Override
     public void snapshotBegins() {
         node.saved.replaced();
+        node.saved.adopt();
     }
 
     @Override
@@ -144,6 +145,7 @@ final class TransferSide implements TransferContext {
         final long committed = session.received() >= 0 ? Math.min(position.seqno(), session.released()) : position.seqno();
         node.progress.released = Math.max(node.progress.released, committed);
         node.saved.restored(position.uuid());
+        node.saved.adopt();
         if (gives) {
             node.local.be(NodeState.DONOR, node.local.serverDesync + 1);
         }

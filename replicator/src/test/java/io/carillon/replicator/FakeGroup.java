@@ -39,6 +39,7 @@ final class FakeGroup implements Group {
     /** Nothing reaches it. */
     boolean deaf;
     boolean isMajorityAway;
+    boolean hasStartedOver;
     private UUID history;
     private long originSeq;
     private long barriers;
@@ -145,6 +146,12 @@ final class FakeGroup implements Group {
     @Override
     public void history(final UUID of) {
         history = of;
+    }
+
+    @Override
+    public void startOver() {
+        log.reset(0, 0, 0);
+        hasStartedOver = true;
     }
 
     private void base(final long seqno) {

@@ -34,6 +34,26 @@ public interface PositionStore {
         }
     };
 
+    /** Whose data is there, as far as the store can tell. */
+    enum Origin {
+        /** It is what the node last used, also after a crash. */
+        OWN,
+        /** It was emptied, or replaced by other data or an earlier copy. */
+        REPLACED,
+        /** It was replaced, by what a backup tool has restored. */
+        BACKUP
+    }
+
+    /** Whose data is there now. */
+    default Origin origin() {
+        return Origin.OWN;
+    }
+
+    /** From now on the data that is there is {@link Origin#OWN}. */
+    default void adopt() {
+        // a store that cannot tell has nothing to note
+    }
+
     /** Tells whether anything is kept: then the application's word counts only for a history that is named here. */
     boolean isKept();
 

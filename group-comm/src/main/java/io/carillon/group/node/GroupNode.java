@@ -309,6 +309,14 @@ public final class GroupNode implements Group {
     }
 
     @Override
+    public void startOver() {
+        Check.that(membership == null, "a node starts over outside of a group");
+        log.reset(0, 0, 0);
+        state = RingState.fresh(MemberId.create());
+        store.persist(state, () -> { });
+    }
+
+    @Override
     public long offer(final EntryKind kind, final DirectBuffer buffer, final int offset, final int length) {
         return membership == null ? RingResult.CLOSED : membership.offer(kind, buffer, offset, length);
     }
@@ -498,9 +506,7 @@ public final class GroupNode implements Group {
             membership.latestConfiguration().group());
         abandonLog(log.baseSeqno(), "this node had no data, and joins another group");
         abandon();
-        log.reset(0, 0, 0);
-        state = RingState.fresh(MemberId.create());
-        store.persist(state, () -> { });
+        startOver();
         events.historyDiffers("this node had no data, and joins another group");
         joinAgain.run();
     }

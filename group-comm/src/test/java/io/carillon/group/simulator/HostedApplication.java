@@ -228,6 +228,11 @@ final class HostedApplication implements Application {
         }
 
         @Override
+        public void startOver() {
+            throw new IllegalStateException("no simulated server has its data restored apart from its node's state");
+        }
+
+        @Override
         public long offer(final EntryKind kind, final DirectBuffer buffer, final int offset, final int length) {
             return isMember ? node.core().offer(node.local(), kind, buffer, offset, length) : RingResult.CLOSED;
         }

@@ -89,6 +89,11 @@ final class FaultyGroup implements Group {
     }
 
     @Override
+    public void startOver() {
+        group.startOver();
+    }
+
+    @Override
     public void promote() {
         group.promote();
     }

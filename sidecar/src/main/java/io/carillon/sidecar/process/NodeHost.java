@@ -15,6 +15,8 @@ import io.carillon.replicator.node.Node;
 import io.carillon.replicator.node.NodeSettings;
 import io.carillon.replicator.node.PeerAdmission;
 import io.carillon.sidecar.admin.Version;
+import io.carillon.sidecar.state.DataStamp;
+import io.carillon.sidecar.state.StampedPositions;
 import io.carillon.sidecar.state.StatePlacement;
 import io.carillon.wsrep.LostTransaction;
 import io.carillon.wsrep.MetricSink;
@@ -24,7 +26,6 @@ import io.carillon.wsrep.ReplicationEngine;
 import io.carillon.wsrep.SharedPositions;
 import io.carillon.wsrep.TermGate;
 import io.carillon.wsrep.WsrepStatus;
-import io.carillon.wsrep.grastate.GrastateFile;
 import io.carillon.wsrep.options.OptionException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,6 +45,8 @@ final class NodeHost implements SessionHost {
     private static final Logger LOG = LoggerFactory.getLogger(NodeHost.class);
 
     private static final long END_LOOK_NS = 10_000_000L;
+    /** A copy of the data directory that is older than this when the server is killed does not pass for a crashed one. */
+    private static final long STAMP_NS = 1_000_000_000L;
 
     private final EngineLoop loop;
     private final Path directory;
@@ -55,7 +58,11 @@ final class NodeHost implements SessionHost {
     private final NodeHealth health;
     private final LoopTimer looks;
     private final LoopTimer ends;
+    private final LoopTimer stamps;
     private Node node;
+    private @Nullable DataStamp stamp;
+    /** The end of the log when the stamp last advanced. */
+    private long stampedSeqno;
     private @Nullable StatePlacement placement;
     private SharedPositions positions = SharedPositions.unshared();
     /** The server's options that it was opened with, as they were typed. */
@@ -77,6 +84,7 @@ final class NodeHost implements SessionHost {
         health = new NodeHealth(loop::nowNs);
         looks = loop.timer(this::look);
         ends = loop.timer(this::lookForItsEnd);
+        stamps = loop.timer(this::advanceStamp);
     }
 
     /** The node, or null before the first session. */
@@ -175,9 +183,35 @@ final class NodeHost implements SessionHost {
         node.replicator().share(gate);
     }
 
-    private static NodeSession session(final Hello hello) {
-        final PositionStore positions = hello.dataDir().isEmpty() ? PositionStore.NONE : new GrastateFile(Path.of(hello.dataDir()));
-        return new NodeSession(hello.session(), hello.nodeName(), hello.incoming(), positions, hello.state(), hello.received(),
+    private void advanceStamp() {
+        final long seqno = node.member().log().endSeqno();
+        if (stamp != null && seqno != stampedSeqno) {
+            stampedSeqno = seqno;
+            stamp.advance();
+        }
+        stamps.deadline(loop.nowNs() + STAMP_NS);
+    }
+
+    private void closeStamp() {
+        stamps.cancel();
+        if (stamp != null) {
+            stamp.close();
+            stamp = null;
+        }
+    }
+
+    private PositionStore stampedPositions(final Path dataDirectory) {
+        if (stamp == null || !stamp.isOf(dataDirectory)) {
+            closeStamp();
+            stamp = new DataStamp(node.member().directory(), dataDirectory);
+        }
+        stamps.deadline(loop.nowNs() + STAMP_NS);
+        return new StampedPositions(dataDirectory, stamp);
+    }
+
+    private NodeSession session(final Hello hello) {
+        final PositionStore store = hello.dataDir().isEmpty() ? PositionStore.NONE : stampedPositions(Path.of(hello.dataDir()));
+        return new NodeSession(hello.session(), hello.nodeName(), hello.incoming(), store, hello.state(), hello.received(),
             hello.released(), hello.openCalls(), hello.awaitsSnapshot(), hello.gives());
     }
 
@@ -193,6 +227,7 @@ final class NodeHost implements SessionHost {
     void close() {
         looks.cancel();
         ends.cancel();
+        closeStamp();
         if (node != null) {
             node.close();
             node = null;
@@ -250,6 +285,7 @@ final class NodeHost implements SessionHost {
 
         @Override
         public void detach() {
+            stamps.cancel();
             peers.detach();
             node.detach();
             health.detached();

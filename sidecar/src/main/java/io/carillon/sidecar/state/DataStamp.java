@@ -79,6 +79,10 @@ public final class DataStamp implements AutoCloseable {
         return later != null && earlier != null && later.covers(earlier) && !later.equals(earlier);
     }
 
+    public boolean isOf(final Path dataDirectory) {
+        return dataDirectory.equals(inData.getParent());
+    }
+
     /** Tells whether the data directory was restored, replaced or emptied since the node last used it. */
     public boolean isReplaced() {
         worker.drain();
