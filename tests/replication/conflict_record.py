@@ -42,7 +42,7 @@ def won(cluster, node, winner, forced):
 
 def fails_certification(cluster, winner, loser):
     """`loser` commits on node 2, which has the commit of `winner`, of node 1, and has not begun to apply it."""
-    point, set_options = 'apply_monitor_slave_enter_sync', 'set global wsrep_provider_options = '
+    point = 'apply_monitor_slave_enter_sync'
     errors = []
 
     def commit():
@@ -52,15 +52,15 @@ def fails_certification(cluster, winner, loser):
             errors.append(error.args[0])
     thread = threading.Thread(target=commit)
     before = recorded(cluster, 2)['certified']
-    cluster.sql(2, f"{set_options}'dbug=d,{point}'")
+    cluster.option(2, 'dbug', f'd,{point}')
     try:
         winner.commit()
         until(lambda: cluster.status(2, 'wsrep_debug_sync_waiters') == point, 'an applier of node 2 waits')
         thread.start()
         until(lambda: recorded(cluster, 2)['certified'] > before, 'node 2 has recorded the conflict')
     finally:
-        cluster.sql(2, f"{set_options}'dbug='")
-        cluster.sql(2, f"{set_options}'signal={point}'")
+        cluster.option(2, 'dbug', '')
+        cluster.option(2, 'signal', point)
     thread.join()
     require(errors == [1213], f'the loser heard {errors}')
 

@@ -1,10 +1,12 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """A cluster of MariaDB servers on this machine, as bench/cluster starts it, seen from a Python program."""
+import json
 import os
 import re
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import time
@@ -119,10 +121,25 @@ class Cluster:
             connection.close()
 
     def option(self, node, name, value):
-        """Changes an option of the provider; a server of series 11 has a variable for each, and lets the one for all alone."""
+        """
+        Changes an option of the provider. A server of series 11 refuses to set wsrep_provider_options, and has a variable for most options;
+        the others are set there as `carillon set` does it, without the second that the command takes to start.
+        """
         variable = 'wsrep_provider_' + name.replace('.', '_')
-        own = self.sql(node, f"show variables like '{variable}'")
-        self.sql(node, f'set global {variable} = {value}' if own else f"set global wsrep_provider_options = '{name}={value}'")
+        variables = dict(self.sql(node, "show variables like 'wsrep_provider_%'"))
+        if variable in variables:
+            self.sql(node, f'set global {variable} = {value}')
+        elif 'wsrep_provider_pc_weight' not in variables:
+            self.sql(node, f"set global wsrep_provider_options = '{name}={value}'")
+        else:
+            place = os.path.dirname(self.socket(node))
+            state = f'{place}/state' if os.path.isdir(f'{place}/state') else f'{place}/data.carillon'
+            with socket.socket(socket.AF_UNIX) as admin:
+                admin.connect(f'{state}/admin.sock')
+                admin.sendall(f'set {name}={value}\n'.encode())
+                with admin.makefile('rb') as file:
+                    answer = json.load(file)
+            require('warnings' in answer, f'n{node} refuses {name}={value}: {answer}')
 
     def status(self, node, name):
         rows = self.sql(node, f"show global status like '{name}'")
