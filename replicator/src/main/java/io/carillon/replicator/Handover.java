@@ -17,11 +17,15 @@ final class Handover implements OwnTerm.Gate {
     private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
     /** Between two looks whether the last connection has left a closing term. The endpoint does not wake this thread. */
     static final long POLL_NS = 1_000_000L;
+    private static final long WARN_NS = 3_000_000_000L;
 
     private final ReplicatorContext node;
     private final TermGate gate;
     private final OwnTerm term = new OwnTerm(this);
     private boolean hasFenced;
+    private long awaited = -1;
+    private long awaitedSinceNs;
+    private boolean hasWarned;
 
     Handover(final ReplicatorContext node, final TermGate gate) {
         this.node = node;
@@ -41,11 +45,24 @@ final class Handover implements OwnTerm.Gate {
         final Control.Term next = term.next(node.state.terms(), node.self(), node.state.writer(), server(), node.progress.stableSeqno,
             node.application == null ? Long.MIN_VALUE : node.progress.released, node.now());
         rejectFenced();
+        warnIfBehind();
         if (term.claims() != claimed) {
             node.group.info(node.local.info());
         }
         if (next != null) {
             node.send(next, SubmissionQueue.NOBODY);
+        }
+    }
+
+    private void warnIfBehind() {
+        if (term.awaited() != awaited) {
+            awaited = term.awaited();
+            awaitedSinceNs = node.now();
+            hasWarned = false;
+        } else if (awaited > node.progress.released && !hasWarned && node.now() - awaitedSinceNs >= WARN_NS) {
+            hasWarned = true;
+            LOG.warn("Clients of endpoints wait for this server, which is to be the writer and has {} write sets left to apply",
+                awaited - node.progress.released);
         }
     }
 

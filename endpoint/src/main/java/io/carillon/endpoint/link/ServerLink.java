@@ -35,8 +35,8 @@ public interface ServerLink {
     long certified();
 
     /**
-     * The connection takes part in the server's {@link io.carillon.wsrep.WriterTerm} with this {@code number}: the next writer waits for it.
-     * The link is closed if that term is not open, or ends before {@link #leaveTerm}.
+     * The connection takes part in the server's {@link io.carillon.wsrep.WriterTerm} with this {@code number}: the next writer waits for
+     * it. The link is closed if that term is not open, or ends before {@link #leaveTerm}.
      */
     void joinTerm(long number);
 
