@@ -36,6 +36,7 @@ public final class TransactionJournal {
     private final ReplayBudget budget;
     private final List<Command> commands = new ArrayList<>(0);
     private int length;
+    private long transaction;
     private @Nullable String obstacle;
 
     public TransactionJournal(final ReplayBudget budget) {
@@ -112,6 +113,7 @@ public final class TransactionJournal {
 
     /** The transaction is over. */
     public void clear() {
+        transaction++;
         obstacle = null;
         drop();
     }
@@ -127,6 +129,11 @@ public final class TransactionJournal {
     /** Why the transaction cannot be repeated; null: it can. */
     public @Nullable String obstacle() {
         return obstacle;
+    }
+
+    /** A number that stays the same for as long as a transaction is open. */
+    public long transaction() {
+        return transaction;
     }
 
     public boolean isEmpty() {

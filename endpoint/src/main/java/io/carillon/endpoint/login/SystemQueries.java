@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +34,8 @@ public final class SystemQueries {
 
     private static final int PATIENCE_S = 15;
 
-    /** {@code rows} null: there are none because of {@code trouble}. */
-    record Answer(@Nullable List<List<@Nullable String>> rows, String trouble) {
+    /** {@code rows} null: there are none because of {@code trouble}. {@code certified}: beside the server, when it answered. */
+    record Answer(@Nullable List<List<@Nullable String>> rows, String trouble, long certified) {
     }
 
     private record Question(UUID server, String text) {
@@ -67,6 +68,12 @@ public final class SystemQueries {
         });
     }
 
+    /** Gives {@code told} the rows of {@code text}, or null, and a seqno beyond which the server had committed nothing by then. */
+    public void rows(final ClusterMember member, final String text, final EventLoop loop,
+        final ObjLongConsumer<@Nullable List<List<@Nullable String>>> told) {
+        ask(member, text, -1, loop, answer -> told.accept(answer.rows, answer.certified));
+    }
+
     /** Sends {@code text} once the server has committed {@code afterSeqno}; -1: at once. */
     synchronized void ask(final ClusterMember member, final String text, final long afterSeqno, final EventLoop loop,
         final Consumer<Answer> told) {
@@ -85,7 +92,7 @@ public final class SystemQueries {
         final EventLoop loop = askers.getFirst().loop;
         loop.execute(() -> ServerLogin.beginSystem(links, member, loop, user, (server, why) -> {
             if (server == null) {
-                answer(member, question, askers, new Answer(null, user + " cannot log in there: " + why));
+                answer(member, question, askers, new Answer(null, user + " cannot log in there: " + why, -1));
             } else {
                 send(server, question, askers, loop);
             }
@@ -99,14 +106,15 @@ public final class SystemQueries {
             @Override
             public void lost(final ServerConnection gone, final String why) {
                 patience.cancel(false);
-                answer(server.member, question, askers, new Answer(null, why));
+                answer(server.member, question, askers, new Answer(null, why, -1));
             }
         });
         server.await(askers.stream().mapToLong(Asker::afterSeqno).max().orElseThrow());
         server.rows(question.text, rows -> {
             patience.cancel(false);
             server.leave();
-            answer(server.member, question, askers, new Answer(rows, rows == null ? "it refuses a query of " + user : ""));
+            answer(server.member, question, askers,
+                new Answer(rows, rows == null ? "it refuses a query of " + user : "", server.link().certified()));
         });
     }
 

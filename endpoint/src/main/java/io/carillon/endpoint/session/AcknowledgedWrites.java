@@ -29,6 +29,12 @@ final class AcknowledgedWrites {
             : new Marks(history, server, seqno, -1);
     }
 
+    /** Seqno that covers them all; -1: there are none in that {@code history}. */
+    long latest(final UUID history) {
+        final Marks latest = marks;
+        return history.equals(latest.history) ? latest.ofAll : -1;
+    }
+
     /** Seqno that {@code server} must have committed to have them all; -1: none. Those of another history mean nothing. */
     long neededAt(final UUID history, final UUID server) {
         final Marks latest = marks;

@@ -59,6 +59,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     private final Leftovers leftovers;
     private final CommandSender sender;
     private final SessionPrograms programs;
+    private final SnapshotGuard snapshot;
     private volatile Credentials credentials;
     private volatile @Nullable ServerConnection server;
     private @Nullable ServerConnection next; // the one that is to become it
@@ -92,6 +93,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         leftovers = new Leftovers(server);
         sender = new CommandSender(this, leftovers);
         programs = new SessionPrograms(this, sessions.programs());
+        snapshot = new SnapshotGuard(this);
     }
 
     /** The login was answered. */
@@ -142,6 +144,10 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
 
     SessionPrograms programs() {
         return programs;
+    }
+
+    SnapshotGuard snapshot() {
+        return snapshot;
     }
 
     TransactionJournal journal() {
@@ -588,7 +594,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
 
     @Override
     public long certified() {
-        return sessions.cluster().certified();
+        return sessions.certified();
     }
 
     @Override

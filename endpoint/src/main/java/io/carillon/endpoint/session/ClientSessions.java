@@ -218,6 +218,11 @@ public final class ClientSessions {
         return writes.neededAt(cluster.view().history(), member.session());
     }
 
+    /** The last seqno that is known here to be certified. Another node's server may have acknowledged more than the own sidecar has. */
+    long certified() {
+        return Math.max(cluster.certified(), writes.latest(cluster.view().history()));
+    }
+
     ReplayBudget budget() {
         return budget;
     }

@@ -197,6 +197,9 @@ final class CommandIntake implements CommandReader.Commands {
             new Preparation(session).prepareFirst(statement);
         } else if (session.programs().checksLastValues(command, statement, present)) {
             waiting.putBack(bytes, isLast);
+        } else if (session.snapshot().needsCheck(command, statement, bytes, present)) {
+            waiting.putBack(bytes, isLast);
+            session.snapshot().checkNext(command, present);
         } else if (session.sender().restoresFirst(command, present, this::restored)) {
             waiting.putBack(bytes, isLast);
             session.hold(SessionPhase.RESTORING);
@@ -244,6 +247,7 @@ final class CommandIntake implements CommandReader.Commands {
             present.await(sessions.neededAt(present.member));
         }
         activity.statement();
+        session.snapshot().sending(command);
         if (command.isStatement()) {
             session.programs().sending();
         }

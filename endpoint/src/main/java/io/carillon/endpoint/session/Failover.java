@@ -183,7 +183,9 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
             session.repeating(List.of());
             for (final Command command : unanswered) {
                 if (!session.isEnded()) {
-                    session.sender().sendAgain(command.again());
+                    final Command again = command.again();
+                    session.sender().sendAgain(again);
+                    session.snapshot().repeated(command, again);
                 }
             }
             session.resume();

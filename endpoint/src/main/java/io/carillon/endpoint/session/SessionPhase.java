@@ -13,6 +13,8 @@ enum SessionPhase {
     PREPARING("prepares a statement again"),
     /** A statement asks for what earlier ones left at a server, and the endpoint puts that back first ({@link CommandSender}). */
     RESTORING("restores what its last statements left"),
+    /** A read of a replayed transaction waits until it is known that the later snapshot does not show ({@link SnapshotGuard}). */
+    CHECKING_SNAPSHOT("checks its snapshot after a replay"),
     /** A read-only transaction waits until the server for reads has applied what the session must see. */
     AWAITING_READER("waits until its server for reads has caught up"),
     /** The former writer finishes its transactions, or the next one applies them ({@link WriterAdmission}). */
@@ -59,7 +61,8 @@ enum SessionPhase {
             case MOVING -> this == SERVING || this == AWAITING_READER;
             // A driver may send a command behind a COM_STMT_PREPARE without waiting, and the error of that PREPARE arrives meanwhile.
             case REPLAYING, CHECKING_SERVER -> this == SERVING || this == PREPARING || this == FINDING_VICTIM
-                || this == AWAITING_WRITER || this == RESTORING;
+                || this == AWAITING_WRITER || this == RESTORING || this == CHECKING_SNAPSHOT;
+            case CHECKING_SNAPSHOT -> this == SERVING;
             case PREPARING, RESTORING, AWAITING_READER, AWAITING_WRITER, CHANGING_USER, FINDING_VICTIM -> this == SERVING;
         };
     }

@@ -87,7 +87,7 @@ final class TransactionReplay {
         }
         if (nth == commands.size()) {
             session.leftovers().replayed(true);
-            outcome.same();
+            session.snapshot().replayed(commands, turn, outcome::same, this::differs);
             return;
         }
         final Command told = commands.get(nth);

@@ -9,6 +9,7 @@ import io.carillon.endpoint.cluster.WriteSetFates.WriteSetFate;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.NodeState;
+import io.carillon.wsrep.TableChanges;
 import io.carillon.wsrep.WriterTerm;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,6 +40,9 @@ final class MockCluster implements ClusterSource {
     volatile List<Integer> readOnly = List.of();
     /** False: a member speaks a protocol without terms, from the next view on. */
     volatile boolean hasTerms = true;
+    /** The answer to every question for changes, and the spans that were asked for. */
+    volatile CompletableFuture<TableChanges> changes = CompletableFuture.completedFuture(new TableChanges(0, Long.MAX_VALUE, Map.of()));
+    final List<String> askedChanges = new CopyOnWriteArrayList<>();
     /** Whether its server has what is asked for. */
     volatile CompletableFuture<Boolean> released = CompletableFuture.completedFuture(true);
     private final Map<UUID, CompletableFuture<WriteSetFates>> fates = new ConcurrentHashMap<>();
@@ -133,6 +137,12 @@ final class MockCluster implements ClusterSource {
     @Override
     public CompletableFuture<Boolean> released(final long seqno, final long timeoutMs) {
         return released;
+    }
+
+    @Override
+    public CompletableFuture<TableChanges> changes(final UUID history, final long after, final long until) {
+        askedChanges.add(after + "-" + until);
+        return changes;
     }
 
     /** Fails unless the test has said something. */

@@ -1,0 +1,36 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.endpoint.sql;
+
+/** How a text reads tables, as far as {@link SqlNames} does not tell. */
+public enum SqlLocking {
+    /** Its queries may read the tables that they name without locks. */
+    MAY_READ_WITHOUT_LOCKS,
+    /** It is one query block with {@code FOR UPDATE} or {@code LOCK IN SHARE MODE}. Such a clause does not reach into other blocks. */
+    LOCKS_ITS_TABLES,
+    /** It has {@code CHECKSUM TABLE}, which reads a list of tables without locks. */
+    UNNAMED_TABLES;
+
+    public static SqlLocking of(final SqlText text) {
+        final SqlTokens tokens = new SqlTokens();
+        text.giveTo(tokens);
+        int blocks = 0;
+        boolean locks = false;
+        boolean isOneStatement = true;
+        SqlKeyword before = SqlKeyword.OTHER;
+        int beforeToken = 0;
+        for (int token = tokens.next(); token != SqlTokens.END; token = tokens.next()) {
+            final SqlKeyword word = token == SqlTokens.WORD ? tokens.keyword() : SqlKeyword.OTHER;
+            if (before == SqlKeyword.CHECKSUM && (word == SqlKeyword.TABLE || word == SqlKeyword.TABLES)) {
+                return UNNAMED_TABLES;
+            }
+            blocks += word == SqlKeyword.SELECT || word == SqlKeyword.VALUES ? 1 : 0;
+            locks |= word == SqlKeyword.UPDATE && before == SqlKeyword.FOR || word == SqlKeyword.LOCK && beforeToken != '.';
+            isOneStatement &= token != ';';
+            before = word;
+            beforeToken = token;
+        }
+        return blocks == 1 && locks && isOneStatement && !tokens.hasOptional() ? LOCKS_ITS_TABLES : MAY_READ_WITHOUT_LOCKS;
+    }
+}
