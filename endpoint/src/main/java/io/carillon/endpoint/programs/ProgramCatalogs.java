@@ -53,7 +53,8 @@ public final class ProgramCatalogs {
 
     /** What is known of one server, and who waits for it. */
     private static final class Source {
-        final ClusterMember member;
+        /** As of its latest use, since its endpoint may have started later than its server. */
+        ClusterMember member;
         /** Those who came after the running read had begun. */
         final List<Waiter> next = new ArrayList<>();
         List<Waiter> served = new ArrayList<>();
@@ -180,7 +181,9 @@ public final class ProgramCatalogs {
     }
 
     private Source source(final ClusterMember member) {
-        return sources.computeIfAbsent(member.session(), session -> new Source(member));
+        final Source source = sources.computeIfAbsent(member.session(), session -> new Source(member));
+        source.member = member;
+        return source;
     }
 
     private static boolean isDue(final Source source) {
