@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -160,7 +161,7 @@ public final class GroupNode implements Group {
     }
 
     /** Why this node is not primary, where the count of the connected members does not explain it; else null. */
-    public Obstacle obstacle() {
+    public @Nullable Obstacle obstacle() {
         return membership == null ? null : membership.obstacle();
     }
 
