@@ -10,6 +10,7 @@ import io.carillon.replicator.message.Control;
 import io.carillon.replicator.submission.SubmissionQueue;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -37,8 +38,8 @@ final class AutoEviction {
     /** The other members of the last primary view, while this node is in it. */
     private final Map<MemberId, Seen> present = new HashMap<>();
     private final Map<Stay, Losses> losses = new HashMap<>();
-    /** The sessions of members that this node has evicted, by name, until they join again. */
-    private final Map<String, UUID> evicted = new LinkedHashMap<>();
+    /** The sessions of members that this node has evicted, by name and address, until they join again. */
+    private final Map<List<String>, UUID> evicted = new LinkedHashMap<>();
     private long epoch;
     private int limit;
     private long keepNs;
@@ -69,7 +70,7 @@ final class AutoEviction {
             if (life != 0 && !member.id().equals(node.self())) {
                 present.put(member.id(), new Seen(new Stay(member.id(), life), member.name(), member.session(), member.incoming()));
             }
-            evicted.remove(member.name());
+            evicted.remove(List.of(member.name(), member.incoming()));
         }
     }
 
@@ -81,7 +82,7 @@ final class AutoEviction {
         if (count >= limit) {
             LOG.warn("evicting member {} at {} permanently from group: evs.auto_evict is {}, and it was lost that often. It can join again"
                 + " after a restart of its server", member.name, member.incoming, limit);
-            evicted.put(member.name, member.session);
+            evicted.put(List.of(member.name, member.incoming), member.session);
             node.send(new Control.Evict(member.stay.member, member.stay.life), SubmissionQueue.NOBODY);
         }
     }
