@@ -102,7 +102,7 @@ STORIES |= {
     'harmless-trigger-in-transaction': Story((trigger('set new.n = @n'),), ('set @n = 7', 'begin', INSERT), 'select n from t', 7, ALWAYS),
     'unreplicated-write': Story((), ('set wsrep_on = off', INSERT), 'select count(*) from t', 1, NEVER),
 }
-NUMBERED = ('create sequence s', 'create table u (id int primary key default nextval(s))')
+NUMBERED = ('create sequence s nocache', 'create table u (id int primary key default nextval(s))')
 STORIES |= {
     'lastval-of-default': Story(NUMBERED, ('insert into u () values ()',), 'select lastval(s)', 1, NEVER),
     'lastval-of-view': Story((*NUMBERED, 'create view v as select nextval(s) as n'), ('select * from v',), 'select lastval(s)', 1, NEVER),

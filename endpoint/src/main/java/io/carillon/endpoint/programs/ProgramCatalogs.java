@@ -32,7 +32,7 @@ public final class ProgramCatalogs {
     private static final Logger LOG = LoggerFactory.getLogger(ProgramCatalogs.class);
     /** Reads that nobody waits for take at most one part in so many of the time. */
     private static final int PACE = 10;
-    private static final long PAUSE_MAX_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long PAUSE_MAX_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** The history, which has all DDL up to {@code seqno} of the cluster with that UUID. */
     private record Known(ProgramHistory history, @Nullable UUID cluster, long seqno) {
@@ -163,7 +163,7 @@ public final class ProgramCatalogs {
             && view.members().stream().noneMatch(member -> member.session().equals(source.member.session())));
         final Source first = source(nearest);
         final long seqno = Math.max(cluster.certified(), definedSeqno);
-        if (isDue(first) && (first.scan == null || !isCurrent() || seqno >= 0 && covering(seqno) == null)) {
+        if (isDue(first) && (first.scan == null || !isCurrent() || covering(seqno) == null)) {
             first.wantedSeqno = seqno;
             begin(first, loop, true);
         }
