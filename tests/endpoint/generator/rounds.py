@@ -9,8 +9,8 @@ from endpoint.generator.faults import administrator
 
 # An endpoint moves a session that has been idle for a second.
 REST_SECONDS = 1.5
-# How long the other servers go on lagging after the fault.
-LAG_SECONDS = 1
+# How long the other servers go on lagging after the fault. It must outlast the choice of a new writer and a login there.
+LAG_SECONDS = 3
 # So many programs run at a time before the fault; more would only queue for the processors.
 CONCURRENCY = 32
 CHANGES_WRITER = ('kill', 'drain')
