@@ -226,6 +226,18 @@ def test_trigger_that_was_dropped_at_once_has_still_left_its_setting(beside):
         assert read_elsewhere(client, node, 'select @@time_zone') == '+01:00'
 
 
+def test_lock_of_a_function_holds_against_clients_of_the_port_for_reads(beside):
+    cluster, node, other = beside
+    with closing(other.connect()) as holder:
+        define(cluster, node, 'excluding', "create function f() returns int return get_lock('job', 0)")
+        assert value(holder, "select get_lock('job', 0)") == 1
+
+        def is_refused():
+            with closing(other.connect(database='excluding', port=other.port_reads)) as rival:
+                return value(rival, 'select f()') == 0
+        until(is_refused, 'the endpoint has read the new function, and runs it at the writer')
+
+
 def test_variables_of_a_package_keep_the_session_at_its_server(beside):
     cluster, node, other = beside
     define(cluster, node, 'packaged', 'set sql_mode = ORACLE', 'create package k as function f return int; end',

@@ -225,7 +225,7 @@ final class CommandIntake implements CommandReader.Commands {
             final int text = Packets.HEADER_LENGTH + 1;
             traits = SqlScanner.scan(bytes, bytes.readerIndex() + text, bytes.readableBytes() - text, session.statusBits(),
                 session.charset());
-            traits = isLast ? traits : SqlScanner.ofBeginning(traits);
+            traits = isLast ? session.programs().withLocksOfPrograms(traits, packet) : SqlScanner.ofBeginning(traits);
         } else if (statement != null) {
             traits = statement.prepare.scanned;
         } else if (CommandType.namesStatement(type) && present != null) {

@@ -72,6 +72,25 @@ final class SessionPrograms {
 
     // ---- the client's statements
 
+    /**
+     * Adds {@link SqlTraits#NAMED_LOCK} to the {@code traits} of a call or query that reaches a program with {@code GET_LOCK}. Such a lock
+     * excludes others only at the writer, so the statement must not run at the server for reads.
+     */
+    long withLocksOfPrograms(final long traits, final byte @Nullable [] packet) {
+        final ProgramCatalog catalog = catalogs.latest().catalog();
+        if (!takesLock(catalog.anyEffects()) || packet == null || (traits & (SqlTraits.CALLS | SqlTraits.SELECTS)) == 0
+            || (traits & SqlTraits.IMPLICIT_COMMIT) != 0) {
+            return traits;
+        }
+        final int effects = catalog.effects(SqlText.ofCommand(packet, session.statusBits(), session.charset(), defaultSchema()), false);
+        final boolean isRead = (effects & ProgramEffects.UNREADABLE) == 0;
+        return isRead && takesLock(effects) ? traits & ~SqlTraits.SELECTS | SqlTraits.NAMED_LOCK : traits;
+    }
+
+    private static boolean takesLock(final int effects) {
+        return (ProgramEffects.afterFailure(effects) & ProgramEffects.NAMED_LOCK) != 0;
+    }
+
     /** A statement of the client's goes to the server. It may change the settings under which its own text must be read. */
     void sending() {
         schema = defaultSchema();
