@@ -21,8 +21,8 @@ public final class Command {
     public static final int NOT_SAID = -1;
 
     /** What may commit within a transaction. */
-    private static final long COMMITS = SqlTraits.COMMIT | SqlTraits.IMPLICIT_COMMIT | SqlTraits.BEGIN | SqlTraits.CALLS | SqlTraits.MULTIPLE
-        | SqlTraits.XA | SqlTraits.TEXT_PREPARE;
+    private static final long COMMITS = SqlTraits.COMMIT | SqlTraits.IMPLICIT_COMMIT | SqlTraits.BEGIN | SqlTraits.CALLS
+        | SqlTraits.MULTIPLE | SqlTraits.XA | SqlTraits.TEXT_PREPARE;
 
     public final int type;
     /** With its header, as the client sent it; null: longer than what is kept. */

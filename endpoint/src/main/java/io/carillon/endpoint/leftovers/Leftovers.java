@@ -40,12 +40,19 @@ public final class Leftovers {
     /** Statements that may run any other statement. */
     private static final long OPAQUE = SqlTraits.CALLS | SqlTraits.MULTIPLE;
     /** No connection of the session has had another value than 0, so no server needs to be told. */
-    private static final Supplier<OptionalLong> NO_KEY = () -> OptionalLong.of(0);
-    private static final Supplier<OptionalLong> ZERO_KEY = () -> OptionalLong.of(0);
+    private static final Supplier<OptionalLong> NO_KEY = new KnownKey(0);
+    private static final Supplier<OptionalLong> ZERO_KEY = new KnownKey(0);
     private static final Supplier<OptionalLong> UNKNOWN_KEY = OptionalLong::empty;
 
     /** The values that a replay changes, as the client knows them. */
     private record Told(long rowCount, Supplier<OptionalLong> key) {
+    }
+
+    private record KnownKey(long value) implements Supplier<OptionalLong> {
+        @Override
+        public OptionalLong get() {
+            return OptionalLong.of(value);
+        }
     }
 
     private ServerConnection server;
@@ -385,7 +392,7 @@ public final class Leftovers {
         foundRows = (inPlace & FOUND_ROWS) != 0 ? Long.parseLong(String.valueOf(row.get(0))) : foundRows;
         warnings = (inPlace & WARNINGS) != 0 && "0".equals(row.get(2)) ? Warnings.NONE : warnings;
         if ((inPlace & KEY) != 0 || mayBeNew && serversKey != 0) {
-            key = serversKey == 0 && key == NO_KEY ? NO_KEY : () -> OptionalLong.of(serversKey);
+            key = serversKey == 0 && key == NO_KEY ? NO_KEY : new KnownKey(serversKey);
             isKeyConfirmed = true;
             displaced &= ~KEY;
         }

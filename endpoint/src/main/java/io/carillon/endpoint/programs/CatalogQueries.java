@@ -4,7 +4,7 @@
 package io.carillon.endpoint.programs;
 
 import io.carillon.endpoint.programs.StoredProgram.Family;
-import io.carillon.endpoint.programs.StoredProgram.Type;
+import io.carillon.endpoint.programs.StoredProgram.Form;
 import io.carillon.endpoint.sql.SqlProgram;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -70,13 +70,13 @@ public final class CatalogQueries {
     /** The program in a row of {@link #SCAN}. {@code known} has programs by their digests, whose texts need not be read again. */
     static StoredProgram program(final List<@Nullable String> row, final Map<UUID, StoredProgram> known) {
         final List<String> values = row.stream().map(value -> Objects.requireNonNullElse(value, "")).toList();
-        final Type type = switch (values.get(0)) {
-            case "PROCEDURE" -> Type.PROCEDURE;
-            case "FUNCTION" -> Type.FUNCTION;
-            case "PACKAGE", "PACKAGE BODY" -> Type.PACKAGE;
-            case "VIEW" -> Type.VIEW;
-            case "BEFORE INSERT" -> Type.BEFORE_INSERT_TRIGGER;
-            default -> Type.OTHER_TRIGGER;
+        final Form type = switch (values.get(0)) {
+            case "PROCEDURE" -> Form.PROCEDURE;
+            case "FUNCTION" -> Form.FUNCTION;
+            case "PACKAGE", "PACKAGE BODY" -> Form.PACKAGE;
+            case "VIEW" -> Form.VIEW;
+            case "BEFORE INSERT" -> Form.BEFORE_INSERT_TRIGGER;
+            default -> Form.OTHER_TRIGGER;
         };
         final String schema = values.get(1);
         final String body = values.get(3).isEmpty() ? HIDDEN_BODY : values.get(3);

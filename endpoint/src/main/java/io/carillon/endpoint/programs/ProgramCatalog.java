@@ -3,7 +3,7 @@
 
 package io.carillon.endpoint.programs;
 
-import io.carillon.endpoint.programs.StoredProgram.Type;
+import io.carillon.endpoint.programs.StoredProgram.Form;
 import io.carillon.endpoint.sql.ProgramEffects;
 import io.carillon.endpoint.sql.SqlName;
 import io.carillon.endpoint.sql.SqlName.Access;
@@ -60,7 +60,7 @@ public final class ProgramCatalog {
         return new SqlName(program.schema(), program.name(), access).key();
     }
 
-    private static List<Access> accesses(final Type type) {
+    private static List<Access> accesses(final Form type) {
         return switch (type) {
             case PROCEDURE, PACKAGE -> List.of(Access.CALLED);
             case FUNCTION -> List.of(Access.CALLED, Access.BUILT_IN);
@@ -71,7 +71,7 @@ public final class ProgramCatalog {
 
     /** A write to a view is a write to its tables. */
     private static List<SqlName> names(final StoredProgram program, final Access access) {
-        final boolean writes = program.type() == Type.VIEW && access == Access.WRITTEN;
+        final boolean writes = program.type() == Form.VIEW && access == Access.WRITTEN;
         return program.code().names().stream().map(name -> writes && name.access() == Access.READ ? name.with(access) : name).toList();
     }
 
@@ -177,9 +177,9 @@ public final class ProgramCatalog {
                 continue;
             }
             for (final StoredProgram program : reached.getOrDefault(name.key(), List.of())) {
-                if (program.type() == Type.BEFORE_INSERT_TRIGGER) {
+                if (program.type() == Form.BEFORE_INSERT_TRIGGER) {
                     triggers.add(program.code());
-                } else if (program.type() == Type.VIEW) {
+                } else if (program.type() == Form.VIEW) {
                     open.addAll(names(program, Access.WRITTEN));
                 }
             }

@@ -12,14 +12,14 @@ import java.util.UUID;
  * @param name for a trigger, the name of its table.
  * @param digest differs for each CREATE that made a program, as far as the server tells them apart.
  */
-record StoredProgram(Type type, String schema, String name, UUID digest, SqlProgram code) {
-    enum Type {
+record StoredProgram(Form type, String schema, String name, UUID digest, SqlProgram code) {
+    enum Form {
         PROCEDURE(Family.ROUTINES), FUNCTION(Family.ROUTINES), PACKAGE(Family.ROUTINES), VIEW(Family.VIEWS),
         BEFORE_INSERT_TRIGGER(Family.TRIGGERS), OTHER_TRIGGER(Family.TRIGGERS);
 
         final Family family;
 
-        Type(final Family family) {
+        Form(final Family family) {
             this.family = family;
         }
     }

@@ -24,16 +24,19 @@ record TableColumns(int count, Map<String, Integer> integers, boolean hasCascade
 
     /** Such a name is the same in every character set, and needs no escapes in a string. */
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9_$-]+");
-    private static final String QUERY = """
-        SELECT CAST(COLUMN_NAME AS BINARY), DATA_TYPE IN ('tinyint', 'smallint', 'mediumint', 'int', 'bigint') AND IS_GENERATED = 'NEVER', \
-        (SELECT COUNT(*) FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE CONSTRAINT_SCHEMA = '%1$s' AND TABLE_NAME = '%2$s' \
-        AND (UPDATE_RULE NOT IN ('RESTRICT', 'NO ACTION') OR DELETE_RULE NOT IN ('RESTRICT', 'NO ACTION'))) \
-        FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = '%1$s' AND TABLE_NAME = '%2$s' ORDER BY ORDINAL_POSITION LIMIT 5000""";
 
     /** The query whose rows {@link #of} takes; null: this table is not asked for. */
     static @Nullable String query(final SqlName table) {
-        return PLAIN_NAME.matcher(table.schema()).matches() && PLAIN_NAME.matcher(table.name()).matches()
-            ? QUERY.formatted(table.schema(), table.name()) : null;
+        if (!PLAIN_NAME.matcher(table.schema()).matches() || !PLAIN_NAME.matcher(table.name()).matches()) {
+            return null;
+        }
+        return """
+            SELECT CAST(COLUMN_NAME AS BINARY), DATA_TYPE IN ('tinyint', 'smallint', 'mediumint', 'int', 'bigint') \
+            AND IS_GENERATED = 'NEVER', \
+            (SELECT COUNT(*) FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE CONSTRAINT_SCHEMA = '%1$s' AND TABLE_NAME = '%2$s' \
+            AND (UPDATE_RULE NOT IN ('RESTRICT', 'NO ACTION') OR DELETE_RULE NOT IN ('RESTRICT', 'NO ACTION'))) \
+            FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = '%1$s' AND TABLE_NAME = '%2$s' \
+            ORDER BY ORDINAL_POSITION LIMIT 5000""".formatted(table.schema(), table.name());
     }
 
     static TableColumns of(final @Nullable List<List<@Nullable String>> rows) {

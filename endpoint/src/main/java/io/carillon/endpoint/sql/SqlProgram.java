@@ -148,59 +148,55 @@ public final class SqlProgram {
             final boolean hasLabel = phrase.isIdentifier(begin) && phrase.is(begin + 1, ":") && !isOracle;
             final String label = hasLabel ? phrase.folded(begin) : "";
             final int at = hasLabel ? begin + 2 : begin;
-            switch (phrase.word(at)) {
+            return switch (phrase.word(at)) {
                 case "begin" -> {
                     if (at + 1 == phrase.size() || phrase.is(at + 1, "work")) {
-                        return phrase.size();
+                        yield phrase.size();
                     }
                     flow.enter(Kind.COMPOUND, label);
-                    return phrase.is(at + 1, "not", "atomic") ? at + 3 : at + 1;
+                    yield phrase.is(at + 1, "not", "atomic") ? at + 3 : at + 1;
                 }
-                case "if" -> {
-                    return condition(at + 1);
-                }
+                case "if" -> condition(at + 1);
                 case "case" -> {
                     final int when = expression(at + 1, phrase.find(at + 1, "when"));
                     flow.enter(Kind.BRANCH, "");
-                    return when;
+                    yield when;
                 }
                 case "elseif", "elsif", "when" -> {
                     flow.leave();
-                    return condition(at + 1);
+                    yield condition(at + 1);
                 }
                 case "else" -> {
                     flow.nextBranch();
-                    return at + 1;
+                    yield at + 1;
                 }
                 case "loop", "repeat" -> {
                     flow.enter(Kind.LOOP, label);
-                    return at + 1;
+                    yield at + 1;
                 }
                 case "while", "for" -> {
                     flow.enter(Kind.LOOP, label);
-                    return expression(at + 1, phrase.find(at + 1, isOracle ? "loop" : "do")) + 1;
+                    yield expression(at + 1, phrase.find(at + 1, isOracle ? "loop" : "do")) + 1;
                 }
                 case "until", "end" -> {
                     expression(at + 1, phrase.size());
                     flow.leave();
-                    return phrase.size();
+                    yield phrase.size();
                 }
-                case "declare" -> {
-                    return declare(at + 1);
-                }
+                case "declare" -> declare(at + 1);
                 default -> {
                     if (isOracle && Set.of("as", "is", "exception").contains(phrase.word(at))) {
                         catchesErrors |= phrase.is(at, "exception");
-                        return at + 1;
+                        yield at + 1;
                     }
                     if (phrase.is(at, "set", "statement") && !phrase.is(at + 2, "=")) {
                         effects |= ProgramEffects.RESTORED_SETTING;
-                        return expression(at, phrase.find(at, "for")) + 1;
+                        yield expression(at, phrase.find(at, "for")) + 1;
                     }
                     statement(at);
-                    return phrase.size();
+                    yield phrase.size();
                 }
-            }
+            };
         }
 
         /** Reads a condition with its THEN. After {@code IF GET_LOCK(...) THEN} only that branch has the lock. */

@@ -39,7 +39,8 @@ final class OtherGroups {
     void onStranger(final long nowNs, final MemberId member, final String node, final UUID group) {
         strangers.say(nowNs, true, member.toString(), () -> node + " belongs to another cluster of the same name (group " + group
             + "), and is refused. Correct wsrep_cluster_address, or give one cluster another wsrep_cluster_name. To move a node into a"
-            + " cluster, list only that cluster's nodes in its wsrep_cluster_address, and empty its data directory and its state directory");
+            + " cluster, list only that cluster's nodes in its wsrep_cluster_address, and empty its data directory and its state"
+            + " directory");
     }
 
     /** When {@link #onTimer} is to be called; {@code Long.MAX_VALUE} for never. */

@@ -21,17 +21,17 @@ public final class CloneDetector {
     private static final long ASKED_NS = 2_000_000_000L;
     private static final int PROCESSES_MAX = 256;
 
-    private record Process(MemberId member, long life) {
+    private record MemberProcess(MemberId member, long life) {
     }
 
-    private final Map<Process, Long> firstSeenNs = new LinkedHashMap<>();
+    private final Map<MemberProcess, Long> firstSeenNs = new LinkedHashMap<>();
 
     /**
      * What speaks against the process {@code life} of {@code member}; null if it is to replace the linked process. {@code answeredNs} is
      * when the latest ping was sent that the linked process has answered.
      */
     public @Nullable LinkRefusal judge(final long nowNs, final MemberId member, final long life, final long answeredNs) {
-        final Process process = new Process(member, life);
+        final MemberProcess process = new MemberProcess(member, life);
         final long sinceNs = firstSeenNs.computeIfAbsent(process, any -> nowNs);
         if (firstSeenNs.size() > PROCESSES_MAX) {
             firstSeenNs.remove(firstSeenNs.keySet().iterator().next());

@@ -15,6 +15,7 @@ import picocli.CommandLine.Mixin;
     "The files of saved write sets stay. Each node keeps its own reports."})
 final class ConfirmLossCommand implements Callable<Integer> {
     @Mixin
+    @SuppressWarnings("NullAway.Init") // picocli's
     private NodeAddress node;
 
     @Override
