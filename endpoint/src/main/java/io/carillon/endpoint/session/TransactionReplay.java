@@ -8,6 +8,7 @@ import io.carillon.endpoint.command.Conflicts;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlText;
+import io.carillon.endpoint.sql.SqlTraits;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,6 +119,9 @@ final class TransactionReplay {
     private void differs(final String why) {
         server.query("ROLLBACK", rolledBack -> { });
         session.leftovers().replayed(false);
+        if (commands.stream().anyMatch(command -> command.has(SqlTraits.SEQUENCE))) {
+            session.state().sequences().overwritten();
+        }
         outcome.differs(why);
     }
 }

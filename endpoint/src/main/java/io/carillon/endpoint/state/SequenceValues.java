@@ -29,7 +29,7 @@ public final class SequenceValues {
     private boolean mayHaveDrawnHere;
     private boolean mayHaveDrawnAtPrevious;
     private boolean mayHaveDrawnElsewhere;
-    /** The session has returned to a connection whose values may be older than those of the other connection. */
+    /** The present connection's values may be a failed replay's, or older than those of the session's other connection. */
     private boolean mayBeOutdated;
     private boolean hasAsked;
 
@@ -42,6 +42,13 @@ public final class SequenceValues {
     public void mayHaveDrawnBefore() {
         mayHaveDrawnElsewhere = true;
         mayHaveDrawnAtPrevious = true;
+    }
+
+    /** A replay that was rolled back has drawn other values than those that the client was told. */
+    public void overwritten() {
+        mayHaveDrawnElsewhere = true;
+        mayBeOutdated = true;
+        present.clear();
     }
 
     /** The client has asked for a last value. It is likely to ask again, so the session stays at its server. */

@@ -58,7 +58,7 @@ final class SessionObjects {
         return made;
     }
 
-    /** The same for statements of {@code PREPARE}. */
+    /** The same for the number of {@code PREPARE} statements less that of {@code DEALLOCATE} statements. */
     long prepared() {
         return prepared;
     }
@@ -91,7 +91,10 @@ final class SessionObjects {
             case BEGIN_XA -> make(command, new Held(Type.XA, "", effect.name()), false);
             case END_XA -> end(new Held(Type.XA, "", effect.name()), isDone);
             case DROP_TABLE -> end(new Held(Type.TABLE, its, table), isDone);
-            case DEALLOCATE -> end(new Held(Type.STATEMENT, "", effect.name()), isDone);
+            case DEALLOCATE -> {
+                end(new Held(Type.STATEMENT, "", effect.name()), isDone);
+                prepared -= command.has(SqlTraits.TEXT_PREPARE) ? 1 : 0; // the server counts it even if it fails
+            }
             case CLOSE_HANDLER -> end(new Held(Type.HANDLER, "", effect.name()), isDone);
             case RELEASE_LOCK -> end(new Held(Type.NAMED_LOCK, "", effect.name()), isDone);
             case UNLOCK -> end(new Held(Type.TABLE_LOCK, "", effect.name()), isDone);
