@@ -37,7 +37,7 @@ final class StartRehearsal {
             sidecar.listen();
             try (SelfTestServer server = new SelfTestServer(config.socket(), line -> { })) {
                 server.endAfter(LIMIT_S);
-                server.hello("127.0.0.1", "", directory.toString());
+                server.hello("127.0.0.1", "", Files.createDirectory(directory.resolve("data")).toString());
             }
         } finally {
             sidecar.quit();
