@@ -105,7 +105,7 @@ async def warnings(stage):
     await stage.fault()
     assert len(told) == 2
     await stage.expect_unless_killed('SHOW WARNINGS', told)
-    await stage.expect_unless_killed('select @@warning_count', ((2,),))
+    assert await stage.value('select @@warning_count') == (1 if stage.event == 'kill' else 2)  # the error has replaced the warnings
     assert (await stage.run('select * from item', 'show warnings')).rows == ()
 
 
