@@ -4,6 +4,7 @@
 package io.carillon.group.simulator;
 
 import io.carillon.group.RingView;
+import io.carillon.group.message.Obstacle;
 
 /**
  * What must happen once nothing fails any more: one primary view of everybody, all of them voters, and every offer
@@ -39,6 +40,9 @@ final class LivenessPhase {
         simulator.network().heal();
         simulator.healHosts();
         startAndResume();
+        if (!reached(this::toUnite) && !forcedAfterLostLog()) {
+            throw new GroupHistory.Violated("liveness: " + UNITED + " within " + bound / S + " s of virtual time: " + toUnite(true));
+        }
         await(UNITED, this::toUnite);
         if (simulator.options().directions().odd().stream().anyMatch(Directions.Odd::far)) {
             simulator.marks().hit(Mark.FAR_MEMBER);
@@ -47,6 +51,26 @@ final class LivenessPhase {
             offerRound();
             await(DELIVERED, this::toSettle);
         } while (simulator.history().messages() < leastMessages || simulator.eventNumber() < leastEvents);
+    }
+
+    /**
+     * A log is lost only where the others can do without it, but a change of weights that was under way can still give its voter the
+     * majority. The group then rightly waits for an operator, whose word this gives. False if the group waits for nothing of that kind.
+     */
+    private boolean forcedAfterLostLog() {
+        final RingView view = simulator.history().configuration();
+        final boolean hasForgotten = view != null
+            && view.members().stream().anyMatch(member -> member.weight() > 0 && !simulator.remembers(member.id()));
+        for (int i = 0; i < simulator.nodeCount() && hasForgotten; i++) {
+            final SimulatedNode node = simulator.node(i);
+            final Obstacle obstacle = node.running() ? node.core().obstacle() : null;
+            if (obstacle != null && obstacle.kind() == Obstacle.Kind.EMPTY_VOTERS) {
+                node.core().bootstrap(node.local());
+                node.touched();
+                return true;
+            }
+        }
+        return false;
     }
 
     private void startAndResume() {
