@@ -204,6 +204,9 @@ static void a_server_that_refuses_a_view_leaves_and_is_not_inconsistent(void) {
     CHECK(n->s.receiver_result[0] == WSREP_FATAL && state_is(&n->s, "Error") && n->f.counts[FRAME_VOTE] == 0);
     // Nothing says that the server has what it was given: its next start would go on behind that.
     pthread_mutex_lock(&n->f.lock);
+    while (n->f.released < 101) { // the report of progress may still be on its way
+        pthread_cond_wait(&n->f.changed, &n->f.lock);
+    }
     CHECK(n->f.released == 101);
     pthread_mutex_unlock(&n->f.lock);
     server_connect(&n->s);
