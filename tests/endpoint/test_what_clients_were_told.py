@@ -173,6 +173,14 @@ async def returned_keys(stage, protocol):
     assert await stage.table() == {100: 'first', **{key: name for _, name, key in rows}}
 
 
+@story()
+async def returned_key_after_a_query(stage):
+    answer = await stage.run(ITEMS, 'begin', 'select 1 from item', "insert into item (name) values ('a') returning id")
+    await stage.fault()
+    await stage.run('commit')
+    assert await stage.table() == {answer.rows[0][0]: 'a'}
+
+
 UPSERTS = {'upsert': "insert into item (name) values ('mine') on duplicate key update id = last_insert_id(id)",
            'replace': "replace into item (name) values ('mine') returning id",
            'ignore': "insert ignore into item (name) values ('mine')"}

@@ -234,6 +234,8 @@ public final class ReplyReader {
                 if (type == CommandType.STMT_EXECUTE && status == ServerStatus.CURSOR_EXISTS) {
                     end(in, packet, length);
                 } else {
+                    // The bit says that a report is due, which this packet has no room for. It may differ in a replay, whose rows do not.
+                    in.setShortLE(payload + 3, in.getUnsignedShortLE(payload + 3) & ~ServerStatus.SESSION_STATE_CHANGED);
                     part = Part.ROWS;
                 }
             }
