@@ -76,7 +76,8 @@ static bool choose_default(struct session *s, const char *data_dir, char *reason
     if (try_dir(s, join(data_dir, ".carillon", ""))) {
         return true;
     }
-    const int first = errno;
+    char first[128]; // the next call of strerror() may overwrite its text
+    snprintf(first, sizeof first, "%s", strerror(errno));
     char hash[17];
     snprintf(hash, sizeof hash, "%016llx", (unsigned long long)XXH3_64bits(data_dir, strlen(data_dir)));
     if (try_dir(s, join(SHARED_STATE_DIR, "/", hash))) {
@@ -92,7 +93,7 @@ static bool choose_default(struct session *s, const char *data_dir, char *reason
     snprintf(reason, size,
              "no place for the node's state: %s.carillon (%s), %s/%s (%s). Run this as root, once: install -d -o %s -g %s -m 700 %s ; or "
              "name a directory that the server may write to with the option carillon.dir, such as %s/carillon%s", data_dir,
-             strerror(first), SHARED_STATE_DIR, hash, strerror(second), user, group, SHARED_STATE_DIR, data_dir, confinement(second));
+             first, SHARED_STATE_DIR, hash, strerror(second), user, group, SHARED_STATE_DIR, data_dir, confinement(second));
     return false;
 }
 
