@@ -25,6 +25,7 @@ COMMITTED = 'transaction isolation level read committed'
 VIEW = ('create view inner_view as select * from b', 'create view outer_view as select * from inner_view')
 FUNCTION = ('create function f() returns int reads sql data begin declare x int; select v into x from b where id = 1; return x; end',)
 OTHER = ('create table other (id int primary key, b int)', 'insert into other values (1, 1)')
+READING_TRIGGER = (*FUNCTION, *OTHER, 'create trigger t before insert on other for each row set new.b = f()')
 ROWS = 20_000
 
 
@@ -80,8 +81,11 @@ KILL = {
     'a view of an unchanged table': Story(OLD, 'select v from outer_view', ('update other set b = 2',), setup=VIEW + OTHER),
     'a function': Story(REFUSED, 'select f()', setup=FUNCTION),
     'a function of an unchanged table': Story([10], 'select f()', ('update other set b = 2',), setup=FUNCTION + OTHER),
-    'a trigger': Story(REFUSED, 'insert into other values (2, 0)',
-                       setup=(*FUNCTION, *OTHER, 'create trigger t before insert on other for each row set new.b = f()')),
+    'a trigger': Story(REFUSED, 'insert into other values (2, 0)', setup=READING_TRIGGER),
+    'a trigger within the replay': Story(REFUSED, 'commit', before=(*BEGIN, 'insert into other values (2, 0)'), setup=READING_TRIGGER),
+    'a trigger within the replay, and another table': Story([], 'commit', ('update other set b = 2 where id = 1',),
+                                                            (*BEGIN, 'insert into c values (2, 0)'), setup=(
+        *OTHER, 'create table c like other', f'create trigger t before insert on c for each row set new.b = ({FIRST})')),
     'a prepared read of the row': Story(REFUSED, [('select v from b where id = ?', [1])]),
     'a prepared read of another row': Story([20], [('select v from b where id = ?', [2])]),
     'a prepared first read': Story(REFUSED, before=('begin', ('select v from common.a where id = ?', [1]))),

@@ -98,11 +98,16 @@ STORIES |= {
                                "select @@time_zone = 'SYSTEM'", 1, AFTER_DRAIN),
     'clock-stopped-by-dynamic-sql': Story((), ("execute immediate concat('set @@timestamp', ' = 5')",), 'select unix_timestamp()', 5,
                                           AFTER_DRAIN),
+    'seed-of-dynamic-sql': Story((), ("execute immediate concat('set @@rand_seed1 = 1, ', '@@rand_seed2 = 2')",),
+                                 'select floor(rand() * 1073741823 + 0.5) = 5', 1, AFTER_DRAIN),
+    'variable-of-a-default': Story(('create table u (id int primary key, n int default (@n := 7))',), ('insert into u (id) values (1)',),
+                                   'select @n', 7, AFTER_DRAIN),
     'counting-trigger-in-transaction': Story((trigger('set @n = @n + 1'),), ('set @n = 0', 'begin', INSERT), 'select @n', 1, NEVER),
     'harmless-trigger-in-transaction': Story((trigger('set new.n = @n'),), ('set @n = 7', 'begin', INSERT), 'select n from t', 7, ALWAYS),
     'unreplicated-write': Story((), ('set wsrep_on = off', INSERT), 'select count(*) from t', 1, NEVER),
 }
 NUMBERED = ('create sequence s nocache', 'create table u (id int primary key default nextval(s))')
+ASKS_DYNAMICALLY = "execute immediate concat('select last', 'val(s)')"
 STORIES |= {
     'lastval-of-default': Story(NUMBERED, ('insert into u () values ()',), 'select lastval(s)', 1, NEVER),
     'lastval-of-view': Story((*NUMBERED, 'create view v as select nextval(s) as n'), ('select * from v',), 'select lastval(s)', 1, NEVER),
@@ -110,6 +115,11 @@ STORIES |= {
                                  'select f()', 1, NEVER),
     'lastval-drawn-again': Story(NUMBERED, ('insert into u () values ()',),
                                  'insert into u () values () / select lastval(s) in (select id from u where id > 1)', 1, ALWAYS),
+    'lastval-in-default': Story((*NUMBERED, 'create table w (id int primary key, u int default lastval(s))'),
+                                ('insert into u () values ()',), 'insert into w (id) values (1) / select u from w', 1, NEVER),
+    'lastval-in-dynamic-sql': Story(NUMBERED, ('insert into u () values ()',), ASKS_DYNAMICALLY, 1, NEVER),
+    'lastval-of-nextval-in-dynamic-sql': Story(NUMBERED, ('select nextval(s)',), ASKS_DYNAMICALLY, 1, NEVER),
+    'dynamic-sql-without-a-draw': Story(NUMBERED, (INSERT,), ASKS_DYNAMICALLY, None, ALWAYS),
     'lastval-never-drawn': Story(NUMBERED, ('select * from u',), 'select lastval(s) is null', 1, ALWAYS),
 }
 
@@ -247,6 +257,21 @@ def test_variables_of_a_package_keep_the_session_at_its_server(beside):
         cluster.drained(other.node)
         assert value(client, 'start transaction read only', 'select packaged.k.f()') == 2
     cluster.sql(node, 'drop database packaged')
+
+
+def test_session_keeps_the_defaults_of_its_login_at_another_server(beside):
+    cluster, node, other = beside
+    cluster.sql(node, "set global time_zone = '+03:00', global sql_mode = 'ANSI_QUOTES', global completion_type = CHAIN")
+    try:
+        client = other.connect()
+    finally:
+        cluster.sql(node, 'set global time_zone = default, global sql_mode = default, global completion_type = default')
+    with closing(client):
+        def has_moved():
+            value(client, 'commit and no chain', 'start transaction read only')
+            return value(client, 'select @@wsrep_node_name') != f'n{node}'
+        until(has_moved, 'a read-only transaction runs beside the endpoint')
+        assert value(client, "select concat_ws(' ', @@time_zone, @@sql_mode, @@completion_type)") == '+03:00 ANSI_QUOTES CHAIN'
 
 
 @pytest.fixture(scope='module', params=['drain', 'kill'])

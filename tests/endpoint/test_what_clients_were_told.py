@@ -161,6 +161,21 @@ async def keys_of_several_rows(stage, highest):
     assert await stage.value('select @@auto_increment_increment') == step
 
 
+@story()
+async def keys_of_several_statements_in_one_text(stage):
+    step = await stage.value('select @@auto_increment_increment')
+    await stage.run(ITEMS)
+    insert = "insert into item (name) values ('{}1'), ('{}2'); do 1"
+    firsts = [(await stage.run(insert.format('a', 'a'))).results[0].insert_id]
+    await stage.fault()
+    answer = await stage.client.query(insert.format('b', 'b'))
+    assert answer.error == (SESSION_ENDED if stage.event == 'kill' else 0)
+    firsts += [result.insert_id for result in answer.results[:1]]
+    table = dict((await stage.rival.must('select id, name from item')).rows)
+    assert [table.pop(first + nth * step) for first in firsts for nth in range(2)] == ['a1', 'a2', 'b1', 'b2'][:2 * len(firsts)]
+    assert not table
+
+
 @story('text', 'binary')
 async def returned_keys(stage, protocol):
     await stage.run(ITEMS, "insert into item values (100, 'first', 0)", 'begin', 'insert into item () values ()', 'rollback', 'begin')

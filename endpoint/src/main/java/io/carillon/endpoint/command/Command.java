@@ -6,6 +6,7 @@ package io.carillon.endpoint.command;
 import io.carillon.endpoint.protocol.BinaryValues;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;
+import io.carillon.endpoint.protocol.SessionChanges;
 import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlTraits;
 import java.nio.charset.StandardCharsets;
@@ -64,6 +65,10 @@ public final class Command {
     public int keyStep;
     /** The endpoint has put the session's step before its text. */
     public boolean hasImposedStep;
+    /** The step that its client relies on, where that could not be imposed; else 0. */
+    public int expectedStep;
+    /** Of an internal command: takes what the server reports with its answer. */
+    @Nullable SessionChanges reports;
 
     /** Number of an error; 0: none. */
     public int errorCode;

@@ -11,6 +11,7 @@ import io.carillon.endpoint.protocol.MalformedPacketException;
 import io.carillon.endpoint.protocol.OkPacket;
 import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.protocol.ReplyReader;
+import io.carillon.endpoint.protocol.SessionChanges;
 import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlTraits;
 import io.carillon.wsrep.ClusterMember;
@@ -200,6 +201,12 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
         link().flush();
     }
 
+    /** The same for one whose answer tells {@code reports} of the session's variables. */
+    public void queryReporting(final String text, final SessionChanges reports) {
+        query(text, done -> { });
+        open.getLast().reports = reports;
+    }
+
     /** The same for one that returns rows: {@code answered} gets them, or null where it failed. */
     public void rows(final String text, final Consumer<@Nullable List<List<@Nullable String>>> answered) {
         client().beforeOwnQuery(this, text);
@@ -387,6 +394,9 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
         command.info = ok.info();
         command.affectedRows += ok.affectedRows();
         command.insertId = ok.insertId() != 0 ? ok.insertId() : command.insertId;
+        if (command.reports != null) {
+            ok.tell(command.reports);
+        }
         return command.internal != null ? Unpooled.EMPTY_BUFFER
             : client().ok(command, ok, in.getUnsignedByte(packet + Packets.SEQUENCE_OFFSET));
     }

@@ -7,12 +7,14 @@ import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlTraits;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The distance between the keys that one insert generates, {@code auto_increment_increment}. A client is told only the first key, and its
  * driver computes the others with the step that it read when it connected. With {@code wsrep_auto_increment_control} a server's step is the
- * number of members, so it changes when one fails. A session that has read a step therefore keeps it.
+ * number of members, so it changes when one fails or joins. A session that has read a step therefore keeps it. The server and the endpoint
+ * learn of a new size at different moments, so the step is imposed also while the endpoint sees no change.
  *
  * <p><b>Threading:</b> the client's event loop.
  */
@@ -28,17 +30,26 @@ public final class KeyStep {
     private int measured;
     private @Nullable ServerConnection measuredAt;
     private int membersAtMeasure;
+    /** The server was last seen without {@code wsrep_auto_increment_control}. */
+    private boolean isStepConstant;
 
-    /** The words to put before the text of {@code command} so that it has the session's step; null where the server has that step. */
-    public @Nullable String prefix(final Command command, final ServerConnection present, final int members) {
+    /** Tells whether {@code command} makes or shows keys at a distance that its client may rely on. */
+    public static boolean concerns(final Command command) {
+        return command.makesSeveralRows() || asks(command);
+    }
+
+    /**
+     * The words to put before the text of {@code command}, which this {@link #concerns}, so that it has the session's step; null where it
+     * runs with the server's step. Unless it {@code takesWords} easily, it gets them only if the cluster has another size, and else has a
+     * {@link Command#expectedStep}.
+     */
+    public @Nullable String prefix(final Command command, final ServerConnection present, final int members, final boolean takesWords) {
         final boolean inserts = command.makesSeveralRows();
-        if (!inserts && !asks(command)) {
-            return null;
-        }
         // A driver may read the step only after the insert whose keys it computes.
-        final int kept = promised != 0 || inserts ? promised : membersAtInsert;
-        final boolean isImposed = kept != 0 && kept != members
+        final int kept = promised != 0 || inserts || isStepConstant ? promised : membersAtInsert != 0 ? membersAtInsert : members;
+        final boolean isImposed = kept != 0 && (takesWords || kept != members)
             && (inserts || command.has(SqlFacts.QUERY | SqlTraits.SHOWS) && !command.has(SqlTraits.MULTIPLE));
+        command.expectedStep = inserts && !isImposed ? promised : 0;
         if (inserts) {
             membersAtInsert = members;
             command.keyStep = promised != 0 ? promised : isMeasured(present, members) ? measured : 0;
@@ -48,6 +59,11 @@ public final class KeyStep {
         command.hasImposedStep = isImposed;
         return isImposed ? "SET STATEMENT auto_increment_increment=IF(@@wsrep_auto_increment_control, " + kept
             + ", @@auto_increment_increment) FOR " : null;
+    }
+
+    /** Tells whether {@code row}, the answer to {@link #QUERY} directly after {@code command}, shows that it had the expected step. */
+    public static boolean hadExpectedStep(final Command command, final List<@Nullable String> row) {
+        return !"1".equals(row.getLast()) || String.valueOf(command.expectedStep).equals(row.getFirst());
     }
 
     private static boolean asks(final Command command) {
@@ -77,6 +93,7 @@ public final class KeyStep {
                 }
                 measured = Integer.parseInt(String.valueOf(rows.getFirst().getFirst()));
                 final boolean followsMembers = "1".equals(rows.getFirst().getLast());
+                isStepConstant = !followsMembers;
                 // A server that is behind the endpoint's view is about to change its step.
                 measuredAt = !followsMembers || measured == members ? present : null;
                 membersAtMeasure = members;

@@ -33,8 +33,13 @@ public final class CatalogQueries {
         "SPACE(0)", "SPACE(0)", "TABLE_NAME");
     public static final String ROUTINES = select("mysql.proc", "type", "db", "name", "body_utf8", "param_list", "sql_mode",
         "CONCAT(name, ' ', created)");
-    /** Together they list all programs. The first two visit every table, so they are slow where there are many. */
-    public static final List<String> SCAN = List.of(TRIGGERS, VIEWS, ROUTINES);
+    /** Each sequence has the column {@code next_not_cached_value}. Of the defaults, only those that use the session are listed. */
+    public static final String COLUMNS = select("information_schema.COLUMNS WHERE TABLE_SCHEMA NOT IN ('information_schema', 'mysql',"
+        + " 'performance_schema', 'sys') AND (COLUMN_NAME = 'next_not_cached_value' OR COLUMN_DEFAULT RLIKE ':=|(next|last)val[(]')",
+        "IF(COLUMN_NAME = 'next_not_cached_value', 'SEQUENCE', 'DEFAULT')", "TABLE_SCHEMA", "TABLE_NAME",
+        "CONCAT('DO ', IFNULL(COLUMN_DEFAULT, 0))", "SPACE(0)", "SPACE(0)", "COLUMN_NAME");
+    /** Together they list all programs. All but the last visit every table, so they are slow where there are many. */
+    public static final List<String> SCAN = List.of(TRIGGERS, VIEWS, COLUMNS, ROUTINES);
 
     /** The counters of statements that create a program. */
     static final Map<Family, List<String>> CREATES = Map.of(
@@ -46,8 +51,9 @@ public final class CatalogQueries {
         Family.TRIGGERS, List.of("Com_drop_trigger", "Com_drop_table", "Com_drop_db"),
         Family.VIEWS, List.of("Com_drop_view", "Com_drop_db"),
         Family.ROUTINES, List.of("Com_drop_procedure", "Com_drop_function", "Com_drop_package", "Com_drop_package_body", "Com_drop_db"));
-    /** The counters of statements that can give a view, or a table with its triggers, another name. */
-    static final List<String> RENAMES = List.of("Com_rename_table", "Com_alter_table");
+    /** The counters of statements that can create a default or a sequence, or rename a view, or a table with its triggers. */
+    static final List<String> TABLE_CHANGES = List.of("Com_create_table", "Com_create_sequence", "Com_drop_sequence", "Com_rename_table",
+        "Com_alter_table");
 
     /** Stands for a body that the server does not show. */
     private static final String HIDDEN_BODY = "EXECUTE IMMEDIATE hidden";
@@ -62,9 +68,10 @@ public final class CatalogQueries {
 
     /** Queries that list the rows of one of {@link #SCAN} in smaller results; empty for any other query. */
     static List<String> inParts(final String query) {
-        final String name = query.equals(TRIGGERS) ? "TRIGGER_NAME" : query.equals(VIEWS) ? "TABLE_NAME" : "name";
-        return IntStream.range(0, SCAN.contains(query) ? PARTS : 0).mapToObj(part ->
-            query.replace(ALL_ROWS, " WHERE MOD(CRC32(CONCAT(" + name + ")), " + PARTS + ") = " + part + ALL_ROWS)).toList();
+        final String name = query.equals(TRIGGERS) ? "TRIGGER_NAME" : query.equals(ROUTINES) ? "name" : "TABLE_NAME";
+        final String condition = (query.equals(COLUMNS) ? " AND" : " WHERE") + " MOD(CRC32(CONCAT(" + name + ")), " + PARTS + ") = ";
+        return IntStream.range(0, SCAN.contains(query) ? PARTS : 0).mapToObj(part -> query.replace(ALL_ROWS, condition + part + ALL_ROWS))
+            .toList();
     }
 
     /** The program in a row of {@link #SCAN}. {@code known} has programs by their digests, whose texts need not be read again. */
@@ -75,6 +82,8 @@ public final class CatalogQueries {
             case "FUNCTION" -> Form.FUNCTION;
             case "PACKAGE", "PACKAGE BODY" -> Form.PACKAGE;
             case "VIEW" -> Form.VIEW;
+            case "DEFAULT" -> Form.DEFAULT;
+            case "SEQUENCE" -> Form.SEQUENCE;
             case "BEFORE INSERT" -> Form.BEFORE_INSERT_TRIGGER;
             default -> Form.OTHER_TRIGGER;
         };

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The routines, triggers and views that a server had at one moment. For each name it knows the {@link ProgramEffects} of all programs that
+ * The stored programs that a server had at one moment. For each name it knows the {@link ProgramEffects} of all programs that
  * a statement reaches by that name, through any number of calls, views and triggers.
  *
  * <p><b>Threading:</b> immutable.
@@ -42,7 +42,7 @@ public final class ProgramCatalog {
     ProgramCatalog(final List<StoredProgram> programs) {
         this.programs = programs;
         for (final StoredProgram program : programs) {
-            for (final Access access : accesses(program.type())) {
+            for (final Access access : accesses(program)) {
                 reached.computeIfAbsent(key(program, access), key -> new ArrayList<>(1)).add(program);
             }
         }
@@ -50,7 +50,7 @@ public final class ProgramCatalog {
         int any = 0;
         for (final StoredProgram program : programs) {
             if (!SERVER_SCHEMAS.contains(program.schema())) {
-                any |= effects(key(program, accesses(program.type()).getFirst()));
+                any |= effects(key(program, accesses(program).getFirst()));
             }
         }
         anyEffects = any;
@@ -60,12 +60,15 @@ public final class ProgramCatalog {
         return new SqlName(program.schema(), program.name(), access).key();
     }
 
-    private static List<Access> accesses(final Form type) {
-        return switch (type) {
+    private static List<Access> accesses(final StoredProgram program) {
+        return switch (program.type()) {
             case PROCEDURE, PACKAGE -> List.of(Access.CALLED);
             case FUNCTION -> List.of(Access.CALLED, Access.BUILT_IN);
             case VIEW -> List.of(Access.READ, Access.WRITTEN);
-            case BEFORE_INSERT_TRIGGER, OTHER_TRIGGER -> List.of(Access.WRITTEN);
+            case BEFORE_INSERT_TRIGGER, OTHER_TRIGGER, SEQUENCE -> List.of(Access.WRITTEN);
+            // A query evaluates a default by DEFAULT(column). Defaults that only draw a key are too common to burden every query with that.
+            case DEFAULT -> program.code().effects() == ProgramEffects.DRAWS_SEQUENCE ? List.of(Access.WRITTEN)
+                : List.of(Access.WRITTEN, Access.READ);
         };
     }
 
@@ -105,6 +108,8 @@ public final class ProgramCatalog {
             case PACKAGE -> ProgramEffects.ROUTINE | ProgramEffects.UNLISTED;
             case VIEW -> ProgramEffects.VIEW;
             case BEFORE_INSERT_TRIGGER, OTHER_TRIGGER -> ProgramEffects.TRIGGER;
+            case DEFAULT -> 0;
+            case SEQUENCE -> ProgramEffects.SEQUENCE;
         };
     }
 
@@ -126,7 +131,7 @@ public final class ProgramCatalog {
     }
 
     public boolean isView(final String schema, final String name) {
-        return reached.containsKey(new SqlName(schema, name, Access.READ).key());
+        return (effects(new SqlName(schema, name, Access.READ).key()) & ProgramEffects.VIEW) != 0;
     }
 
     /** The given names, and all names in the programs that they reach. The result is complete unless one of those is UNREADABLE. */

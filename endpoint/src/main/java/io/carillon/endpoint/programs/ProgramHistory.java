@@ -24,7 +24,7 @@ public final class ProgramHistory {
     private static final int FORMER_MAX = 20_000;
     private static final int GAPS_MAX = 64;
     private static final int REMEMBERED = ProgramEffects.LASTING | ProgramEffects.ON_FAILURE | ProgramEffects.DRAWS_SEQUENCE
-        | ProgramEffects.RESTORED_SETTING;
+        | ProgramEffects.RESTORED_SETTING | ProgramEffects.BUILDS_SQL;
 
     /** A name had these effects up to that edition. */
     private record Former(int effects, int lastEdition) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 record ServerScan(ProgramCatalog catalog, Map<String, Long> counters, long running, Map<Family, Long> balance, Set<Family> missed) {
     /** The counters that matter among the rows of {@link CatalogQueries#COUNTERS}. */
     static Map<String, Long> counters(final List<List<@Nullable String>> rows) {
-        final Set<String> wanted = new HashSet<>(CatalogQueries.RENAMES);
+        final Set<String> wanted = new HashSet<>(CatalogQueries.TABLE_CHANGES);
         CatalogQueries.CREATES.values().forEach(wanted::addAll);
         CatalogQueries.DROPS.values().forEach(wanted::addAll);
         return rows.stream().filter(row -> wanted.contains(row.getFirst()))
@@ -44,7 +44,7 @@ record ServerScan(ProgramCatalog catalog, Map<String, Long> counters, long runni
         final Set<Family> missed = EnumSet.noneOf(Family.class);
         if (before != null) {
             final Set<UUID> old = byDigest(before.catalog).keySet();
-            for (final Family family : Family.values()) {
+            for (final Family family : CatalogQueries.CREATES.keySet()) {
                 final long found = programs.stream().filter(one -> one.type().family == family && !old.contains(one.digest())).count();
                 final long created = before.growth(counters, CatalogQueries.CREATES, family);
                 final long unseen = before.balance.getOrDefault(family, 0L) + created - found;

@@ -9,14 +9,18 @@ public interface SessionChanges {
     void variable(String name, String value);
 
     /** The default schema changed; empty: there is none. */
-    void schema(String name);
+    default void schema(final String name) {
+    }
 
     /** Something changed for which the server has no name, such as a user variable, a temporary table or a role. */
-    void unnamed();
+    default void unnamed() {
+    }
 
     /** What the open transaction did so far: eight letters, {@code _} for what it did not. */
-    void transaction(String letters);
+    default void transaction(final String letters) {
+    }
 
     /** Statements that would begin the open transaction again, or give the next one its options; each ends with a semicolon. */
-    void characteristics(String statements);
+    default void characteristics(final String statements) {
+    }
 }

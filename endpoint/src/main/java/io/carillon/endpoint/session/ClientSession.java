@@ -60,6 +60,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     private final CommandSender sender;
     private final SessionPrograms programs;
     private final SnapshotGuard snapshot;
+    private final KeyStepCheck keyStepCheck = new KeyStepCheck(this);
     private volatile Credentials credentials;
     private volatile @Nullable ServerConnection server;
     private @Nullable ServerConnection next; // the one that is to become it
@@ -100,7 +101,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     void begin() {
         final ServerConnection first = server();
         first.ready(credentials.login.capabilities() | Capability.SESSION_TRACK, this);
-        first.query(SessionState.TRACK, done -> { });
+        state.beginTracking(first);
         sessions.opened(this);
     }
 
@@ -320,6 +321,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         }
         lifecycle.enter(SessionPhase.ENDED);
         intake.release();
+        keyStepCheck.release();
         journal.clear();
         credentials.forget();
         if (server != null) {
@@ -410,6 +412,13 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         }
     }
 
+    /** Called within a server's answer, which the client must get first. */
+    void leaveIfDraining() {
+        if (sessions.isDraining()) {
+            loop().execute(this::leaveWhenIdle);
+        }
+    }
+
     /** The view changed. */
     void look() {
         if (!isEnded() && server != null && Routing.isLost(sessions.cluster().view(), server.member.session())) {
@@ -456,7 +465,11 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         if (command.type == CommandType.CHANGE_USER) {
             intake.askedForPassword(in.slice(index, length));
         }
-        channel.write(in.retainedSlice(index, length), channel.voidPromise());
+        if (command.expectedStep == 0) {
+            channel.write(in.retainedSlice(index, length), channel.voidPromise());
+        } else if (!isEnded()) {
+            keyStepCheck.withhold(in.retainedSlice(index, length));
+        }
     }
 
     @Override
@@ -471,6 +484,9 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         }
         if (command.error == null) {
             settle(command);
+            if (command.expectedStep != 0) {
+                keyStepCheck.answered(command);
+            }
         } else if (Conflicts.isConflict(command.errorCode)) {
             new Repetition(this, command).begin();
         } else if (command.errorCode == ReadOnlyRefusal.ERROR) {
@@ -523,9 +539,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         }
         activity.answered(isInTransaction(), pinned());
         route.admission().answered();
-        if (sessions.isDraining()) {
-            loop().execute(this::leaveWhenIdle);
-        }
+        leaveIfDraining();
     }
 
     /** Without autocommit a savepoint begins a transaction, and a statement that fails may, although no status says so. */
@@ -551,9 +565,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
             if (done.status != Command.NOT_SAID && (done.status & ServerStatus.IN_TRANSACTION) == 0 && !hasOnlySavepoints) {
                 transactionEnded();
                 activity.answered(false, pinned());
-                if (sessions.isDraining()) {
-                    loop().execute(this::leaveWhenIdle);
-                }
+                leaveIfDraining();
             }
             intake.proceed();
         });
@@ -581,7 +593,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
                 state.forgetSchema();
                 change.admit(this);
             }
-            server().query(SessionState.TRACK, done -> { });
+            state.beginTracking(server());
         }
     }
 
@@ -623,7 +635,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
             }
             return;
         }
-        if (gone != server) {
+        if (gone != server || keyStepCheck.endsWithServer()) {
             return;
         }
         server = null;

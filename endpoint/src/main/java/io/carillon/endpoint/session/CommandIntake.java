@@ -196,7 +196,11 @@ final class CommandIntake implements CommandReader.Commands {
             waiting.putBack(bytes, isLast);
             new Preparation(session).prepareFirst(statement);
         } else if (session.programs().checksLastValues(command, statement, present)) {
-            waiting.putBack(bytes, isLast);
+            if (session.isEnded()) {
+                bytes.release();
+            } else {
+                waiting.putBack(bytes, isLast);
+            }
         } else if (session.snapshot().needsCheck(command, statement, bytes, present)) {
             waiting.putBack(bytes, isLast);
             session.snapshot().checkNext(command, present);
@@ -225,7 +229,7 @@ final class CommandIntake implements CommandReader.Commands {
             final int text = Packets.HEADER_LENGTH + 1;
             traits = SqlScanner.scan(bytes, bytes.readerIndex() + text, bytes.readableBytes() - text, session.statusBits(),
                 session.charset());
-            traits = isLast ? session.programs().withLocksOfPrograms(traits, packet) : SqlScanner.ofBeginning(traits);
+            traits = isLast ? session.programs().withNeedsOfPrograms(traits, packet) : SqlScanner.ofBeginning(traits);
         } else if (statement != null) {
             traits = statement.prepare.scanned;
         } else if (CommandType.namesStatement(type) && present != null) {

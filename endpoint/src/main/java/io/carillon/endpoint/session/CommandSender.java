@@ -134,8 +134,11 @@ final class CommandSender {
     }
 
     private void sendWithStep(final Command command, final ByteBuf bytes, final ServerConnection present) {
-        final String prefix = keyStep.prefix(command, present, members());
+        final String prefix = KeyStep.concerns(command) ? keyStep.prefix(command, present, members(), takesPrefix(command, present)) : null;
         if (prefix == null) {
+            if (command.expectedStep != 0) {
+                present.await(session.certified()); // the server must not begin with the step of an earlier size than the endpoint sees
+            }
             present.send(command, CommandType.namesStatement(command.type) ? session.statements().forServer(command, bytes, present)
                 : bytes);
             return;
@@ -154,6 +157,17 @@ final class CommandSender {
             "auto_increment_increment has changed since its client read it, so its driver would compute wrong keys");
     }
 
+    /** A command of more than 1 MiB may have been filled up to {@code max_allowed_packet} by its driver. */
+    private boolean takesPrefix(final Command command, final ServerConnection present) {
+        return command.packet != null && !command.has(SqlTraits.MULTIPLE) && text(command, present) != null && canRunOtherText(command);
+    }
+
+    private boolean canRunOtherText(final Command command) {
+        final PreparedStatement statement = command.statement;
+        return !command.lacksValues && (statement == null
+            || statement.schema.equals(Preparation.schema(session)) && statement.settings.equals(session.state().parserSettings()));
+    }
+
     /** The ASCII {@code prefix}, followed by {@code text}. */
     static byte[] prefixed(final String prefix, final byte[] text) {
         return (prefix + new String(text, StandardCharsets.ISO_8859_1)).getBytes(StandardCharsets.ISO_8859_1);
@@ -162,9 +176,7 @@ final class CommandSender {
     /** Runs {@code text} in place of the statement's own. Where there is none, or that cannot be done, the session ends. */
     private void sendInstead(final byte @Nullable [] text, final Command command, final ByteBuf bytes, final ServerConnection present,
         final String whyItEnds) {
-        final PreparedStatement statement = command.statement;
-        if (text == null || command.lacksValues || statement != null
-            && !(statement.schema.equals(Preparation.schema(session)) && statement.settings.equals(session.state().parserSettings()))) {
+        if (text == null || !canRunOtherText(command)) {
             bytes.release();
             session.end(whyItEnds);
         } else if (command.type == CommandType.QUERY) {

@@ -13,6 +13,7 @@ import io.carillon.endpoint.programs.ProgramHistory;
 import io.carillon.endpoint.programs.ProgramUses;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.sql.ProgramEffects;
+import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlName;
 import io.carillon.endpoint.sql.SqlNames;
 import io.carillon.endpoint.sql.SqlProgram;
@@ -73,18 +74,27 @@ final class SessionPrograms {
     // ---- the client's statements
 
     /**
-     * Adds {@link SqlTraits#NAMED_LOCK} to the {@code traits} of a call or query that reaches a program with {@code GET_LOCK}. Such a lock
-     * excludes others only at the writer, so the statement must not run at the server for reads.
+     * Adds to the {@code traits} of a call or query what keeps it from running at the server for reads. It gets
+     * {@link SqlTraits#NAMED_LOCK} if it reaches a program with {@code GET_LOCK}, since such a lock excludes others only at the writer. It
+     * gets {@link SqlFacts#MAY_ASK_ANY_LASTVAL} since the writer has the session's last values.
      */
-    long withLocksOfPrograms(final long traits, final byte @Nullable [] packet) {
+    long withNeedsOfPrograms(final long traits, final byte @Nullable [] packet) {
         final ProgramCatalog catalog = catalogs.latest().catalog();
-        if (!takesLock(catalog.anyEffects()) || packet == null || (traits & (SqlTraits.CALLS | SqlTraits.SELECTS)) == 0
-            || (traits & SqlTraits.IMPLICIT_COMMIT) != 0) {
+        final boolean mayLock = takesLock(catalog.anyEffects()) && (traits & (SqlTraits.CALLS | SqlTraits.SELECTS)) != 0
+            && (traits & SqlTraits.IMPLICIT_COMMIT) == 0;
+        if (packet == null || !mayLock && !mayBuildSqlForSequences(traits, catalog)) {
             return traits;
         }
         final int effects = catalog.effects(SqlText.ofCommand(packet, session.statusBits(), session.charset(), defaultSchema()), false);
+        if ((effects & ProgramEffects.BUILDS_SQL) != 0 && mayBuildSqlForSequences(traits, catalog)) {
+            return traits | SqlFacts.MAY_ASK_ANY_LASTVAL;
+        }
         final boolean isRead = (effects & ProgramEffects.UNREADABLE) == 0;
-        return isRead && takesLock(effects) ? traits & ~SqlTraits.SELECTS | SqlTraits.NAMED_LOCK : traits;
+        return mayLock && isRead && takesLock(effects) ? traits & ~SqlTraits.SELECTS | SqlTraits.NAMED_LOCK : traits;
+    }
+
+    private static boolean mayBuildSqlForSequences(final long traits, final ProgramCatalog catalog) {
+        return (traits & (SqlTraits.CALLS | SqlTraits.TEXT_PREPARE)) != 0 && (catalog.anyEffects() & ProgramEffects.SEQUENCE) != 0;
     }
 
     private static boolean takesLock(final int effects) {
@@ -120,6 +130,9 @@ final class SessionPrograms {
             return;
         }
         seqno = server.link().certified() < 0 ? -1 : Math.max(seqno, server.link().certified());
+        if (command.has(SqlTraits.SEQUENCE)) {
+            session.state().sequences().drewAt(server);
+        }
         final byte[] packet = session.text(command);
         final boolean hasSeveralResults = command.isBegun && !command.has(SqlTraits.LOCAL_FILE);
         if (packet == null) {
@@ -180,7 +193,8 @@ final class SessionPrograms {
             final List<Command> again = new ArrayList<>(session.journal().commands());
             again.addAll(unanswered);
             final boolean asksLostValue = session.state().sequences().isInDoubt()
-                && again.stream().anyMatch(command -> !askedSequences(command, command.statement).isEmpty());
+                && again.stream().anyMatch(command -> !askedSequences(command, command.statement).isEmpty()
+                    || mayAskAnyLostValue(command, command.statement, next));
             told.accept((effects & ProgramEffects.LASTING) != 0
                 ? "its server is gone, and with it what no other one has: " + ProgramEffects.describe(effects)
                 : asksLostValue ? LOST_VALUE : null);
@@ -216,7 +230,13 @@ final class SessionPrograms {
         final ServerConnection present = session.server();
         final long now = present.link().certified();
         read(its, now, nearest(present.member, now), PATIENCE_MS, history -> told.accept(history == null ? "programs that could not be read"
-            : (its.effects(history, now) & NOT_REPLAYABLE) != 0 ? "a trigger or view that changes the session" : null));
+            : (its.effects(history, now) & NOT_REPLAYABLE) != 0 ? "a trigger, view or default that changes the session"
+            : mayUseSeed(commands, history) ? "RAND(), whose seed dynamic SQL may have set" : null));
+    }
+
+    private boolean mayUseSeed(final List<Command> commands, final ProgramHistory history) {
+        return (uses.effects(history, seqno) & ProgramEffects.BUILDS_SQL) != 0
+            && commands.stream().anyMatch(command -> command.mentions("rand"));
     }
 
     private void read(final ProgramUses used, final long needed, final ClusterMember member, final long patienceMs,
@@ -257,6 +277,10 @@ final class SessionPrograms {
         if (!sequences.isInDoubt()) {
             return false;
         }
+        if (mayAskAnyLostValue(command, statement, present)) {
+            session.end("it runs SQL that is built at run time, which may ask for the last value of a sequence that its former server had");
+            return true;
+        }
         final Set<SqlName> asked = askedSequences(command, statement);
         if (sequences.hasValues(asked)) {
             return false;
@@ -270,6 +294,14 @@ final class SessionPrograms {
             }
         });
         return true;
+    }
+
+    private boolean mayAskAnyLostValue(final Command command, final @Nullable PreparedStatement statement, final ServerConnection server) {
+        final ProgramCatalog catalog = catalogs.latest().catalog();
+        final SqlText text = mayBuildSqlForSequences(command.traits, catalog) && session.state().sequences().mayLackAny(server)
+            ? text(command, statement) : null;
+        return text != null && !SqlProgram.isDefinition(text)
+            && (catalog.effects(text, session.state().isOracleMode()) & ProgramEffects.BUILDS_SQL) != 0;
     }
 
     /** The sequences for whose last value {@code command} or its programs ask. */

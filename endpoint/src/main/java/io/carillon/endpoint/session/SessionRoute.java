@@ -9,6 +9,7 @@ import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.login.ServerLogin;
 import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlTraits;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
@@ -28,7 +29,8 @@ final class SessionRoute {
     private static final long LAG_MS = 50;
     /** By then nobody asks for what the last statement left at its server, such as warnings. Also the pause after a move that failed. */
     private static final long REST_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final long LOCKS = SqlTraits.NAMED_LOCK | SqlTraits.NAMED_UNLOCK;
+    /** What runs at the writer even if it is declared read-only. */
+    private static final long FOR_WRITER = SqlTraits.NAMED_LOCK | SqlTraits.NAMED_UNLOCK | SqlFacts.MAY_ASK_ANY_LASTVAL;
 
     private final ClientSession session;
     private final ClientSessions sessions;
@@ -101,7 +103,7 @@ final class SessionRoute {
 
     private @Nullable Runnable move(final Command command, final ServerConnection present) {
         if (session.isInTransaction()) {
-            return isReading && command.has(LOCKS) ? toWriterWithin(present) : null;
+            return isReading && command.has(FOR_WRITER) ? toWriterWithin(present) : null;
         }
         final boolean isNeutral = isNeutral(command);
         final boolean reads = isNeutral ? isReading : isDeclaredRead(command);
@@ -138,8 +140,8 @@ final class SessionRoute {
     }
 
     private boolean isDeclaredRead(final Command command) {
-        if (command.has(LOCKS | SqlTraits.BEGIN_READ_ONLY)) {
-            return !command.has(LOCKS);
+        if (command.has(FOR_WRITER | SqlTraits.BEGIN_READ_ONLY)) {
+            return !command.has(FOR_WRITER);
         }
         final String next = session.state().characteristics();
         return (isOfReadPort || session.state().isReadOnly() || next.contains("READ ONLY")) && !next.contains("READ WRITE")
@@ -151,13 +153,13 @@ final class SessionRoute {
             || command.type == CommandType.RESET_CONNECTION;
     }
 
-    /** Named locks exclude each other on one server only, so the open transaction is repeated at the writer. */
+    /** The next statement needs the writer, so the open transaction is repeated there. */
     private @Nullable Runnable toWriterWithin(final ServerConnection present) {
         isReading = false;
         if (present.isAt(sessions.writer(sessions.cluster().view())) || !session.pinned().isEmpty()) {
             return null;
         }
-        return () -> present.end("a named lock needs the writer");
+        return () -> present.end("a named lock or dynamic SQL needs the writer");
     }
 
     private void chooseLater(final CompletableFuture<Boolean> hasAll, final Command command, final ServerConnection present) {
@@ -180,12 +182,12 @@ final class SessionRoute {
         isReading = reads;
         hasRead |= reads;
         if (sessions.settings().movesAlways()) {
-            forced = command.has(LOCKS) ? null
+            forced = command.has(FOR_WRITER) ? null
                 : sessions.cluster().view().members().stream().filter(member -> !present.isAt(member)).findFirst().orElse(null);
         }
         final ClusterMember target = target(sessions.cluster().view());
         isMisplaced = !present.isAt(target);
-        needsWriter = isMisplaced && command.has(LOCKS);
+        needsWriter = isMisplaced && command.has(FOR_WRITER);
         if (needsWriter || sessions.settings().movesAlways() || isMisplaced && mayTry() && (alternates || spare.isAt(target))) {
             return () -> {
                 hasChosen = true;

@@ -12,10 +12,12 @@ import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.snapshot.ConsistentReads;
 import io.carillon.endpoint.snapshot.ContinuedRows;
 import io.carillon.endpoint.snapshot.ReplacedSnapshot;
+import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlLookups;
 import io.carillon.endpoint.sql.SqlText;
 import io.carillon.endpoint.sql.SqlTraits;
 import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -77,10 +79,30 @@ final class SnapshotGuard {
         final List<Command> unanswered = session.repeating();
         final int last = unanswered.size() - 1;
         final Statement statement = last < 0 ? null : statement(unanswered.get(last), last > 0 ? unanswered.get(last - 1) : null);
-        if (statement != null && replaced() != null && mayRead(statement)) {
-            check(statement, turn, passed, refused);
-        } else {
+        final List<Statement> doubtful = new ArrayList<>();
+        if (replaced() != null) {
+            commands.stream().map(command -> statement(command, null)).filter(this::readsUnseen).forEach(doubtful::add);
+            if (statement != null && mayRead(statement)) {
+                doubtful.add(statement);
+            }
+        }
+        checkAll(doubtful, turn, passed, refused);
+    }
+
+    /** What a trigger or view has read for a write does not show in the write's answer, so an equal answer proves nothing about it. */
+    private boolean readsUnseen(final Statement statement) {
+        if (statement.command.has(SqlFacts.QUERY | SqlTraits.SHOWS)) {
+            return false;
+        }
+        final ConsistentReads reads = reads(statement, latest());
+        return !reads.isDirect() && !reads.isEmpty();
+    }
+
+    private void checkAll(final List<Statement> statements, final int turn, final Runnable passed, final Consumer<String> refused) {
+        if (statements.isEmpty() || replaced() == null) {
             passed.run();
+        } else {
+            check(statements.getFirst(), turn, () -> checkAll(statements.subList(1, statements.size()), turn, passed, refused), refused);
         }
     }
 

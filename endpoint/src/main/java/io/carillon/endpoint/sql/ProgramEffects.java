@@ -50,6 +50,11 @@ public final class ProgramEffects {
     /** Is or fires a trigger. */
     public static final int TRIGGER = 1 << 23;
 
+    /** Builds SQL at run time. That may also ask for any {@code LASTVAL}, or set the seed of {@code RAND()}. */
+    public static final int BUILDS_SQL = 1 << 24;
+    /** Is a sequence. */
+    public static final int SEQUENCE = 1 << 25;
+
     /** What stands for a program whose text is not known. */
     public static final int UNKNOWN = USER_VARIABLE | SYSTEM_VARIABLE | OBJECT | NAMED_LOCK | UNREADABLE | DRAWS_SEQUENCE | READS_INSERT_ID
         | READS_INSERT_ID_FIRST | READS_FOUND_ROWS | READS_ROW_COUNT | READS_DIAGNOSTICS | VIEW | ROUTINE | TRIGGER;

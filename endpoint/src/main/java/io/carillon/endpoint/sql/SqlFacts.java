@@ -38,6 +38,8 @@ public final class SqlFacts {
     public static final long RETURNING = 1L << 53;
     /** Sets a savepoint. */
     public static final long SAVEPOINT = 1L << 54;
+    /** Runs SQL that is built at run time, on a server that has sequences. The scanner cannot know that, so the session adds it. */
+    public static final long MAY_ASK_ANY_LASTVAL = 1L << 55;
 
     public static final long ALL = -1L << 40;
 

@@ -394,7 +394,7 @@ public final class SqlProgram {
             if (isLiteral && dynamicDepth < DYNAMIC_DEPTH_MAX) {
                 new Reading(text.with(phrase.string(from, hasEscapes)), isOracle, isStored, dynamicDepth + 1).read();
             } else {
-                effects |= ProgramEffects.UNKNOWN;
+                effects |= ProgramEffects.UNKNOWN | ProgramEffects.BUILDS_SQL;
             }
         }
 

@@ -32,20 +32,36 @@ public final class SequenceValues {
     /** The present connection's values may be a failed replay's, or older than those of the session's other connection. */
     private boolean mayBeOutdated;
     private boolean hasAsked;
+    /** The one connection at which statements or programs with {@code NEXTVAL} have run; null: none or several. */
+    private @Nullable ServerConnection drawnAt;
+    private boolean hasDrawnAtSeveral;
 
     /** A statement has run that may have drawn from a sequence. */
     void mayHaveDrawn() {
         mayHaveDrawnHere = true;
     }
 
-    /** The same for a statement at a server that the session has left. */
+    /** A statement or program with {@code NEXTVAL} has run at {@code server}, which is null if that is gone. */
+    public void drewAt(final @Nullable ServerConnection server) {
+        hasDrawnAtSeveral |= server == null || drawnAt != null && drawnAt != server;
+        drawnAt = server;
+    }
+
+    /** Tells whether {@code server} may lack the last value of any sequence, for SQL whose sequences are not known. */
+    public boolean mayLackAny(final ServerConnection server) {
+        return hasDrawnAtSeveral || drawnAt != null && drawnAt != server;
+    }
+
+    /** A program may have drawn from a sequence at the server that the session has left. */
     public void mayHaveDrawnBefore() {
+        drewAt(previous);
         mayHaveDrawnElsewhere = true;
         mayHaveDrawnAtPrevious = true;
     }
 
     /** A replay that was rolled back has drawn other values than those that the client was told. */
     public void overwritten() {
+        hasDrawnAtSeveral = true;
         mayHaveDrawnElsewhere = true;
         mayBeOutdated = true;
         present.clear();
@@ -103,5 +119,7 @@ public final class SequenceValues {
         mayHaveDrawnElsewhere = false;
         mayBeOutdated = false;
         hasAsked = false;
+        drawnAt = null;
+        hasDrawnAtSeveral = false;
     }
 }

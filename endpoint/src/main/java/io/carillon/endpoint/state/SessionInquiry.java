@@ -182,7 +182,7 @@ public final class SessionInquiry {
 
     private void settings(final List<@Nullable String> row) {
         for (int column = 0; column < DRIFTING.length; column++) {
-            if (isSet(DRIFTING[column]) || column == 0 && !"0".equals(row.getFirst())) {
+            if (isSet(DRIFTING[column]) || (column == 0 ? !"0".equals(row.getFirst()) : mayHave(ProgramEffects.BUILDS_SQL))) {
                 state.variables().put(DRIFTING[column], String.valueOf(row.get(column)));
             }
         }

@@ -99,6 +99,11 @@ public final class SessionState implements SessionChanges {
         this.wanted = wanted;
     }
 
+    /** The session is new at {@code server}, or has been reset there. */
+    public void beginTracking(final ServerConnection server) {
+        server.queryReporting(LoginDefaults.TRACK, new LoginDefaults(variables));
+    }
+
     // ---- the server's reports
 
     @Override
@@ -240,6 +245,9 @@ public final class SessionState implements SessionChanges {
         if (!command.isStatement() && command.errorCode == 0) {
             pin = KNOWN_COMMANDS.contains(command.type) ? pin : "command " + command.type + " of the protocol";
             hasResetCounters |= command.type == CommandType.REFRESH;
+        }
+        if (command.hasImposedStep) {
+            reported.remove("auto_increment_increment"); // it held for this statement only
         }
         if (text != null && command.isStatement() && command.errorCode != PARSE_ERROR) {
             correctReport(command, text);

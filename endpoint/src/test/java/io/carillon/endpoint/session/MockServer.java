@@ -155,7 +155,7 @@ final class MockServer implements AutoCloseable {
         if (INQUIRIES.containsKey(command) || Warnings.QUESTIONS.contains(command)) {
             return;
         }
-        received.add(command.equals(SessionState.TRACK) ? "track" : command);
+        received.add(command.startsWith(SessionState.TRACK) ? "track" : command);
         notifyAll();
     }
 
