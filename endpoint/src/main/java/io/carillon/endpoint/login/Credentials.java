@@ -81,6 +81,13 @@ public final class Credentials {
         return xor(known, sha1(Arrays.copyOf(otherScramble, Greeting.SCRAMBLE_LENGTH), sha1(known)));
     }
 
+    /** A copy for one login, which must not send a wrong password if the session ends meanwhile. That would count against the account. */
+    Credentials forOneLogin() {
+        final Credentials copy = new Credentials(login, transport, scramble, proof, isNative);
+        copy.secret = secret == null ? null : secret.clone();
+        return copy;
+    }
+
     /** The session ends. */
     public void forget() {
         Arrays.fill(proof, (byte) 0);

@@ -66,7 +66,7 @@ public final class ServerLogin implements ServerConnection.Login {
         final LoginPacket first = credentials.login;
         final LoginPacket login = first.with(first.capabilities() | Capability.PLUGIN_AUTH,
             Credentials.NATIVE, NONE, schema == null ? first.database() : schema.getBytes(StandardCharsets.UTF_8));
-        begin(links, member, loop, new ServerLogin(login, header, credentials, done));
+        begin(links, member, loop, new ServerLogin(login, header, credentials.forOneLogin(), done));
     }
 
     /** Logs in as {@code user}, whom the server takes from this process without a password. */
@@ -187,6 +187,9 @@ public final class ServerLogin implements ServerConnection.Login {
     private void finish(final @Nullable ServerConnection from, final String why) {
         if (patience != null) {
             patience.cancel(false);
+        }
+        if (credentials != null) {
+            credentials.forget();
         }
         done.accept(from, why);
     }

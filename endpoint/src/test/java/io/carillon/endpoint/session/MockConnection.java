@@ -311,6 +311,7 @@ final class MockConnection {
         if (isRight) {
             ok(0, 0);
         } else {
+            server.wrongPasswords.incrementAndGet();
             error(ErrorPacket.ACCESS_DENIED);
         }
         flush();

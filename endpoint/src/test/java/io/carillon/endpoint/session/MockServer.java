@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** A server at a Unix socket that answers as the test says, else as any server would, and keeps what clients sent. */
@@ -47,6 +48,7 @@ final class MockServer implements AutoCloseable {
     /** Plugins of users that do not have {@link Credentials#NATIVE}. */
     final Map<String, String> plugins = new ConcurrentHashMap<>();
     final MockPrograms programs = new MockPrograms();
+    final AtomicInteger wrongPasswords = new AtomicInteger();
     /** Each byte is a packet of the transport's. */
     volatile boolean writesBytes;
     volatile String version = "11.4.0-MariaDB-mock";

@@ -190,6 +190,24 @@ final class RelocationTest {
         }
     }
 
+    /** A server counts wrong passwords against the account, and may block it. */
+    @Test
+    void aClientThatLeavesDuringAMoveCausesNoWrongPassword() throws Exception {
+        try (SessionBed bed = new SessionBed(directory)) {
+            final SessionClient client = bed.client();
+            assertEquals("[1]", client.query("SELECT 0"));
+            final MockAnswer leaves = to -> {
+                client.close();
+                SessionBed.await("the session ends", () -> bed.figure(SessionFigure.CLIENTS) == 0);
+            };
+            bed.server(2).answers(MockServer.GREETING, to -> { }, leaves); // the first connection reads the account
+            bed.cluster.shows(2, 1, 3);
+            SessionBed.await("the login is judged", () -> bed.server(2).received().contains("login app")
+                && bed.links.channels.stream().noneMatch(Channel::isActive));
+            assertEquals(0, bed.server(2).wrongPasswords.get());
+        }
+    }
+
     /** A pool's connection may be idle for hours, and a server that is to be stopped waits for it. */
     @Test
     void movesSoonAfterATransactionEndedWithoutBeingAskedForMore() throws Exception {
