@@ -237,9 +237,11 @@ class Author:
                  for line in lines if line != CLIMAX]
         return steps, lines.index(CLIMAX) if self.random.random() < 0.5 else self.random.randrange(1, len(steps))
 
-    def mixture(self, prepares, may_read_elsewhere):
+    def mixture(self, prepares, may_read_elsewhere, has_rival):
         """As `plot`, but from topics."""
-        topics = self.random.choices(list(TOPICS.values()), [topic.weight for topic in TOPICS.values()], k=self.random.randint(1, 3))
+        # A rival's write set would wait for UNLOCK TABLES, as with Galera, while the program waits for that write set.
+        weights = [0 if has_rival and name == 'table locks' else topic.weight for name, topic in TOPICS.items()]
+        topics = self.random.choices(list(TOPICS.values()), weights, k=self.random.randint(1, 3))
         steps = self.interleave([[self.step(name, template, prepares[name]) for template in self.statements(topics, may_read_elsewhere)]
                                  for name in prepares])
         return steps, self.random.randrange(1, len(steps))
@@ -254,7 +256,8 @@ class Author:
                          for name in 'abc'[:2 if has_plot else chance.choice((1, 2, 2, 2, 3))])
         prepares = {session.name: chance.random() < 0.3 for session in sessions}
         # A read-only transaction runs beside its endpoint, and is promised only the writes that went through that endpoint.
-        steps, border = self.plot(prepares) if has_plot else self.mixture(prepares, len({each.endpoint for each in sessions}) == 1)
+        may_read_elsewhere = len({each.endpoint for each in sessions}) == 1
+        steps, border = self.plot(prepares) if has_plot else self.mixture(prepares, may_read_elsewhere, fault == 'conflict')
         program = Program(f'seed {self.seed}', sessions, tuple(steps[:border]), tuple(steps[border:]), fault, chance.random() < 0.3, lag,
                           fault != 'conflict' and chance.random() < 0.5, with_sidecar)
         if fault == 'conflict':
