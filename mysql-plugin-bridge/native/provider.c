@@ -123,6 +123,7 @@ wsrep_status_t provider_init(wsrep_t *w, const struct wsrep_init_args *args) {
     if (!p) {
         return WSREP_NODE_FAIL;
     }
+    binlog_cache_init(p);
     startup_watch(p);
     coordinator_forget(p); // first, since the engines do not open with it either
     recovery_find(p);

@@ -60,6 +60,12 @@ void sst_donate(struct provider *p, struct event *event, void *recv_ctx);
 wsrep_status_t provider_sst_sent(wsrep_t *w, const wsrep_gtid_t *gtid, int rcode);
 wsrep_status_t provider_sst_received(wsrep_t *w, const wsrep_gtid_t *gtid, const wsrep_buf_t *state, int rcode);
 
+// ---- binlog_cache.c
+
+void binlog_cache_init(struct provider *p);
+// The client's thread is about to change a row: a rollback of its statement, or to a savepoint, must take the row out of the write set.
+void binlog_cache_follow_rollbacks(void);
+
 // ---- unknown_outcome.c: called by the client's thread
 
 bool client_can_end(void);

@@ -178,6 +178,9 @@ wsrep_status_t provider_append_key(wsrep_t *w, wsrep_ws_handle_t *handle, const 
     if (!trx) {
         return WSREP_NODE_FAIL;
     }
+    if (count > 0 && keys[0].key_parts_num == WS_KEY_PARTS_MAX) { // of a row; the server adds other keys while it commits
+        binlog_cache_follow_rollbacks();
+    }
     for (size_t i = 0; i < count; i++) {
         if (!(trx->has_mixed_keys ? mixed_append_key : ws_append_key)(&trx->ws, keys[i].key_parts, keys[i].key_parts_num, type)) {
             return WSREP_NODE_FAIL;
