@@ -77,6 +77,13 @@ async def row_count(stage, rows):
     assert (await stage.client.execute('select row_count()', [])).rows == ((rows,),)
 
 
+@story('get diagnostics @n = row_count; select @n + 0', 'select row_count() + @@warning_count')
+async def row_count_together_with_warnings(stage, questions):
+    await stage.run(ITEMS, "insert into item (name) values ('a'), ('b')")
+    await stage.fault()
+    assert (await stage.run(*questions.split('; '))).rows == ((2,),)
+
+
 @story()
 async def row_count_is_written(stage):
     await stage.run(ITEMS, "insert into item (name) values ('a'), ('b')")

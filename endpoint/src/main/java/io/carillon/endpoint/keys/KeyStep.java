@@ -87,6 +87,7 @@ public final class KeyStep {
         final boolean hasRead = !command.makesSeveralRows() && asks(command) && (promised == 0 || !command.hasImposedStep);
         if (hasRead || isInTransaction && command.makesSeveralRows() && command.key() != 0 && command.keyStep == 0) {
             final int imposed = command.hasImposedStep ? membersAtInsert : 0;
+            promised = !hasRead ? promised : imposed != 0 ? imposed : members; // the server may exit before it answers
             present.rows(QUERY, rows -> {
                 if (rows == null) {
                     return; // the step stays unknown, and the insert is not replayed

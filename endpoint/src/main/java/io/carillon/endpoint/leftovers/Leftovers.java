@@ -156,7 +156,7 @@ public final class Leftovers {
         } else if (!isInPlace(asks & FOUND_ROWS) && canRestoreFoundRows()) {
             run(Restoration.foundRows(foundRows), FOUND_ROWS);
         } else if (!isInPlace(asks & ROW_COUNT) && (rowCount == 0 || rowCount == -1)) {
-            send(Restoration.trivialRowCount(rowCount), ROW_COUNT);
+            send(Restoration.trivialRowCount(rowCount), ROW_COUNT, false);
         }
     }
 
@@ -167,16 +167,16 @@ public final class Leftovers {
     /** Runs a statement that puts {@code values} back. It opens a table, so it displaces all else, and leaves no warnings. */
     private void run(final String statement, final long values) {
         keep(server, true);
-        send(statement, values);
+        send(statement, values, true);
     }
 
-    private void send(final String statement, final long values) {
+    private void send(final String statement, final long values, final boolean clearsWarnings) {
         pending++;
         server.query(statement, done -> {
             if (done.errorCode != 0) {
                 forget(values);
             } else {
-                displaced &= ~(warnings == Warnings.NONE && values != ROW_COUNT ? values | WARNINGS : values);
+                displaced &= ~(warnings == Warnings.NONE && clearsWarnings ? values | WARNINGS : values);
                 rowCountNumber = (values & ROW_COUNT) != 0 ? done.number : rowCountNumber;
             }
             arrived();

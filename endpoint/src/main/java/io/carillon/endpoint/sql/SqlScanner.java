@@ -153,7 +153,7 @@ public final class SqlScanner {
             case HELP -> rest(Rest.QUERY, SqlTraits.SHOWS | SHOW_FACTS);
             case DESC, DESCRIBE, EXPLAIN -> explain(nested);
             case ANALYZE -> analyze(nested);
-            case GET -> rest(Rest.QUERY_TO_VARIABLES, SqlTraits.LOOKS_BACK | SqlFacts.ASKS_WARNINGS);
+            case GET -> diagnostics();
             case USE -> rest(Rest.QUERY, SqlTraits.USE);
             case CALL -> rest(Rest.QUERY_TO_VARIABLES, SqlTraits.CALLS);
             case PREPARE, DEALLOCATE -> rest(Rest.QUERY, SqlTraits.TEXT_PREPARE);
@@ -293,6 +293,17 @@ public final class SqlScanner {
             case VARIABLES -> rest(Rest.QUERY, SqlTraits.SHOWS | SHOW_FACTS | SqlFacts.ASKS_KEY_STEP);
             default -> rest(Rest.QUERY, SqlTraits.SHOWS | SHOW_FACTS);
         };
+    }
+
+    /** {@code GET DIAGNOSTICS}, whose item {@code ROW_COUNT} has no parentheses. */
+    private long diagnostics() {
+        long traits = SqlTraits.LOOKS_BACK | SqlFacts.ASKS_WARNINGS;
+        while (!isEnd()) {
+            next();
+            traits |= token == SqlTokens.VARIABLE ? SqlTraits.SETS_USER_VARIABLE
+                : token == SqlTokens.WORD && tokens.function() == SqlFunction.ROW_COUNT ? SqlFacts.ASKS_ROW_COUNT : 0;
+        }
+        return traits;
     }
 
     private long explain(final int nested) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server changes its step of keys before the endpoint's view shows another size. The views of these tests always have three members. */
+/** A server changes its step of keys before the endpoint's view shows another size. */
 @Timeout(60)
 final class KeyStepTest {
     private static final String IMPOSED = "SET STATEMENT auto_increment_increment=IF(@@wsrep_auto_increment_control, 3,"
@@ -40,6 +40,16 @@ final class KeyStepTest {
             client.query(INSERT);
             assertEquals(List.of("login app", "track", INSERT, IMPOSED + READ, IMPOSED + INSERT),
                 bed.server(1).received().stream().filter(command -> !"PING".equals(command)).toList());
+        }
+    }
+
+    @Test
+    void aStepIsKeptIfTheServerExitsDirectlyAfterItWasRead() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.server(1).answers(KeyStep.QUERY, bed.death(1));
+            client.query(READ);
+            client.query(INSERT);
+            assertEquals(IMPOSED + INSERT, bed.server(2).received().getLast());
         }
     }
 

@@ -20,6 +20,8 @@ final class SqlFactsTest {
         ASKS_ROW_COUNT      | false | UPDATE t SET a = 1; SELECT ROW_COUNT()
         ASKS_WARNINGS       | true  | SHOW COUNT(*) ERRORS
         ASKS_WARNINGS       | true  | GET DIAGNOSTICS @n = NUMBER
+        ASKS_ROW_COUNT      | false | GET DIAGNOSTICS @n = NUMBER
+        ASKS_ROW_COUNT      | true  | GET DIAGNOSTICS @n = NUMBER, @m = ROW_COUNT
         ASKS_WARNINGS       | true  | SELECT @@session.warning_count
         ASKS_LAST_INSERT_ID | true  | SELECT @@identity
         ASKS_LAST_INSERT_ID | false | UPDATE t SET a = LAST_INSERT_ID(a + 1)
