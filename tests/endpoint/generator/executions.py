@@ -22,6 +22,7 @@ NODES = 3
 # The client knows that these take effect at once, so no replay may move them.
 FIXED_IN_TIME = re.compile(r'GET_LOCK|RELEASE_|_lock\b|LOCK TABLES')
 SEVERAL_ROWS = re.compile(r'\), \(|\) SELECT ')
+ASKS_KEY = re.compile(r'^SELECT (LAST_INSERT_ID\(\)|@@last_insert_id|@@identity)$')
 
 
 class Variant(NamedTuple):
@@ -29,6 +30,8 @@ class Variant(NamedTuple):
     # The key or ticket that the statement gets, 0 for one that nobody has seen; and the distance between the keys of several rows.
     value: int = 0
     increment: int = NODES
+    # A SKIP LOCKED has met locks of a transaction's first attempt, which the lone server does not play.
+    met_locks: bool = False
 
 
 class Choice(NamedTuple):
@@ -44,8 +47,8 @@ class Executions:
         self.sessions = {name: [index for index, event in enumerate(self.events) if event.session == name]
                          for name in {event.session for event in self.events}}
         self.unexplained = self.unexplained_values()
-        self.variants = [self.variants_of(event) for event in self.events]
         self.windows = {index: window for indexes in self.sessions.values() for index, window in self.windows_of(indexes)}
+        self.variants = [self.variants_of(event) for event in self.events]
 
     def first(self):
         """Everything takes effect when it is answered, but the fault is the likeliest cause of a refusal after it."""
@@ -53,6 +56,12 @@ class Executions:
             earliest, fault = self.windows[index][0], self.history.fault_tick
             return fault if event.answer.error in ROLLS_BACK + ENDS_SESSION and earliest < fault < event.end else event.end
         return tuple(Choice(moment(index, event), self.variants[index][0]) for index, event in enumerate(self.events))
+
+    def all_replayed(self):
+        """The first execution, but all transactions that were open during a rival's write run after it."""
+        rivalry = next((event.end for event in self.events if event.session == 'rival'), 0)
+        return tuple(choice._replace(moment=rivalry + 0.3) if choice.moment < rivalry < self.windows[index][1] else choice
+                     for index, choice in enumerate(self.first()))
 
     def order(self, execution):
         """The events' indexes with their variants, in the order in which they are played."""
@@ -116,8 +125,15 @@ class Executions:
             modes = (SKIP,) if event.is_refused else (RUN,)
         if event.verb not in ('query', 'execute', 'queue') or ENDS_TRANSACTION.search(event.sql):
             return [Variant(mode) for mode in modes if mode != UNDO]
+        if 'SKIP LOCKED' in event.sql and not error and self.may_have_met_first_attempt(event):
+            return [Variant(RUN), Variant(RUN, met_locks=True)]
         return [Variant(mode, value, increment) for mode in modes
                 for value in ([0] if mode == SKIP else self.values_of(event)) for increment in self.increments_of(event)]
+
+    def may_have_met_first_attempt(self, event):
+        """Another session's transaction had begun before the event, and was still open at the fault."""
+        return any(other.session != event.session and other.start < event.end
+                   and other.start < self.history.fault_tick < self.windows[index][1] for index, other in enumerate(self.history.events))
 
     def values_of(self, event):
         if DRAWS_TICKET.search(event.sql):
@@ -127,7 +143,11 @@ class Executions:
             return sorted((value for value in self.unexplained if value in TICKETS), key=lambda value: value not in stored) + [0]
         if not GENERATES_KEY.search(event.sql):
             return [0]
-        return [0] + [value for value in self.unexplained if value not in TICKETS] if event.answer.error else [event.told_value]
+        if not event.answer.error:
+            return [event.told_value]
+        asked_later = {other.told_value for other in self.events if other.session == event.session and other.start > event.end
+                       and ASKS_KEY.search(other.sql)} - {other.told_value for other in self.events if GENERATES_KEY.search(other.sql)}
+        return sorted([0] + [value for value in self.unexplained if value not in TICKETS], key=lambda value: value not in asked_later)
 
     def increments_of(self, event):
         """

@@ -78,7 +78,8 @@ TOPICS = {
         (PAGE, 'INSERT INTO booking VALUES ([NEW], FOUND_ROWS())'), (PAGE, '<PING|SET @u = 1|DO 1>', 'SELECT FOUND_ROWS()'))),
     'row count': Topic(3, (
         (f'<{WRITE}|{INSERT_SEVERAL}|{READ}|UPDATE account SET n = n + 1>', 'SELECT ROW_COUNT()'),
-        (WRITE, 'INSERT INTO booking VALUES ([NEW], ROW_COUNT())'), (WRITE, 'GET DIAGNOSTICS @v = ROW_COUNT', 'SELECT @v'))),
+        (WRITE, 'INSERT INTO booking VALUES ([NEW], ROW_COUNT())'), (WRITE, 'GET DIAGNOSTICS @v = ROW_COUNT', 'SELECT @v'),
+        (WRITE, 'SELECT ROW_COUNT(), @@warning_count'))),
     'warnings': Topic(3, (
         (WARNING, ASK_WARNINGS), (WARNING, '<PING|SET @u = 1|SELECT 1>', ASK_WARNINGS), (READ, ASK_WARNINGS),
         (WARNING, 'GET DIAGNOSTICS CONDITION 1 @v = MYSQL_ERRNO', 'SELECT @v'), (READ, 'CALL common.warn()', ASK_WARNINGS))),

@@ -17,7 +17,7 @@ from endpoint.generator.schema import PASSWORD, TICKETS, USER
 from endpoint.generator.search import Search
 
 # The search for one history gives up after so many executions.
-EXECUTIONS_MAX = 300
+EXECUTIONS_MAX = 1000
 # These can meet a row that is there already, and then tell that row's key instead of a generated one.
 MAY_MEET_ROW = re.compile(r'ON DUPLICATE KEY|IGNORE')
 # SETVAL() sets a sequence back only in a later round.
@@ -150,7 +150,8 @@ class Attempt:
         answer = None
         if variant.mode != SKIP:
             await self.supply_value(client, event, variant)
-            answer = await send(client, event.verb, event.sql, 0)
+            unlocked = f'WHERE id >= {event.told_value or "NULL"} ORDER BY' if variant.met_locks else 'ORDER BY'
+            answer = await send(client, event.verb, event.sql.replace('ORDER BY', unlocked), 0)
         if error in ENDS_SESSION:
             await client.reset()
         elif error in ROLLS_BACK or variant.mode == UNDO and not was_in_transaction:

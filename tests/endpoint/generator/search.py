@@ -11,7 +11,7 @@ class Search:
         self.executions = executions
         self.tiebreak = itertools.count()
         # Each entry has the number of changes that have explained nothing, the negated progress, and executions that are yet to be tried.
-        self.queue = [(0, 0, next(self.tiebreak), iter([executions.first()]))]
+        self.queue = [(0, 0, next(self.tiebreak), iter([executions.first(), executions.all_replayed()]))]
         # An order that begins like one of these differs at its end, so it need not be played.
         self.wrong_beginnings = set()
         self.most_progress = 0
