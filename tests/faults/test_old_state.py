@@ -11,7 +11,7 @@ import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from rig import until
+from rig import Failure, until
 
 SHORT_WAIT = 'carillon.outage_wait=PT2S;pc.wait_prim_timeout=PT120S'
 LONG_WAIT = 'carillon.outage_wait=PT300S;pc.wait_prim_timeout=PT120S'
@@ -152,13 +152,15 @@ def test_commits_that_the_group_lacks_are_saved_as_sql_and_reported(site):
 
 
 @pytest.mark.long
-@pytest.mark.servers(OPTS=LONG_WAIT)
+@pytest.mark.servers(OPTS='carillon.outage_wait=PT300S;pc.wait_prim_timeout=PT20S')
 def test_last_node_from_an_old_image_looks_for_the_others_and_is_found_out(site):
     site.leave_n1_with_an_old_image()
     first = site.launch(1)
     site.await_obstacle(1, 'wait for n3, n2')
     others = site.launch(2, 3)
     site.await_obstacle(2, 'the state of voting members n1 is an old copy')
+    with pytest.raises(Failure):  # the operator may need longer than pc.wait_prim_timeout
+        until(lambda: not site.status(2), 'n2 exits', seconds=25, pause=2)
     assert site.carillon(2, 'bootstrap').returncode == 1
 
     assert site.carillon(2, 'bootstrap', '--force').returncode == 0

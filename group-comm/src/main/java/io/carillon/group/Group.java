@@ -35,8 +35,8 @@ public interface Group {
     default void serverRanOn() {
     }
 
-    /** Tells whether a majority is here, and only waits for the other members after a total outage. */
-    default boolean awaitsMembers() {
+    /** Tells whether enough members are here, and wait for the others after a total outage, or for an operator's choice. */
+    default boolean isObstructed() {
         return false;
     }
 

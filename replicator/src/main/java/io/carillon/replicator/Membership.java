@@ -378,8 +378,8 @@ final class Membership {
 
     /** Time passed, or the application committed more. */
     void tick(final long nowNs) {
-        if (node.group.awaitsMembers()) {
-            connectDeadlineNs = nowNs + node.config.waitPrimaryNs(); // a majority is there: the server must outlast the wait for the rest
+        if (node.group.isObstructed()) {
+            connectDeadlineNs = nowNs + node.config.waitPrimaryNs(); // the missing members, or an operator, must find this node running
         }
         if (node.lifecycle.is(NodePhase.CONNECTING) && isAwaited() && nowNs - connectDeadlineNs >= 0) {
             answerConnect(WsrepStatus.NODE_FAIL, "no primary view within " + node.config.waitPrimaryNs() / 1_000_000_000L

@@ -166,9 +166,8 @@ public final class GroupNode implements Group {
     }
 
     @Override
-    public boolean awaitsMembers() {
-        final Obstacle obstacle = obstacle();
-        return obstacle != null && obstacle.kind() == Obstacle.Kind.AWAITED;
+    public boolean isObstructed() {
+        return obstacle() != null;
     }
 
     @Override

@@ -47,7 +47,8 @@ final class LogAdoption {
         final long forkSeqno = Math.min(own.forkSeqno(theirs), install.winnerSeqno());
         final long commonSeqno = sharesEntry ? tail.seqnoAt(common) : forkSeqno;
         final boolean lacksStable = commonSeqno < tail.stableSeqno() || sharesEntry && common < tail.stable();
-        final String why = isAnew ? "the group was founded anew from an older state: entries after " + common + " are not in it"
+        final String why = isAnew && sharesEntry
+            ? "the group was founded anew from an older state: entries after " + common + " are not in it"
             : "the group continued from an older state: its history differs after seqno " + commonSeqno;
         // Where a ring of restarted members replaced the end of this log, one of them may have forgotten that it acknowledged it.
         final Lineage.Restart restart = theirs.firstMissingIn(own);
