@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /** Which endpoint a command asks: the options that say whose state directory has its socket. */
 final class EndpointPlace {
-    @Option(names = "--state", paramLabel = "DIR", description =
+    @Option(names = {"--state", "--dir"}, paramLabel = "DIR", description =
         "State directory of the node beside it; default: as the configuration file says, or that of the only node here.")
     private @Nullable Path state;
 
