@@ -262,6 +262,18 @@ async def setting_at_the_beginning_of_a_transaction(stage):
     assert await stage.value('select @@div_precision_increment') == 5
 
 
+NAMES = ('utf8mb4', 'utf8mb4 collate utf8mb4_unicode_ci', "latin1, @@session.sql_mode = ''", 'utf8mb4, character_set_results = null',
+         "utf8mb4, collation_connection = 'utf8mb4_bin'")
+
+
+@story(*NAMES)
+async def collation_of_set_names(stage, names):
+    question = 'select @@collation_connection, @@character_set_results'
+    told = await stage.run(f'set names {names}', 'begin', question)
+    await stage.fault()
+    assert (await stage.run(question)).rows == told.rows
+
+
 @story()
 async def savepoint_before_any_table(stage):
     await stage.run(ITEMS, 'set autocommit = 0', 'savepoint one', 'select 1', 'insert into item () values ()')

@@ -45,7 +45,7 @@ def servers(logs):
                 yield Faults(nodes, endpoints), lone_server
         finally:
             os.makedirs(logs, exist_ok=True)
-            for log in Path(place).glob('services/external/n?/*.log'):
+            for log in (*Path(place).glob('services/external/n?/*.log'), *Path(place).glob('judge/err.log')):
                 shutil.copy(log, f'{logs}/{log.parent.name}-{log.name}')
 
 

@@ -138,6 +138,11 @@ public final class Command {
         return insertId != 0 ? insertId : returnedKey;
     }
 
+    /** Tells whether it is one of the endpoint's own, and no replay of a client's. */
+    boolean isAuxiliary() {
+        return internal != null && packet == null && type != CommandType.STMT_PREPARE;
+    }
+
     /** Tells whether it is an insert that may make more than one row. */
     public boolean makesSeveralRows() {
         return has(SqlTraits.INSERTS) && (type == CommandType.STMT_BULK_EXECUTE || isStatement() && has(SqlFacts.SEVERAL_ROWS));

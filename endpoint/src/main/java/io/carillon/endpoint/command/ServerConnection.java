@@ -99,6 +99,8 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
     private boolean isKilled;
     private long awaited = -1;
     private long commandsSent;
+    private boolean hasUntoldConflict;
+    private @Nullable Runnable afterAuxiliaries;
 
     public ServerConnection(final ClusterMember member, final Login login) {
         this.member = member;
@@ -178,6 +180,30 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
             command.number = command.type == CommandType.STMT_PREPARE ? commandsSent : ++commandsSent;
         }
         link().write(bytes);
+    }
+
+    /**
+     * A server tells the next command of any kind that a conflict has rolled its transaction back. If that is one of the endpoint's own,
+     * a statement behind it would run outside of the transaction. True: such a command has no answer yet, and {@code then} runs when it has.
+     */
+    public boolean awaitsAuxiliaries(final Runnable then) {
+        afterAuxiliaries = !open.isEmpty() && open.stream().anyMatch(Command::isAuxiliary) ? then : null;
+        return afterAuxiliaries != null;
+    }
+
+    /** Tells, once, whether a command of the endpoint's own got the error that says that a conflict has rolled the transaction back. */
+    public boolean takeUntoldConflict() {
+        final boolean had = hasUntoldConflict;
+        hasUntoldConflict = false;
+        return had;
+    }
+
+    /** Rolls back by {@code statement}. A conflict that has done so already is of no interest any more. */
+    public void rollBack(final String statement, final Runnable then) {
+        query(statement, done -> {
+            hasUntoldConflict = false;
+            then.run();
+        });
     }
 
     /** Counts the commands that give {@code ROW_COUNT()} a new value. */
@@ -486,7 +512,12 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
         }
         command.returned = null;
         if (command.internal != null) {
+            hasUntoldConflict |= command.isAuxiliary() && Conflicts.endsTransaction(command.errorCode);
             command.internal.accept(command);
+            final Runnable waiter = afterAuxiliaries;
+            if (waiter != null && !isClosed && !awaitsAuxiliaries(waiter)) {
+                waiter.run();
+            }
         } else {
             client().answered(command);
         }

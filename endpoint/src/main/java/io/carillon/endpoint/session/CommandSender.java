@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> the client's event loop.
  */
 final class CommandSender {
+    static final String CONFLICT = "SIGNAL SQLSTATE '40001' SET MYSQL_ERRNO=1213,"
+        + " MESSAGE_TEXT='Deadlock found when trying to get lock; try restarting transaction'";
+
     private static final int TEXT = Packets.HEADER_LENGTH + 1;
     /** What a stored program reads of its caller's earlier statements, and the fact of a statement that asks for the same. */
     private static final Map<Integer, Long> ASKED_BY_PROGRAMS = Map.of(ProgramEffects.READS_FOUND_ROWS, SqlFacts.ASKS_FOUND_ROWS,
@@ -83,7 +86,8 @@ final class CommandSender {
 
     /** True: statements of the endpoint's own go first, and {@code then} runs when {@code command} is to be tried again. */
     boolean restoresFirst(final Command command, final ServerConnection present, final Runnable then) {
-        return leftovers.restoresFirst(command, asksAt(command, present), present, then);
+        return leftovers.restoresFirst(command, asksAt(command, present), present, then)
+            || command.isStatement() && session.isInTransaction() && present.awaitsAuxiliaries(then);
     }
 
     /** Runs {@code then} as soon as {@code command} can be sent. */
@@ -120,7 +124,10 @@ final class CommandSender {
     private void send(final Command command, final ByteBuf bytes, final byte @Nullable [] otherText, final ServerConnection present) {
         final String missing = leftovers.missing(asksAt(command, present));
         leftovers.sending(command);
-        if (missing != null) {
+        if (command.isStatement() && present.takeUntoldConflict() && session.isInTransaction() && !command.has(SqlTraits.ROLLBACK)) {
+            bytes.release();
+            answerWithConflict(command, present);
+        } else if (missing != null) {
             bytes.release();
             answerWithout(missing, command, present);
         } else if (connectionId.hasChanged(command, text(command, present), present)) {
@@ -184,6 +191,15 @@ final class CommandSender {
             present.send(command, Unpooled.wrappedBuffer(Packets.command(CommandType.QUERY, text)));
         } else {
             session.statements().executeInstead(command, bytes, text, present);
+        }
+    }
+
+    /** The statement gets the error that it would have got if no command of the endpoint's own had come before it. */
+    private void answerWithConflict(final Command command, final ServerConnection present) {
+        if (command.packet == null || command.lacksValues) {
+            session.end("its transaction has lost a conflict, and the server has a part of the statement that cannot run");
+        } else {
+            present.send(command, Unpooled.wrappedBuffer(Packets.command(CommandType.QUERY, CONFLICT)));
         }
     }
 

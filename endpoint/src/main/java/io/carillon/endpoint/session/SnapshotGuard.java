@@ -150,7 +150,7 @@ final class SnapshotGuard {
         check(statement(command, present.preparing()), turn, () -> {
             isNextChecked = true;
             session.resume();
-        }, why -> present.query("ROLLBACK AND NO CHAIN NO RELEASE", done -> {
+        }, why -> present.rollBack("ROLLBACK AND NO CHAIN NO RELEASE", () -> {
             if (session.isTurn(turn)) { // by now the client has the answers to the commands that it sent ahead
                 refuse(command, why);
             }

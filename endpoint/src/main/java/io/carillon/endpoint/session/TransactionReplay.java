@@ -69,7 +69,7 @@ final class TransactionReplay {
     /** After a conflict, which follows {@code before} others. Pauses by chance keep rivals from meeting again. */
     void afterConflict(final int before) {
         attempts = before + 1;
-        server.query("ROLLBACK", done -> { }); // after a lock conflict nothing is open any more, after a changed record it may be
+        server.rollBack("ROLLBACK", () -> { }); // after a lock conflict nothing is open any more, after a changed record it may be
         final int pauseMs = ThreadLocalRandom.current().nextInt(1 << Math.min(before, PAUSE_DOUBLINGS_MAX));
         final ScheduledFuture<?> _ = session.loop().schedule(() -> {
             if (session.isTurn(turn)) {
@@ -117,7 +117,7 @@ final class TransactionReplay {
     }
 
     private void differs(final String why) {
-        server.query("ROLLBACK", rolledBack -> { });
+        server.rollBack("ROLLBACK", () -> { });
         session.leftovers().replayed(false);
         if (commands.stream().anyMatch(command -> command.has(SqlTraits.SEQUENCE))) {
             session.state().sequences().overwritten();

@@ -25,7 +25,7 @@ public record SqlEffect(Kind kind, String schema, String name) {
         AUTHORIZE,
         /** A system variable of the session gets a value, and gets one for this statement only. */
         ASSIGN, ASSIGN_FOR_STATEMENT,
-        /** {@code SET NAMES ... COLLATE name}. */
+        /** {@code SET NAMES}, with the name of its collation if it has one. */
         COLLATE,
         /** {@code SET timestamp} to a number, and back to the clock. */
         STOP_CLOCK, START_CLOCK

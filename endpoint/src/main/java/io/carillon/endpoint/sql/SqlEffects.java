@@ -210,6 +210,8 @@ public final class SqlEffects {
                 if (is(at + 1, "collate") && !is(at + 2, "default")) {
                     at += 2;
                     add(Kind.COLLATE, folded());
+                } else if ("names".equals(name)) {
+                    add(Kind.COLLATE, "");
                 }
             }
             case "authorization" -> add(Kind.AUTHORIZE, "");

@@ -35,6 +35,8 @@ public final class SessionState implements SessionChanges {
         + " session_track_transaction_info='CHARACTERISTICS'";
     public static final String HIDDEN = "state that the server does not name";
     private static final String SET_TRANSACTION = "SET TRANSACTION ";
+    /** Words in a SET whose report may be incomplete. */
+    private static final List<String> MAY_BE_UNREPORTED = List.of("session_track_", "@@", "char", "collation_");
     private static final int PARSE_ERROR = 1064;
     private static final int LITERALS_MAX = 64;
     private static final int LITERAL_LENGTH_MAX = 16 << 10;
@@ -211,6 +213,10 @@ public final class SessionState implements SessionChanges {
         }
         server.query(TRACK, done -> {
             retracking--;
+            if (done.errorCode != 0) {
+                learn(names, null);
+                resetsTracking = true;
+            }
             tracked.run();
         });
     }
@@ -223,7 +229,8 @@ public final class SessionState implements SessionChanges {
         }
         for (int column = 0; column < names.size(); column++) {
             final String value = Objects.requireNonNullElse(values.get(column), "");
-            if (!wanted.set(names.get(column), value)) {
+            final boolean isOfNames = names.get(column).startsWith("character_set_") && value.equals(variables.get(names.get(column)));
+            if (!wanted.set(names.get(column), value) && !isOfNames) {
                 keep(names.get(column), value);
             }
         }
@@ -282,12 +289,12 @@ public final class SessionState implements SessionChanges {
     }
 
     /**
-     * A server reports the values of {@code SET STATEMENT} as if they stayed, a change of its tracking by the new rules, and
-     * {@code SET @@name} without a scope not at all.
+     * A server reports the values of {@code SET STATEMENT} as if they stayed, and a change of its tracking by the new rules. It does not
+     * report {@code SET @@name} without a scope, the collation of {@code SET CHARACTER SET}, or in 11.8 one beside {@code SET NAMES}.
      */
     private void correctReport(final Command command, final byte[] text) {
         final boolean sets = command.has(SqlTraits.SETS_SESSION) && (command.errorCode == 0 || command.has(SqlTraits.MULTIPLE));
-        final boolean isUntracked = sets && (retracking > 0 || Texts.mentions(text, "session_track_") || Texts.mentions(text, "@@"));
+        final boolean isUntracked = sets && (retracking > 0 || MAY_BE_UNREPORTED.stream().anyMatch(word -> Texts.mentions(text, word)));
         if (!isUntracked && (reported.isEmpty() || !Texts.mentions(text, "statement"))) {
             return;
         }
@@ -375,8 +382,11 @@ public final class SessionState implements SessionChanges {
                 resetsTracking = true; // the server resets the session
             }
             case COLLATE -> {
-                if (isDone && !command.has(SqlTraits.MULTIPLE)) {
-                    variables.put(SystemVariables.COLLATION, effect.name());
+                if (effect.name().isEmpty() ? setsCharset : isDone && !command.has(SqlTraits.MULTIPLE)) {
+                    variables.setNames(effect.name());
+                    if (collation != null) {
+                        variables.put(SystemVariables.COLLATION, collation);
+                    }
                 } else if (setsCharset) {
                     unknown = "collation";
                 }

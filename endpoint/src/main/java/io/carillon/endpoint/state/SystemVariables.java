@@ -23,6 +23,12 @@ final class SystemVariables {
     static final String INSERT_ID = "insert_id";
     static final String COLLATION = "collation_connection";
     static final String SQL_MODE = "sql_mode";
+    /** No variable: stands for {@code SET NAMES}, which also chooses the collation that result sets name. No assignment does that. */
+    private static final String NAMES = "NAMES";
+    private static final String CONNECTION = "character_set_connection";
+    /** Since MariaDB 11.5, {@code SET NAMES} and a literal choose another collation than an assignment of the character set does. */
+    private static final Pattern DEFAULT_COLLATION = Pattern.compile("COLLATION\\(_\\w+''\\)");
+    private static final Pattern WORD = Pattern.compile("\\w+");
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]+)?");
     private static final Pattern MICROSECONDS = Pattern.compile("[0-9]+\\.(?!0{6})[0-9]{6}");
     /** Of one statement only, not to be set, or kept with the other leftovers of statements. */
@@ -44,6 +50,21 @@ final class SystemVariables {
             values.remove(SYNONYMS.getOrDefault(name, name));
             values.put(name, value);
             parserSettings = null;
+        }
+    }
+
+    /** The character sets that were just reported come from {@code SET NAMES}, whose {@code collation} is empty if it names none. */
+    void setNames(final String collation) {
+        final String charset = values.getOrDefault(CONNECTION, "");
+        final boolean isKnown = WORD.matcher(charset).matches();
+        if (isKnown || !collation.isEmpty()) {
+            put(COLLATION, collation.isEmpty() ? "COLLATION(_" + charset + "'')" : collation);
+        }
+        if (isKnown) {
+            put(NAMES, Texts.name(charset) + (collation.isEmpty() ? "" : " COLLATE " + Texts.name(collation)));
+            // The same statement may have gone on to change these.
+            List.of("character_set_client", "character_set_results").stream().filter(name -> !charset.equals(values.get(name)))
+                .filter(values::containsKey).forEach(name -> put(name, String.valueOf(values.get(name))));
         }
     }
 
@@ -69,7 +90,9 @@ final class SystemVariables {
 
     /** Gives a variable its present value without changing the order. A query shows ON and OFF as 1 and 0, which SET takes, too. */
     void update(final String name, final String value) {
-        values.replace(name, value);
+        if (!value.equals(values.replace(name, value)) && name.startsWith("character_set_")) {
+            put(name, value); // behind SET NAMES
+        }
         parserSettings = null;
     }
 
@@ -83,13 +106,13 @@ final class SystemVariables {
     }
 
     List<String> names() {
-        return List.copyOf(values.keySet());
+        return values.keySet().stream().filter(name -> !NAMES.equals(name)).toList();
     }
 
     ParserSettings parserSettings() {
         if (parserSettings == null) {
             parserSettings = new ParserSettings(lastAssignment(SQL_MODE), lastAssignment("character_set_client"),
-                lastAssignment("character_set_connection", COLLATION));
+                lastAssignment(CONNECTION, COLLATION));
         }
         return parserSettings;
     }
@@ -101,7 +124,7 @@ final class SystemVariables {
     }
 
     private static String assignment(final String name, final String value) {
-        return "@@session." + name + '=' + literal(name, value);
+        return NAMES.equals(name) ? "NAMES " + value : "@@session." + name + '=' + literal(name, value);
     }
 
     /** The statement that sets all; empty: there are none. A server reads all of it before it changes the SQL mode or a character set. */
@@ -119,6 +142,7 @@ final class SystemVariables {
             return value + "3"; // the server makes a double of it and cuts that off, which may cost a microsecond
         }
         final boolean isKeyword = "system_versioning_asof".equals(name) && "DEFAULT".equals(value);
-        return isKeyword || NUMBER.matcher(value).matches() ? value : Texts.quoted(value);
+        final boolean isExpression = COLLATION.equals(name) && DEFAULT_COLLATION.matcher(value).matches();
+        return isKeyword || isExpression || NUMBER.matcher(value).matches() ? value : Texts.quoted(value);
     }
 }

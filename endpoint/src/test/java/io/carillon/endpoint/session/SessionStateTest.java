@@ -107,9 +107,11 @@ final class SessionStateTest {
     void restoresVariablesInTheOrderOfTheirLastChanges() {
         run("SET collation_connection = latin1_bin", "collation_connection", "latin1_bin");
         run("SET NAMES utf8mb4", "character_set_connection", "utf8mb4");
-        assertRestores("SET @@session.collation_connection='latin1_bin', @@session.character_set_connection='utf8mb4'");
+        assertRestores("SET @@session.character_set_connection='utf8mb4', @@session.collation_connection=COLLATION(_utf8mb4''),"
+            + " NAMES `utf8mb4`");
         run("SET NAMES utf8mb4 COLLATE 'utf8mb4_bin'", "character_set_connection", "utf8mb4");
-        assertRestores("SET @@session.character_set_connection='utf8mb4', @@session.collation_connection='utf8mb4_bin'");
+        assertRestores("SET @@session.character_set_connection='utf8mb4', @@session.collation_connection='utf8mb4_bin',"
+            + " NAMES `utf8mb4` COLLATE `utf8mb4_bin`");
     }
 
     @Test
