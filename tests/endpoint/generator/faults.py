@@ -48,7 +48,8 @@ class Faults:
     async def forbid_lock_waits(self):
         """
         A statement that meets a lock is to fail at once, so that the steps of a program cannot block each other unless it says so. This is
-        no option of the servers, since appliers take the values that they find at their start, and they must wait.
+        no option of the servers, since appliers must wait. They take the values that they find at their first write set, so a server
+        must have applied some before this call.
         """
         for node in self.cluster.nodes:
             client = await administrator(self.cluster.socket(node))

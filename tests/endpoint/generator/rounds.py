@@ -43,10 +43,10 @@ class Round:
     async def play(self):
         """The histories. The fault is not repaired yet."""
         histories = [player.history for player in self.players]
-        await self.faults.forbid_lock_waits()
         await self.faults.find_writer()
         await in_batches(self.faults.cluster.socket(self.faults.writer), [each.slot.reset() for each in histories])
         await self.faults.settle()
+        await self.faults.forbid_lock_waits()
         if self.fault in CHANGES_WRITER:
             await self.play_with_fault()
         else:

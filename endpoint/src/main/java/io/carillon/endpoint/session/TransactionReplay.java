@@ -6,6 +6,7 @@ package io.carillon.endpoint.session;
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.Conflicts;
 import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.sql.ProgramEffects;
 import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlText;
 import io.carillon.endpoint.sql.SqlTraits;
@@ -119,7 +120,8 @@ final class TransactionReplay {
     private void differs(final String why) {
         server.rollBack("ROLLBACK", () -> { });
         session.leftovers().replayed(false);
-        if (commands.stream().anyMatch(command -> command.has(SqlTraits.SEQUENCE))) {
+        if (commands.stream().anyMatch(command -> command.has(SqlTraits.SEQUENCE))
+            || (session.sender().catalog().anyEffects() & ProgramEffects.DRAWS_SEQUENCE) != 0) {
             session.state().sequences().overwritten();
         }
         outcome.differs(why);

@@ -29,8 +29,10 @@ public final class SequenceValues {
     private boolean mayHaveDrawnHere;
     private boolean mayHaveDrawnAtPrevious;
     private boolean mayHaveDrawnElsewhere;
-    /** The present connection's values may be a failed replay's, or older than those of the session's other connection. */
+    /** The present connection's values may be older than those of the session's other connection. */
     private boolean mayBeOutdated;
+    /** A connection's values may be those of a failed replay. */
+    private boolean isOverwritten;
     private boolean hasAsked;
     /** The one connection at which statements or programs with {@code NEXTVAL} have run; null: none or several. */
     private @Nullable ServerConnection drawnAt;
@@ -63,7 +65,7 @@ public final class SequenceValues {
     public void overwritten() {
         hasDrawnAtSeveral = true;
         mayHaveDrawnElsewhere = true;
-        mayBeOutdated = true;
+        isOverwritten = true;
         present.clear();
     }
 
@@ -91,7 +93,7 @@ public final class SequenceValues {
         final String isAnyNull = sequences.stream().map(one -> "LASTVAL(" + Texts.name(one.schema()) + "." + Texts.name(one.name()) + ")")
             .collect(Collectors.joining(" IS NULL OR ", "SELECT CAST((", " IS NULL) AS BINARY) FROM DUAL LIMIT 1"));
         server.rows(isAnyNull, rows -> {
-            final boolean hasAll = !mayBeOutdated && List.of(List.of("0")).equals(rows);
+            final boolean hasAll = !mayBeOutdated && !isOverwritten && List.of(List.of("0")).equals(rows);
             if (present.size() > NAMES_MAX) {
                 present.clear();
             }
@@ -118,6 +120,7 @@ public final class SequenceValues {
         mayHaveDrawnAtPrevious = false;
         mayHaveDrawnElsewhere = false;
         mayBeOutdated = false;
+        isOverwritten = false;
         hasAsked = false;
         drawnAt = null;
         hasDrawnAtSeveral = false;
