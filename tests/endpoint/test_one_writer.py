@@ -249,6 +249,30 @@ def test_open_transaction_is_replayed_and_lock_holder_ends(shop):
     assert shop.tickets() == [0]
 
 
+@pytest.mark.parametrize('sign_of_life', [lambda holder: holder.ping(reconnect=False), lambda holder: sql(holder, 'select row_count()')],
+                         ids=['ping', 'row-count'])
+def test_lock_that_a_trigger_took_is_not_lost_in_silence(shop, sign_of_life):
+    shop.cluster.sql(shop.writer, f'use {shop.schema}', "create trigger locking after insert on ticket for each row do get_lock('job', 0)")
+    for node in shop.cluster.nodes:
+        shop.cluster.drained(node)
+    with shop.connect(shop.beside_writer) as holder, shop.connect(shop.others[0]) as rival, ThreadPoolExecutor(1) as thread:
+        def has_holder_ended():
+            is_free = sql(rival, "select is_free_lock('job')") == 1
+            try:
+                sign_of_life(holder)
+            except pymysql.MySQLError as error:
+                assert error.args[0] in (SESSION_ENDED, *GONE)
+                return True
+            assert not is_free, 'the holder got an answer after its lock was lost'
+            return False
+
+        sql(holder, 'insert into ticket values (1, 0)')
+        # A session that rests would move by itself, so the holder stays active throughout the drain.
+        watch = thread.submit(until, has_holder_ended, 'the holder learns of its loss')
+        with drained(shop):
+            watch.result()
+
+
 @pytest.mark.long
 def test_commit_that_waits_in_an_endpoint_that_hangs_is_fenced(shop):
     with shop.connect(shop.beside_writer) as late, ThreadPoolExecutor(1) as thread:

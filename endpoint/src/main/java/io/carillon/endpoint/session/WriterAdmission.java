@@ -9,6 +9,7 @@ import io.carillon.endpoint.cluster.TermRule.Verdict;
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.sql.ProgramEffects;
 import io.carillon.endpoint.sql.SqlTraits;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
@@ -38,6 +39,8 @@ final class WriterAdmission {
     private @Nullable ClusterView admittedIn;
     private @Nullable ServerConnection admitted;
     private boolean mayHoldLock;
+    /** The {@link ProgramEffects} of the session, once they have been read for the command that waits; else -1. */
+    private int programEffects = -1;
     /** What goes on when the wait is over; null: the session does not wait. */
     private @Nullable Runnable waiter;
     private int waiterTurn;
@@ -60,18 +63,47 @@ final class WriterAdmission {
             return null;
         }
         final ClusterView view = sessions.cluster().view();
-        final Runnable detour = view == admittedIn && present == admitted || !isNeeded || route.isReading() || !needsWriter(command) ? null
-            : admit(view, present);
-        mayHoldLock |= detour == null && command.has(LOCKS);
+        final Runnable detour = view == admittedIn && present == admitted || !isNeeded || route.isReading() ? null
+            : detour(command, view, present);
+        if (detour == null) {
+            mayHoldLock |= command.has(LOCKS);
+            programEffects = -1;
+        }
         return detour;
     }
 
-    private boolean needsWriter(final Command command) {
+    private @Nullable Runnable detour(final Command command, final ClusterView view, final ServerConnection present) {
         return switch (command.type) {
-            case CommandType.PING, CommandType.STATISTICS, CommandType.SET_OPTION, CommandType.STMT_RESET, CommandType.REGISTER_SLAVE,
-                CommandType.RESET_CONNECTION, CommandType.CHANGE_USER -> false;
-            default -> session.isInTransaction() || !onlyLooksBack(command);
+            case CommandType.RESET_CONNECTION, CommandType.CHANGE_USER -> null;
+            case CommandType.PING, CommandType.STATISTICS, CommandType.SET_OPTION, CommandType.STMT_RESET, CommandType.REGISTER_SLAVE ->
+                admitLockHolder(view, present);
+            default -> !session.isInTransaction() && onlyLooksBack(command) ? admitLockHolder(view, present) : admit(view, present);
         };
+    }
+
+    /**
+     * Any server may answer the command that waits, unless the session has a lock there: its client would take the answer as a sign that
+     * it still has the lock. No term waits for a lock that a trigger or function took, so another client may have it at the next writer.
+     */
+    private @Nullable Runnable admitLockHolder(final ClusterView view, final ServerConnection present) {
+        final Verdict verdict = verdict(view, present, isBusy(present));
+        if (verdict == Verdict.RUN || verdict == Verdict.JOIN) {
+            return null;
+        }
+        if (!mayHoldLock && programEffects < 0) {
+            return () -> readProgramEffects(present);
+        }
+        return mayHoldLock || (programEffects & ProgramEffects.NAMED_LOCK) != 0 ? admit(view, present) : null;
+    }
+
+    private void readProgramEffects(final ServerConnection present) {
+        final int turn = session.hold(SessionPhase.AWAITING_WRITER);
+        session.programs().beforeMove(present, effects -> session.loop().execute(() -> {
+            if (session.isTurn(turn)) {
+                programEffects = effects;
+                session.resume();
+            }
+        }));
     }
 
     /** The server that ran the last statement may tell its warnings or counts, whoever is the writer by now. */
