@@ -70,7 +70,8 @@ class Executions:
             moment = 0
             for index in indexes:
                 choice = execution[index]
-                moment = max(moment, choice.moment, 0 if choice.variant.mode == SKIP else self.events[index].start)
+                is_unbound = choice.variant.mode == SKIP or self.may_confirm_rollback(self.events[index])
+                moment = max(moment, choice.moment, 0 if is_unbound else self.events[index].start)
                 placed.append((moment, index, choice.variant))
         return tuple((index, variant) for _, index, variant in sorted(placed))
 
@@ -111,7 +112,14 @@ class Executions:
                 latest = max(other.end for other in self.events) + 1
             # A transaction or a session can have ended long before its client hears of it.
             is_noticed_late = event.answer.error in ROLLS_BACK + ENDS_SESSION and position > 0
-            yield indexes[position], (self.events[indexes[position - 1]].end if is_noticed_late else event.start, latest)
+            earliest = self.events[indexes[position - 1]].end if is_noticed_late else event.start
+            if self.may_confirm_rollback(event) and position > 0:
+                earliest = max(self.events[indexes[position - 1]].end, self.history.fault_tick)
+            yield indexes[position], (earliest, latest)
+
+    def may_confirm_rollback(self, event):
+        """A ROLLBACK gets no error if the fault has rolled its transaction back already."""
+        return event.sql == 'ROLLBACK' and not event.answer.error and self.history.fault_tick < event.start
 
     def variants_of(self, event):
         error = event.answer.error
@@ -169,6 +177,18 @@ class Executions:
         """Keys and tickets that somebody has seen, though no statement that generates them has told them."""
         answered = [result.rows or [(result.insert_id,)] for event in self.events for result in event.answer.results]
         seen = {value for rows in (*self.history.contents, *answered) for row in rows for value in row if isinstance(value, int)}
-        told = {event.told_value for event in self.events if DRAWS_TICKET.search(event.sql) and event.answer.rows}
+        told = {event.told_value for event in self.events
+                if DRAWS_TICKET.search(event.sql) and event.answer.rows and not self.is_rolled_back(event)}
         highest = int(self.history.slot.render('{high}'))
         return sorted(value for value in seen - told if value in TICKETS or highest < value < self.history.slot.keys.stop)
+
+    def is_rolled_back(self, event):
+        """Whether the event's transaction may not have committed. The next writer then knows nothing of the tickets that it drew."""
+        if not event.answer.results[-1].status & IN_TRANSACTION:
+            return False
+        for later in (self.events[index] for index in self.sessions[event.session] if self.events[index].start > event.start):
+            if later.is_refused or later.verb == 'reset' or later.sql.startswith('ROLLBACK'):
+                return True
+            if ENDS_TRANSACTION.search(later.sql):
+                return False
+        return True
