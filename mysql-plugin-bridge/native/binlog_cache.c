@@ -41,8 +41,8 @@ void binlog_cache_init(struct provider *p) {
     pthread_once(&looked_for, find_symbols);
     const char *has_binary_log = dlsym(RTLD_DEFAULT, "opt_bin_log");
     if (!server.is_emulated && dlsym(RTLD_DEFAULT, "wsrep_emulate_bin_log") && !(has_binary_log && *has_binary_log)) {
-        provider_log(p, WSREP_LOG_WARN, "This version of the server may replicate rows that a failed statement or ROLLBACK TO SAVEPOINT has "
-                     "undone, which makes the nodes differ. Set log_bin to prevent that");
+        provider_log(p, WSREP_LOG_WARN, "This version of the server may replicate rows that a failed statement or ROLLBACK TO SAVEPOINT "
+                     "has undone, which makes the nodes differ. Set log_bin to prevent that");
     }
 }
 

@@ -184,7 +184,8 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
 
     /**
      * A server tells the next command of any kind that a conflict has rolled its transaction back. If that is one of the endpoint's own,
-     * a statement behind it would run outside of the transaction. True: such a command has no answer yet, and {@code then} runs when it has.
+     * a statement behind it would run outside of the transaction. True: such a command has no answer yet, and {@code then} runs when
+     * it has.
      */
     public boolean awaitsAuxiliaries(final Runnable then) {
         afterAuxiliaries = !open.isEmpty() && open.stream().anyMatch(Command::isAuxiliary) ? then : null;
