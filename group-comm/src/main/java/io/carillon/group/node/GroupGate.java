@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +40,9 @@ public final class GroupGate implements LinkGate {
      * @param latest the newest configuration in its log; null: the log holds none.
      * @param data the group that its server's data is of; null: the server has no data.
      * @param isPrimary it is in a primary view, or founds one.
+     * @param isMajority tells whether the ring of its log could go on with these members.
      */
-    public record Situation(@Nullable Configuration latest, @Nullable UUID data, boolean isPrimary) {
+    public record Situation(@Nullable Configuration latest, @Nullable UUID data, boolean isPrimary, Predicate<List<MemberId>> isMajority) {
         UUID home() {
             return latest != null ? latest.group() : Objects.requireNonNullElse(data, NONE);
         }
@@ -262,8 +264,7 @@ public final class GroupGate implements LinkGate {
                 here.add(id);
             }
         });
-        final Configuration latest = own.latest();
-        if (!own.isPrimary() && (latest == null || !latest.electorate().hasMajority(here))) {
+        if (!own.isPrimary() && !own.isMajority().test(here)) {
             choose(nowNs, group);
         } else if (own.data() == null && here.size() == 1) {
             outcome = Outcome.START_OVER;

@@ -272,7 +272,8 @@ public final class GroupNode implements Group {
         joinAgain = () -> join(clusterName, addresses, false, wantedSeqno, info);
         final RingDriver m = new RingDriver(loop, log, store, events, listener, losses, journal, kept -> state = kept, this::fail);
         final GroupGate gate = new GroupGate(state.self(), ringConfig.name(), !addresses.isEmpty(), loop.nowNs(),
-            () -> new GroupGate.Situation(m.latestConfiguration(), dataGroup, founds || view() != null && view().primary()), m::onStranger);
+            () -> new GroupGate.Situation(m.latestConfiguration(), dataGroup, founds || view() != null && view().primary(), m::isMajority),
+            m::onStranger);
         final Mesh mesh = meshes.open(clusterName, ringConfig, state.self(), gate, m);
         m.begin(ringConfig, state, mesh, gate);
         membership = m;

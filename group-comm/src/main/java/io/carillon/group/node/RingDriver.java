@@ -185,6 +185,11 @@ final class RingDriver implements RingEffects, MeshListener {
         return ring.latestConfiguration();
     }
 
+    /** See {@link RingCore#isMajority}. */
+    boolean isMajority(final List<MemberId> members) {
+        return ring.isMajority(members);
+    }
+
     GroupGate gate() {
         return gate;
     }

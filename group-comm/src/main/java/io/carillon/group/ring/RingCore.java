@@ -195,6 +195,12 @@ public final class RingCore {
         return machine.tail.configurations().latest();
     }
 
+    /** Tells whether {@code members} are a majority of the latest stable configuration in this member's log, and of each newer one. */
+    public boolean isMajority(final List<MemberId> members) {
+        final List<Configuration> counted = machine.tail.configurations().distinct();
+        return !counted.isEmpty() && counted.stream().allMatch(configuration -> configuration.electorate().hasMajority(members));
+    }
+
     /** A {@link RingEffects#persist} is durable, and all before it. */
     public void onPersisted(final long nowNs, final long ticket) {
         enter(nowNs);

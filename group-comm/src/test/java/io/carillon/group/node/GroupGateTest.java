@@ -38,7 +38,8 @@ final class GroupGateTest {
         Node(final int number, final Integer... listed) {
             this.number = number;
             this.listed = List.of(listed);
-            gate = new GroupGate(id(number), "n" + number, listed.length > 0, nowNs, () -> new GroupGate.Situation(latest, data, isPrimary),
+            gate = new GroupGate(id(number), "n" + number, listed.length > 0, nowNs,
+                () -> new GroupGate.Situation(latest, data, isPrimary, here -> latest != null && latest.electorate().hasMajority(here)),
                 (atNs, stranger, group, areBothInUse) -> warnings.add(stranger.node() + (areBothInUse ? " in use" : "")));
         }
 

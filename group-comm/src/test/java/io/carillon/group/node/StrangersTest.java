@@ -15,6 +15,8 @@ import io.carillon.group.transport.TransportConfig;
 import io.carillon.group.transport.tcp.MeshNode;
 import io.carillon.group.transport.udp.UdpNode;
 import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,6 +51,27 @@ final class StrangersTest {
                 other.awaitVoters(2);
                 assertEquals(List.of(), a.on(a.node::links));
                 assertEquals(before, view(a));
+            }
+        }
+    }
+
+    /** Its log ends with a view in which it is the only voter, but it cannot continue: that view is not known to be stable. */
+    @Test
+    void aNodeThatWasStoppedDuringAChangeOfViewsJoinsTheGroupThatWasBegunAnew() throws Exception {
+        try (TestNode a = new TestNode("a", config("tcp")); TestNode before = new TestNode("b", config("tcp"))) {
+            a.join(true).awaitVoters(1);
+            before.join(false, a).awaitVoters(2);
+            final long stableIndex = view(before);
+            final UUID group = before.on(() -> before.node.view().group());
+            a.loop.execute(a.node::leave);
+            before.awaitVoters(1);
+            before.end();
+            final RingState kept = new RingState(before.kept().self(), before.kept().promisedEpoch(), stableIndex, null, 0, true);
+            try (TestNode founder = new TestNode("a", config("tcp")); TestNode b = new TestNode("b", config("tcp"), before.log, kept)) {
+                founder.join(true).awaitVoters(1);
+                b.loop.execute(() -> b.node.history(group));
+                b.join(false, founder).awaitVoters(2);
+                founder.awaitVoters(2);
             }
         }
     }

@@ -94,7 +94,7 @@ final class Machine implements RingEffects, LossListener {
             c.joinNs(), c.installNs(), c.pauseNs(), c.entryLengthMax(), c.offeredBytesMax(), c.heldBytesMax(), c.pullBytes(),
             c.tokenPassAfter(), WINDOW, false), state, disk, this);
         gate = new GroupGate(self, name, true, run.now(),
-            () -> new GroupGate.Situation(core.latestConfiguration(), disk.dataGroup, founds || isPrimary()),
+            () -> new GroupGate.Situation(core.latestConfiguration(), disk.dataGroup, founds || isPrimary(), core::isMajority),
             (nowNs, stranger, group, areBothInUse) -> run.met(OldStateMark.STRANGER_REFUSED));
         clones = new CloneDetector();
         call(ring -> {
