@@ -48,7 +48,23 @@ final class KeyStepTest {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             bed.server(1).answers(KeyStep.QUERY, bed.death(1));
             client.query(READ);
-            client.query(INSERT);
+            SessionBed.await("the endpoint notices the exit", () -> bed.place().isEmpty());
+            assertEquals("ok", client.query(INSERT));
+            assertEquals(IMPOSED + INSERT, bed.server(2).received().getLast());
+        }
+    }
+
+    @Test
+    void aStepIsKeptIfTheServerExitsAfterItWasReadAndTheNextInsertWasSent() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.cluster.tells(1);
+            final long sent = bed.figure(SessionFigure.BYTES_IN) + SessionClient.queryPacket(READ).length;
+            bed.server(1).answers(KeyStep.QUERY, to -> {
+                SessionBed.await("the endpoint has the insert", () -> bed.figure(SessionFigure.BYTES_IN) > sent);
+                bed.death(1).give(to);
+            });
+            client.query(READ);
+            assertEquals("ok", client.query(INSERT));
             assertEquals(IMPOSED + INSERT, bed.server(2).received().getLast());
         }
     }
