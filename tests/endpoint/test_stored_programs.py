@@ -261,17 +261,22 @@ def test_variables_of_a_package_keep_the_session_at_its_server(beside):
 
 def test_session_keeps_the_defaults_of_its_login_at_another_server(beside):
     cluster, node, other = beside
-    cluster.sql(node, "set global time_zone = '+03:00', global sql_mode = 'ANSI_QUOTES', global completion_type = CHAIN")
+    cluster.sql(node, "set global time_zone = '+03:00', global sql_mode = 'ANSI_QUOTES', global completion_type = CHAIN",
+                'set global transaction isolation level read uncommitted')
     try:
         client = other.connect()
     finally:
-        cluster.sql(node, 'set global time_zone = default, global sql_mode = default, global completion_type = default')
+        cluster.sql(node, 'set global time_zone = default, global sql_mode = default, global completion_type = default',
+                    'set global transaction isolation level repeatable read')
     with closing(client):
+        assert value(client, 'select @@warning_count') == 0
+
         def has_moved():
             value(client, 'commit and no chain', 'start transaction read only')
             return value(client, 'select @@wsrep_node_name') != f'n{node}'
         until(has_moved, 'a read-only transaction runs beside the endpoint')
         assert value(client, "select concat_ws(' ', @@time_zone, @@sql_mode, @@completion_type)") == '+03:00 ANSI_QUOTES CHAIN'
+        assert value(client, 'select @@tx_isolation') == 'READ-UNCOMMITTED'
 
 
 @pytest.fixture(scope='module', params=['drain', 'kill'])

@@ -83,6 +83,8 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
     public int id;
     /** An account of this server can name the system user whom it lets in. */
     public boolean mapsSystemUsers;
+    /** The server has the variable {@code transaction_isolation}, and warns of its older name. */
+    public boolean hasTransactionIsolation;
     /** Of a spare connection: its session's schema when it was last used. */
     public @Nullable String schema;
     private final ArrayDeque<Command> open = new ArrayDeque<>();

@@ -164,6 +164,7 @@ public final class ServerLogin implements ServerConnection.Login {
     public static void send(final ServerConnection to, final Greeting greeting, final byte[] header, final LoginPacket login,
         final Transport transport) {
         to.mapsSystemUsers = LoginGate.mapsSystemUsers(greeting);
+        to.hasTransactionIsolation = greeting.isAtLeast(11, 1);
         final int tls = transport == Transport.TLS ? greeting.capabilities() & Capability.SSL : 0;
         final LoginPacket sent = login.with(login.capabilities() & ~Capability.SSL | Capability.SESSION_TRACK | tls, login.plugin(),
             login.proof(), login.database());

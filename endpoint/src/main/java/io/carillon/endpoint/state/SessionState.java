@@ -58,6 +58,7 @@ public final class SessionState implements SessionChanges {
 
     private final WantedChanges wanted;
     private final SystemVariables variables = new SystemVariables();
+    private final LoginDefaults loginDefaults = new LoginDefaults(variables);
     private final SessionObjects objects = new SessionObjects();
     private final SequenceValues sequences = new SequenceValues();
     private @Nullable String schema;
@@ -103,7 +104,7 @@ public final class SessionState implements SessionChanges {
 
     /** The session is new at {@code server}, or has been reset there. */
     public void beginTracking(final ServerConnection server) {
-        server.queryReporting(LoginDefaults.TRACK, new LoginDefaults(variables));
+        loginDefaults.learnFrom(server);
     }
 
     // ---- the server's reports
@@ -482,7 +483,8 @@ public final class SessionState implements SessionChanges {
     /** Statements after which another server's session is the same, but for user variables. */
     public List<String> restoring() {
         final String use = role.isEmpty() || schema == null || schema.isEmpty() ? "" : "USE " + Texts.name(schema);
-        final List<String> statements = new ArrayList<>(List.of(TRACK, role, use, variables.statement(), characteristics));
+        final List<String> statements = new ArrayList<>(List.of(TRACK, role, use, loginDefaults.isolationStatement(), variables.statement(),
+            characteristics));
         statements.removeIf(String::isEmpty);
         return statements;
     }
