@@ -10,7 +10,9 @@ import io.carillon.endpoint.protocol.CommandReader;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.MalformedPacketException;
+import io.carillon.endpoint.protocol.OkPacket;
 import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.sql.SqlScanner;
 import io.carillon.endpoint.sql.SqlTraits;
 import io.netty.buffer.ByteBuf;
@@ -175,7 +177,13 @@ final class CommandIntake implements CommandReader.Commands {
         }
         final Command command = describe(type, bytes, isLast, statement, present);
         final ErrorPacket error = owed;
-        if (error != null && CommandType.isAnswered(type) && type != CommandType.PING) {
+        if (error != null && type == CommandType.PING) {
+            // The next server would say that no transaction is open, and a driver that hears this does not send its COMMIT at all.
+            bytes.release();
+            channel.writeAndFlush(OkPacket.plain(channel.alloc(), 1, session.statusBits() | ServerStatus.IN_TRANSACTION));
+            return;
+        }
+        if (error != null && CommandType.isAnswered(type)) {
             owed = null;
             if (!command.has(SqlTraits.ROLLBACK) && type != CommandType.RESET_CONNECTION && type != CommandType.CHANGE_USER) {
                 bytes.release();

@@ -220,6 +220,21 @@ final class FailoverTest {
     }
 
     @Test
+    void aPingShowsALostTransactionAsOpenUntilItsClientHasGotTheError() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            client.query("BEGIN");
+            client.query("/* carillon: noreplay */ " + WRITE);
+            bed.dies(1);
+            SessionBed.await("the session is at the next server", () -> "node2".equals(bed.place()));
+            assertEquals("ok", client.command(CommandType.PING));
+            assertEquals(ServerStatus.IN_TRANSACTION, client.status & ServerStatus.IN_TRANSACTION);
+            assertEquals("error 1213 40001", client.query("COMMIT"));
+            assertEquals("ok", client.command(CommandType.PING));
+            assertEquals(0, client.status & ServerStatus.IN_TRANSACTION);
+        }
+    }
+
+    @Test
     void aServerThatEndsDuringARepetitionIsReplaced() throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             bed.server(1).answers("COMMIT", MockAnswer.error(1213));
