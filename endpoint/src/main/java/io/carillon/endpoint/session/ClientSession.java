@@ -669,6 +669,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         transactionEnded();
         channel.writeAndFlush(OkPacket.plain(channel.alloc(), 1, statusBits()));
         state.done(command, text(command));
+        state.committedUnreported();
         leftovers.answeredByEndpoint(false);
         activity.answered(false, pinned());
     }

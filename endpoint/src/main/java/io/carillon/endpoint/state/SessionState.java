@@ -183,6 +183,11 @@ public final class SessionState implements SessionChanges {
         characteristics = options.toString();
     }
 
+    /** A server has committed the transaction, and its report that {@link #characteristics()} have ended is lost. */
+    public void committedUnreported() {
+        characteristics = "";
+    }
+
     /** The {@code SET TRANSACTION} that holds for the open transaction, or else for the next one; empty: none. */
     public String characteristics() {
         return characteristics;

@@ -180,6 +180,24 @@ final class FailoverTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"COMMITTED, false", "NONE, true"})
+    void anIsolationLevelForOneTransactionEndsWithItsInterruptedCommit(final Fate fate, final boolean isRepeated) throws Exception {
+        final String level = "SET TRANSACTION ISOLATION LEVEL READ COMMITTED";
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            tells(bed, client, fate);
+            bed.server(1).answers(level, to -> {
+                to.tellsCharacteristics(level + ";");
+                to.ok(0, 0);
+            });
+            bed.server(1).answers("COMMIT", bed.death(1));
+            for (final String statement : List.of(level, "BEGIN", WRITE, "COMMIT", "BEGIN")) {
+                assertEquals("ok", client.query(statement), statement);
+            }
+            assertEquals(isRepeated ? login(level, "BEGIN", WRITE, "COMMIT", "BEGIN") : login("BEGIN"), bed.server(2).received());
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"COMMITTED, " + SessionClient.LOST + ", committed as write set 50", "REFUSED, ok, ''", "NONE, ok, ''",
         "UNKNOWN, " + SessionClient.LOST + ", cannot be told"})
     void theLogTellsOfAnInterruptedWrite(final Fate fate, final String answer, final String message) throws Exception {

@@ -255,6 +255,13 @@ final class MockConnection {
         tells(0, entry);
     }
 
+    /** The next OK reports these statements as the transaction's characteristics. */
+    void tellsCharacteristics(final String statements) {
+        final ByteBuf entry = Unpooled.buffer();
+        Packets.writeText(entry, statements);
+        tells(4, entry);
+    }
+
     private void tells(final int type, final ByteBuf entry) {
         changes.writeByte(type);
         Packets.writeNumber(changes, entry.readableBytes());
