@@ -121,7 +121,8 @@ class Clients:
         for client in self.clients.values():
             if client.queued:
                 await client.queued
-        if 'LOCK' in str(self.history.program).upper():  # others may have got the lock of a session that has ended without hearing of it
+        # Others may have got the locks of a session or a transaction that has ended, while its client has not heard of that yet.
+        if 'LOCK' in str(self.history.program).upper() or self.history.program.fault == 'conflict':
             for client in self.clients.values():
                 await self.record(client, 'query', 'DO 1')
         for client in self.clients.values():

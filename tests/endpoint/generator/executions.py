@@ -32,6 +32,8 @@ class Variant(NamedTuple):
     increment: int = NODES
     # A SKIP LOCKED has met locks of a transaction's first attempt, which the lone server does not play.
     met_locks: bool = False
+    # The SET TRANSACTION of a transaction that is refused. After a deadlock MariaDB keeps it for the retry, which ROLLBACK does not.
+    kept_characteristics: str = ''
 
 
 class Choice(NamedTuple):
@@ -83,9 +85,11 @@ class Executions:
             yield from (changed(index, variant=variant) for variant in variants if variant != execution[index].variant)
         for index, event in sorted(enumerate(self.events), key=lambda each: abs(each[1].end - tick)):
             earliest, latest = self.windows[index]
+            # A queued statement can have taken effect long before its answer was read.
+            ticks = [each for other in reversed(self.history.events) if other.session != event.session
+                     for each in ((other.end, other.start) if other.verb == 'queue' else (other.end,))]
             # Two moments after each event of another session let two events that move there take either order.
-            moments = [other.end + offset for other in reversed(self.history.events) for offset in (0.3, 0.6)
-                       if other.session != event.session and earliest < other.end < latest]
+            moments = [each + offset for each in ticks for offset in (0.3, 0.6) if earliest < each < latest]
             if moments:
                 yield from (changed(index, moment=moment) for moment in (earliest + 0.1, *moments))
 
@@ -122,6 +126,23 @@ class Executions:
         return event.sql == 'ROLLBACK' and not event.answer.error and self.history.fault_tick < event.start
 
     def variants_of(self, event):
+        variants = self.outcomes_of(event)
+        if event.answer.error in ROLLS_BACK and (characteristics := self.characteristics_at(event)):
+            return variants + [variant._replace(kept_characteristics=characteristics) for variant in variants]
+        return variants
+
+    def characteristics_at(self, event):
+        """The SET TRANSACTION that no COMMIT or ROLLBACK has ended before the event, if there is one."""
+        for before in (self.events[index] for index in reversed(self.sessions[event.session]) if self.events[index].end < event.end):
+            if before.answer.error:
+                continue
+            if before.sql.startswith('SET TRANSACTION'):
+                return before.sql
+            if before.verb == 'reset' or before.sql in ('COMMIT', 'ROLLBACK'):
+                break
+        return ''
+
+    def outcomes_of(self, event):
         error = event.answer.error
         if error in ENDS_SESSION:
             modes = (RUN,) if 'was committed as' in event.answer.message else (SKIP, RUN, UNDO)

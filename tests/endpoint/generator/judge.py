@@ -156,6 +156,8 @@ class Attempt:
             await client.reset()
         elif error in ROLLS_BACK or variant.mode == UNDO and not was_in_transaction:
             await client.must('ROLLBACK')
+            if variant.kept_characteristics:
+                await client.must(variant.kept_characteristics)
             self.in_transaction.discard(event.session)
         elif variant.mode == UNDO:
             await client.query('ROLLBACK TO undone')  # after error 1020 no savepoint is left, and the next answers show the difference
