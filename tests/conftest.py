@@ -17,11 +17,13 @@ import pytest
 import rig.endpoints
 import rig.machines
 from rig.clusters import cluster_of_services, running_cluster
+from rig.mysql_groups import running_group
 from rig.plain_server import PORT, PlainServer
 
 PLACE = os.environ.get('RIG', '/var/tmp/carillon-tests')
 # The first port of the servers of one test, and of those that the tests of a file share.
 BASES = {'function': 20500, 'module': 20700}
+MYSQL_BASES = {'function': 26500, 'module': 26700}
 NETWORK = '10.0.0'
 
 
@@ -75,14 +77,22 @@ def new_lone_server(request):
         yield server
 
 
+def new_mysql_group(request):
+    """A rig.mysql.Group of three synced nodes of stock MySQL."""
+    with directory(request) as path, running_group(path, MYSQL_BASES[request.scope], **marked(request, 'mysql_settings')) as group:
+        yield group
+
+
 place = pytest.fixture(new_place, name='place')
 cluster = pytest.fixture(new_cluster, name='cluster')
 endpoints = pytest.fixture(new_endpoints, name='endpoints')
 lone_server = pytest.fixture(new_lone_server, name='lone_server')
+mysql_group = pytest.fixture(new_mysql_group, name='mysql_group')
 shared_place = pytest.fixture(new_place, name='shared_place', scope='module')
 shared_cluster = pytest.fixture(new_cluster, name='shared_cluster', scope='module')
 shared_endpoints = pytest.fixture(new_endpoints, name='shared_endpoints', scope='module')
 shared_lone_server = pytest.fixture(new_lone_server, name='shared_lone_server', scope='module')
+shared_mysql_group = pytest.fixture(new_mysql_group, name='shared_mysql_group', scope='module')
 
 
 @pytest.fixture(scope='session')

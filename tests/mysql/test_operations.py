@@ -6,18 +6,15 @@ import subprocess
 
 import pytest
 
-from rig import ROOT, mysql, until
+from rig import ROOT, until
 
 pytestmark = pytest.mark.long
 
 
 @pytest.fixture
-def group():
-    assert mysql.fetch(only_local=False)
-    mysql.stage()
-    with mysql.Group('operations').running() as running:
-        running.sql(1, 'create database d', 'create table d.t (id int primary key auto_increment)', *['insert into d.t values ()'] * 10)
-        yield running
+def group(mysql_group):
+    mysql_group.sql(1, 'create database d', 'create table d.t (id int primary key auto_increment)', *['insert into d.t values ()'] * 10)
+    return mysql_group
 
 
 def rows(group):
