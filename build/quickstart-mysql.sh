@@ -25,6 +25,7 @@ user                      = mysql
 datadir                   = $d/data
 # A server that starts deletes the temporary tables in its tmpdir, so servers on one machine need one each.
 tmpdir                    = $d/tmp
+plugin_dir                = $dir/mysql/lib/plugin
 socket                    = $d/mysqld.sock
 pid_file                  = $d/mysqld.pid
 log_error                 = $d/error.log
@@ -51,7 +52,7 @@ END
 
 prepare_node() {
     local d=$dir/n$1
-    build/fetch-mysql "$dir/mysql" || exit 1
+    build/install-mysql "$dir/mysql" || exit 1
     ln -sf "$dir/dist/lib/libcarillon_mysql.so" "$dir/mysql/lib/plugin/"
     install -d -o mysql -g mysql -m 700 "$d" "$d/tmp" || die "cannot make $d" # root has no password, so nobody else may reach the socket
     write_config "$1"

@@ -1,6 +1,7 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """Stock MySQL servers on loopback, each started by a plain mysqld with a my.cnf, and groups of them with Carillon's plugin."""
+import functools
 import os
 import shutil
 import subprocess
@@ -14,10 +15,9 @@ import pymysql
 from rig import HERE, ROOT, Cluster, Failure, own_tmpdir, require, until
 
 PLACE = Path(os.environ.get('RIG', '/var/tmp/carillon-bench'), 'mysql')
-# Another server than the one of build/fetch-mysql: the directory that has its bin/mysqld.
-HOME = Path(os.environ.get('MYSQL_BASEDIR', PLACE / '8.0.33'))
+# Another server than the one of build/install-mysql: the directory that has its bin/mysqld.
+HOME = Path(os.environ.get('MYSQL_BASEDIR', PLACE / 'server'))
 BASE = int(os.environ.get('BASE', 26100))
-NOT_FETCHED = 3
 # Small, so that several servers fit beside each other. Commits survive a killed server, not a loss of power.
 SMALL = {'innodb_buffer_pool_size': '128M', 'loose_innodb_redo_log_capacity': '128M', 'innodb_flush_log_at_trx_commit': 2,
          'sync_binlog': 0, 'innodb_doublewrite': 'OFF', 'innodb_use_native_aio': 'OFF', 'mysqlx': 'OFF', 'skip_name_resolve': 'ON',
@@ -27,12 +27,20 @@ SMALLEST_REDO_LOG = ('--loose-innodb-redo-log-capacity=8M', '--loose-innodb-log-
 Settings = dict[str, object]
 
 
-def fetch(only_local: bool) -> bool:
-    """Tells whether the server is there."""
+def install() -> None:
+    """Makes sure that HOME has a server."""
     PLACE.mkdir(parents=True, exist_ok=True)
-    code = subprocess.run([f'{ROOT}/build/fetch-mysql', *(['--local'] if only_local else []), HOME], check=False).returncode
-    require(code in (0, NOT_FETCHED), 'MySQL could not be fetched')
-    return code == 0
+    if 'MYSQL_BASEDIR' in os.environ:
+        require((HOME / 'bin/mysqld').exists(), f'MYSQL_BASEDIR is {HOME}, which has no bin/mysqld')
+    else:
+        require(subprocess.run([f'{ROOT}/build/install-mysql', HOME], check=False).returncode == 0, 'MySQL could not be installed')
+
+
+@functools.cache
+def version() -> str:
+    """The version of the server in HOME, such as 8.4.2."""
+    said = subprocess.run([HOME / 'bin/mysqld', '--version'], stdout=subprocess.PIPE, text=True, check=True).stdout
+    return said.split(' Ver ')[1].split()[0]
 
 
 def stage() -> None:
@@ -52,7 +60,7 @@ def initialize(data: Path, *options: str) -> None:
 
 
 def copy_empty_data(data: Path) -> None:
-    empty = PLACE / f'empty-{HOME.name}'
+    empty = PLACE / f'empty-{version()}'
     if not empty.exists():
         shutil.rmtree(f'{empty}.new', ignore_errors=True)
         initialize(Path(f'{empty}.new'))

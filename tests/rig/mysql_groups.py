@@ -46,7 +46,7 @@ def is_running(pid: int) -> bool:
 @functools.cache
 def saved_data() -> Path:
     """The data directory of a node that has begun a cluster and was stopped. It is made once in each run, with the present build."""
-    mysql.fetch(only_local=False)
+    mysql.install()
     mysql.stage()
     first = Group('saved', 1, mysql.BASE + 800)
     with first.running():
