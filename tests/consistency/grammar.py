@@ -1,0 +1,126 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Makes a program from a seed: tables with some rows, and then scenes in which the clients of three nodes meet."""
+from consistency import ledger, statements
+from consistency.choices import Choices
+from consistency.program import SETTLE, Program, Step
+from consistency.tables import NAMES, Tables
+
+NODES = (1, 2, 3)
+SCENES = 14
+OPENING = ('CREATE DATABASE other', 'CREATE TABLE ledger (id INT PRIMARY KEY)', 'CREATE TABLE ledger_copy (id INT PRIMARY KEY)',
+           'CREATE USER app@localhost', 'GRANT ALL ON test.* TO app@localhost WITH GRANT OPTION')
+# While a client holds this lock, its node applies no DDL, and so nothing after it. MySQL's own clients can still commit.
+HOLD_BACK = {'mysql': ('LOCK INSTANCE FOR BACKUP', 'UNLOCK INSTANCE'), 'mariadb': ('FLUSH TABLES WITH READ LOCK', 'UNLOCK TABLES')}
+
+
+class Author:
+    def __init__(self, seed: int, server: str) -> None:
+        self.choices = Choices(seed, server)
+        self.tables = Tables(self.choices)
+        self.steps: list[Step] = []
+        self.entries = 0
+
+    def add(self, node: int, *sql: str, client: str = 'a', is_concurrent: bool = False) -> None:
+        self.steps += [Step(client, node, each, is_concurrent) for each in sql]
+
+    def filled(self, templates: tuple[str, ...]) -> str:
+        return self.choices.one(*templates).replace('{t}', self.tables.any().name).replace('{u}', self.tables.any().name)
+
+    def entry(self) -> str:
+        self.entries += 1
+        return f'INSERT INTO ledger (id) VALUES ({self.entries})'
+
+    def write(self) -> str:
+        if self.choices.chance(0.2):
+            return self.entry()
+        return self.filled(statements.INDIRECT_WRITES) if self.choices.chance(0.1) else self.tables.write()
+
+    def transaction(self) -> list[str]:
+        body = [self.write() for _ in range(self.choices.randint(2, 3))]
+        if self.choices.chance(0.25):
+            body[1:2] = ['SAVEPOINT s', body[1], 'ROLLBACK TO SAVEPOINT s']
+        return ['BEGIN', *body, self.choices.one('<COMMIT|COMMIT|COMMIT|COMMIT|ROLLBACK>')]
+
+    def definition(self) -> list[str]:
+        kinds = {'alter': 6, 'replace': 2, 'other': 6, 'account': 2, 'ledger': 1, 'ledger trigger': 1}
+        kind, = self.choices.choices(list(kinds), list(kinds.values()))
+        if kind == 'replace':
+            return self.tables.replace()
+        if kind == 'alter':
+            return [self.tables.alter()]
+        return [self.filled({'other': statements.DEFINITIONS, 'account': statements.ACCOUNTS, 'ledger': statements.LEDGER_DEFINITIONS,
+                             'ledger trigger': (ledger.TRIGGER,)}[kind])]
+
+    def shuffled_nodes(self) -> list[int]:
+        return self.choices.sample(NODES, len(NODES))
+
+    def opening(self) -> None:
+        self.add(1, *OPENING)
+        self.steps.append(SETTLE)
+        for node in NODES:
+            self.add(node, *(self.choices.one(*statements.SETTINGS) for _ in range(self.choices.randint(0, 2))))
+        for name in self.choices.sample(NAMES, self.choices.randint(2, 3)):
+            node = self.choices.choice(NODES)
+            self.add(node, self.tables.create(name))
+            self.add(node, self.tables.insert(self.tables.existing[name], 6, 'INSERT IGNORE'), 'COMMIT')
+            self.steps.append(SETTLE)
+
+    def one_client(self) -> None:
+        node, client = self.choices.choice(NODES), self.choices.choice(('a', 'a', 'a', 'app'))
+        if self.choices.chance(0.5):
+            self.add(node, self.choices.one(*statements.SETTINGS), client=client)
+        if self.choices.chance(0.6):
+            self.add(node, *self.definition(), client=client)
+        self.add(node, self.write(), self.write(), 'COMMIT', client=client)
+
+    def accounts(self) -> None:
+        for _ in range(3):
+            self.add(self.choices.choice(NODES), self.filled(statements.ACCOUNTS), is_concurrent=self.choices.chance(0.4))
+
+    def interleaved_transactions(self) -> None:
+        """The statements of two or three transactions take turns, and the commits come at once. DDL may come in between."""
+        transactions = {node: self.transaction() for node in self.shuffled_nodes()[:self.choices.randint(2, 3)]}
+        while unfinished := [node for node, rest in transactions.items() if len(rest) > 1]:
+            node = self.choices.choice(unfinished)
+            self.add(node, transactions[node].pop(0))
+        if self.choices.chance(0.25):
+            self.add(self.choices.choice(NODES), *self.definition(), client='b')
+        for position, (node, (ending,)) in enumerate(transactions.items()):
+            self.add(node, ending, is_concurrent=position > 0)
+
+    def race(self) -> None:
+        """All nodes write at once, and up to two of them run DDL meanwhile."""
+        self.add(1, self.write())
+        for node in self.shuffled_nodes()[:self.choices.randint(0, 2)]:
+            self.add(node, *self.definition(), client='b', is_concurrent=True)
+        for node in self.shuffled_nodes():
+            self.add(node, *(self.write() for _ in range(4)), 'COMMIT', is_concurrent=True)
+
+    def lagging_node(self) -> None:
+        """A node takes writes before it has applied DDL that another node has acknowledged."""
+        origin, lagging, _ = self.shuffled_nodes()
+        hold, release = HOLD_BACK[self.choices.server]
+        undoing = []
+        if self.choices.server == 'mysql' and self.choices.chance(0.15):
+            schema = self.choices.one('<test|test|other>')
+            definition, undoing = [f'ALTER SCHEMA {schema} READ ONLY = 1'], [f'ALTER SCHEMA {schema} READ ONLY = 0']
+        else:
+            definition = [ledger.TRIGGER] if self.choices.chance(0.15) else self.definition()
+        self.steps.append(SETTLE)
+        self.add(lagging, hold, client='backup')
+        self.add(origin, *definition, client='b')
+        self.add(lagging, self.entry(), client='late')
+        self.add(lagging, *(self.tables.write() for _ in range(2)), 'COMMIT', is_concurrent=True)
+        self.add(lagging, release, client='backup')
+        self.add(origin, *undoing, client='b')
+
+
+def generate(seed: int, server: str) -> Program:
+    """`server` is mysql or mariadb."""
+    author = Author(seed, server)
+    author.opening()
+    scenes = {author.one_client: 5, author.accounts: 1, author.interleaved_transactions: 3, author.race: 3, author.lagging_node: 2}
+    for scene in author.choices.choices(list(scenes), list(scenes.values()), k=SCENES):
+        scene()
+    return Program(f'{server}-seed-{seed}', tuple(author.steps))

@@ -1,0 +1,152 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Decides whether the nodes have survived a program: all are synced, their GTIDs and data are equal, and no acknowledged row is missing."""
+import os
+import re
+
+import pymysql
+
+from rig import Failure, until
+
+from consistency.ledger import Ledger
+from consistency.nodes import SYSTEM_SCHEMAS, Connection, Nodes, quoted
+
+DROP = re.compile(r'drop\s+(table|view|procedure|function|trigger|user|database|schema)s?\s+(?:if\s+exists\s+)?(.+)',
+                  re.IGNORECASE | re.DOTALL)
+# Each node has its own next AUTO_INCREMENT value. After CREATE TABLE ... SELECT the other nodes spell out a column's collation, which the
+# origin only implies; SHOW FULL COLUMNS has the collations themselves.
+UNIMPORTANT = re.compile(r' AUTO_INCREMENT=\d+| CHARACTER SET \w+| COLLATE \w+')
+CLIENT_ERRORS = range(2000, 3000)
+
+
+class Finding(Exception):
+    """`kind` is one of a few words. A smaller program must have a finding of the same kind."""
+
+    def __init__(self, kind: str, detail: str) -> None:
+        super().__init__(f'{kind}: {detail}')
+        self.kind = kind
+
+
+def state(nodes: Nodes, node: int) -> str:
+    try:
+        rows = nodes.admins[node].rows("SHOW GLOBAL STATUS WHERE variable_name IN ('wsrep_local_state_comment', 'wsrep_cluster_size')")
+    except pymysql.MySQLError as error:
+        return f'no answer {error}'
+    status = dict(rows)
+    return f'{status.get("wsrep_local_state_comment")} among {status.get("wsrep_cluster_size")}'
+
+
+def require_members(nodes: Nodes, is_locked: bool = False) -> None:
+    """A node that a lock has desynced, or that is behind, returns by itself. A node that has left does not."""
+    def are_synced() -> bool:
+        states = {node: state(nodes, node) for node in nodes.numbers}
+        if not all(each.endswith(f' among {len(states)}') for each in states.values()):
+            raise Finding('node lost', ', '.join(f'n{node} is {each}' for node, each in states.items()))
+        return is_locked or all(each.startswith('Synced among') for each in states.values())
+    try:
+        until(are_synced, 'all nodes are synced')
+    except Failure as failure:
+        raise Finding('node lost', f'{failure}: {[state(nodes, node) for node in nodes.numbers]}') from failure
+
+
+def require_settled(nodes: Nodes) -> None:
+    try:
+        nodes.settle()
+    except pymysql.MySQLError as error:
+        require_members(nodes, is_locked=True)
+        raise Finding('hang', f'a node does not apply what the others have committed: {error}') from error
+
+
+def answer(admin: Connection, sql: str) -> object:
+    """The rows, or the number of the error."""
+    try:
+        return [[UNIMPORTANT.sub('', value) for value in row] for row in admin.rows(sql)]
+    except pymysql.MySQLError as error:
+        if isinstance(error, pymysql.InterfaceError) or error.args[0] in CLIENT_ERRORS:
+            raise
+        return error.args[0]
+
+
+def require_same(nodes: Nodes, sql: str) -> None:
+    answers = {node: answer(admin, sql) for node, admin in nodes.admins.items()}
+    for node in nodes.numbers[1:]:
+        if answers[node] != answers[1]:
+            require_members(nodes, is_locked=True)
+            first, other = str(answers[1]), str(answers[node])
+            start = max(len(os.path.commonprefix([first, other])) - 80, 0)
+            raise Finding('nodes differ', f'{sql} has {first[start:start + 200]} on n1, and {other[start:start + 200]} on n{node}')
+
+
+def compare_table(nodes: Nodes, name: str) -> None:
+    require_same(nodes, f'SHOW CREATE TABLE {name}')
+    require_same(nodes, f'SHOW FULL COLUMNS FROM {name}')
+    try:
+        require_same(nodes, f'CHECKSUM TABLE {name}')
+    except Finding:  # a checksum also covers bytes that belong to no value, so the rows decide
+        rows = {node: sorted(map(str, admin.execute(f'SELECT * FROM {name}'))) for node, admin in nodes.admins.items()}
+        for node in nodes.numbers[1:]:
+            if rows[node] != rows[1]:
+                only = [sorted(set(rows[one]) - set(rows[other]))[:2] for one, other in ((1, node), (node, 1))]
+                raise Finding('nodes differ', f'{name} has {len(rows[1])} rows on n1, with {str(only[0])[:500]}, '
+                                              f'and {len(rows[node])} on n{node}, with {str(only[1])[:500]}') from None
+
+
+def compare_before_drop(nodes: Nodes, database: str, sql: str) -> None:
+    """A file of the corpus drops all that it has made, and leaves nothing to compare. So each object is compared before it is dropped."""
+    if not (drop := DROP.fullmatch(sql)):
+        return
+    kind = drop[1].upper()
+    require_settled(nodes)
+    for name in (name.strip() for name in drop[2].split(',')):
+        qualified = name if '.' in name else f'{quoted(database)}.{name}'
+        if kind == 'USER':
+            require_same(nodes, f'SHOW CREATE USER {name}')
+            require_same(nodes, f'SHOW GRANTS FOR {name}')
+        elif kind in ('DATABASE', 'SCHEMA'):
+            tables = answer(nodes.admins[1], f"SHOW FULL TABLES FROM {name} WHERE table_type = 'BASE TABLE'")
+            for table, _ in tables if isinstance(tables, list) else ():
+                compare_table(nodes, f'{name}.{quoted(table)}')
+        elif kind == 'TABLE':
+            compare_table(nodes, qualified)
+        else:
+            require_same(nodes, f'SHOW CREATE {kind} {qualified}')
+
+
+def require_same_gtids(nodes: Nodes) -> None:
+    def executed() -> set[str]:
+        return {admin.rows('SELECT @@global.gtid_executed')[0][0] for admin in nodes.admins.values()}
+    try:
+        # The empty transactions that stand for conflicts and turns may be recorded a moment later.
+        until(lambda: len(sets := executed()) == 1 and sets.pop().count(':') == 1, 'gtid_executed is one range, the same on all nodes', 10)
+    except Failure as failure:
+        require_members(nodes)
+        raise Finding('GTIDs differ', f'{failure}: {sorted(executed())}') from failure
+
+
+def require_clean_check(nodes: Nodes) -> None:
+    for schema, table in nodes.admins[1].rows("SELECT table_schema, table_name FROM information_schema.tables "
+                                              f"WHERE table_type = 'BASE TABLE' AND table_schema NOT IN {SYSTEM_SCHEMAS}"):
+        compare_table(nodes, f'{quoted(schema)}.{quoted(table)}')
+
+
+def require_ledger(nodes: Nodes, ledger: Ledger) -> None:
+    if not ledger.acknowledged:
+        return
+    for node, admin in nodes.admins.items():
+        present = {int(entry) for entry, in admin.rows('SELECT id FROM test.ledger')}
+        if lost := ledger.acknowledged - present:
+            raise Finding('row lost', f'n{node} lacks the acknowledged entries {sorted(lost)} of the ledger')
+        if kept := ledger.rejected & present:
+            raise Finding('rejected row kept', f'n{node} has the entries {sorted(kept)} of the ledger, whose inserts got an error')
+        if expected := ledger.after_trigger & present:
+            if skipped := expected - {int(entry) for entry, in admin.rows('SELECT id FROM test.ledger_copy')}:
+                raise Finding('trigger skipped', f'on n{node} the entries {sorted(skipped)} of the ledger have not fired its trigger')
+
+
+def require_sound(nodes: Nodes, ledger: Ledger) -> None:
+    require_settled(nodes)
+    require_members(nodes)
+    if nodes.kind == 'mysql':
+        require_same_gtids(nodes)
+    require_clean_check(nodes)
+    require_ledger(nodes, ledger)

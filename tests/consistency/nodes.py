@@ -1,0 +1,214 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Scratch nodes of MySQL or MariaDB, which serve one program after the other. They are replaced only where a program has broken them."""
+import functools
+import os
+import re
+import shutil
+import signal
+import subprocess
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager, suppress
+from pathlib import Path
+from typing import Any
+
+import pymysql
+from pymysql.constants import CLIENT
+
+from rig import Cluster, LogTail
+from rig.mysql_groups import running_group
+
+from consistency.program import ENCODING
+
+PLACE = Path(os.environ.get('RIG', '/var/tmp/carillon-tests'), 'consistency')
+BASE = int(os.environ.get('BASE', 27100))
+# `galera` is MariaDB with Galera's provider. It tells whether a finding with MariaDB is the server's own.
+KINDS = ('mysql', 'mariadb', 'galera')
+SYSTEM_SCHEMAS = "('mysql', 'sys', 'information_schema', 'performance_schema')"
+# No statement can read or write a file, and no event writes while the judge compares. The other settings save processor time.
+MYSQL_SETTINGS = {'secure_file_priv': 'NULL', 'local_infile': 'OFF', 'event_scheduler': 'OFF', 'innodb_log_writer_threads': 'OFF',
+                  'innodb_sync_spin_loops': 0, 'loose_innodb_redo_log_capacity': '32M', 'log_bin_trust_function_creators': 'ON'}
+MARIADB_OPTIONS = '--wsrep-mode=STRICT_REPLICATION,REQUIRED_PRIMARY_KEY --character-set-server=utf8mb4 --innodb-log-file-size=32M'
+ANSWER_SECONDS = 60
+# What a program may have changed beside its databases and accounts. Undoing that is not worth the code, so the nodes are replaced.
+SYSTEM_STATE = ("SELECT table_name, engine FROM information_schema.tables WHERE table_schema = 'mysql' ORDER BY 1",
+                'CHECKSUM TABLE mysql.db, mysql.tables_priv, mysql.columns_priv, mysql.procs_priv, mysql.func, mysql.plugin',
+                'SHOW CREATE TABLE mysql.user', 'SHOW CREATE TABLE mysql.db', 'SHOW GRANTS FOR root@localhost')
+
+
+def quoted(name: str) -> str:
+    return '`' + name.replace('`', '``') + '`'
+
+
+class Connection:
+    """A session that sends statements byte for byte, and gives every value as text."""
+
+    def __init__(self, socket: str, user: str, seconds: float | None = ANSWER_SECONDS) -> None:
+        self.link = pymysql.connect(unix_socket=socket, user=user, autocommit=None, charset='utf8mb4', use_unicode=False, conv={},
+                                    client_flag=CLIENT.MULTI_STATEMENTS, read_timeout=seconds, max_allowed_packet=1 << 30)
+        self.link.encoding = 'latin-1'  # the names of columns come in whatever character set the session has chosen
+
+    def execute(self, sql: str) -> Any:
+        """The rows of the first result, as bytes."""
+        with self.link.cursor() as cursor:
+            cursor.execute(sql.encode(**ENCODING))
+            return cursor.fetchall()
+
+    def rows(self, sql: str) -> list[tuple[str, ...]]:
+        return [tuple('NULL' if value is None else value.decode(**ENCODING) for value in row) for row in self.execute(sql)]
+
+    def close(self) -> None:
+        if self.link.open:
+            self.link.close()
+
+
+def mariadb_cluster(provider: str, place: Path, count: int) -> Cluster:
+    cluster = Cluster(provider, RIG=str(place), BASE=str(BASE), NODES=str(count), POOL='64M', THREADS='4',
+                      EXTRA=f'{MARIADB_OPTIONS} --secure-file-priv={place}/n1/tmp')
+    cluster.do('wipe')
+    return cluster
+
+
+@functools.cache
+def saved_mariadb_data(provider: str) -> Path:
+    """The data of a node that has begun a cluster and was stopped. Nodes that start from copies of it need no snapshot."""
+    place = PLACE / f'{provider}-saved'
+    first = mariadb_cluster(provider, place, 1)
+    try:
+        first.up()
+    finally:
+        first.do('down')
+    return place / 'n1/data'
+
+
+@contextmanager
+def mariadb_nodes(provider: str, count: int) -> Iterator[Cluster]:
+    cluster = mariadb_cluster(provider, PLACE / provider, count)
+    for node in cluster.nodes:
+        directory = PLACE / provider / f'n{node}'
+        directory.mkdir(parents=True)
+        shutil.chown(directory, 'mysql', 'mysql')
+        subprocess.run(['cp', '-a', saved_mariadb_data(provider), directory], check=True)
+    try:
+        cluster.up()
+        yield cluster
+    finally:
+        for pid in cluster.processes():  # a server that hangs would not stop in order
+            with suppress(ProcessLookupError):  # a sidecar has exited with its server
+                os.kill(pid, signal.SIGKILL)
+        cluster.do('down', check=False, quiet=True)
+
+
+class Nodes:
+    """`admins` has a session of root on each node. It stays open, so that it keeps its privileges whatever a program does to accounts."""
+
+    def __init__(self, kind: str, count: int = 3) -> None:
+        self.kind, self.numbers = kind, range(1, count + 1)
+        self.running = ExitStack()
+        self.is_started = False
+        self.admins: dict[int, Connection] = {}
+        self.logs: dict[int, LogTail] = {}
+
+    def __enter__(self) -> 'Nodes':
+        return self
+
+    def __exit__(self, failure: type[BaseException] | None, *_: object) -> None:
+        self.discard()
+        if not failure:
+            shutil.rmtree(PLACE, ignore_errors=True)
+
+    def discard(self) -> None:
+        """Kills the nodes. The next program gets new ones."""
+        self.running.close()
+        self.is_started = False
+
+    def start(self) -> None:
+        PLACE.mkdir(parents=True, exist_ok=True)
+        if self.kind == 'mysql':
+            servers = running_group(PLACE / 'mysql', BASE, len(self.numbers), **MYSQL_SETTINGS)
+        else:
+            servers = mariadb_nodes('carillon' if self.kind == 'mariadb' else 'galera', len(self.numbers))
+        self.cluster = self.running.enter_context(servers)
+        for node in self.numbers:
+            self.admins[node] = self.connect(node, 'root')
+            self.running.callback(self.admins[node].close)
+            self.admins[node].execute('SET lock_wait_timeout = 20, foreign_key_checks = 0')
+        self.create_player()
+        self.settle()
+        self.first_accounts, self.first_state = self.accounts(), self.system_state()
+        self.first_variables = {node: dict(admin.rows('SHOW GLOBAL VARIABLES')) for node, admin in self.admins.items()}
+        self.is_started = True
+
+    def connect(self, node: int, user: str, seconds: float | None = ANSWER_SECONDS) -> Connection:
+        return Connection(self.cluster.socket(node), user, seconds)
+
+    def create_player(self) -> None:
+        self.admins[1].execute('DROP USER IF EXISTS player@localhost; CREATE USER player@localhost; '
+                               'GRANT ALL ON *.* TO player@localhost WITH GRANT OPTION')
+        self.player = self.describe_player()
+
+    def describe_player(self) -> object:
+        return self.admins[1].rows("SELECT * FROM mysql.user WHERE user = 'player'")
+
+    def accounts(self) -> set[tuple[str, ...]]:
+        is_role = "'N'" if self.kind == 'mysql' else 'is_role'
+        return set(self.admins[1].rows(f'SELECT user, host, {is_role} FROM mysql.user'))
+
+    def system_state(self) -> object:
+        return [self.admins[1].rows(sql) for sql in SYSTEM_STATE]
+
+    def settle(self) -> None:
+        """Waits until every node has applied all that was committed anywhere."""
+        for admin in self.admins.values():
+            admin.execute('SET wsrep_sync_wait = 1; SELECT COUNT(*) FROM mysql.plugin; SET wsrep_sync_wait = 0')
+
+    def prepare(self) -> None:
+        """Afterwards the nodes have the empty database `test`, and nothing of an earlier program."""
+        if self.is_started and not self.clean():
+            self.discard()
+        if not self.is_started:
+            self.start()
+        self.logs = {node: LogTail(self.cluster, node) for node in self.numbers}
+        self.admins[1].execute('CREATE DATABASE test')
+        self.settle()
+
+    def clean(self) -> bool:
+        """Tells whether the nodes are as good as new."""
+        admin = self.admins[1]
+        try:
+            for schema, in admin.rows(f'SELECT schema_name FROM information_schema.schemata WHERE schema_name NOT IN {SYSTEM_SCHEMAS}'):
+                if self.kind == 'mysql' and 'READ ONLY=1' in admin.rows(f'SHOW CREATE DATABASE {quoted(schema)}')[0][1]:
+                    admin.execute(f'ALTER DATABASE {quoted(schema)} READ ONLY = 0')
+                admin.execute(f'DROP DATABASE {quoted(schema)}')
+            for user, host, is_role in self.accounts() - self.first_accounts:
+                admin.execute(f'DROP ROLE {quoted(user)}' if is_role == 'Y' else f'DROP USER {quoted(user)}@{quoted(host)}')
+            for server, in admin.rows('SELECT server_name FROM mysql.servers'):
+                admin.execute(f'DROP SERVER {quoted(server)}')
+            if self.kind == 'mysql':
+                for name, in admin.rows("SELECT name FROM information_schema.innodb_tablespaces WHERE space_type = 'General'"):
+                    if name != 'mysql':
+                        admin.execute(f'DROP TABLESPACE {quoted(name)}')
+            if self.describe_player() != self.player:
+                self.create_player()
+            return self.accounts() == self.first_accounts and self.system_state() == self.first_state
+        except pymysql.MySQLError as error:
+            print(f'New nodes are started, as the old ones cannot be cleaned: {error}', flush=True)
+            return False
+
+    def restore_variables(self) -> None:
+        """Undoes SET GLOBAL, which could keep the judge from its work."""
+        for node, admin in self.admins.items():
+            for name, value in admin.rows('SHOW GLOBAL VARIABLES'):
+                first = self.first_variables[node].get(name, value)
+                if value != first and not re.match('gtid_|wsrep_', name):
+                    literal = first if re.fullmatch(r'[\d.]+', first) else f"'{first}'"
+                    admin.execute(f'SET GLOBAL {name} = {literal}')
+
+    def logged_errors(self) -> list[str]:
+        """The errors with which each node has left, or else its latest ones. MariaDB also logs each DDL that fails on all nodes."""
+        found = []
+        for node, log in self.logs.items():
+            lines = log.lines(r'\[ERROR\]|got signal|Assertion')
+            end = next((index + 1 for index, line in enumerate(lines) if re.search('Inconsistency|got signal', line)), len(lines))
+            found += [f'n{node}: {line[:600]}' for line in lines[:end][-3:]]
+        return found

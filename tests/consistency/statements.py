@@ -1,0 +1,103 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Templates of the statements that need no knowledge of a table's columns. `{t}` and `{u}` stand for tables; `choices` has the notation.
+
+Some templates are only for MySQL although MariaDB knows them, because they would find the server's own faults in `mariadb-faults` again.
+"""
+from consistency.tables import ID
+
+SETTINGS = (
+    *["mysql: SET time_zone = '<+13:00|-11:00|+05:30|SYSTEM>'"] * 4,
+    *["SET sql_mode = '<|ANSI|TRADITIONAL|NO_BACKSLASH_ESCAPES|NO_AUTO_VALUE_ON_ZERO|ALLOW_INVALID_DATES|PAD_CHAR_TO_FULL_LENGTH"
+      "|NO_UNSIGNED_SUBTRACTION|REAL_AS_FLOAT,PIPES_AS_CONCAT>'"] * 3,
+    "mysql: SET sql_mode = 'TIME_TRUNCATE_FRACTIONAL'",
+    'SET NAMES <latin1|utf8mb3|binary|utf8mb4 COLLATE utf8mb4_bin>',
+    "mysql: SET lc_time_names = '<de_DE|ja_JP>'",
+    'mysql: SET div_precision_increment = <0|9>',
+    'mysql: SET default_week_format = <1|3|6>',
+    'SET timestamp = <1000000000.5|1704155400|DEFAULT>',
+    'SET auto_increment_increment = <1|7>, auto_increment_offset = <1|2>',
+    f'SET insert_id = {ID}',
+    'SET foreign_key_checks = <0|1>',
+    'SET autocommit = <0|1>',
+    'SET explicit_defaults_for_timestamp = <0|1>',
+    'SET innodb_strict_mode = <0|1>',
+    'SET innodb_ft_enable_stopword = 0',
+    'SET collation_server = <latin1_german1_ci|utf8mb4_bin>',
+    'SET default_storage_engine = <MyISAM|InnoDB|InnoDB>',
+    'SET SESSION TRANSACTION ISOLATION LEVEL <READ UNCOMMITTED|READ COMMITTED|SERIALIZABLE>',
+    "SET binlog_row_image = '<MINIMAL|NOBLOB|FULL>'",
+    'SET wsrep_sync_wait = 1',
+    'SET max_sort_length = 64, group_concat_max_len = 4, sql_select_limit = 1',
+    'mysql: SET default_collation_for_utf8mb4 = utf8mb4_general_ci',
+    'mysql: SET <sql_require_primary_key|sql_generate_invisible_primary_key|old_alter_table|binlog_rows_query_log_events> = 1',
+    "mysql: SET <binlog_format = 'STATEMENT'|binlog_row_value_options = 'PARTIAL_JSON'|binlog_row_metadata = 'FULL'>",
+    'mariadb: SET wsrep_trx_fragment_size = <0|1>',
+)
+
+DEFINER = '<||DEFINER = app@localhost |DEFINER = nobody@localhost >'
+DEFINITIONS = (
+    'TRUNCATE TABLE {t}',
+    '<ANALYZE|OPTIMIZE|REPAIR|CHECK> TABLE {t}',
+    'mysql: ANALYZE TABLE {t} <UPDATE|DROP> HISTOGRAM ON n',
+    'FLUSH <TABLES|TABLES {t}|PRIVILEGES|STATUS>',
+    '<CREATE <|UNIQUE >INDEX by_n ON {t} (n)|DROP INDEX by_n ON {t}>',
+    f'CREATE {DEFINER}TRIGGER <sets|keeps> BEFORE <INSERT|UPDATE> ON {{t}} FOR EACH ROW SET NEW.n = <NEW.id|FLOOR(RAND() * 9)>',
+    f'CREATE {DEFINER}TRIGGER <spreads|keeps> AFTER <INSERT|UPDATE> ON {{t}} FOR EACH ROW REPLACE INTO {{u}} (id, n) VALUES (NEW.id, 1)',
+    'DROP TRIGGER IF EXISTS <sets|keeps|spreads>',
+    f"CREATE OR REPLACE {DEFINER}<|SQL SECURITY INVOKER >VIEW v AS SELECT id, n<|, 'é' AS mark> FROM {{t}}"
+    "<| WHERE n != 3 WITH CHECK OPTION>",
+    '<DROP VIEW IF EXISTS v|ALTER VIEW v AS SELECT id, n FROM {t}|RENAME TABLE v TO w>',
+    f'CREATE {DEFINER}PROCEDURE p(x INT) BEGIN DECLARE CONTINUE HANDLER FOR 1062 DO 0; <|START TRANSACTION; >'
+    'INSERT INTO {t} (id, n) VALUES (x, 1); <DELETE FROM {u} WHERE id = x + 1|TRUNCATE TABLE {u}|ALTER TABLE {u} FORCE>;<| COMMIT;> END',
+    f'CREATE {DEFINER}FUNCTION f(x INT) RETURNS INT DETERMINISTIC BEGIN UPDATE {{t}} SET n = x WHERE id = x; RETURN x; END',
+    "<DROP <PROCEDURE IF EXISTS p|FUNCTION IF EXISTS f>|ALTER <PROCEDURE p|FUNCTION f> COMMENT 'é'>",
+    "CREATE EVENT IF NOT EXISTS e ON SCHEDULE <AT '2037-01-01 00:00:00'|EVERY 1 DAY STARTS NOW() + INTERVAL 1 DAY> DO DELETE FROM {t}",
+    '<DROP EVENT IF EXISTS e|ALTER EVENT e <DISABLE|ENABLE|RENAME TO other.e>>',
+    'ALTER DATABASE other <CHARACTER SET latin1|COLLATE utf8mb4_bin>',
+    'mysql: ALTER DATABASE <|test ><CHARACTER SET latin1|COLLATE utf8mb4_bin>',
+    '<CREATE DATABASE IF NOT EXISTS|DROP DATABASE IF EXISTS> third',
+    'CREATE TABLE IF NOT EXISTS <third.copy|copy> <LIKE {t}|(PRIMARY KEY (id)) SELECT id, n, NOW() AS made FROM {t}|LIKE scratch>',
+    'CREATE TEMPORARY TABLE IF NOT EXISTS scratch <LIKE {t}|(id INT PRIMARY KEY, n INT)<| ENGINE = MyISAM>|SELECT id, n FROM {t}>',
+    'DROP <TEMPORARY TABLE IF EXISTS scratch|TABLE IF EXISTS copy, scratch|TABLE copy, missing>',
+    "PREPARE ddl FROM 'ALTER TABLE {t} <ADD INDEX (n)|COMMENT \"x\"|ADD extra INT|DROP extra>'; EXECUTE ddl",
+    '/* a tool */ /*!50001 ALTER TABLE {t} <ADD extra INT FIRST|DROP extra> */',
+    'mariadb: <CREATE SEQUENCE IF NOT EXISTS s NOCACHE INCREMENT BY 0|DROP SEQUENCE IF EXISTS s>',
+)
+
+# Writes by way of the objects that DEFINITIONS create.
+INDIRECT_WRITES = (
+    f'CALL p({ID})',
+    f'<SELECT|DO> f({ID})',
+    f'<INSERT INTO v (id, n) VALUES ({ID}, 2)|UPDATE v SET n = {ID} WHERE id = {ID}>',
+    f'<REPLACE INTO scratch (id, n) VALUES ({ID}, 1)|REPLACE INTO {{t}} (id, n) SELECT id, n FROM scratch>',
+    f"PREPARE dml FROM 'REPLACE INTO {{t}} (id, n) VALUES (?, 5)'; SET @id = {ID}; EXECUTE dml USING @id",
+    f'LOCK TABLES {{t}} WRITE; DELETE FROM {{t}} WHERE id = {ID}; UNLOCK TABLES',
+)
+
+USER = '<ann@localhost|ann@localhost|bob>'
+PRIVILEGE = '<SELECT ON test.*|INSERT, UPDATE ON {t}|UPDATE (n) ON {t}|PROCESS ON *.*|EXECUTE ON PROCEDURE p|ALL ON other.*>'
+ACCOUNTS = (
+    *[f"CREATE USER <|IF NOT EXISTS >{USER}<| IDENTIFIED BY 'one'| ACCOUNT LOCK| PASSWORD EXPIRE INTERVAL 9 DAY>"] * 2,
+    f"ALTER USER <|IF EXISTS >{USER} <IDENTIFIED BY 'two'|ACCOUNT UNLOCK|WITH MAX_QUERIES_PER_HOUR 9|REQUIRE SSL|PASSWORD EXPIRE>",
+    f"mysql: ALTER USER {USER} <IDENTIFIED BY <RANDOM PASSWORD|'one'><| RETAIN CURRENT PASSWORD>|DISCARD OLD PASSWORD|PASSWORD HISTORY 2"
+    "|COMMENT 'é'|FAILED_LOGIN_ATTEMPTS 3>",
+    f"mysql: SET PASSWORD <FOR {USER} = 'three'|FOR {USER} TO RANDOM>",
+    f"mariadb: SET PASSWORD FOR {USER} = PASSWORD('three')",
+    f'DROP USER <|IF EXISTS >{USER}<|, missing>',
+    f'RENAME USER {USER} TO <bob|cat>',
+    *[f'GRANT {PRIVILEGE} TO <{USER}|app@localhost|readers><| WITH GRANT OPTION>'] * 3,
+    f'REVOKE <{PRIVILEGE}|ALL PRIVILEGES, GRANT OPTION> FROM {USER}',
+    'REVOKE <EXECUTE|ALTER ROUTINE> ON <PROCEDURE p|FUNCTION f> FROM app@localhost',
+    '<CREATE ROLE IF NOT EXISTS|CREATE ROLE|DROP ROLE IF EXISTS> readers',
+    f'<GRANT readers TO|GRANT readers TO|REVOKE readers FROM> <{USER}|app@localhost>',
+    f'mysql: SET DEFAULT ROLE <ALL|readers|NONE> TO {USER}',
+    f'mariadb: SET DEFAULT ROLE <readers|NONE> FOR {USER}',
+)
+
+# DDL that keeps the rows of the ledger.
+LEDGER_DEFINITIONS = (
+    'ALTER TABLE ledger <ADD note INT DEFAULT 1<| FIRST>|DROP note|FORCE|MODIFY id BIGINT|ADD INDEX (id)><|, ALGORITHM = COPY>',
+    'RENAME TABLE ledger TO ledger_away, ledger_away TO ledger',
+    'OPTIMIZE TABLE ledger',
+)
