@@ -41,6 +41,15 @@ static _Thread_local struct remote remote;
 
 static _Thread_local struct applier applier;
 
+// An applier waits for a hold before it takes any lock. Meanwhile it applies what clients have handed over, or the server might never
+// reach the hold's seqno.
+static void await_hold(struct provider *p, int64_t seqno, void *recv_ctx) {
+    for (int64_t limit; seqno > (limit = hold_limit(&p->hold));) {
+        applier_await(p, limit, recv_ctx);
+        hold_await_change(&p->hold, limit, PARK_FOREVER);
+    }
+}
+
 static bool apply(struct provider *p, struct event *event, void *recv_ctx, wsrep_bool_t *exit_loop) {
     debug_sync(&p->debug_sync, DEBUG_SYNC_LOCAL_MONITOR_SLAVE_ENTER);
     debug_sync(&p->debug_sync, DEBUG_SYNC_APPLY_MONITOR_SLAVE_ENTER);
@@ -50,6 +59,7 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx, wsrep
     if (event->seqno <= monitor_reached(&p->apply)) {
         return true; // already in the state that came with a snapshot
     }
+    await_hold(p, event->seqno, recv_ctx);
     monitor_entered(&p->apply, event->seqno);
     remote = (struct remote){.kind = HANDLE_REMOTE, .seqno = event->seqno};
     const wsrep_ws_handle_t handle = {.trx_id = event->stid.trx, .opaque = &remote};

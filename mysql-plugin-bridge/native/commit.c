@@ -37,6 +37,7 @@ static wsrep_status_t enter_local(struct provider *p, struct trx *trx) {
     }
     pthread_mutex_unlock(&trx->lock);
     if (!aborted) {
+        hold_await(&p->hold, trx->seqno);
         monitor_entered(&p->commit, trx->seqno);
     }
     return aborted ? WSREP_BF_ABORT : WSREP_OK;

@@ -225,10 +225,26 @@ void options_accepted(struct provider *p, const char *changes, const char *all) 
     pthread_mutex_unlock(&p->options.lock);
 }
 
+// A request for a hold is no option, and the sidecar never sees it. It only comes the same way, and must come alone.
+static wsrep_status_t request_hold(struct provider *p, const char *text, const char *request) {
+    const char *end = end_of_option(text);
+    if ((*end && end[1]) || !hold_request(p, request)) {
+        provider_log(p, WSREP_LOG_INFO, "No option was set: only carillon check sets " HOLD_OPTION);
+        return WSREP_NODE_FAIL;
+    }
+    return WSREP_OK;
+}
+
 wsrep_status_t provider_options_set(wsrep_t *w, const char *text) {
     struct provider *p = provider_of(w);
     if (local_query_runs_here()) {
         return WSREP_OK; // option_display.c tells the server of a value that is in force already, or was replaced since
+    }
+    char *request = options_find(text, HOLD_OPTION);
+    if (request) {
+        const wsrep_status_t result = request_hold(p, text, request);
+        free(request);
+        return result;
     }
     debug_sync_set(&p->debug_sync, text);
     struct frame_out out;

@@ -28,6 +28,7 @@ static const struct typed galeras[] = {
     {"base_dir", TEXT | FIXED},
     {"base_host", TEXT | FIXED},
     {"base_port", INTEGER | FIXED},
+    {HOLD_OPTION, TEXT}, // the only one that Galera lacks: such a server has no other way to pass the request on
     {"cert.log_conflicts", BOOL},
     {"cert.optimistic_pa", BOOL},
     {"debug", BOOL},

@@ -51,6 +51,7 @@ void provider_destroy(struct provider *p) {
     allowlist_destroy(&p->peers);
     option_display_destroy(&p->display);
     watch_destroy(&p->watch);
+    hold_destroy(&p->hold);
     calls_free_orphans(&p->calls);
     calls_destroy(&p->calls);
     monitor_destroy(&p->apply);
@@ -100,6 +101,7 @@ struct provider *provider_create(const struct wsrep_init_args *args) {
     allowlist_init(&p->peers);
     option_display_init(&p->display);
     watch_init(&p->watch);
+    hold_init(&p->hold);
     session_new_id(&p->session);
     const wsrep_uuid_t first_id = session_id(&p->session);
     p->stats_since = now_ns();

@@ -9,6 +9,7 @@
 
 #include "feed.h"
 #include "health.h"
+#include "hold.h"
 #include "mixed.h"
 #include "option_display.h"
 #include "options.h"
@@ -157,6 +158,7 @@ struct provider {
     struct trx_table trxs;
     struct monitor apply;
     struct monitor commit;
+    struct hold hold;
     struct shield shield;
     struct watch watch;
     struct counters counters;

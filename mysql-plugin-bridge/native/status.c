@@ -204,6 +204,10 @@ struct wsrep_stats_var *provider_stats_get(wsrep_t *w) {
     variables_text(s, "flow_control_requested", strdup("false"));
     fill_own(p, s);
     fill_from_reply(p, s);
+    char *hold = hold_status(&p->hold);
+    if (hold) {
+        variables_any(s, strdup("hold"), WSREP_VAR_STRING, hold, 0);
+    }
     char *waiters = debug_sync_waiters(&p->debug_sync);
     if (waiters) {
         variables_any(s, strdup("debug_sync_waiters"), WSREP_VAR_STRING, waiters, 0);

@@ -69,6 +69,7 @@ wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection,
         free(toi);
         return WSREP_TRX_FAIL; // and without a place in the order, which the client would give back
     }
+    hold_await(&p->hold, trx->seqno);
     trx_meta(p, trx, meta);
     const bool failed = trx->state == TRX_FAILED;
     if (failed) {

@@ -79,6 +79,17 @@ static void await_order(int64_t seqno, uint32_t thread_id) {
     }
 }
 
+// A commit beyond a hold waits with its locks, so it breaks the hold if an earlier write set needs one of them.
+static void await_hold(int64_t seqno, uint32_t thread_id) {
+    struct hold *hold = &node_provider()->hold;
+    for (int64_t limit; seqno > (limit = hold_limit(hold));) {
+        if (blockers_must_yield(thread_id)) {
+            hold_break(hold, seqno);
+        }
+        hold_await_change(hold, limit, now_ns() + MOMENT);
+    }
+}
+
 // Tells whether the write set may go, and notes how far the server is at that moment: a turn that comes later makes it fail.
 static bool await_turns(struct trx *trx, const struct changes *changes, THD *thread, uint32_t thread_id) {
     for (;;) {
@@ -190,6 +201,7 @@ int commits_before(struct observed *observed) {
     if (certify(commit, observed)) {
         *session_value(server.current_thread(), SESSION_CATCHES_UP_TO) = (uint64_t)trx->seqno;
         await_order(trx->seqno, observed->thread_id);
+        await_hold(trx->seqno, observed->thread_id);
         return server.outcome->set((struct transaction_outcome){
             .thread_id = observed->thread_id, .has_gtid = true, .source = position_source(), .number = trx->seqno});
     }

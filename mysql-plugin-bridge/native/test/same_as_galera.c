@@ -88,7 +88,7 @@ static bool is_later(const char *name) { return strstr(name, "gcs.check_appl_pro
 
 static wsrep_status_t describe_parameter(const wsrep_parameter *it, void *context) {
     struct described *described = context;
-    if (is_later(it->name)) {
+    if (is_later(it->name) || strcmp(it->name, "carillon.hold") == 0) {
         return WSREP_OK;
     }
     char value[512];
