@@ -25,6 +25,7 @@
     <module>mysql-plugin-bridge</module>
     <module>sidecar</module>
     <module>endpoint</module>
+    <module>check</module>
     <module>packaging</module>
     <module>jepsen</module>
   </modules>
@@ -63,6 +64,7 @@
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-mysql-plugin-bridge</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-sidecar</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-endpoint</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.carillon</groupId><artifactId>carillon-check</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-28</version><classifier>linux_amd64</classifier></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>${netty.version}</version></dependency>

@@ -15,6 +15,7 @@
   <dependencies>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-sidecar</artifactId></dependency>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-endpoint</artifactId></dependency>
+    <dependency><groupId>io.carillon</groupId><artifactId>carillon-check</artifactId></dependency>
   </dependencies>
 
   <build>

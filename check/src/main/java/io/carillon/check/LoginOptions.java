@@ -1,0 +1,93 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.check;
+
+import io.carillon.check.server.CheckAccount;
+import io.carillon.check.server.CheckAccount.SslMode;
+import io.carillon.check.server.ClientOptionFile;
+import io.carillon.check.server.ServerAddress;
+import java.io.Console;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Where the check connects and as whom, from the command line and the option file. Wrong input is an IllegalArgumentException. */
+final class LoginOptions {
+    private static final String USUAL_PORT = "3306";
+    private static final String USUAL_SOCKET = "/run/mysqld/mysqld.sock";
+
+    @Option(names = "--defaults-file", paramLabel = "FILE",
+        description = "An option file whose section [client] has user, password, host, port, socket, ssl-ca or ssl-mode; "
+            + "default: ~/.my.cnf.")
+    private @Nullable Path file;
+
+    @Option(names = {"-u", "--user"}, paramLabel = "NAME", description = "The account; default: the option file's, or your login name.")
+    private @Nullable String user;
+
+    @Option(names = "--ask-password", description = "Ask for the password on the terminal.")
+    private boolean asksPassword;
+
+    @Option(names = "--ssl-ca", paramLabel = "FILE", description = "The CA that has signed the servers' certificates.")
+    private @Nullable String sslCa;
+
+    @Option(names = "--ssl-mode", paramLabel = "MODE",
+        description = "${COMPLETION-CANDIDATES}; default: VERIFY_CA with a CA, else PREFERRED.")
+    private @Nullable SslMode sslMode;
+
+    /** The file is read once, as it may be a pipe. */
+    private @Nullable Map<String, String> ofFile;
+
+    List<ServerAddress> servers(final List<String> named) {
+        final Map<String, String> options = fromFile();
+        final int port = ServerAddress.parse("localhost:" + options.getOrDefault("port", USUAL_PORT), Integer.parseInt(USUAL_PORT)).port();
+        final String host = options.getOrDefault("host", "localhost");
+        final List<String> addresses = !named.isEmpty() ? named
+            : List.of(host.equals("localhost") ? options.getOrDefault("socket", USUAL_SOCKET) : host);
+        return addresses.stream().map(address -> ServerAddress.parse(address, port)).toList();
+    }
+
+    CheckAccount account(final Duration timeout) {
+        final Map<String, String> options = fromFile();
+        final String ca = sslCa != null ? sslCa : options.get("ssl-ca");
+        if (ca != null && !Files.isReadable(Path.of(ca))) {
+            throw new IllegalArgumentException("cannot read the CA's certificate " + ca);
+        }
+        final SslMode mode = sslMode != null ? sslMode : mode(options.getOrDefault("ssl-mode", ca == null ? "PREFERRED" : "VERIFY_CA"));
+        return new CheckAccount(user != null ? user : options.getOrDefault("user", System.getProperty("user.name")),
+            asksPassword ? askPassword() : options.getOrDefault("password", ""), mode, ca, timeout);
+    }
+
+    private static SslMode mode(final String name) {
+        return Arrays.stream(SslMode.values()).filter(mode -> mode.name().equalsIgnoreCase(name)).findAny().orElseThrow(
+            () -> new IllegalArgumentException("ssl-mode is '" + name + "', and must be one of " + Arrays.toString(SslMode.values())));
+    }
+
+    private static String askPassword() {
+        final Console terminal = System.console();
+        final char[] typed = terminal == null ? null : terminal.readPassword("Password: ");
+        if (typed == null) {
+            throw new IllegalArgumentException("--ask-password needs a terminal for input and output. Use an option file instead");
+        }
+        return new String(typed);
+    }
+
+    private Map<String, String> fromFile() {
+        if (ofFile == null) {
+            final Path usual = Path.of(System.getenv().getOrDefault("HOME", System.getProperty("user.home")), ".my.cnf");
+            final Path path = file != null ? file : usual;
+            try {
+                ofFile = file == null && !Files.exists(usual) ? Map.of() : ClientOptionFile.read(path);
+            } catch (final IOException unreadable) {
+                throw new IllegalArgumentException("cannot read the option file " + path, unreadable);
+            }
+        }
+        return ofFile;
+    }
+}

@@ -1,0 +1,99 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.check.report;
+
+import io.carillon.check.server.Server;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** What a check has compared and found so far. Only the main thread uses it. */
+public final class Findings {
+    /** Further differences are only counted, so that memory does not grow with the damage. */
+    private static final int MOST_DIFFERENCES = 1000;
+
+    /** The outcome of the whole check. */
+    public enum Result {
+        EQUAL(0), DIFFERENT(1), INCOMPLETE(3);
+
+        private final int exitStatus;
+
+        Result(final int exitStatus) {
+            this.exitStatus = exitStatus;
+        }
+
+        public int exitStatus() {
+            return exitStatus;
+        }
+    }
+
+    /** Something that should have been compared, and was not. */
+    record Unchecked(String what, String reason) {
+    }
+
+    final List<Server> nodes = new ArrayList<>();
+    final Set<Difference> differences = new LinkedHashSet<>();
+    final Set<Unchecked> unchecked = new LinkedHashSet<>();
+    final Set<String> notes = new LinkedHashSet<>();
+    long differencesOmitted;
+    long definitions;
+    long tables;
+    long rows;
+    long firstSeqno = -1;
+    long lastSeqno = -1;
+    long longestPauseMs;
+    private final long beganNs = System.nanoTime();
+
+    public void compares(final List<Server> all) {
+        nodes.addAll(all);
+    }
+
+    public void add(final Difference difference) {
+        if (differences.size() < MOST_DIFFERENCES) {
+            differences.add(difference);
+        } else {
+            differencesOmitted++;
+        }
+    }
+
+    /** Makes the check incomplete. */
+    public void unchecked(final String what, final String reason) {
+        unchecked.add(new Unchecked(what, reason));
+    }
+
+    /** Says what is left out on purpose. */
+    public void note(final String text) {
+        notes.add(text);
+    }
+
+    public void countDefinitions(final long count) {
+        definitions += count;
+    }
+
+    public void countTable() {
+        tables++;
+    }
+
+    public void countRows(final long count) {
+        rows += count;
+    }
+
+    public void snapshotAt(final long seqno) {
+        firstSeqno = firstSeqno < 0 ? seqno : firstSeqno;
+        lastSeqno = seqno;
+    }
+
+    public void paused(final long milliseconds) {
+        longestPauseMs = Math.max(longestPauseMs, milliseconds);
+    }
+
+    public Result result() {
+        return !differences.isEmpty() ? Result.DIFFERENT : unchecked.isEmpty() ? Result.EQUAL : Result.INCOMPLETE;
+    }
+
+    double seconds() {
+        return Math.round((System.nanoTime() - beganNs) / 1e7) / 100.0;
+    }
+}

@@ -1,0 +1,71 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.check.rows;
+
+import io.carillon.check.server.ResultRow;
+import io.carillon.check.server.Server;
+import io.carillon.check.server.StepFailure;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What SHOW CREATE says of a table or a sequence, without the AUTO_INCREMENT counter, which each node has for itself.
+ *
+ * @param text the statement.
+ * @param engine as the server spells it; SEQUENCE for a sequence.
+ */
+record TableDefinition(String text, String engine) {
+    static final String SEQUENCE = "SEQUENCE";
+
+    /** Unknown database, unknown table. */
+    private static final Set<Integer> MISSING = Set.of(1049, 1146);
+    /** The line of the table's options. A line break in a comment or a default is printed as an escape, so none can imitate it. */
+    private static final Pattern OPTIONS = Pattern.compile("(?md)^(\\) (?:/\\*!.*?\\*/ )*?ENGINE=(\\w+))(?: AUTO_INCREMENT=\\d+)?(.*)");
+
+    /** Empty if the node has no such table. */
+    static Optional<TableDefinition> read(final Server node, final TableName table) throws StepFailure {
+        try {
+            final ResultRow row = node.query("SHOW CREATE TABLE " + table.quoted()).getFirst();
+            if (row.values().containsKey("create view")) {
+                return Optional.empty();
+            }
+            final TableDefinition definition = parse(node.isMariaDb() ? row.text("create table")
+                : ColumnCollations.normalize(row.text("create table"), node::defaultCollation));
+            return Optional.of(!definition.engine().equals(SEQUENCE) ? definition
+                : new TableDefinition(node.query("SHOW CREATE SEQUENCE " + table.quoted()).getFirst().text("create table"), SEQUENCE));
+        } catch (final StepFailure failure) {
+            return missing(failure);
+        }
+    }
+
+    /** The same, but first takes a metadata lock that keeps DDL from the table until the transaction ends. */
+    static Optional<TableDefinition> lockAndRead(final Server node, final TableName table) throws StepFailure {
+        try {
+            // Commits wait for this statement, so it must not wait long itself. MariaDB's sessions have lock_wait_timeout = 0 instead.
+            node.run("SELECT " + (node.isMariaDb() ? "" : "/*+ MAX_EXECUTION_TIME(50) */ ") + "1 FROM " + table.quoted() + " LIMIT 0");
+        } catch (final StepFailure failure) {
+            return missing(failure);
+        }
+        return read(node, table);
+    }
+
+    private static Optional<TableDefinition> missing(final StepFailure failure) throws StepFailure {
+        if (MISSING.contains(failure.errorCode())) {
+            return Optional.empty();
+        }
+        throw failure;
+    }
+
+    static TableDefinition parse(final String statement) {
+        final Matcher options = OPTIONS.matcher(statement);
+        if (!options.find()) {
+            return new TableDefinition(statement, "unknown");
+        }
+        final boolean isSequence = options.group(3).replaceFirst(" COMMENT='.*'", "").matches(".* SEQUENCE=1\\b.*");
+        final String engine = isSequence ? SEQUENCE : options.group(2);
+        return new TableDefinition(options.replaceFirst("$1$3"), engine);
+    }
+}

@@ -1,0 +1,74 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.check.server;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+import org.mariadb.jdbc.Driver;
+
+/** How the check logs in on every server. It is no record, so that no message can print the password by accident. */
+public final class CheckAccount {
+    /** As the {@code mysql} client's {@code --ssl-mode}. */
+    public enum SslMode {
+        DISABLED("disable"), PREFERRED("trust"), REQUIRED("trust"), VERIFY_CA("verify-ca"), VERIFY_IDENTITY("verify-full");
+
+        private final String ofDriver;
+
+        SslMode(final String ofDriver) {
+            this.ofDriver = ofDriver;
+        }
+    }
+
+    private final String user;
+    private final String password;
+    private final SslMode sslMode;
+    private final @Nullable String sslCa;
+    private final Duration timeout;
+
+    public CheckAccount(final String user, final String password, final SslMode sslMode, final @Nullable String sslCa,
+        final Duration timeout) {
+        this.user = user;
+        this.password = password;
+        this.sslMode = sslMode;
+        this.sslCa = sslCa;
+        this.timeout = timeout;
+    }
+
+    /** How long a server may take to answer a trivial request. */
+    Duration timeout() {
+        return timeout;
+    }
+
+    Connection connect(final ServerAddress address) throws SQLException {
+        try {
+            return connect(address, address.isSocket() ? SslMode.DISABLED : sslMode);
+        } catch (final SQLException failure) {
+            if (sslMode == SslMode.PREFERRED && String.valueOf(failure.getMessage()).contains("ssl not enabled in the server")) {
+                return connect(address, SslMode.DISABLED);
+            }
+            throw failure;
+        }
+    }
+
+    private Connection connect(final ServerAddress address, final SslMode mode) throws SQLException {
+        final Properties options = new Properties();
+        options.setProperty("user", user);
+        options.setProperty("password", password);
+        options.setProperty("sslMode", mode.ofDriver);
+        options.setProperty("connectTimeout", Long.toString(timeout.toMillis()));
+        options.setProperty("allowLocalInfile", "false");
+        options.setProperty("permitRedirect", "false");
+        options.setProperty("tinyInt1isBit", "false");
+        if (sslCa != null && (mode == SslMode.VERIFY_CA || mode == SslMode.VERIFY_IDENTITY)) {
+            options.setProperty("serverSslCert", sslCa);
+        }
+        if (address.isSocket()) {
+            options.setProperty("localSocket", address.host());
+        }
+        return new Driver().connect("jdbc:mariadb://" + (address.isSocket() ? "localhost" : address) + "/", options);
+    }
+}

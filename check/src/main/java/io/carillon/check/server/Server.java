@@ -1,0 +1,238 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.check.server;
+
+import static io.carillon.check.server.Quoting.literal;
+
+import io.carillon.check.server.StepFailure.Kind;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** One server and the check's session on it. One thread at a time runs queries; {@link #watch} is called beside that thread. */
+public final class Server {
+    /**
+     * Values are printed alike on all nodes, whatever their defaults are. The server closes the session, and with it the snapshot and
+     * the metadata locks, if the check is stopped or waits long for another node.
+     */
+    private static final String SETTINGS = "SET SESSION sql_mode = 'ALLOW_INVALID_DATES', time_zone = '+00:00', wait_timeout = 10, "
+        + "sql_select_limit = 18446744073709551615, sql_big_selects = 1, sql_quote_show_create = 1, sql_auto_is_null = 0, "
+        + "completion_type = 0, ";
+    private static final String MARIADB_SETTINGS = "lock_wait_timeout = 0, max_statement_time = 0, query_cache_type = OFF";
+    private static final String MYSQL_SETTINGS = "lock_wait_timeout = 1, max_execution_time = 0";
+
+    private final ServerAddress address;
+    private final CheckAccount account;
+    private final Map<String, String> defaultCollations = new HashMap<>();
+    private String name;
+    private String version = "";
+    private String history = "";
+    private String identity = "";
+    private long sessionId;
+    private volatile @Nullable Connection session;
+    private volatile boolean isSilent;
+
+    public Server(final ServerAddress address, final CheckAccount account) {
+        this.address = address;
+        this.account = account;
+        this.name = address.toString();
+    }
+
+    public ServerAddress address() {
+        return address;
+    }
+
+    /** The value of wsrep_node_name; the address before the first connection, or if two nodes have one name. */
+    public String name() {
+        return name;
+    }
+
+    public String version() {
+        return version;
+    }
+
+    public boolean isMariaDb() {
+        return version.contains("MariaDB");
+    }
+
+    /** Servers of one series, such as "MySQL 8.4", print equal definitions alike. */
+    public String series() {
+        return (isMariaDb() ? "MariaDB " : "MySQL ") + version.replaceFirst("^(\\d+\\.\\d+).*", "$1");
+    }
+
+    /** The UUID of the cluster, within which seqnos count. */
+    public String history() {
+        return history;
+    }
+
+    /** What tells this server from the others, by whichever address it is reached. */
+    public String identity() {
+        return identity;
+    }
+
+    /** The collation that a definition means if it names only the character set. */
+    public String defaultCollation(final String characterSet) {
+        return defaultCollations.getOrDefault(characterSet, characterSet);
+    }
+
+    void nameByAddress() {
+        name = address.toString();
+    }
+
+    /** Leaves the node with a session that has no transaction, connecting if need be. Fails if the server is no ready node. */
+    public void reset() throws StepFailure {
+        endTransaction();
+        if (isSilent) {
+            throw new StepFailure(Kind.DISTURBED, this, "the server did not answer for " + account.timeout().toSeconds() + " s");
+        }
+        if (session == null) {
+            connect();
+        }
+        status();
+    }
+
+    private void connect() throws StepFailure {
+        try {
+            session = account.connect(address);
+            final String connected = query("SELECT VERSION() AS version").getFirst().text("version");
+            final boolean isFirst = version.isEmpty();
+            version = isFirst ? connected : version;
+            run(SETTINGS + (isMariaDb() ? MARIADB_SETTINGS : MYSQL_SETTINGS));
+            run("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+            if (query("SHOW GLOBAL VARIABLES LIKE 'wsrep\\_node\\_name'").isEmpty()) {
+                throw new StepFailure(Kind.REJECTED, this, "the server is no node of a cluster");
+            }
+            run("SET SESSION wsrep_sync_wait = 0");
+            final ResultRow about = query("SELECT CONNECTION_ID() AS id, IF(@@wsrep_node_name = '', @@hostname, @@wsrep_node_name) AS name")
+                .getFirst();
+            final Map<String, String> status = status();
+            final String server = String.valueOf(status.get("wsrep_gcomm_uuid"));
+            sessionId = about.number("id");
+            if (isFirst) {
+                name = about.text("name");
+                identity = server;
+                query("SHOW CHARACTER SET").forEach(row -> defaultCollations.put(row.text("charset"), row.text("default collation")));
+                history = String.valueOf(status.get("wsrep_cluster_state_uuid"));
+            } else if (!identity.equals(server)) {
+                throw new StepFailure(Kind.REJECTED, this, "the server was restarted, or another one answers at " + address);
+            }
+        } catch (final SQLException failure) {
+            throw new StepFailure(this, failure);
+        } catch (final StepFailure failure) {
+            disconnect();
+            throw failure;
+        }
+    }
+
+    /** The status variables that the check needs. Fails unless the server is a ready node, with the history that it had at first. */
+    public Map<String, String> status() throws StepFailure {
+        final Map<String, String> status = new HashMap<>();
+        for (final ResultRow row : query("SHOW GLOBAL STATUS WHERE variable_name IN ('wsrep_ready', 'wsrep_cluster_status', 'wsrep_hold', "
+            + "'wsrep_cluster_state_uuid', 'wsrep_gcomm_uuid', 'wsrep_last_committed', 'wsrep_incoming_addresses')")) {
+            status.put(row.text("variable_name").toLowerCase(Locale.ROOT), row.text("value"));
+        }
+        if (!"ON".equals(status.get("wsrep_ready")) || !"Primary".equals(status.get("wsrep_cluster_status"))) {
+            throw new StepFailure(Kind.DISTURBED, this, "the server is not a ready node of a primary view (wsrep_ready is "
+                + status.get("wsrep_ready") + ", wsrep_cluster_status is " + status.get("wsrep_cluster_status") + ")");
+        }
+        if (!history.isEmpty() && !history.equals(status.get("wsrep_cluster_state_uuid"))) {
+            throw new StepFailure(Kind.DISTURBED, this, "the server has entered another cluster");
+        }
+        return status;
+    }
+
+    /** Ends the snapshot and gives back its locks. Closing a broken session has the same effect, so this cannot fail. */
+    public void endTransaction() {
+        try {
+            run("ROLLBACK");
+        } catch (final StepFailure broken) {
+            disconnect();
+        }
+    }
+
+    /** Runs a statement whose result is of no interest. */
+    public void run(final String sql) throws StepFailure {
+        query(sql);
+    }
+
+    /** Never reconnects: a new session would read outside of the snapshot. */
+    public List<ResultRow> query(final String sql) throws StepFailure {
+        final Connection connection = session;
+        if (connection == null) {
+            throw new StepFailure(Kind.DISTURBED, this, "the connection is lost");
+        }
+        try {
+            return query(connection, sql);
+        } catch (final SQLException failure) {
+            throw new StepFailure(this, failure);
+        }
+    }
+
+    private static List<ResultRow> query(final Connection connection, final String sql) throws SQLException {
+        final List<ResultRow> rows = new ArrayList<>();
+        try (Statement statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            if (!statement.execute(sql)) {
+                return rows;
+            }
+            final ResultSet result = statement.getResultSet();
+            final ResultSetMetaData columns = result.getMetaData();
+            while (result.next()) {
+                final Map<String, String> values = new LinkedHashMap<>();
+                for (int i = 1; i <= columns.getColumnCount(); i++) {
+                    final String value = result.getString(i);
+                    if (value != null) {
+                        values.put(columns.getColumnLabel(i).toLowerCase(Locale.ROOT), value);
+                    }
+                }
+                rows.add(new ResultRow(values));
+            }
+        }
+        return rows;
+    }
+
+    /**
+     * Looks after a slow query through a second session. It kills the query if DDL waits for {@code table}, because the clients of the
+     * table would queue behind that DDL. If the server does not answer, the query's connection is closed.
+     */
+    void watch(final @Nullable String table) {
+        try (Connection second = account.connect(address)) {
+            second.setNetworkTimeout(Runnable::run, (int) account.timeout().toMillis());
+            query(second, "SET SESSION wsrep_sync_wait = 0, sql_mode = ''");
+            if (table != null && !query(second, "SELECT id FROM information_schema.processlist WHERE id <> " + sessionId
+                + " AND state = 'Waiting for table metadata lock' AND (INSTR(info, " + literal(table) + ") OR info LIKE 'DROP%')")
+                .isEmpty()) {
+                query(second, "KILL QUERY " + sessionId);
+            }
+        } catch (final SQLException failure) {
+            // A server that sends an error, such as "too many connections", is alive. The next look may succeed.
+            if (failure.getErrorCode() <= 0) {
+                isSilent = true;
+                disconnect();
+            }
+        }
+    }
+
+    /** Closes the session, also while another thread waits in it. */
+    public void disconnect() {
+        final Connection connection = session;
+        session = null;
+        try {
+            if (connection != null) {
+                connection.abort(Runnable::run);
+            }
+        } catch (final SQLException failure) {
+            throw new IllegalStateException("the connection to " + name + " cannot be closed", failure);
+        }
+    }
+}

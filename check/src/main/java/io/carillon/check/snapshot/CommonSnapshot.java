@@ -1,0 +1,106 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.check.snapshot;
+
+import io.carillon.check.report.Findings;
+import io.carillon.check.server.Nodes;
+import io.carillon.check.server.Server;
+import io.carillon.check.server.StepFailure;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A transaction on each node, all of which see the data of the same seqno. It is renewed often, so that InnoDB can purge. */
+public final class CommonSnapshot {
+    private static final Duration LIFETIME = Duration.ofSeconds(5);
+    /** After a hold the next one waits nine times as long, so holds take at most a tenth of the time. */
+    private static final int REST_PER_PAUSE = 9;
+
+    private final Nodes nodes;
+    private final Findings findings;
+    private final HeldMeeting held;
+    private Meeting meeting;
+    private boolean isOpen;
+    private long openedNs;
+    private long nextHoldNs = System.nanoTime();
+
+    public CommonSnapshot(final Nodes nodes, final Duration maxPause, final Findings findings) {
+        this.nodes = nodes;
+        this.findings = findings;
+        this.held = new HeldMeeting(nodes, maxPause, findings);
+        this.meeting = held;
+    }
+
+    /** Opens a snapshot unless there is a young one. */
+    public void keepFresh() throws StepFailure, InterruptedException {
+        if (!outlasts(Duration.ZERO)) {
+            renew(node -> node);
+        }
+    }
+
+    /**
+     * Opens a new snapshot, and runs {@code atSeqno} while the nodes still are at its seqno. That is how to read what a snapshot does not
+     * cover, such as definitions. Metadata locks that {@code atSeqno} takes stay until {@link #close}.
+     */
+    public <T> Map<Server, T> renew(final Nodes.Read<T> atSeqno) throws StepFailure, InterruptedException {
+        close();
+        Thread.sleep(Duration.ofNanos(nextHoldNs - System.nanoTime()));
+        nodes.forEach(node -> {
+            node.reset();
+            Meeting.catchUp(node); // so that commits need not wait for a node that is far behind
+        });
+        final Meeting.Readings<T> readings = meet(node -> {
+            node.run("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");
+            return atSeqno.on(node);
+        });
+        nodes.forEach(node -> node.run("SAVEPOINT unlocked"));
+        findings.snapshotAt(readings.seqno());
+        isOpen = true;
+        openedNs = System.nanoTime();
+        return readings.values();
+    }
+
+    private <T> Meeting.Readings<T> meet(final Nodes.Read<T> read) throws StepFailure, InterruptedException {
+        if (meeting != held) {
+            return meeting.read(read);
+        }
+        try {
+            return held.read(read);
+        } catch (final HeldMeeting.Refused refused) {
+            meeting = new QuietMeeting(nodes, "a node refuses to hold its commits (" + refused.getMessage() + "). To check while clients "
+                + "write, upgrade Carillon on all nodes, and grant the account SUPER (MariaDB) or SYSTEM_VARIABLES_ADMIN (MySQL)");
+            return meeting.read(read);
+        } finally {
+            nextHoldNs = System.nanoTime() + REST_PER_PAUSE * held.lastPause().toNanos();
+        }
+    }
+
+    /** Reads in the snapshot. Each node then gives back its metadata locks. A slow read gives way to DDL on {@code table}. */
+    public <T> Map<Server, T> read(final List<Server> some, final @Nullable String table, final Nodes.Read<T> read)
+        throws StepFailure, InterruptedException {
+        return nodes.read(some, table, node -> {
+            final T value = read.on(node);
+            node.run("ROLLBACK TO SAVEPOINT unlocked"); // fails if the server has ended the transaction, and the value was read outside
+            return value;
+        });
+    }
+
+    /** Whether the snapshot is open, and will still be young after {@code time}. */
+    boolean outlasts(final Duration time) {
+        return isOpen && System.nanoTime() + time.toNanos() - openedNs < LIFETIME.toNanos();
+    }
+
+    public void close() throws StepFailure, InterruptedException {
+        if (isOpen) {
+            isOpen = false;
+            nodes.forEach(Server::endTransaction);
+        }
+    }
+
+    /** The nodes' sessions were reset. */
+    void forget() {
+        isOpen = false;
+    }
+}
