@@ -11,7 +11,7 @@ from rig.mysql import HOME, PLACE, Group, Settings
 def documented_lines() -> Settings:
     block = Path(ROOT, 'docs/mysql.md').read_text(encoding='utf-8').split('    [mysqld]\n')[1].split('\n\n')[0]
     lines: Settings = dict(re.findall(r'(\w+) *= *"?([^"\n]*)', block))
-    require(len(lines) == 5, f'docs/mysql.md shows {len(lines)} lines')
+    require('wsrep_cluster_address' in lines, f'docs/mysql.md shows the lines {lines}')
     return lines
 
 

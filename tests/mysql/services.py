@@ -33,7 +33,7 @@ PLACES: Settings = {'datadir': '/var/lib/mysql', 'socket': SOCKET, 'plugin_dir':
 
 
 class Services:
-    """Of Carillon my.cnf has the five documented lines."""
+    """Of Carillon my.cnf has the documented lines."""
 
     def __init__(self) -> None:
         self.place = PLACE.parent / 'package'
@@ -69,8 +69,7 @@ class Services:
 
     def empty(self, node: int) -> None:
         self.machines[node].do('rm', '-rf', PLACES['datadir'])
-        self.machines[node].do('/opt/mysql/bin/mysqld', '--no-defaults', '--initialize-insecure', '--user=mysql',
-                               f'--datadir={PLACES["datadir"]}')
+        self.machines[node].do('/opt/mysql/bin/mysqld', '--initialize-insecure', '--user=mysql')
 
     def sql(self, node: int, statements: str) -> str:
         return str(self.machines[node].do(*CLIENT, statements))

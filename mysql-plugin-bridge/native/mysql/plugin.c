@@ -10,6 +10,7 @@
 #include "settings.h"
 #include "shown.h"
 
+#include <dlfcn.h>
 #include <stdlib.h>
 
 EXPORT const struct outcome_service *rpl_transaction_ctx_service = (void *)0x0100;
@@ -36,6 +37,12 @@ static struct state_observer states = {.length = sizeof states, .before_shutdown
 // A server may go on without a plugin whose start fails, and would then take writes that no other node gets.
 static _Noreturn void refuse_start(void) { _exit(EXIT_FAILURE); }
 
+// mysqld --initialize reads the same my.cnf, and exits before it serves a client. It needs the plugin only to know the plugin's variables.
+static bool is_initializing(void) {
+    const bool *initializes = dlsym(RTLD_DEFAULT, "opt_initialize");
+    return initializes && *initializes;
+}
+
 static int start(void *plugin) {
     server.outcome = rpl_transaction_ctx_service;
     server.session = srv_session_service;
@@ -44,6 +51,9 @@ static int start(void *plugin) {
     server.command = command_service;
     if (!server_bind(plugin)) {
         refuse_start();
+    }
+    if (is_initializing()) {
+        return 0;
     }
     settings.is_on = settings.cluster_address && *settings.cluster_address;
     if (!settings.is_on) {
@@ -76,7 +86,9 @@ static struct audit_descriptor audit = {AUDIT_INTERFACE_VERSION, admission_relea
                                         {[AUDIT_COMMAND] = AUDIT_COMMAND_END, [AUDIT_QUERY] = AUDIT_QUERY_START | AUDIT_QUERY_END}};
 
 #define AUTHOR "The Carillon authors"
-#define ONLY_AT_START (PLUGIN_NO_INSTALL | PLUGIN_NO_UNINSTALL)
+// mysqld --initialize ignores plugin_load_add, and obeys early_plugin_load.
+#define PLUGIN_ALLOW_EARLY 4
+#define ONLY_AT_START (PLUGIN_NO_INSTALL | PLUGIN_NO_UNINSTALL | PLUGIN_ALLOW_EARLY)
 
 EXPORT int _mysql_plugin_interface_version_ = PLUGIN_INTERFACE_VERSION;
 EXPORT int _mysql_sizeof_struct_st_plugin_ = sizeof(struct plugin_descriptor);
