@@ -50,6 +50,54 @@ static void await_hold(struct provider *p, int64_t seqno, void *recv_ctx) {
     }
 }
 
+static bool hand_to_server(struct provider *p, const struct event *event, uint32_t flags, void *recv_ctx, wsrep_bool_t *exit_loop) {
+    remote = (struct remote){.kind = HANDLE_REMOTE, .seqno = event->seqno};
+    const wsrep_ws_handle_t handle = {.trx_id = event->stid.trx, .opaque = &remote};
+    wsrep_trx_meta_t meta = {.stid = event->stid, .depends_on = event->depends_on};
+    provider_group(p, &meta.gtid.uuid);
+    meta.gtid.seqno = event->seqno;
+    const wsrep_buf_t data = {.ptr = event->data_length ? event->data : NULL, .len = event->data_length};
+    atomic_store_explicit(&applier.seqno, event->seqno, memory_order_relaxed);
+    const wsrep_cb_status_t result = p->args.apply_cb(recv_ctx, &handle, flags, &data, &meta, exit_loop);
+    atomic_store_explicit(&applier.seqno, WSREP_SEQNO_UNDEFINED, memory_order_relaxed);
+    return result == WSREP_CB_SUCCESS;
+}
+
+// The plugin's server lacks an earlier write set, and its node is leaving. Both write sets come again after the next start.
+static bool follows_a_hole(struct provider *p, const struct event *event) { return atomic_load(&p->feed.lost) < event->seqno; }
+
+static bool is_whole_transaction(uint32_t flags) {
+    const uint32_t whole = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
+    return (flags & (whole | WSREP_FLAG_ISOLATION | WSREP_FLAG_ROLLBACK)) == whole;
+}
+
+// The plugin rolls back a write set that fails, and the group decides whether all nodes do without it. A node votes only when it has
+// everything before that write set. So the winners of a vote agree on all earlier ones, and no sequence of votes removes every node.
+static bool hand_to_plugin(struct provider *p, const struct event *event, uint32_t flags, void *recv_ctx, wsrep_bool_t *exit_loop) {
+    const bool overtakes = monitor_reached(&p->apply) < event->seqno - 1;
+    if (follows_a_hole(p, event) || hand_to_server(p, event, flags, recv_ctx, exit_loop)) {
+        return true;
+    }
+    enum skip_outcome outcome = SKIP_IMPOSSIBLE;
+    if (is_whole_transaction(flags)) {
+        applier_await(p, event->seqno - 1, recv_ctx);
+        if (follows_a_hole(p, event)) {
+            return true;
+        }
+        if (overtakes && hand_to_server(p, event, flags, recv_ctx, exit_loop)) {
+            provider_log(p, WSREP_LOG_WARN, "Write set %lld has failed beside earlier write sets, and was applied after them",
+                         (long long)event->seqno);
+            return true;
+        }
+        outcome = skip_vote(p, event->seqno);
+    }
+    if (outcome == SKIP_AGREED && hand_to_server(p, event, dummy_flags(flags), recv_ctx, exit_loop)) {
+        return true;
+    }
+    feed_lose(p, event->seqno); // a released seqno would count as this node's vote for success
+    return outcome == SKIP_UNDECIDED;
+}
+
 static bool apply(struct provider *p, struct event *event, void *recv_ctx, wsrep_bool_t *exit_loop) {
     debug_sync(&p->debug_sync, DEBUG_SYNC_LOCAL_MONITOR_SLAVE_ENTER);
     debug_sync(&p->debug_sync, DEBUG_SYNC_APPLY_MONITOR_SLAVE_ENTER);
@@ -61,17 +109,9 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx, wsrep
     }
     await_hold(p, event->seqno, recv_ctx);
     monitor_entered(&p->apply, event->seqno);
-    remote = (struct remote){.kind = HANDLE_REMOTE, .seqno = event->seqno};
-    const wsrep_ws_handle_t handle = {.trx_id = event->stid.trx, .opaque = &remote};
-    wsrep_trx_meta_t meta = {.stid = event->stid, .depends_on = event->depends_on};
-    provider_group(p, &meta.gtid.uuid);
-    meta.gtid.seqno = event->seqno;
-    const wsrep_buf_t data = {.ptr = event->data_length ? event->data : NULL, .len = event->data_length};
     const uint32_t flags = event->certified ? event->flags : dummy_flags(event->flags);
-    const int64_t began = data.len >= LARGE_WRITE_SET || ends_fragments(flags) ? now_ns() : 0;
-    atomic_store_explicit(&applier.seqno, event->seqno, memory_order_relaxed);
-    const wsrep_cb_status_t result = p->args.apply_cb(recv_ctx, &handle, flags, &data, &meta, exit_loop);
-    atomic_store_explicit(&applier.seqno, WSREP_SEQNO_UNDEFINED, memory_order_relaxed);
+    const int64_t began = event->data_length >= LARGE_WRITE_SET || ends_fragments(flags) ? now_ns() : 0;
+    const bool is_done = (has_plugin() ? hand_to_plugin : hand_to_server)(p, event, flags, recv_ctx, exit_loop);
     if (began) {
         say_how_long(p, event, now_ns() - began);
     }
@@ -88,7 +128,7 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx, wsrep
     if (debug_sync_is_on(&p->debug_sync, DEBUG_SYNC_AFTER_MISSED_APPLIED) && status_catches_up(p)) {
         debug_sync_wait(&p->debug_sync, DEBUG_SYNC_AFTER_MISSED_APPLIED);
     }
-    return result == WSREP_CB_SUCCESS;
+    return is_done;
 }
 
 // Other threads of the feed may go on; one thread must stay.

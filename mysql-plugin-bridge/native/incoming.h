@@ -80,6 +80,8 @@ bool on_donate(struct incoming *f);
 bool on_inconsistent(struct incoming *f);
 bool on_state(struct incoming *f);
 bool on_final(struct incoming *f);
+// ---- skip_vote.c
+bool on_skip_agreed(struct incoming *f);
 // ---- gtid_domain.c
 bool on_gtid_domain(struct incoming *f);
 // ---- option_display.c

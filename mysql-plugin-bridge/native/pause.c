@@ -48,7 +48,7 @@ wsrep_status_t provider_sync_wait(wsrep_t *w, wsrep_gtid_t *upto, int timeout, w
         return WSREP_TRX_MISSING;
     }
     struct waiter waiter = {0};
-    if (monitor_wait(&p->apply, &waiter, seqno, deadline) != MONITOR_ENTERED) {
+    if (monitor_wait(&p->apply, &waiter, seqno, deadline) != MONITOR_ENTERED || (has_plugin() && seqno >= atomic_load(&p->feed.lost))) {
         return WSREP_TRX_FAIL;
     }
     return out ? provider_last_committed_id(w, out) : WSREP_OK;

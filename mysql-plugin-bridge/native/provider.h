@@ -124,6 +124,17 @@ void vote(struct provider *p, int64_t seqno, const void *error, size_t length);
 void votes_again(struct provider *p);
 void votes_forget(struct provider *p);
 
+// ---- skip_vote.c
+
+enum skip_outcome {
+    SKIP_AGREED,     // the group skips the write set, and this node goes on
+    SKIP_UNDECIDED,  // the node leaves, or was outvoted
+    SKIP_IMPOSSIBLE, // the sidecar is too old for such a vote, or the server's data is being replaced
+};
+
+// The server has rolled back `seqno`, and has everything before it. Votes for skipping that write set, and waits for the group's decision.
+enum skip_outcome skip_vote(struct provider *p, int64_t seqno);
+
 // ---- services.c
 
 // For the server's wsrep_status_file.
@@ -178,6 +189,8 @@ struct provider {
     pthread_mutex_t vote_lock; // outermost but for those of the server
     struct vote votes[VOTES_KEPT];
     uint64_t votes_cast;
+    int64_t skip_awaited;            // the seqno on which an applier has voted last
+    _Atomic uint32_t is_skip_agreed; // of that seqno
 
     _Atomic bool primary;
     _Atomic bool closing;

@@ -153,6 +153,7 @@ static bool act(struct incoming *f) {
     case FRAME_PEER: return on_peer(f);
     case FRAME_RELEASED_WANTED: return on_released_wanted(f);
     case FRAME_OPTIONS_CHANGED: return on_options_changed(f);
+    case FRAME_SKIP_AGREED: return on_skip_agreed(f);
     case FRAME_GTID_DOMAIN: return on_gtid_domain(f);
     case FRAME_VIEW: return on_view(f);
     case FRAME_STATE_REQUEST: return on_state_request(f);

@@ -69,7 +69,6 @@ static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
         replay_undo(&worker->replayer, sql);
     }
     if (!ok) {
-        position_freeze();
         server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: error %u, %s", (long long)seqno, sql->error, sql->message);
         replay_undo(&worker->replayer, sql);
     }
@@ -86,7 +85,6 @@ wsrep_cb_status_t apply_write_set(void *applier, const wsrep_ws_handle_t *handle
     const uint32_t whole = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
     struct bytes events = {data->ptr, flags & WSREP_FLAG_ROLLBACK ? 0 : data->len};
     if (events.length > 0 && (flags & whole) != whole) {
-        position_freeze();
         server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: it is a fragment of a transaction. Set wsrep_trx_fragment_size=0 "
                    "on all servers", (long long)meta->gtid.seqno);
         return WSREP_CB_FAILURE;
@@ -94,7 +92,6 @@ wsrep_cb_status_t apply_write_set(void *applier, const wsrep_ws_handle_t *handle
     if (turns_hear(events, &meta->stid.node)) {
         events.length = 0;
     } else if (events.length > 0 && flags & WSREP_FLAG_ISOLATION) {
-        position_freeze();
         server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: it is a statement of MariaDB, from a time when the group had no "
                    "MySQL. Give this server the data anew, by carillon-copy", (long long)meta->gtid.seqno);
         return WSREP_CB_FAILURE;
