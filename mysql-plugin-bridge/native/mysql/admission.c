@@ -6,12 +6,16 @@
 #include "blockers.h"
 #include "errand.h"
 #include "errors.h"
+#include "evaluation.h"
+#include "extensions.h"
 #include "names.h"
 #include "node.h"
+#include "opening.h"
 #include "settings.h"
+#include "table_hazards.h"
 #include "turns.h"
 
-#include <stdlib.h>
+#include <stdio.h>
 
 // Appliers may be at a long statement, with which the session's next transaction has nothing to do.
 #define CATCH_UP_PATIENCE SECOND
@@ -53,9 +57,7 @@ int admission_begin(struct observed *observed, int *error) {
     } else if (node_is_stopping()) { // then what it has waited for may have been left unapplied
         *error = ER_UNKNOWN_COM_ERROR;
     }
-    if (settings.snapshot_isolation) {
-        *session_value(thread, SESSION_BEGAN_AT) = (uint64_t)monitor_reached(&node_provider()->commit);
-    }
+    *session_value(thread, SESSION_BEGAN_AT) = (uint64_t)monitor_reached(&node_provider()->commit);
     return 0;
 }
 
@@ -82,83 +84,100 @@ static bool may_write(THD *thread, const struct observed *observed) {
 
 int admission_write(struct observed *observed, int *refusals) {
     THD *thread = server.current_thread();
-    *refusals += replicates(thread) && !may_write(thread, observed);
+    if (replicates(thread)) {
+        *refusals += !may_write(thread, observed);
+        evaluation_statement_writes(thread);
+    }
     return 0;
 }
 
-// Refused beforehand: what is done to another engine's table, or to files, cannot be rolled back.
-static bool may_define(THD *thread, const struct statement *statement) {
-    const struct table_options options = statement_table_options(statement);
-    const char *engine = options.creates && !options.names_engine ? server.engine_name(server.default_engine(thread)) : options.foreign;
-    if (engine && strcmp(engine, "InnoDB") != 0) {
-        server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, not %s: use ENGINE=InnoDB", engine);
-    } else if (options.moves_files) {
-        server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate files of tablespaces: load the rows instead");
-    } else if (options.creates && server.binlog_format(thread) != BINLOG_FORMAT_ROW) {
-        server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate statements: SET binlog_format = ROW");
-    } else {
-        return true;
+static void on_database(void *name, const char *const *fields) { snprintf(name, NAME_BYTES, "%s", fields[0]); }
+
+// What a table holds is judged within the turn, when all DDL before it has been applied.
+static bool admit_ddl(THD *thread, const struct audit_query *query, enum statement_kind kind, const struct statement *statement) {
+    char id[24];
+    char database[NAME_BYTES] = "";
+    snprintf(id, sizeof id, "%lu", query->thread_id);
+    if (!node_is_ready() || !errand_select(on_database, database, "SELECT processlist_db FROM performance_schema.threads WHERE "
+                                           "processlist_id = CAST(? AS UNSIGNED)", (const char *[]){id})) {
+        error_not_ready();
+        return false;
     }
-    return false;
-}
-
-struct default_database {
-    unsigned long thread_id;
-    char *name;
-};
-
-static bool find_database(struct sql *sql, void *context) {
-    struct default_database *wanted = context;
-    wanted->name = sql_value(sql, "SELECT processlist_db FROM performance_schema.threads WHERE processlist_id = %lu", wanted->thread_id);
-    return wanted->name != NULL;
-}
-
-static bool admit_definition(THD *thread, const struct audit_query *query, enum statement_kind kind) {
-    struct text converted = {0};
-    const struct statement statement = names_readable((struct bytes){(const uint8_t *)query->text, query->length}, query->charset, 0,
-                                                      &converted);
-    struct statement literal = statement; // nothing tells the session's sql_mode, so both readings must pass
-    literal.sql_mode = MODE_NO_BACKSLASH_ESCAPES;
-    const bool ok = kind != STATEMENT_TABLE || (may_define(thread, &statement) && may_define(thread, &literal));
-    struct default_database database = {query->thread_id, NULL};
-    if (ok && node_is_ready() && errand_run(find_database, &database)) { // without a turn it is certified all the same
-        struct text names = {0};
-        names_of_tables(&statement, database.name, &names);
-        turn_take(thread, query->command, &names);
-        text_free(&names);
+    if (node_provider()->mixed.is_on) {
+        server_raise(ER_NOT_SUPPORTED_YET, MIXED_NO_DEFINITIONS ". With sql_log_bin=0 a statement runs on this server alone");
+        return false;
     }
-    free(database.name);
-    text_free(&converted);
+    *session_value(thread, SESSION_SAW_EMPTY_TABLE_AT) = 0;
+    struct text names = {0};
+    names_of_ddl(kind, statement, database, &names);
+    turn_take(thread, query->command, &names);
+    text_free(&names);
+    const bool ok = kind != STATEMENT_TABLE || table_hazards_allow(thread, statement, database);
+    if (!ok) {
+        turn_end(thread, query->command);
+    }
     return ok;
 }
 
-static bool admit(THD *thread, const struct audit_query *query) {
-    const enum statement_kind kind = statement_kind(&(struct statement){query->text, query->length, 0, server.version});
-    if (kind == STATEMENT_CHANGES_GTIDS) {
+static bool admit_text(THD *thread, const struct audit_query *query, enum statement_kind kind, const struct statement *statement) {
+    if ((kind == STATEMENT_SET || kind == STATEMENT_RESET) && statement_changes_gtids(statement)) {
         server_raise(ER_NOT_SUPPORTED_YET, "The GTIDs are this node's position in its cluster, and stay as they are. Make dumps with "
                      "--set-gtid-purged=OFF");
         return false;
     }
+    if (kind == STATEMENT_TABLE && statement_is_about(statement, "TEMPORARY ")) {
+        table_hazards_note_temporary(thread, statement);
+        return true;
+    }
+    if (!extensions_allow(kind, statement, replicates(thread))) {
+        return false;
+    }
+    if (!kind_is_ddl(kind)) {
+        return kind == STATEMENT_SET || opening_allows(thread, statement);
+    }
+    return !replicates(thread) || admit_ddl(thread, query, kind, statement);
+}
+
+static bool admit(THD *thread, const struct audit_query *query, enum statement_kind kind) {
     if (kind == STATEMENT_XA_START && replicates(thread)) {
         server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate XA transactions");
         return false;
     }
-    if (statement_defines(kind) && replicates(thread) && node_is_ready() && node_provider()->mixed.is_on) {
-        server_raise(ER_NOT_SUPPORTED_YET, MIXED_NO_DEFINITIONS ". With sql_log_bin=0 a statement runs on this server alone");
+    if (kind == STATEMENT_IMPORT && replicates(thread)) {
+        server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and IMPORT TABLE makes tables of MyISAM. With sql_log_bin=0 "
+                     "the statement runs on this server alone");
         return false;
     }
-    return !statement_defines(kind) || !replicates(thread) || admit_definition(thread, query, kind);
+    if ((kind == STATEMENT_LOCAL || kind == STATEMENT_ROWS || kind == STATEMENT_CONTAINER) && opening_is_as_usual(thread)) {
+        return true; // as for nearly all statements, whose text is not read
+    }
+    struct text converted = {0};
+    const struct statement statement =
+        names_readable((struct bytes){(const uint8_t *)query->text, query->length}, query->charset, server_sql_mode(thread), &converted);
+    const bool ok = admit_text(thread, query, kind, &statement);
+    text_free(&converted);
+    return ok;
 }
 
 int admission_audit(THD *thread, int event_class, const void *event) {
     if (!settings.is_on || sql_is_own_thread()) {
         return 0;
     }
-    const struct audit_query *query = event;
-    if (event_class == AUDIT_QUERY && query->subclass & AUDIT_QUERY_START) {
-        return query->text && !admit(thread, query);
+    if (event_class != AUDIT_QUERY) {
+        turn_end(thread, ANY_COMMAND);
+        return 0;
     }
-    turn_end(thread, event_class == AUDIT_QUERY ? query->command : ANY_COMMAND);
+    const struct audit_query *query = event;
+    const enum statement_kind kind = kind_of_command(query->command);
+    if (!(query->subclass & AUDIT_QUERY_START)) {
+        evaluation_statement_ends(thread, kind);
+        turn_end(thread, query->command);
+        return 0;
+    }
+    if (query->text && !admit(thread, query, kind)) {
+        return 1;
+    }
+    evaluation_statement_begins(thread, kind, query->subclass == AUDIT_OUTERMOST_START);
     return 0;
 }
 

@@ -3,7 +3,9 @@
 
 #include "changes.h"
 
+#include "annotation.h"
 #include "catalog.h"
+#include "ddl_session.h"
 #include "errand.h"
 #include "names.h"
 #include "node.h"
@@ -66,14 +68,81 @@ static bool add_table(struct changes *changes, struct bytes event) {
     return true;
 }
 
+static struct bytes bytes_of_text(const struct text *text) { return (struct bytes){(const uint8_t *)text->at, text->length}; }
+
 static bool add_rows(struct changes *changes, struct bytes event) {
     struct rows rows;
     const struct table *table = binlog_read_rows(event, &rows) ? find_table(changes, rows.table_id) : NULL;
-    return table && keys_add_rows(&changes->keys, table, event);
+    if (!table || !keys_add_rows(&changes->keys, table, event)) {
+        return false;
+    }
+    const struct text *guided = &changes->guidance.events;
+    if (!guidance_add_rows(&changes->guidance, table, event, changes->position)) {
+        changes->error = ER_NOT_SUPPORTED_YET;
+    }
+    changes->keys.failed |= guided->failed;
+    add_data(changes, guided->length > 0 ? bytes_of_text(guided) : event);
+    return true;
 }
 
-// What is not transactional has happened, and cannot be refused. Of InnoDB's tables it has changed nothing: DROP ... IF EXISTS of what
+static void add_ddl(struct changes *changes, enum statement_kind kind, const struct statement *statement, const char *database,
+                    struct bytes event) {
+    if (changes->keys.is_mixed) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, MIXED_NO_DEFINITIONS);
+        return;
+    }
+    struct text names = {0};
+    struct text fields = {0};
+    struct text annotation = {0};
+    names_of_ddl(kind, statement, database, &names);
+    ddl_session_annotate(server.current_thread(), changes->thread_id, kind, statement, database, &fields);
+    if (fields.length > 0) {
+        annotation_add_event(&fields, &annotation);
+    }
+    if (names.failed || fields.failed || annotation.failed) {
+        refuse(changes, ER_ERROR_DURING_COMMIT, "Cannot find what the statement touches: the server shuts down, or memory ran out");
+    } else {
+        keys_add_definition(&changes->keys, &names);
+        changes->is_definition = true;
+        if (annotation.length > 0) {
+            add_data(changes, bytes_of_text(&annotation));
+        }
+        add_data(changes, event);
+    }
+    text_free(&names);
+    text_free(&fields);
+    text_free(&annotation);
+}
+
+// The session's command is that of the event only for DDL and maintenance: the commit of other events may be the implicit one of a later
+// statement.
+//
+// DDL that is not transactional has happened, and cannot be refused. Of InnoDB's tables it has changed nothing: DROP ... IF EXISTS of what
 // does not exist is such a statement. It takes a seqno all the same, or it would get a GTID of this server alone.
+static void add_statement(struct changes *changes, const struct statement *statement, const char *database, struct bytes event,
+                          bool is_transactional, bool is_definition) {
+    if (statement_begins_with(statement, "BEGIN COMMIT SAVEPOINT ")) {
+        return;
+    }
+    const enum statement_kind kind = kind_of_command(server.command_of(server.current_thread()));
+    // The server marks most DDL as such. The exception that matters is CREATE TABLE ... SELECT, whose rows follow.
+    const bool reads_as_ddl = statement_begins_with(statement, "CREATE ALTER DROP RENAME TRUNCATE GRANT REVOKE ") &&
+                              !statement_is_about(statement, "TEMPORARY ");
+    if (is_transactional ? is_definition || reads_as_ddl : kind == STATEMENT_UNKNOWN) {
+        add_ddl(changes, kind, statement, database, event);
+    } else if (statement_is_maintenance(statement)) {
+        if (!changes->keys.is_mixed) { // else it stays on this server
+            changes->keys.is_serial = true;
+            add_data(changes, event);
+        }
+    } else if (is_transactional && statement_begins_with(statement, "ROLLBACK ")) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not replicate ROLLBACK TO SAVEPOINT behind a write to a table that is not "
+               "InnoDB's: make temporary tables with ENGINE=InnoDB");
+    } else if (is_transactional) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not replicate statements: SET binlog_format = ROW");
+    }
+}
+
 static bool add_query(struct changes *changes, struct bytes event, bool is_transactional, bool is_definition) {
     struct query query;
     if (!binlog_read_query(event, &query)) {
@@ -81,28 +150,7 @@ static bool add_query(struct changes *changes, struct bytes event, bool is_trans
     }
     struct text converted = {0};
     const struct statement statement = names_readable(query.text, server.charset(query.client_charset, 0), query.sql_mode, &converted);
-    const enum statement_kind kind = statement_kind(&statement);
-    if (is_transactional && (is_definition || statement_defines(kind))) {
-        struct text names = {0};
-        names_of_tables(&statement, query.database, &names);
-        keys_add_definition(&changes->keys, &names);
-        text_free(&names);
-        changes->is_definition = true;
-        add_data(changes, event);
-        if (changes->keys.is_mixed) {
-            refuse(changes, ER_NOT_SUPPORTED_YET, MIXED_NO_DEFINITIONS);
-        }
-    } else if (kind == STATEMENT_MAINTENANCE) {
-        if (!changes->keys.is_mixed) { // else it stays on this server
-            changes->keys.is_serial = true;
-            add_data(changes, event);
-        }
-    } else if (is_transactional && kind == STATEMENT_ROLLBACK) {
-        refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not replicate ROLLBACK TO SAVEPOINT behind a write to a table that is not "
-               "InnoDB's: make temporary tables with ENGINE=InnoDB");
-    } else if (is_transactional && kind != STATEMENT_BOUNDARY) {
-        refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not replicate statements: SET binlog_format = ROW");
-    }
+    add_statement(changes, &statement, query.database, event, is_transactional, is_definition);
     changes->keys.failed |= converted.failed;
     text_free(&converted);
     return true;
@@ -116,10 +164,14 @@ static void add_event(struct changes *changes, struct bytes event, bool is_trans
     } else if (type == BINLOG_TABLE_MAP || binlog_is_rows(event)) {
         if (!is_transactional) {
             refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and the statement has written to another engine");
-        } else if (!changes->is_definition) { // else they are of the new table, which nobody else sees yet
-            is_readable = type == BINLOG_TABLE_MAP ? add_table(changes, event) : add_rows(changes, event);
+        } else if (changes->is_definition) { // they are of the new table, which nobody else sees yet
+            add_data(changes, event);
+        } else if (type == BINLOG_TABLE_MAP) {
+            is_readable = add_table(changes, event);
+            add_data(changes, event);
+        } else {
+            is_readable = add_rows(changes, event);
         }
-        add_data(changes, event);
     } else if (type == BINLOG_PARTIAL_UPDATE) {
         refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not replicate parts of JSON values: SET binlog_row_value_options = ''");
     } else if (type == BINLOG_COMPRESSED) {
@@ -139,6 +191,7 @@ static void read_cache(struct changes *changes, char *cache, bool is_transaction
     if (server.cache_length(storage) == 0) {
         return; // to begin with an empty one would leave it closed for writing, and the session's later commits would be lost
     }
+    changes->position = 0;
     struct text begun = {0};
     unsigned char *at = NULL;
     unsigned long long length = 0;
@@ -151,6 +204,7 @@ static void read_cache(struct changes *changes, char *cache, bool is_transaction
         struct bytes rest = continues ? (struct bytes){(const uint8_t *)begun.at, begun.length} : (struct bytes){at, length};
         for (struct bytes event; !changes->error && !changes->keys.failed && binlog_next(&rest, &event);) {
             add_event(changes, event, is_transactional, is_definition);
+            changes->position += event.length;
         }
         if (!continues && rest.length > 0) {
             text_add(&begun, rest.at, rest.length);
@@ -176,6 +230,8 @@ void changes_collect(struct changes *changes, const struct observed *observed) {
         return;
     }
     changes->described_at = catalog_changes();
+    changes->thread_id = observed->thread_id;
+    changes->guidance.is_mixed = changes->keys.is_mixed;
     read_cache(changes, caches->statement, false, false);
     read_cache(changes, caches->transaction, true, caches->is_definition);
     if (changes->keys.is_partial) {
@@ -191,6 +247,9 @@ bool changes_are_held(const struct changes *changes) {
         for (size_t j = 0; j < table->key_count; j++) {
             held |= table->keys[j].role == KEY_PARENT && turns_hold(table->keys[j].database, table->keys[j].table);
         }
+        for (const char *database = NULL, *name = NULL; changes->keys.is_serial && names_next(&table->cascaded, &database, &name);) {
+            held |= turns_hold(database, name);
+        }
     }
     return held;
 }
@@ -204,5 +263,6 @@ void changes_free(struct changes *changes) {
         catalog_give_back(table_at(changes, i));
     }
     text_free(&changes->tables);
+    guidance_free(&changes->guidance);
     text_free(&changes->keys.scratch);
 }

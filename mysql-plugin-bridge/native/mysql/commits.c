@@ -9,6 +9,7 @@
 #include "changes.h"
 #include "errand.h"
 #include "errors.h"
+#include "evaluation.h"
 #include "membership.h"
 #include "node.h"
 #include "position.h"
@@ -113,13 +114,17 @@ static bool await_turns(struct trx *trx, const struct changes *changes, THD *thr
     }
 }
 
-// The first committer wins: what was committed anywhere since the transaction began counts as unseen.
-static void isolate(struct trx *trx, THD *thread) {
-    const int64_t began_at = (int64_t)*session_value(thread, SESSION_BEGAN_AT);
-    if (server.options(thread, OPTION_IN_TRANSACTION) && server.isolation(thread) >= ISOLATION_REPEATABLE_READ && began_at > 0) {
-        trx->seen_at_most = began_at < trx->seen_at_most ? began_at : trx->seen_at_most;
+// The first committer wins: what was committed anywhere since that seqno counts as unseen.
+static void isolate(struct trx *trx, int64_t since) {
+    if (since > 0) {
+        trx->seen_at_most = since < trx->seen_at_most ? since : trx->seen_at_most;
         trx->is_unshielded = true;
     }
+}
+
+static bool has_snapshot(THD *thread) {
+    return settings.snapshot_isolation && server.options(thread, OPTION_IN_TRANSACTION) &&
+           server.isolation(thread) >= ISOLATION_REPEATABLE_READ;
 }
 
 static void explain(wsrep_status_t status, uint32_t thread_id) {
@@ -146,7 +151,8 @@ static bool certify(struct commit *commit, const struct observed *observed) {
         changes.keys.lane = (uint8_t)membership_now().index;
     }
     changes_collect(&changes, observed);
-    if (changes.error) {
+    evaluation_transaction_ends(thread);
+    if (changes.error && *changes.reason) {
         server_raise(changes.error, "%s", changes.reason);
     }
     const bool goes = !changes.error && await_turns(trx, &changes, thread, commit->thread_id);
@@ -156,8 +162,10 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     if (!goes) {
         return false;
     }
-    if (settings.snapshot_isolation && !commit->is_definition) {
-        isolate(trx, thread);
+    if (commit->is_definition) {
+        isolate(trx, (int64_t)*session_value(thread, SESSION_SAW_EMPTY_TABLE_AT));
+    } else if (changes.keys.is_ordered || has_snapshot(thread)) {
+        isolate(trx, (int64_t)*session_value(thread, SESSION_BEGAN_AT));
     }
     enlist(commit);
     wsrep_ws_handle_t handle = {.trx_id = trx->id, .opaque = trx};
@@ -182,6 +190,7 @@ static int before_own_commit(const struct observed *observed) {
 }
 
 int commits_before(struct observed *observed) {
+    server_learn_cache(server.current_thread(), observed);
     if (sql_is_own_thread()) {
         return before_own_commit(observed);
     }
@@ -228,6 +237,9 @@ int commits_after(struct observed *observed) {
 }
 
 int commits_rolled_back(struct observed *observed) {
+    if (observed->flags & OBSERVED_WHOLE) {
+        evaluation_transaction_ends(server.current_thread());
+    }
     struct commit *commit = look_up(observed->thread_id, true);
     if (commit) {
         // Its seqno stays a hole in gtid_executed, so the write set comes again after a restart.

@@ -14,6 +14,7 @@ struct named_column {
     char name[NAME_BYTES];
     struct key_part part;
     bool has_countable_characters;
+    bool is_virtual;
 };
 
 struct describing {
@@ -69,6 +70,9 @@ static void on_column(void *context, const char *const *fields) {
                                      .is_nullable = strcmp(fields[1], "YES") == 0,
                                      .ignores_no_blanks = is_text && strcmp(fields[4], "NO PAD") == 0};
     column->has_countable_characters = !is_text || column->part.is_utf8 || strcmp(fields[5], "1") == 0;
+    column->is_virtual = strncmp(fields[6], "VIRTUAL GENERATED", strlen("VIRTUAL GENERATED")) == 0;
+    d->table->has_expressions |= column->is_virtual || strncmp(fields[6], "STORED GENERATED", strlen("STORED GENERATED")) == 0;
+    d->table->has_document_ids |= strcmp(column->name, "FTS_DOC_ID") == 0;
     d->failed |= is_text && !column->part.collation;
 }
 
@@ -104,6 +108,7 @@ static void on_key_part(void *context, const char *const *fields) {
         if (strcasecmp(d->columns[i].name, fields[1]) == 0 && (!prefix || d->columns[i].has_countable_characters)) {
             key->parts[key->part_count] = d->columns[i].part;
             key->parts[key->part_count++].prefix = prefix;
+            table->is_opaque |= d->columns[i].is_virtual; // an event need not have its true old value
             return;
         }
     }
@@ -139,11 +144,6 @@ static size_t find_children(struct describing *d, const char *database, const ch
     return d->failed ? 0 : children->length / sizeof(struct child);
 }
 
-static void add_names(struct text *names, const char *database, const char *table) {
-    text_add(names, database, strlen(database) + 1);
-    text_add(names, table, strlen(table) + 1);
-}
-
 static void follow_cascade(struct describing *d, const struct child *child) {
     struct table *table = d->table;
     if (d->failed || (!child->cascades_delete && !child->cascades_update)) {
@@ -154,12 +154,12 @@ static void follow_cascade(struct describing *d, const struct child *child) {
             return;
         }
     }
-    add_names(&table->cascaded, child->database, child->table);
+    names_add(&table->cascaded, child->database, child->table);
     d->failed |= table->cascaded.failed;
     struct text children = {0};
     const size_t count = find_children(d, child->database, child->table, &children);
     if (count > 0) {
-        add_names(&table->cascaded_parents, child->database, child->table);
+        names_add(&table->cascaded_parents, child->database, child->table);
     }
     for (size_t i = 0; i < count; i++) {
         follow_cascade(d, (const struct child *)children.at + i);
@@ -208,6 +208,18 @@ static void read_keys(struct describing *d) {
     read_children(d);
 }
 
+static void on_expression(void *context, const char *const *fields) {
+    ((struct describing *)context)->table->has_expressions |= *fields[0] != 0;
+}
+
+static void read_expressions(struct describing *d) {
+    const struct table *table = d->table;
+    select_by_table(d, table->database, table->name, on_expression, "SELECT constraint_name FROM information_schema.table_constraints",
+                    "AND constraint_type = 'CHECK'");
+    select_by_table(d, table->database, table->name, on_expression, "SELECT index_name FROM information_schema.statistics",
+                    "AND column_name IS NULL");
+}
+
 // NULL, or what is wrong.
 static const char *fill(struct describing *d, const struct table_map *map) {
     struct table *table = d->table;
@@ -222,13 +234,16 @@ static const char *fill(struct describing *d, const struct table_map *map) {
         return "a column has a type that Carillon does not know";
     }
     select_by_table(d, table->database, table->name, on_column,
-                    "SELECT column_name, is_nullable, id, character_set_name, pad_attribute, maxlen FROM information_schema.columns "
+                    "SELECT column_name, is_nullable, id, character_set_name, pad_attribute, maxlen, extra "
+                    "FROM information_schema.columns "
                     "LEFT JOIN information_schema.collations USING (collation_name, character_set_name) "
                     "LEFT JOIN information_schema.character_sets USING (character_set_name)", "ORDER BY ordinal_position");
     if (!d->failed && d->column_count != table->column_count) {
         return "its rows have other columns than the information schema";
     }
     read_keys(d);
+    read_expressions(d);
+    table->is_opaque |= table->has_document_ids;
     if (d->failed || table->cascaded_parents.failed) {
         return d->sql->error ? d->sql->message : "memory ran out";
     }

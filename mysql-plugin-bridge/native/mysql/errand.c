@@ -71,6 +71,31 @@ bool errand_run(errand *work, void *context) {
     return result;
 }
 
+struct selection {
+    struct text query;
+    sql_row *row;
+    void *context;
+};
+
+static bool select_rows(struct sql *sql, void *context) {
+    const struct selection *selection = context;
+    return sql_select(sql, selection->row, selection->context, "%s", selection->query.at);
+}
+
+bool errand_select(sql_row *row, void *context, const char *query, const char *const *values) {
+    struct selection selection = {.row = row, .context = context};
+    for (const char *at = query; *at; at++) {
+        if (*at == '?' && values) {
+            text_quote(&selection.query, '\'', *values++);
+        } else {
+            text_add(&selection.query, at, 1);
+        }
+    }
+    const bool ok = !selection.query.failed && errand_run(select_rows, &selection);
+    text_free(&selection.query);
+    return ok;
+}
+
 struct question {
     const char *query;
     struct text *answer;

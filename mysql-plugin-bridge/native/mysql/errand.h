@@ -13,6 +13,8 @@ bool errands_start(void);
 void errands_stop(void);
 // Waits for the result. False, too, where the thread does not run.
 bool errand_run(errand *work, void *context);
+// Each ? in the query stands for the next of `values`, as a string. `row` runs on the errand's thread.
+bool errand_select(sql_row *row, void *context, const char *query, const char *const *values);
 // A mixed_ask.
 bool errand_ask(const char *query, struct text *answer);
 // For a statement without a result. False: `error` says why it failed.

@@ -14,6 +14,8 @@ enum { KEY_OF_TURN = 0xFE, KEY_OF_FOREIGN = 0xFF };
 
 // A database has no such name.
 static const char DEFINITIONS[] = "\1definitions";
+// Nor has a table this one. It stands for the turns of a whole database.
+static const char TURN_OF_DATABASE[] = "\1turn";
 
 // An empty table stands for its database.
 static void add(struct keys *keys, const char *database, const char *table, struct bytes row, wsrep_key_type_t type) {
@@ -25,10 +27,10 @@ static void add_whole(struct keys *keys, const char *database, const char *table
     add(keys, database, table, (struct bytes){0}, type);
 }
 
-static void add_each(struct keys *keys, const struct text *names, struct bytes row, wsrep_key_type_t type) {
+static void add_each(struct keys *keys, const struct text *names, wsrep_key_type_t type) {
     keys->failed |= names->failed;
     for (const char *database = NULL, *table = NULL; names_next(names, &database, &table);) {
-        add(keys, database, table, row, type);
+        add_whole(keys, database, table, type);
     }
 }
 
@@ -38,6 +40,7 @@ static const struct bytes TURN = {(const uint8_t[]){KEY_OF_TURN}, 1};
 static void add_use(struct keys *keys, const char *database, const char *table) {
     add_whole(keys, database, "", WSREP_KEY_REFERENCE);
     add_whole(keys, database, table, WSREP_KEY_REFERENCE);
+    add_whole(keys, database, TURN_OF_DATABASE, WSREP_KEY_REFERENCE);
     add(keys, database, table, TURN, WSREP_KEY_REFERENCE);
 }
 
@@ -78,6 +81,8 @@ static void add_lanes(struct keys *keys, const struct table *table) {
 
 void keys_add_table(struct keys *keys, const struct table *table) {
     add_use(keys, table->database, table->name);
+    keys->is_ordered |= table->has_document_ids;
+    keys->is_serial |= strcmp(table->database, "mysql") == 0; // a later write set may need its time zones
     if (keys->is_mixed) {
         add_lanes(keys, table);
     }
@@ -220,10 +225,12 @@ static bool add_row(struct keys *keys, const struct table *table, enum binlog_ty
 // No event names the rows that InnoDB changes. Whoever writes to one refers to its parent; but they may be parents themselves.
 static void add_cascade(struct keys *keys, const struct table *table) {
     keys->is_serial = true;
-    add_each(keys, &table->cascaded, (struct bytes){0}, WSREP_KEY_REFERENCE);
-    add_each(keys, &table->cascaded_parents, (struct bytes){0}, WSREP_KEY_EXCLUSIVE);
-    for (const char *database = NULL, *name = NULL; keys->is_mixed && names_next(&table->cascaded, &database, &name);) {
-        add_lane(keys, database, name); // MariaDB's writers do not refer to a parent that stays the same
+    add_each(keys, &table->cascaded_parents, WSREP_KEY_EXCLUSIVE);
+    for (const char *database = NULL, *name = NULL; names_next(&table->cascaded, &database, &name);) {
+        add_use(keys, database, name);
+        if (keys->is_mixed) {
+            add_lane(keys, database, name); // MariaDB's writers do not refer to a parent that stays the same
+        }
     }
 }
 
@@ -255,8 +262,13 @@ bool keys_add_rows(struct keys *keys, const struct table *table, struct bytes ev
 void keys_add_definition(struct keys *keys, const struct text *names) {
     keys->is_serial = true;
     add_whole(keys, DEFINITIONS, "", WSREP_KEY_EXCLUSIVE);
-    add_each(keys, names, (struct bytes){0}, WSREP_KEY_EXCLUSIVE);
+    add_each(keys, names, WSREP_KEY_EXCLUSIVE);
 }
 
 // With the tables' own keys it would also fail the definition whose turn is before.
-void keys_add_turn(struct keys *keys, const struct text *names) { add_each(keys, names, TURN, WSREP_KEY_EXCLUSIVE); }
+void keys_add_turn(struct keys *keys, const struct text *names) {
+    keys->failed |= names->failed;
+    for (const char *database = NULL, *table = NULL; names_next(names, &database, &table);) {
+        add(keys, database, *table ? table : TURN_OF_DATABASE, *table ? TURN : (struct bytes){0}, WSREP_KEY_EXCLUSIVE);
+    }
+}

@@ -13,6 +13,7 @@ struct keys {
     bool is_mixed;   // they must also meet MariaDB's
     uint8_t lane;    // then this node's
     bool is_serial;  // it has effects that no key names, so nothing is applied beside it
+    bool is_ordered; // it must have begun behind the commit of every earlier writer of its keys, also of this server
     bool is_partial; // a row lacks a column of a key
     bool failed;     // memory ran out
     struct text scratch;

@@ -6,6 +6,7 @@
 #include "catalog.h"
 #include "commits.h"
 #include "ending.h"
+#include "kinds.h"
 #include "node.h"
 #include "settings.h"
 #include "shown.h"
@@ -61,6 +62,7 @@ static int start(void *plugin) {
         return 0;
     }
     server_log(WSREP_LOG_INFO, "Carillon " CARILLON_VERSION " in MySQL %s", server.version_text);
+    kinds_learn();
     ending_prepare();
     if (server.observe_transactions(&transactions, plugin) || server.observe_state(&states, plugin) || !node_start()) {
         server_log(WSREP_LOG_ERROR, "The server does not let the plugin observe its transactions");

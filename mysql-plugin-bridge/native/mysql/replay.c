@@ -3,8 +3,11 @@
 
 #include "replay.h"
 
+#include "annotation.h"
+#include "exemptions.h"
 #include "position.h"
 #include "statement.h"
+#include "table_ddl.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -17,12 +20,7 @@ static bool fail(struct sql *sql, const char *message) {
     return false;
 }
 
-static bool run_statement(struct replayer *replayer, struct sql *sql) {
-    struct text *statement = &replayer->statement;
-    const bool ok = statement->failed ? fail(sql, "memory ran out") : sql_run_text(sql, statement->at, statement->length);
-    text_clear(statement);
-    return ok;
-}
+static bool run_statement(struct replayer *replayer, struct sql *sql) { return sql_run_built(sql, &replayer->statement); }
 
 static bool run_piece(struct replayer *replayer, struct sql *sql) {
     if (replayer->piece.length == 0 && !replayer->piece.failed) {
@@ -46,8 +44,18 @@ static bool tell_format(struct replayer *replayer, struct sql *sql) {
     return ok;
 }
 
-// Each piece must have the maps of its tables, or the server crashes; and it must end a statement, or its tables stay open.
-static bool add_rows(struct replayer *replayer, struct sql *sql, struct bytes event, bool is_last) {
+// A piece must end a statement, or its tables stay open. Maps behind its last rows come again with the next piece.
+static bool end_piece(struct replayer *replayer, struct sql *sql) {
+    struct text *piece = &replayer->piece;
+    if (piece->length > 0 && !piece->failed) {
+        piece->at[replayer->last_rows + ROWS_FLAGS_OFFSET] |= ROWS_END_STATEMENT;
+        piece->length = replayer->rows_end;
+    }
+    return run_piece(replayer, sql);
+}
+
+// Each piece must have the maps of its tables, or the server crashes.
+static bool add_rows(struct replayer *replayer, struct sql *sql, struct bytes event) {
     struct text *piece = &replayer->piece;
     if (replayer->maps.length == 0) {
         return fail(sql, "it has rows of no table");
@@ -55,47 +63,46 @@ static bool add_rows(struct replayer *replayer, struct sql *sql, struct bytes ev
     if (piece->length == 0) {
         text_add(piece, replayer->maps.at, replayer->maps.length);
     }
-    const size_t begins = piece->length;
+    replayer->last_rows = piece->length;
     if (!binlog_add_rows(piece, event)) {
         return fail(sql, "its rows are cut off");
     }
+    replayer->rows_end = piece->length;
     if (event.at[ROWS_FLAGS_OFFSET] & ROWS_END_STATEMENT) {
         text_clear(&replayer->maps);
     }
-    if (piece->length < PIECE_BYTES && !is_last) {
-        return true;
-    }
-    if (!piece->failed) {
-        piece->at[begins + ROWS_FLAGS_OFFSET] |= ROWS_END_STATEMENT;
-    }
-    return run_piece(replayer, sql);
+    return piece->length < PIECE_BYTES || end_piece(replayer, sql);
 }
 
-static struct bytes behind_remarks(struct bytes events) {
-    struct bytes event;
-    for (struct bytes rest = events; binlog_next(&rest, &event) && binlog_is_remark(event);) {
-        events = rest;
-    }
-    return events;
+static bool imitate_annotation(struct replayer *replayer, struct sql *sql) {
+    replayer->is_annotated = true;
+    return annotation_imitate(&replayer->annotation, sql);
+}
+
+static bool forget_annotation(struct replayer *replayer, struct sql *sql) {
+    replayer->is_annotated = replayer->is_annotated && !annotation_forget(sql);
+    return !replayer->is_annotated;
 }
 
 static bool run_rows(struct replayer *replayer, struct sql *sql, struct bytes events) {
     bool ok = true;
     for (struct bytes event; ok && binlog_next(&events, &event);) {
-        events = behind_remarks(events);
         if (binlog_type(event) == BINLOG_TABLE_MAP) {
             text_add(&replayer->maps, event.at, event.length);
             if (replayer->piece.length > 0) {
                 text_add(&replayer->piece, event.at, event.length);
             }
         } else if (binlog_is_rows(event) || binlog_is_rows_v1(event)) {
-            ok = add_rows(replayer, sql, event, events.length == 0);
-        } else {
+            ok = add_rows(replayer, sql, event);
+        } else if (annotation_read(event, &replayer->annotation)) {
+            ok = end_piece(replayer, sql) && imitate_annotation(replayer, sql);
+        } else if (!binlog_is_remark(event)) {
             ok = fail(sql, "it has an event of unknown type");
         }
     }
+    ok = ok && (events.length == 0 || fail(sql, "its events are cut off")) && end_piece(replayer, sql);
     text_clear(&replayer->maps);
-    return ok && ((events.length == 0 && replayer->piece.length == 0) || fail(sql, "its events are cut off"));
+    return ok;
 }
 
 static void add_setting(struct text *statement, const char *name, long long value, long long absent) {
@@ -120,8 +127,6 @@ static bool imitate_session(struct replayer *replayer, struct sql *sql, const st
                 query->microseconds, (unsigned long long)query->sql_mode, !(query->options & OPTION_NO_FOREIGN_KEY_CHECKS),
                 !(query->options & OPTION_NO_UNIQUE_CHECKS), query->auto_increment_increment, query->auto_increment_offset, query->locale);
     text_quote(statement, '\'', *query->time_zone ? query->time_zone : "SYSTEM");
-    add_setting(statement, "character_set_client", query->client_charset, 0);
-    add_setting(statement, "collation_connection", query->connection_collation, 0);
     add_setting(statement, "collation_server", query->server_collation, 0);
     add_setting(statement, "collation_database", query->database_collation, 0);
     add_setting(statement, "default_collation_for_utf8mb4", query->utf8mb4_collation, 0);
@@ -129,15 +134,25 @@ static bool imitate_session(struct replayer *replayer, struct sql *sql, const st
     add_setting(statement, "sql_require_primary_key", query->requires_primary_key, SETTING_ABSENT);
     add_setting(statement, "default_table_encryption", query->encrypts_tables, SETTING_ABSENT);
     sql_act_as(sql, *query->user ? query->user : NULL, query->host);
-    return run_statement(replayer, sql);
+    return run_statement(replayer, sql) && imitate_annotation(replayer, sql);
+}
+
+static struct statement statement_of(const struct query *query) {
+    return (struct statement){(const char *)query->text.at, query->text.length, query->sql_mode, server.version};
+}
+
+// This comes last, because the applier's own strings would be converted, too, and the server reads no GTID in UTF-16.
+static bool imitate_character_sets(struct sql *sql, const struct query *query) {
+    return !query->client_charset ||
+           sql_run(sql, "SET character_set_client = %u, collation_connection = %u", query->client_charset, query->connection_collation);
 }
 
 static bool run_definition(struct replayer *replayer, struct sql *sql, const struct query *query, int64_t seqno) {
-    const struct statement statement = {(const char *)query->text.at, query->text.length, query->sql_mode, server.version};
-    if (!position_take(sql, seqno)) {
+    const struct statement statement = statement_of(query);
+    if (!position_take(sql, seqno) || !imitate_character_sets(sql, query)) {
         return false;
     }
-    if (statement_kind(&statement) == STATEMENT_EVENT) {
+    if (statement_schedules_event(&statement)) {
         statement_add_disabled_event(&statement, &replayer->statement);
     } else {
         text_add(&replayer->statement, statement.text, statement.length);
@@ -145,35 +160,53 @@ static bool run_definition(struct replayer *replayer, struct sql *sql, const str
     return run_statement(replayer, sql);
 }
 
-// The origin has accepted the function, maybe since somebody had set this variable there alone.
-static bool run_trusted(struct replayer *replayer, struct sql *sql, const struct query *query, int64_t seqno) {
-    if (!sql_run(sql, "ROLLBACK") || !sql_run(sql, "SET gtid_next = AUTOMATIC") ||
-        !sql_run(sql, "SET GLOBAL log_bin_trust_function_creators = ON")) {
+static bool run_exempted(struct replayer *replayer, struct sql *sql, const struct query *query, int64_t seqno) {
+    const unsigned error = sql->error;
+    struct text undo = {0};
+    const bool ok = sql_run(sql, "ROLLBACK") && sql_run(sql, "SET gtid_next = AUTOMATIC") && sql_run(sql, "SET NAMES utf8mb4") &&
+                    exemption_begin(sql, error, &undo) && run_definition(replayer, sql, query, seqno);
+    exemption_end(sql, &undo);
+    return ok;
+}
+
+// As on the origin it is a transaction of its own that is not logged, and is left out if the account has been dropped.
+static bool grant_to_creator(struct replayer *replayer, struct sql *sql) {
+    static const char *const names[] = {"routine_type", "routine_database", "routine", "creator", "creator_host"};
+    const char *values[sizeof names / sizeof *names];
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        if (!(values[i] = annotation_value(&replayer->annotation, names[i]))) {
+            return true;
+        }
+    }
+    if (!sql_run(sql, "SET sql_log_bin = 0")) {
         return false;
     }
-    const bool ok = run_definition(replayer, sql, query, seqno);
-    const unsigned error = sql->error;
-    char message[sizeof sql->message];
-    memcpy(message, sql->message, sizeof message);
-    if (!sql_run(sql, "SET GLOBAL log_bin_trust_function_creators = OFF")) {
-        server_log(WSREP_LOG_WARN, "log_bin_trust_function_creators stays ON: %s", sql->message);
-    }
-    sql->error = error;
-    memcpy(sql->message, message, sizeof message);
-    return ok;
+    struct text *statement = &replayer->statement;
+    text_format(statement, "GRANT EXECUTE, ALTER ROUTINE ON %s ", strcmp(values[0], "PROCEDURE") == 0 ? "PROCEDURE" : "FUNCTION");
+    text_quote(statement, '`', values[1]);
+    text_format(statement, ".");
+    text_quote(statement, '`', values[2]);
+    text_format(statement, " TO ");
+    text_quote(statement, '\'', values[3]);
+    text_format(statement, "@");
+    text_quote(statement, '\'', values[4]);
+    sql_act_as(sql, values[3], values[4]);
+    const bool ok = run_statement(replayer, sql) || sql->error == ER_CANT_CREATE_USER_WITH_GRANT;
+    sql_act_as(sql, NULL, NULL);
+    return ok && sql_run(sql, "SET sql_log_bin = 1"); // after a failure replay_undo does that
 }
 
 // It changes no data, so this server is as good a node without it.
 static bool may_be_left_out(struct sql *sql, const struct query *query) {
-    const struct statement statement = {(const char *)query->text.at, query->text.length, query->sql_mode, server.version};
-    const bool may = sql->session && sql->error != ER_SESSION_WAS_KILLED && statement_kind(&statement) == STATEMENT_MAINTENANCE;
+    const struct statement statement = statement_of(query);
+    const bool may = sql->session && sql->error != ER_SESSION_WAS_KILLED && statement_is_maintenance(&statement);
     if (may) {
         server_log(WSREP_LOG_WARN, "Another node's FLUSH, ANALYZE or OPTIMIZE has failed here, and is left out: %s", sql->message);
     }
     return may;
 }
 
-// CREATE TABLE ... SELECT comes as a statement that ends with START TRANSACTION, and its rows.
+// CREATE TABLE ... SELECT comes as a statement with the option START TRANSACTION, and its rows.
 static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes event, struct bytes rows, int64_t seqno) {
     struct query query;
     if (!binlog_read_query(event, &query)) {
@@ -184,18 +217,17 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
         return false;
     }
     if (!run_definition(replayer, sql, &query, seqno) &&
-        (sql->error != ER_BINLOG_UNSAFE_ROUTINE || !run_trusted(replayer, sql, &query, seqno))) {
+        (!exemption_exists(sql->error, &replayer->annotation) || !run_exempted(replayer, sql, &query, seqno))) {
         if (!may_be_left_out(sql, &query)) {
             return false;
         }
         replay_undo(replayer, sql);
         return replay(replayer, sql, (struct bytes){0}, seqno);
     }
-    static const char opens[] = " START TRANSACTION";
-    const size_t length = sizeof opens - 1;
-    const bool is_open = query.text.length > length && memcmp(query.text.at + query.text.length - length, opens, length) == 0;
+    const struct statement statement = statement_of(&query);
+    const bool is_open = statement_is_about(&statement, "TABLE ") && table_ddl_read(&statement).opens_transaction;
     return run_rows(replayer, sql, rows) && (!is_open || sql_run(sql, "COMMIT")) && sql_run(sql, "SET gtid_next = AUTOMATIC") &&
-           sql_reset(sql);
+           sql_reset(sql) && forget_annotation(replayer, sql) && grant_to_creator(replayer, sql);
 }
 
 bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int64_t seqno) {
@@ -203,20 +235,26 @@ bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int
     if (!tell_format(replayer, sql)) {
         return false;
     }
-    events = behind_remarks(events);
+    text_clear(&replayer->annotation);
     struct bytes rest = events;
     struct bytes first;
-    if (binlog_next(&rest, &first) && binlog_type(first) == BINLOG_QUERY) {
+    bool has_event;
+    while ((has_event = binlog_next(&rest, &first)) && binlog_is_remark(first)) {
+        annotation_read(first, &replayer->annotation);
+    }
+    if (has_event && binlog_type(first) == BINLOG_QUERY) {
         return run_query(replayer, sql, first, rest, seqno);
     }
-    return position_take(sql, seqno) && sql_run_text(sql, "BEGIN", 5) && run_rows(replayer, sql, events) && sql_run_text(sql, "COMMIT", 6);
+    return position_take(sql, seqno) && sql_run_text(sql, "BEGIN", 5) && run_rows(replayer, sql, events) &&
+           forget_annotation(replayer, sql) && sql_run_text(sql, "COMMIT", 6);
 }
 
 void replay_undo(struct replayer *replayer, struct sql *sql) {
     text_clear(&replayer->piece);
     text_clear(&replayer->maps);
     text_clear(&replayer->statement);
-    if (sql->session && !(sql_run(sql, "ROLLBACK") && sql_run(sql, "SET gtid_next = AUTOMATIC") && sql_reset(sql))) {
+    if (sql->session && !(sql_run(sql, "ROLLBACK") && sql_run(sql, "SET gtid_next = AUTOMATIC") && sql_run(sql, "SET sql_log_bin = 1") &&
+                          sql_reset(sql) && forget_annotation(replayer, sql))) {
         sql_close(sql); // which rolls back, too; the next statement opens another
     }
 }
@@ -224,5 +262,6 @@ void replay_undo(struct replayer *replayer, struct sql *sql) {
 void replay_free(struct replayer *replayer) {
     text_free(&replayer->maps);
     text_free(&replayer->piece);
+    text_free(&replayer->annotation);
     text_free(&replayer->statement);
 }

@@ -13,6 +13,10 @@ struct replayer {
     bool has_defined;      // the latest write set had a statement
     struct text maps;      // of the origin's statement whose rows come
     struct text piece;     // events for the next BINLOG statement
+    size_t last_rows;      // where the piece's last rows event begins, and where it ends
+    size_t rows_end;
+    struct text annotation; // the fields of the latest one
+    bool is_annotated;      // the session has variables of an annotation
     struct text statement;
 };
 

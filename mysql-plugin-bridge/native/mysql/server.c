@@ -17,38 +17,63 @@ static const struct series known[] = {{80027, 80099, 40, 64}, {80400, 80499, 96,
 static const struct {
     const char *name;
     void *slot;
+    const char *other_name; // in other versions
 } symbols[] = {
-    {"mysqld_server_started", &server.has_started},
-    {"lower_case_table_names", &server.folds_names},
-    {"mysqld_port", &server.port},
-    {"register_trans_observer", &server.observe_transactions},
-    {"unregister_trans_observer", &server.ignore_transactions},
-    {"register_server_state_observer", &server.observe_state},
-    {"unregister_server_state_observer", &server.ignore_state},
-    {"_Z10kill_mysqlv", &server.shut_down},
-    {"_Z15my_printf_errorjPKciz", &server.raise},
-    {"_ZN16Security_context11skip_grantsEPKcS1_", &server.skip_grants},
-    {"_Z19thd_get_current_thdv", &server.current_thread},
-    {"_Z25thd_is_transaction_activeP3THD", &server.has_transaction},
-    {"key_thread_one_connection", &server.connection_instrument},
-    {"_Z17pfs_new_thread_vcjjPKvy", &server.new_instrumented},
-    {"_Z17pfs_set_thread_vcP10PSI_thread", &server.set_instrumented},
-    {"_Z28pfs_delete_current_thread_vcv", &server.end_instrumented},
-    {"thd_killed", &server.is_killed},
-    {"_Z17thd_binlog_formatPK3THD", &server.binlog_format},
-    {"thd_tx_isolation", &server.isolation},
-    {"thd_test_options", &server.options},
-    {"thd_mark_transaction_to_rollback", &server.roll_back_all},
-    {"_Z9thd_allocP3THDm", &server.allocate},
-    {"_Z21ha_default_handlertonP3THD", &server.default_engine},
-    {"_Z30ha_resolve_storage_engine_namePK10handlerton", &server.engine_name},
-    {"_ZNK29IO_CACHE_binlog_cache_storage6lengthEv", &server.cache_length},
-    {"_ZN29IO_CACHE_binlog_cache_storage5beginEPPhPy", &server.cache_begin},
-    {"_ZN29IO_CACHE_binlog_cache_storage4nextEPPhPy", &server.cache_next},
-    {"_Z11get_charsetji", &server.charset},
-    {"_Z19innobase_casedn_strPc", &server.to_lower},
-    {"_Z10my_convertPcmPK12CHARSET_INFOPKcmS2_Pj", &server.convert},
+    {"mysqld_server_started", &server.has_started, NULL},
+    {"lower_case_table_names", &server.folds_names, NULL},
+    {"mysqld_port", &server.port, NULL},
+    {"register_trans_observer", &server.observe_transactions, NULL},
+    {"unregister_trans_observer", &server.ignore_transactions, NULL},
+    {"register_server_state_observer", &server.observe_state, NULL},
+    {"unregister_server_state_observer", &server.ignore_state, NULL},
+    {"_Z10kill_mysqlv", &server.shut_down, NULL},
+    {"_Z15my_printf_errorjPKciz", &server.raise, NULL},
+    {"_ZN16Security_context11skip_grantsEPKcS1_", &server.skip_grants, NULL},
+    {"_Z19thd_get_current_thdv", &server.current_thread, NULL},
+    {"_Z25thd_is_transaction_activeP3THD", &server.has_transaction, NULL},
+    {"key_thread_one_connection", &server.connection_instrument, NULL},
+    {"_Z17pfs_new_thread_vcjjPKvy", &server.new_instrumented, NULL},
+    {"_Z17pfs_set_thread_vcP10PSI_thread", &server.set_instrumented, NULL},
+    {"_Z28pfs_delete_current_thread_vcv", &server.end_instrumented, NULL},
+    {"thd_killed", &server.is_killed, NULL},
+    {"_Z17thd_binlog_formatPK3THD", &server.binlog_format, NULL},
+    {"thd_tx_isolation", &server.isolation, NULL},
+    {"thd_test_options", &server.options, NULL},
+    {"thd_mark_transaction_to_rollback", &server.roll_back_all, NULL},
+    {"_Z9thd_allocP3THDm", &server.allocate, NULL},
+    {"_Z21ha_default_handlertonP3THD", &server.default_engine, NULL},
+    {"_Z30ha_resolve_storage_engine_namePK10handlerton", &server.engine_name, NULL},
+    {"_ZNK29IO_CACHE_binlog_cache_storage6lengthEv", &server.cache_length, NULL},
+    {"_ZN29IO_CACHE_binlog_cache_storage5beginEPPhPy", &server.cache_begin, NULL},
+    {"_ZN29IO_CACHE_binlog_cache_storage4nextEPPhPy", &server.cache_next, NULL},
+    {"_Z11get_charsetji", &server.charset, NULL},
+    {"_Z19innobase_casedn_strPc", &server.to_lower, NULL},
+    {"_Z10my_convertPcmPK12CHARSET_INFOPKcmS2_Pj", &server.convert, NULL},
+    {"sql_statement_names", &server.command_names, NULL},
+    {"thd_sql_command", &server.command_of, NULL},
+    {"_Z12push_warningP3THDN13Sql_condition19enum_severity_levelEjPKc", &server.warn, NULL},
+    {"_Z26ha_default_temp_handlertonP3THD", &server.default_temporary_engine, NULL},
+    {"_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type", &server.engine_of_type, NULL},
+    {"thd_get_ha_data", &server.engine_data, NULL},
+    {"_Z20check_routine_accessP3THDjPKcPcbb", &server.lacks_routine_access, "_Z20check_routine_accessP3THDmPKcPcbb"},
+    {"_Z19intern_find_sys_varPKcm", &server.find_variable, NULL},
+    {"_ZN7sys_var15session_var_ptrEP3THD", &server.session_place, NULL},
+    {"_ZN7sys_var14global_var_ptrEv", &server.global_place, NULL},
+    {"_ZTV16Time_zone_system", &server.system_zone_functions, NULL},
+    {"_ZNK16Time_zone_system8get_nameEv", &server.system_zone_name, NULL},
 };
+
+static const char *const variable_names[SERVER_VARIABLES] = {
+    [VARIABLE_TIME_ZONE] = "time_zone",
+    [VARIABLE_SQL_MODE] = "sql_mode",
+    [VARIABLE_LOCALE] = "lc_time_names",
+    [VARIABLE_DIVISION_DIGITS] = "div_precision_increment",
+    [VARIABLE_WEEK_FORMAT] = "default_week_format",
+    [VARIABLE_ENCRYPTION_MODE] = "block_encryption_mode",
+    [VARIABLE_GENERATES_KEYS] = "sql_generate_invisible_primary_key",
+};
+
+static _Atomic ptrdiff_t cache_offset = -1; // within what the binary log keeps for a session
 
 const struct series *server_series(const char *version_text, int *version) {
     int major = 0;
@@ -78,6 +103,20 @@ static bool hashes_by_collation(void) {
            charset->collation->compare(charset, (const uint8_t *)"a", 1, (const uint8_t *)"A", 1) == 0;
 }
 
+static bool finds_variables(void) {
+    bool found = true;
+    for (size_t i = 0; i < SERVER_VARIABLES; i++) {
+        server.variables[i] = server.find_variable(variable_names[i], strlen(variable_names[i]));
+        found &= server.variables[i] || i == VARIABLE_GENERATES_KEYS;
+    }
+    enum { TABLE_HEAD = 2, SLOTS_MAX = 8 }; // a table of virtual functions begins with two other words
+    void *const *functions = server.system_zone_functions + TABLE_HEAD;
+    while (server.zone_name_slot < SLOTS_MAX && functions[server.zone_name_slot] != server.system_zone_name) {
+        server.zone_name_slot++;
+    }
+    return found && server.zone_name_slot < SLOTS_MAX;
+}
+
 bool server_bind(void *plugin) {
     const char *version = dlsym(RTLD_DEFAULT, "server_version");
     server.plugin = plugin;
@@ -89,6 +128,9 @@ bool server_bind(void *plugin) {
     }
     for (size_t i = 0; i < sizeof symbols / sizeof *symbols; i++) {
         void *address = dlsym(RTLD_DEFAULT, symbols[i].name);
+        if (!address && symbols[i].other_name) {
+            address = dlsym(RTLD_DEFAULT, symbols[i].other_name);
+        }
         if (!address) {
             server_log(WSREP_LOG_ERROR, "This build of MySQL %s does not export %s, which Carillon needs: use Oracle's build", version,
                        symbols[i].name);
@@ -98,6 +140,11 @@ bool server_bind(void *plugin) {
     }
     if (!hashes_by_collation()) {
         server_log(WSREP_LOG_ERROR, "This build of MySQL %s compares texts otherwise than Carillon expects: use Oracle's build", version);
+        return false;
+    }
+    if (!finds_variables()) {
+        server_log(WSREP_LOG_ERROR, "This build of MySQL %s keeps session variables otherwise than Carillon expects: use Oracle's build",
+                   version);
         return false;
     }
     return true;
@@ -138,4 +185,28 @@ uint64_t server_collation_hash(const CHARSET *charset, const uint8_t *text, size
     charset->collation->hash(charset, text, length, &first, &first_step);
     charset->collation->hash(charset, text, length, &second, &second_step);
     return first * 0xFF51AFD7ED558CCD + second;
+}
+
+const struct server_text *server_time_zone_name(const void *zone) {
+    typedef const struct server_text *name_of(const void *zone);
+    return (*(name_of *const *const *)zone)[server.zone_name_slot](zone);
+}
+
+static char *binlog_data(THD *thread) {
+    static const void *_Atomic engine;
+    if (!engine) {
+        engine = server.engine_of_type(thread, ENGINE_BINLOG);
+    }
+    return server.engine_data(thread, engine);
+}
+
+void server_learn_cache(THD *thread, const struct observed *observed) {
+    if (cache_offset < 0 && binlog_data(thread)) {
+        cache_offset = observed_caches(observed)->transaction - binlog_data(thread);
+    }
+}
+
+uint64_t server_cache_position(THD *thread) {
+    const char *data = binlog_data(thread);
+    return data && cache_offset >= 0 ? server.cache_length(data + cache_offset + CACHE_STORAGE_OFFSET) : 0;
 }

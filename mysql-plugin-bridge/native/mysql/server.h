@@ -16,6 +16,19 @@ struct series {
     size_t caches;
 };
 
+// The server's own system variables that the plugin reads in place. The first ones take 64 bits each; the last is a bool, from 8.0.30 on.
+enum server_variable {
+    VARIABLE_TIME_ZONE,
+    VARIABLE_SQL_MODE,
+    VARIABLE_LOCALE,
+    VARIABLE_DIVISION_DIGITS,
+    VARIABLE_WEEK_FORMAT,
+    VARIABLE_ENCRYPTION_MODE,
+    EVALUATION_VARIABLES,
+    VARIABLE_GENERATES_KEYS = EVALUATION_VARIABLES,
+    SERVER_VARIABLES
+};
+
 struct server {
     void *plugin;
     const char *version_text;
@@ -24,6 +37,8 @@ struct server {
     const bool *has_started;
     const unsigned *folds_names;
     const unsigned *port;
+    const struct server_text *command_names;
+    void *variables[SERVER_VARIABLES];
 
     const struct outcome_service *outcome;
     const struct session_service *session;
@@ -37,6 +52,7 @@ struct server {
     int (*ignore_state)(struct state_observer *, void *plugin);
     void (*shut_down)(void);
     void (*raise)(unsigned error, const char *format, int flags, ...);
+    void (*warn)(THD *, int severity, unsigned error, const char *message);
     void (*skip_grants)(void *context, const char *user, const char *host);
 
     const unsigned *connection_instrument;
@@ -53,7 +69,19 @@ struct server {
     void (*roll_back_all)(THD *, int all);
     void *(*allocate)(THD *, size_t); // until the statement ends
     const void *(*default_engine)(THD *);
+    const void *(*default_temporary_engine)(THD *);
     const char *(*engine_name)(const void *engine);
+    const void *(*engine_of_type)(THD *, int type);
+    char *(*engine_data)(const THD *, const void *engine);
+    int (*command_of)(const THD *);
+    bool (*lacks_routine_access)(THD *, unsigned long access, const char *database, const char *name, bool is_procedure, bool is_quiet);
+
+    void *(*find_variable)(const char *name, size_t length);
+    const void *(*session_place)(void *variable, THD *);
+    const void *(*global_place)(void *variable);
+    void *const *system_zone_functions;
+    void *system_zone_name;
+    size_t zone_name_slot; // among the virtual functions of any time zone
 
     unsigned long long (*cache_length)(const void *storage);
     bool (*cache_begin)(void *storage, unsigned char **at, unsigned long long *length);
@@ -77,6 +105,16 @@ void server_log(wsrep_log_level_t level, const char *format, ...) __attribute__(
 void server_raise(enum server_error error, const char *format, ...) __attribute__((format(printf, 2, 3)));
 // The same for all texts that the collation takes for equal.
 uint64_t server_collation_hash(const CHARSET *charset, const uint8_t *text, size_t length);
+// `zone` is a value of the variable time_zone.
+const struct server_text *server_time_zone_name(const void *zone);
+// Any commit shows where a session has its cache; appliers commit before the first client may write.
+void server_learn_cache(THD *thread, const struct observed *observed);
+// The number of bytes that the session's transaction has written to its cache so far.
+uint64_t server_cache_position(THD *thread);
+
+static inline uint64_t server_sql_mode(THD *thread) {
+    return *(const uint64_t *)server.session_place(server.variables[VARIABLE_SQL_MODE], thread);
+}
 
 static inline const struct observed_gtid *observed_gtid(const struct observed *observed) {
     return (const void *)((const char *)observed + server.series->gtid);

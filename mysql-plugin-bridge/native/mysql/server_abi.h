@@ -12,6 +12,11 @@
 typedef struct server_thread THD;
 typedef struct server_charset CHARSET;
 
+struct server_text {
+    const char *at;
+    size_t length;
+};
+
 // ---- the descriptor of a plugin
 enum { PLUGIN_INTERFACE_VERSION = 0x010B, PLUGIN_AUDIT = 5, PLUGIN_REPLICATION = 6, PLUGIN_LICENSE_GPL = 1, PLUGIN_NO_INSTALL = 1 };
 enum { PLUGIN_NO_UNINSTALL = 2, AUDIT_INTERFACE_VERSION = 0x0401, REPLICATION_INTERFACE_VERSION = 0x0400 };
@@ -114,7 +119,7 @@ struct session_variable {
 };
 
 // ---- observers. What follows the beginning of a transaction's description differs between series: struct series.
-enum { OBSERVED_WHOLE = 1, GTID_AUTOMATIC = 0, ENGINE_INNODB = 12, CACHE_STORAGE_OFFSET = 16 };
+enum { OBSERVED_WHOLE = 1, GTID_AUTOMATIC = 0, ENGINE_INNODB = 12, ENGINE_BINLOG = 21, CACHE_STORAGE_OFFSET = 16 };
 
 struct observed {
     uint32_t server_id;
@@ -168,6 +173,7 @@ struct state_observer {
 
 // ---- audit events
 enum { AUDIT_COMMAND = 8, AUDIT_QUERY = 9, AUDIT_CLASSES = 13, AUDIT_COMMAND_END = 2, AUDIT_QUERY_START = 1 | 2, AUDIT_QUERY_END = 4 | 8 };
+enum { AUDIT_OUTERMOST_START = 1 };
 
 struct audit_descriptor {
     int version;
@@ -216,6 +222,8 @@ struct session_info_service {
 
 struct security_service {
     char (*get)(THD *, void **context);
+    void *others[5];
+    char (*get_option)(void *context, const char *name, void *value);
 };
 
 enum { COMMAND_QUERY = 3, RESULTS_AS_TEXT = 1 };
@@ -274,12 +282,26 @@ enum { COLLATION_BINARY = 63, COLLATION_UTF8MB4 = 255 };
 
 // ---- facts of a session
 enum { BINLOG_FORMAT_ROW = 2, BINLOG_OFF = 3, OPTION_IN_TRANSACTION = 1 << 19 | 1 << 20, ISOLATION_REPEATABLE_READ = 2 };
+enum { SEVERITY_WARNING = 1, ACCESS_EXECUTE = 1 << 18, ACCESS_ALTER_ROUTINE = 1 << 24 };
+
+// Bits of sql_mode, beside those of lexer.h.
+#define MODE_NO_UNSIGNED_SUBTRACTION (1ULL << 6)
+#define MODE_NO_ZERO_IN_DATE (1ULL << 23)
+#define MODE_NO_ZERO_DATE (1ULL << 24)
+#define MODE_ALLOW_INVALID_DATES (1ULL << 25)
+#define MODE_PAD_CHAR_TO_FULL_LENGTH (1ULL << 31)
+#define MODE_TIME_TRUNCATE_FRACTIONAL (1ULL << 32)
+
+struct server_locale {
+    unsigned number;
+};
 
 enum server_error {
     ER_UNKNOWN_COM_ERROR = 1047,
     ER_BAD_DB_ERROR = 1049,
     ER_NO_SUCH_THREAD = 1094,
     ER_UNKNOWN_ERROR = 1105,
+    ER_NONEXISTING_GRANT = 1141,
     ER_ERROR_DURING_COMMIT = 1180,
     ER_LOCK_WAIT_TIMEOUT = 1205,
     ER_LOCK_DEADLOCK = 1213,
@@ -287,7 +309,9 @@ enum server_error {
     ER_NOT_SUPPORTED_YET = 1235,
     ER_OPTION_PREVENTS_STATEMENT = 1290,
     ER_QUERY_INTERRUPTED = 1317,
+    ER_CANT_CREATE_USER_WITH_GRANT = 1410,
     ER_BINLOG_UNSAFE_ROUTINE = 1418,
+    ER_NOT_VALID_PASSWORD = 1819,
     ER_SESSION_WAS_KILLED = 3169,
     ER_RESTART_SERVER_FAILED = 3707
 };

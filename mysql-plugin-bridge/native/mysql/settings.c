@@ -12,6 +12,7 @@ struct settings settings;
 
 static char *shown_options; // under the server's lock for global variables, once the node has started
 static char *sst_method;
+static unsigned long schema_change_method;
 
 bool settings_begin_cluster(void) { return settings.new_cluster || strcmp(settings.cluster_address, "gcomm://") == 0; }
 
@@ -87,10 +88,24 @@ static int check_desync(THD *thread, void *variable, void *checked, struct assig
 #define OF_SESSION(name, flags, most, comment)                                                                                             \
     { {VARIABLE_NUMBER | VARIABLE_OF_SESSION | (flags), name, comment, NULL, NULL}, -1, 0, 0, most, 0, NULL }
 
-static struct session_variable of_session[] = {
+#define REMEMBERED(name) OF_SESSION(name, VARIABLE_HIDDEN | VARIABLE_NO_OPTION, UINT64_MAX, "")
+
+static struct session_variable of_session[SESSION_VALUES] = {
     [SESSION_SYNC_WAIT] = OF_SESSION("sync_wait", 0, 15, "Not 0: a transaction first waits for all that was committed on any node"),
-    [SESSION_BEGAN_AT] = OF_SESSION("began_at", VARIABLE_HIDDEN | VARIABLE_NO_OPTION, UINT64_MAX, ""),
-    [SESSION_CATCHES_UP_TO] = OF_SESSION("catches_up_to", VARIABLE_HIDDEN | VARIABLE_NO_OPTION, UINT64_MAX, ""),
+    [SESSION_BEGAN_AT] = REMEMBERED("began_at"),
+    [SESSION_CATCHES_UP_TO] = REMEMBERED("catches_up_to"),
+    [SESSION_SAW_EMPTY_TABLE_AT] = REMEMBERED("saw_empty_table_at"),
+    [SESSION_HAS_FOREIGN_TEMPORARY] = REMEMBERED("has_foreign_temporary"),
+    [SESSION_RUNNING_STATEMENTS] = REMEMBERED("running_statements"),
+    [SESSION_STATEMENT_WRITES] = REMEMBERED("statement_writes"),
+    [SESSION_EVALUATION_IS_UNKNOWN] = REMEMBERED("evaluation_is_unknown"),
+    [SESSION_EARLIER_EVALUATIONS] = REMEMBERED("earlier_evaluations"),
+    [SESSION_EVALUATION + VARIABLE_TIME_ZONE] = REMEMBERED("latest_time_zone"),
+    [SESSION_EVALUATION + VARIABLE_SQL_MODE] = REMEMBERED("latest_sql_mode"),
+    [SESSION_EVALUATION + VARIABLE_LOCALE] = REMEMBERED("latest_locale"),
+    [SESSION_EVALUATION + VARIABLE_DIVISION_DIGITS] = REMEMBERED("latest_division_digits"),
+    [SESSION_EVALUATION + VARIABLE_WEEK_FORMAT] = REMEMBERED("latest_week_format"),
+    [SESSION_EVALUATION + VARIABLE_ENCRYPTION_MODE] = REMEMBERED("latest_encryption_mode"),
 };
 
 uint64_t *session_value(THD *thread, enum session_value which) { return of_session[which].resolve(thread, of_session[which].offset); }
@@ -110,6 +125,11 @@ void *settings_variables[] = {
                               &settings.appliers, 4, 1, APPLIERS_MAX, 0},
     &(struct enum_variable){{VARIABLE_ENUM, "reject_queries", "ALL: clients get error 1047", NULL, NULL}, &settings.reject_queries,
                             REJECT_NONE, &(struct enum_names){2, "", (const char *[]){"NONE", "ALL", NULL}, NULL}},
+    &(struct enum_variable){{VARIABLE_ENUM, "OSU_method", "TOI: DDL has one place in the order. Tools ask for this", NULL, NULL},
+                            &schema_change_method, 0, &(struct enum_names){1, "", (const char *[]){"TOI", NULL}, NULL}},
+    &(struct enum_variable){{VARIABLE_ENUM, "strict_mode", "ENFORCING: refuse what can make nodes differ. PERMISSIVE: warn", NULL, NULL},
+                            &settings.strict_mode, STRICT_ENFORCING,
+                            &(struct enum_names){3, "", (const char *[]){"OFF", "PERMISSIVE", "ENFORCING", NULL}, NULL}},
     &(struct bool_variable){{VARIABLE_BOOL | VARIABLE_NO_OPTION, "desync", "Nobody waits for this node", check_desync, NULL},
                             &settings.desync, false},
     TRUTH("on", VARIABLE_READ_ONLY | VARIABLE_NO_OPTION, settings.is_on, false, "Whether the server is a node"),
@@ -120,4 +140,16 @@ void *settings_variables[] = {
     &of_session[SESSION_SYNC_WAIT],
     &of_session[SESSION_BEGAN_AT],
     &of_session[SESSION_CATCHES_UP_TO],
+    &of_session[SESSION_SAW_EMPTY_TABLE_AT],
+    &of_session[SESSION_HAS_FOREIGN_TEMPORARY],
+    &of_session[SESSION_RUNNING_STATEMENTS],
+    &of_session[SESSION_STATEMENT_WRITES],
+    &of_session[SESSION_EVALUATION_IS_UNKNOWN],
+    &of_session[SESSION_EARLIER_EVALUATIONS],
+    &of_session[SESSION_EVALUATION + VARIABLE_TIME_ZONE],
+    &of_session[SESSION_EVALUATION + VARIABLE_SQL_MODE],
+    &of_session[SESSION_EVALUATION + VARIABLE_LOCALE],
+    &of_session[SESSION_EVALUATION + VARIABLE_DIVISION_DIGITS],
+    &of_session[SESSION_EVALUATION + VARIABLE_WEEK_FORMAT],
+    &of_session[SESSION_EVALUATION + VARIABLE_ENCRYPTION_MODE],
     NULL};

@@ -8,6 +8,7 @@
 #include "server.h"
 
 enum { REJECT_NONE, REJECT_ALL, APPLIERS_MAX = 64 };
+enum { STRICT_OFF, STRICT_PERMISSIVE, STRICT_ENFORCING };
 
 struct settings {
     char *cluster_address;
@@ -20,6 +21,7 @@ struct settings {
     char *sst_receive_address;
     uint64_t appliers;
     unsigned long reject_queries;
+    unsigned long strict_mode;
     bool is_on; // there is a cluster's address; without one the server works as if it had no plugin
     bool new_cluster;
     bool auto_increment_control;
@@ -32,7 +34,19 @@ extern struct settings settings;
 extern void *settings_variables[];
 
 // Of a client's session: wsrep_sync_wait, and what the plugin remembers from one hook to another.
-enum session_value { SESSION_SYNC_WAIT, SESSION_BEGAN_AT, SESSION_CATCHES_UP_TO };
+enum session_value {
+    SESSION_SYNC_WAIT,
+    SESSION_BEGAN_AT,
+    SESSION_CATCHES_UP_TO,
+    SESSION_SAW_EMPTY_TABLE_AT,    // not 0: its DDL is safe only if nobody has written to the table since that seqno
+    SESSION_HAS_FOREIGN_TEMPORARY, // it has created a temporary table that is not InnoDB's
+    SESSION_RUNNING_STATEMENTS,    // the rest is evaluation.c's
+    SESSION_STATEMENT_WRITES,
+    SESSION_EVALUATION_IS_UNKNOWN,
+    SESSION_EARLIER_EVALUATIONS,
+    SESSION_EVALUATION, // the first of EVALUATION_VARIABLES
+    SESSION_VALUES = SESSION_EVALUATION + EVALUATION_VARIABLES
+};
 uint64_t *session_value(THD *thread, enum session_value which);
 
 // Tells whether this start makes a new cluster.

@@ -119,9 +119,10 @@ void sql_act_as(struct sql *sql, const char *user, const char *host) {
 }
 
 bool sql_reset(struct sql *sql) {
+    // It has no string, which the session's present collation_connection would convert. Isolation level 1 is READ COMMITTED.
     static const char settings[] =
-        "SET NAMES utf8mb4, sql_mode = 'NO_BACKSLASH_ESCAPES', timestamp = DEFAULT, autocommit = 1, completion_type = 'NO_CHAIN', "
-        "transaction_isolation = 'READ-COMMITTED', transaction_read_only = 0, max_execution_time = 0, sql_select_limit = 1 << 62, "
+        "SET NAMES utf8mb4, sql_mode = " SQL_OWN_MODE ", timestamp = DEFAULT, autocommit = 1, completion_type = NO_CHAIN, "
+        "transaction_isolation = 1, transaction_read_only = 0, max_execution_time = 0, sql_select_limit = 1 << 62, "
         "sql_big_selects = 1, lock_wait_timeout = 31536000, innodb_lock_wait_timeout = 31536000, innodb_strict_mode = 0, "
         "foreign_key_checks = 1, unique_checks = 1, default_storage_engine = InnoDB"
         "/*!80030 , sql_generate_invisible_primary_key = 0, show_gipk_in_create_table_and_information_schema = 1 */"
@@ -153,6 +154,15 @@ void sql_close(struct sql *sql) {
 
 bool sql_run_text(struct sql *sql, const char *text, size_t length) {
     return (sql->session || open_session(sql)) && execute(sql, text, length, NULL, NULL);
+}
+
+bool sql_run_built(struct sql *sql, struct text *statement) {
+    if (statement->failed) {
+        fail(sql, ER_UNKNOWN_ERROR, "memory ran out");
+    }
+    const bool ok = !statement->failed && sql_run_text(sql, statement->at, statement->length);
+    text_clear(statement);
+    return ok;
 }
 
 static bool __attribute__((format(printf, 4, 0))) run(struct sql *sql, sql_row *row, void *context, const char *format, va_list arguments) {

@@ -13,6 +13,9 @@
 
 enum { SQL_FIELDS_MAX = 8 };
 
+// The sql_mode of these sessions, for which text_quote writes strings.
+#define SQL_OWN_MODE "NO_BACKSLASH_ESCAPES"
+
 struct sql {
     void *session;
     _Atomic uint32_t id; // as in the process list
@@ -40,6 +43,8 @@ bool sql_is_own_thread(void);
 
 // The first statement opens the session, and so does the first one after it was killed. All return false where `error` is set.
 bool sql_run_text(struct sql *sql, const char *text, size_t length);
+// Leaves `statement` empty.
+bool sql_run_built(struct sql *sql, struct text *statement);
 bool sql_run(struct sql *sql, const char *format, ...) __attribute__((format(printf, 2, 3)));
 bool sql_select(struct sql *sql, sql_row *row, void *context, const char *format, ...) __attribute__((format(printf, 4, 5)));
 // The first field of the last row, to be freed; empty without a row, NULL after an error.

@@ -1,53 +1,39 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// What the text of a statement says of it. No grammar: where there is doubt, a table too many is named.
+// What the text of a statement says of it. Where there is doubt, a table too many is named.
 #ifndef CARILLON_MYSQL_STATEMENT_H
 #define CARILLON_MYSQL_STATEMENT_H
 
-#include "text.h"
+#include "lexer.h"
 
-#include <stdint.h>
-
-enum statement_kind {
-    STATEMENT_OTHER,
-    STATEMENT_TABLE,         // defines tables or indexes that are not temporary
-    STATEMENT_DROP_DATABASE,
-    STATEMENT_EVENT,         // creates or alters an event of the scheduler
-    STATEMENT_DEFINITION,    // of anything else, accounts among it
-    STATEMENT_MAINTENANCE,   // changes no data, and is of use everywhere
-    STATEMENT_BOUNDARY,      // BEGIN, COMMIT, SAVEPOINT
-    STATEMENT_ROLLBACK,
-    STATEMENT_XA_START,
-    STATEMENT_CHANGES_GTIDS  // RESET MASTER, SET GLOBAL gtid_purged
-};
-
-enum { MODE_ANSI_QUOTES = 1 << 2, MODE_NO_BACKSLASH_ESCAPES = 1 << 20 };
-
-// In UTF-8, or another character set in which a byte below 128 is always that character.
-struct statement {
-    const char *text;
-    size_t length;
-    uint64_t sql_mode;
-    int server_version;
-};
-
-struct table_options {
-    bool creates;         // a table whose engine is not another table's
-    bool names_engine;
-    const char *foreign;  // the engine, if it is one of the server's besides InnoDB
-    bool moves_files;     // DISCARD or IMPORT TABLESPACE
-};
-
-enum statement_kind statement_kind(const struct statement *statement);
-static inline bool statement_defines(enum statement_kind kind) { return kind >= STATEMENT_TABLE && kind <= STATEMENT_DEFINITION; }
-
-// Adds database, zero, table, zero for each table whose rows it may concern. An empty table stands for the whole database.
-void statement_add_tables(const struct statement *statement, const char *database, struct text *names);
-struct table_options statement_table_options(const struct statement *statement);
+// `words` as for token_is.
+bool statement_begins_with(const struct statement *statement, const char *words);
+// Whether the statement creates, alters or drops that kind of thing, which its second word names: TEMPORARY, UNDO, FUNCTION.
+bool statement_is_about(const struct statement *statement, const char *words);
+// RESET MASTER, and SET GLOBAL gtid_purged.
+bool statement_changes_gtids(const struct statement *statement);
+// An applier has no session of the client to ask for the statement's kind, and needs these two.
+bool statement_is_maintenance(const struct statement *statement);
+bool statement_schedules_event(const struct statement *statement);
+bool statement_creates_procedure(const struct statement *statement);
 // Adds the definition of an event in the form that keeps the scheduler of this server from running it.
 void statement_add_disabled_event(const struct statement *statement, struct text *to);
 
+// The following add names: database, zero, table, zero. An empty table stands for the whole database. `database` is the session's.
+
+// Of DDL on tables: each table whose rows it may concern. The first is the one that it creates or alters.
+void statement_add_tables(const struct statement *statement, const char *database, struct text *names);
+// The table that CREATE TABLE ... LIKE copies.
+void statement_add_model(const struct statement *statement, const char *database, struct text *names);
+// The table of CREATE TRIGGER.
+void statement_add_trigger_table(const struct statement *statement, const char *database, struct text *names);
+// The database that it creates, alters or drops.
+void statement_add_database(const struct statement *statement, const char *database, struct text *names);
+// The views, the routine or the trigger that it creates, alters or drops, each in the place of a table.
+void statement_add_objects(const struct statement *statement, const char *database, struct text *names);
+
+void names_add(struct text *names, const char *database, const char *table);
 // Goes through such names: the next ones behind `*database`, which is NULL at first. False at the end.
 bool names_next(const struct text *names, const char **database, const char **table);
 

@@ -5,12 +5,13 @@
 
 #include "mysql/catalog.h"
 #include "mysql/commits.h"
+#include "mysql/kinds.h"
 #include "mysql/settings.h"
 
 #include <ctype.h>
 #include <fnmatch.h>
 
-enum { SCRIPT_MAX = 128, GTID_ASSIGNED = 1 };
+enum { SCRIPT_MAX = 192, GTID_ASSIGNED = 1 };
 
 struct line {
     char pattern[160];
@@ -96,9 +97,92 @@ static size_t convert(char *to, size_t room, const CHARSET *to_charset, const ch
     return written;
 }
 
+// ---- commands. Of each the beginning of its text, as the tests write it.
+static const char *const COMMANDS[][2] = {
+    {"commit", "COMMIT"}, {"alter_table", "ALTER TABLE "}, {"create_table", "CREATE TABLE "}, {"drop_table", "DROP TABLE "},
+    {"truncate", "TRUNCATE "}, {"drop_db", "DROP DATABASE "}, {"alter_db", "ALTER DATABASE "}, {"create_user", "CREATE USER "},
+    {"create_trigger", "CREATE TRIGGER "}, {"drop_trigger", "DROP TRIGGER "}, {"create_view", "CREATE VIEW "}, {"analyze", "ANALYZE "},
+    {"create_procedure", "CREATE PROCEDURE "}, {"create_event", "CREATE EVENT "}, {"insert", "INSERT "}, {"call_procedure", "CALL "},
+    {"create_spatial_reference_system", "CREATE SPATIAL "}, {"of_a_later_server", "CREATE NOVELTY "}, {"error", ""}};
+static struct server_text command_names[COUNT(COMMANDS)];
+
+int command_named(const char *name) {
+    size_t command = 0;
+    while (command + 1 < COUNT(COMMANDS) && strcmp(COMMANDS[command][0], name) != 0) {
+        command++;
+    }
+    return (int)command;
+}
+
+static int command_in(struct bytes events) {
+    struct query query;
+    for (struct bytes event; binlog_next(&events, &event);) {
+        for (size_t i = 0; i + 1 < COUNT(COMMANDS) && binlog_type(event) == BINLOG_QUERY && binlog_read_query(event, &query); i++) {
+            const size_t length = strlen(COMMANDS[i][1]);
+            if (query.text.length >= length && memcmp(query.text.at, COMMANDS[i][1], length) == 0) {
+                return (int)i;
+            }
+        }
+    }
+    return command_named("commit");
+}
+
+static int command_of(const THD *thread) { return thread->command; }
+
+// ---- variables. The plugin gets the place of a global value as its handle for the variable.
+struct zone {
+    const struct server_text *(*const *functions)(const void *zone);
+    struct server_text name;
+};
+
+static const struct server_text *name_of_zone(const void *zone) { return &((const struct zone *)zone)->name; }
+
+uint64_t time_zone(bool is_system) {
+    static const struct server_text *(*const functions[])(const void *) = {name_of_zone};
+    static const struct zone zones[] = {{functions, {"+13:00", 6}}, {functions, {"SYSTEM", 6}}};
+    return (uintptr_t)&zones[is_system];
+}
+
+static uint64_t globals[SERVER_VARIABLES];
+
+static const void *session_place(void *variable, THD *thread) { return &thread->variables[(uint64_t *)variable - globals]; }
+
+static const void *global_place(void *variable) { return variable; }
+
+static void set_globals(void) {
+    static const struct server_locale english;
+    globals[VARIABLE_TIME_ZONE] = time_zone(true);
+    globals[VARIABLE_LOCALE] = (uintptr_t)&english;
+    globals[VARIABLE_DIVISION_DIGITS] = 4;
+    for (size_t i = 0; i < SERVER_VARIABLES; i++) {
+        server.variables[i] = &globals[i];
+    }
+}
+
 // ---- threads
+static const void *engine_of_type(THD *thread, int type) {
+    (void)thread, (void)type;
+    return globals;
+}
+
+static char *engine_data(const THD *thread, const void *engine) {
+    (void)engine;
+    return (char *)thread;
+}
+
+static bool lacks_routine_access(THD *thread, unsigned long access, const char *database, const char *name, bool is_procedure, bool quiet) {
+    CHECK(access == (ACCESS_EXECUTE | ACCESS_ALTER_ROUTINE) && *database && *name && is_procedure && quiet);
+    return thread->lacks_routine_access;
+}
+
+static void warn(THD *thread, int severity, unsigned error, const char *message) {
+    CHECK(severity == SEVERITY_WARNING && error && *message);
+    thread->warnings++;
+}
+
 static void thread_init(THD *thread) {
     memset(thread, 0, sizeof *thread);
+    memcpy(thread->variables, globals, sizeof globals);
     thread->observed.thread_id = ++last_thread_id;
     thread->observed.flags = OBSERVED_WHOLE;
     thread->caches = (struct observed_caches){.transaction = (char *)&thread->transaction, .statement = (char *)&thread->statement};
@@ -107,8 +191,11 @@ static void thread_init(THD *thread) {
 void client_begin(THD *client, struct bytes events) {
     thread_init(client);
     client->transaction.rest = events;
+    client->command = command_in(events);
     current = client;
 }
+
+void client_resume(THD *client) { current = client; }
 
 void client_commit(THD *client) {
     CHECK(client->outcome.has_gtid && !client->outcome.rolls_back && client->outcome.source == HISTORY_SOURCE && !client->error);
@@ -163,6 +250,12 @@ static uint32_t id_of(void *session) { return thread_of(session)->observed.threa
 
 static char security_context(THD *thread, void **context) {
     *context = thread;
+    return 0;
+}
+
+static char security_option(void *context, const char *name, void *value) {
+    (void)context;
+    *(struct server_text *)value = strcmp(name, "priv_user") == 0 ? (struct server_text){"o'hara", 6} : (struct server_text){"%", 1};
     return 0;
 }
 
@@ -252,6 +345,7 @@ static void keep_gtids(THD *session, const char *statement) {
     if (strncmp(statement, takes, sizeof takes - 1) == 0) {
         session->gtid = (struct observed_gtid){GTID_ASSIGNED, HISTORY_SOURCE, strtoll(statement + sizeof takes - 1, NULL, 10)};
     } else if (session->gtid.kind && (strcmp(statement, "COMMIT") == 0 || strncmp(statement, "alter ", 6) == 0)) {
+        current = sql_is_own_thread() ? session : current;
         CHECK(session->gtid.number < SEQNOS_MAX && (!sql_is_own_thread() || commits_before(&session->observed) == 0));
         atomic_compare_exchange_strong(&executed[session->gtid.number], &(uint32_t){0}, session->observed.thread_id);
         session->gtid.kind = GTID_AUTOMATIC;
@@ -351,14 +445,23 @@ void fake_server_start(void) {
     static const struct outcome_service outcome = {set_outcome};
     static const struct session_service session = {init_thread, deinit_thread, open_session, NULL, close_session, is_available};
     static const struct session_info_service session_info = {thread_of, id_of};
-    static const struct security_service security = {security_context};
+    static const struct security_service security = {.get = security_context, .get_option = security_option};
     static const struct command_service command = {run};
     server = (struct server){.version_text = "8.0.33", .folds_names = &folds_names, .port = &port, .outcome = &outcome, .session = &session,
                              .session_info = &session_info, .security = &security, .command = &command, .shut_down = shut_down,
                              .raise = raise_error, .skip_grants = skip_grants, .current_thread = current_thread, .is_killed = is_killed,
                              .cache_length = cache_length, .cache_begin = cache_begin, .cache_next = cache_next, .charset = charset_of,
                              .to_lower = to_lower, .convert = convert, .connection_instrument = &instrument,
-                             .new_instrumented = new_instrumented, .set_instrumented = set_instrumented, .end_instrumented = deinit_thread};
+                             .new_instrumented = new_instrumented, .set_instrumented = set_instrumented, .end_instrumented = deinit_thread,
+                             .command_names = command_names, .command_of = command_of, .session_place = session_place,
+                             .global_place = global_place, .engine_of_type = engine_of_type, .engine_data = engine_data, .warn = warn,
+                             .lacks_routine_access = lacks_routine_access};
+    for (size_t i = 0; i < COUNT(COMMANDS); i++) {
+        command_names[i] = (struct server_text){COMMANDS[i][0], strlen(COMMANDS[i][0])};
+    }
+    kinds_learn();
+    set_globals();
+    settings.strict_mode = STRICT_ENFORCING;
     server.series = server_series(server.version_text, &server.version);
     CHECK(server.series->gtid == offsetof(THD, gtid) && server.series->caches == offsetof(THD, caches));
     int offset = 0;

@@ -7,6 +7,7 @@
 
 #include "binlog.h"
 #include "mysql/node.h"
+#include "mysql/settings.h"
 #include "test/fake_sidecar.h"
 
 #include <poll.h>
@@ -37,7 +38,11 @@ struct server_thread {
     struct transaction_outcome outcome;
     unsigned error;
     char message[512]; // of a session: its account
-    uint64_t values[8];
+    unsigned warnings;
+    int command;
+    bool lacks_routine_access;
+    uint64_t variables[SERVER_VARIABLES];
+    uint64_t values[SESSION_VALUES];
     _Atomic bool is_killed;
     _Atomic int asked_if_killed;
 };
@@ -46,8 +51,14 @@ extern _Atomic int shutdowns;
 extern unsigned folds_names;
 
 void fake_server_start(void);
-// Becomes the calling thread's client, with `events` in its transaction's cache.
+// Becomes the calling thread's client, with `events` in its transaction's cache. Its command fits the first statement among them.
 void client_begin(THD *client, struct bytes events);
+// The calling thread goes on with a client that another has begun.
+void client_resume(THD *client);
+// The server's number for a command, by its name; one that the plugin does not know for any other name.
+int command_named(const char *name);
+// A value of the variable time_zone: SYSTEM, or +13:00.
+uint64_t time_zone(bool is_system);
 // What the server does between before_commit and after_commit.
 void client_commit(THD *client);
 

@@ -9,6 +9,7 @@
 #include "mysql/names.h"
 #include "mysql/replay.h"
 #include "mysql/snapshot.h"
+#include "mysql/table_ddl.h"
 #include "mysql/turns.h"
 
 #include <signal.h>
@@ -202,6 +203,7 @@ static void fuzz_events(void) {
 static void fuzz_statement(void) {
     static const char *const verbs[] = {"CREATE TABLE ", "DROP TABLE ", "ALTER ", "CREATE DEFINER=", "DROP DATABASE ", "SET ", ""};
     static const char *const words[] = {"TABLE ", "EVENT ", "IF EXISTS ", "TO ", "ENGINE", "ENABLE ", "DO ", "LIKE ", "gtid_purged ",
+                                        "ADD ", "CHANGE ", "DEFAULT ", "AUTO_INCREMENT ", "ON ", "DROP ", "uuid",
                                         "MyISAM", "a", "\351", "`", "``", "'", "\"", "\\", ".", ",", "(", ")", "=", "@", " ", "\n", "#",
                                         "-- ", "--", "/*", "/*!", "/*!50100", "/*!9", "*/"};
     struct text text = {0};
@@ -216,14 +218,20 @@ static void fuzz_statement(void) {
     const struct statement statement = names_readable(input, server.charset(below(2) ? COLLATION_LATIN1 : 999, 0), state, &converted);
     text_clear(&text);
     folds_names = (unsigned)below(2);
-    names_of_tables(&statement, "d", &text);
+    statement_add_tables(&statement, "d", &text);
+    statement_add_model(&statement, "d", &text);
+    statement_add_trigger_table(&statement, "d", &text);
+    statement_add_database(&statement, "d", &text);
+    statement_add_objects(&statement, "d", &text);
+    names_fold(&text);
     size_t length = 0;
     for (const char *database = NULL, *table = NULL; names_next(&text, &database, &table); taken.tables++) {
         length += strlen(database) + strlen(table) + 2;
     }
-    CHECK(length == text.length && (length == 0 || statement_defines(statement_kind(&statement))));
-    const struct table_options options = statement_table_options(&statement);
-    CHECK(!options.foreign || options.names_engine);
+    CHECK(length == text.length);
+    const struct table_ddl ddl = table_ddl_read(&statement);
+    CHECK(!(ddl.creates && ddl.numbered.kind != TOKEN_END) && !(ddl.creates && statement_changes_gtids(&statement)));
+    CHECK(!table_ddl_drops_column(&statement, "absent"));
     text_clear(&text);
     statement_add_disabled_event(&statement, &text);
     CHECK(text.length >= statement.length);

@@ -51,7 +51,7 @@ static const char *const HEX[SAMPLES] = {
 };
 
 // The columns are named a, b and c. Their types: i INT, d DOUBLE, v VARCHAR(20) with NO PAD, l the same in latin1, b BINARY(4),
-// y VARBINARY(20). The rest is what the information schema answers.
+// y VARBINARY(20), g and u the same as a stored and a virtual generated column. The rest is what the information schema answers.
 static const struct definition {
     const char *name;
     const char *types;
@@ -66,6 +66,8 @@ static const struct definition {
     {"real", "d", "1|a||1", "", ""},
     {"heap", "ii", "", "", ""},
     {"nullable", "ii", "1|b||0", "", ""},
+    {"computed", "ig", "1|a||1", "", ""},
+    {"virtual", "iu", "1|a||1;1|b||0", "", ""},
     {"functional", "ii", "1|a||1;1|||0", "", ""},
     {"parent", "ii", "1|a||1", "", "d|child|fk|RESTRICT|RESTRICT"},
     {"child", "ii", "1|a||1", "1|b|0|0|d|parent", ""},
@@ -107,10 +109,12 @@ void schema_script(void) {
         char *at = columns[i];
         for (const char *type = table->types; *type; type++) {
             at += sprintf(at, "%c|%s|%s;", (char)('a' + (type - table->types)), type == table->types ? "NO" : "YES",
-                          *type == 'v' ? "255|utf8mb4|NO PAD|4" : *type == 'l' ? "8|latin1|PAD SPACE|1" : "");
+                          *type == 'v' ? "255|utf8mb4|NO PAD|4" : *type == 'l' ? "8|latin1|PAD SPACE|1"
+                          : *type == 'g' ? "||||STORED GENERATED" : *type == 'u' ? "||||VIRTUAL GENERATED" : "");
         }
         script_view("columns", table->name, "*", columns[i]);
         script_view("statistics", table->name, "*", table->unique);
+        script_view("statistics", table->name, "*column_name IS NULL", strcmp(table->name, "functional") == 0 ? "i" : "");
         script_view("referential_constraints", table->name, "*", table->children);
         script_view("key_column_usage", table->name, "*", table->parents);
         script_view("key_column_usage", table->name, "*'fk'*", "1|a");

@@ -4,6 +4,7 @@
 // From a write set to statements, and from the server's GTIDs to its position.
 #include "samples.h"
 
+#include "mysql/annotation.h"
 #include "mysql/position.h"
 #include "mysql/replay.h"
 #include "mysql/settings.h"
@@ -12,6 +13,8 @@
 #define TAKES "SET gtid_next = '" HISTORY ":9'; "
 #define AUTOMATIC "SET gtid_next = AUTOMATIC; "
 #define RESET "SET NAMES utf8mb4*; "
+#define UNDO "ROLLBACK; " AUTOMATIC "SET sql_log_bin = 1; " RESET
+#define FORGET "SET innodb_ft_user_stopword_table = DEFAULT, time_zone = DEFAULT, sql_mode = NO_BACKSLASH_ESCAPES*; "
 
 static char directory[SCRATCH_LENGTH];
 static struct sql sql;
@@ -166,14 +169,14 @@ static void pieces(void) {
 
 static void failures(void) {
     add_rows(&events, "t", BINLOG_INSERT, "1|a", NULL, true);
-    CHECK(!replays() && ran(TAKES "BEGIN; ROLLBACK; " AUTOMATIC RESET));
+    CHECK(!replays() && ran(TAKES "BEGIN; " UNDO));
     add_change(&events, "+t 1|a");
     add_change(&events, "+t 2|a");
     events.length--;
-    CHECK(!replays() && ran(TAKES "BEGIN; ROLLBACK; " AUTOMATIC RESET));
+    CHECK(!replays() && ran(TAKES "BEGIN; " UNDO));
     add_change(&events, "+t 1|a");
     add_change(&events, "DROP TABLE t");
-    CHECK(!replays() && ran(TAKES "BEGIN; ROLLBACK; " AUTOMATIC RESET));
+    CHECK(!replays() && ran(TAKES "BEGIN; " UNDO));
     add_change(&events, "+t 1|a");
     script_error("BINLOG*", ER_SESSION_WAS_KILLED);
     CHECK(!replays() && sql.error == ER_SESSION_WAS_KILLED && !sql.session);
@@ -185,11 +188,12 @@ static void definitions(void) {
     text_add(&events, sample(SAMPLE_ALTER).at, sample(SAMPLE_ALTER).length);
     CHECK(replays() && replayer.has_defined);
     CHECK(ran(AUTOMATIC "USE `d`; SET timestamp = 1700000000.250000, sql_mode = 4, foreign_key_checks = 0, unique_checks = 1, "
-              "auto_increment_increment = 3, auto_increment_offset = 2, lc_time_names = 4, time_zone = '+02:00', character_set_client = 8, "
-              "*sql_require_primary_key = 1; " TAKES "alter table \"t\" add made datetime(3) default now(3); " AUTOMATIC RESET));
+              "auto_increment_increment = 3, auto_increment_offset = 2, lc_time_names = 4, time_zone = '+02:00', "
+              "*sql_require_primary_key = 1; " TAKES "SET character_set_client = 8, collation_connection = 8; "
+              "alter table \"t\" add made datetime(3) default now(3); " AUTOMATIC RESET));
     const struct bytes copy = sample(SAMPLE_CREATE_SELECT);
     text_add(&events, event_at(copy, 1).at, (size_t)(event_at(copy, 4).at - event_at(copy, 1).at));
-    CHECK(replays() && ran("*" TAKES "CREATE TABLE `copy` * START TRANSACTION; BINLOG map copy rows.; COMMIT; " AUTOMATIC RESET));
+    CHECK(replays() && ran("*" TAKES "*CREATE TABLE `copy` * START TRANSACTION; BINLOG map copy rows.; COMMIT; " AUTOMATIC RESET));
     add_change(&events, "CREATE DATABASE d");
     script_error("USE*", ER_BAD_DB_ERROR);
     CHECK(replays() && ran("*USE `d`; SET timestamp*; " TAKES "CREATE DATABASE d; " AUTOMATIC RESET));
@@ -199,6 +203,39 @@ static void definitions(void) {
     script_error("CREATE FUNCTION f", ER_LOCK_DEADLOCK);
     script_error("CREATE FUNCTION f", ER_BINLOG_UNSAFE_ROUTINE);
     CHECK(!replays() && sql.error == ER_LOCK_DEADLOCK && ran("*creators = ON; " TAKES "CREATE FUNCTION f; *creators = OFF; *"));
+}
+
+// Names and values, up to NULL.
+static void annotate(const char *const *words) {
+    struct text fields = {0};
+    for (; *words; words += 2) {
+        annotation_add(&fields, words[0], words[1]);
+    }
+    const size_t begins = events.length;
+    annotation_add_event(&fields, &events);
+    CHECK(binlog_is_remark((struct bytes){(const uint8_t *)events.at + begins, events.length - begins})); // for older appliers
+    text_free(&fields);
+}
+
+static void annotations(void) {
+    add_change(&events, "+t 1|a");
+    add_map(&events, "parent");
+    add_map(&events, "child");
+    add_rows(&events, "parent", BINLOG_INSERT, "1|1", NULL, false);
+    annotate((const char *[]){"time_zone", "';", "sql_mode", "64", "sql_log_bin", "0", NULL});
+    add_rows(&events, "child", BINLOG_INSERT, "1|1", NULL, true);
+    CHECK(replays() && ran(TAKES "BEGIN; BINLOG map t rows. map parent map child rows.; SET time_zone = _utf8mb4 X'273b', sql_mode = 64; "
+                           "BINLOG map parent map child rows.; " FORGET "COMMIT; "));
+    annotate((const char *[]){"routine_type", "PROCEDURE", "routine_database", "d", "routine", "p`", "creator", "o'hara", "creator_host",
+                              "%", NULL});
+    add_change(&events, "CREATE PROCEDURE p");
+    CHECK(replays() && ran("*CREATE PROCEDURE p; " AUTOMATIC RESET FORGET "SET sql_log_bin = 0; "
+                           "GRANT EXECUTE, ALTER ROUTINE ON PROCEDURE `d`.`p``` TO 'o''hara'@'%'; SET sql_log_bin = 1; "));
+    add_change(&events, "CREATE USER u");
+    script_error("CREATE USER u", ER_NOT_VALID_PASSWORD);
+    script_rows("*validate_password*ORDER BY*", "validate_password.policy|MEDIUM;validate_password.length|8");
+    CHECK(replays() && ran("*SET GLOBAL validate_password.policy = 0, GLOBAL validate_password.length = 0; " TAKES "CREATE USER u; "
+                           "SET GLOBAL validate_password.policy = MEDIUM, GLOBAL validate_password.length = 8; *"));
 }
 
 int main(void) {
@@ -214,6 +251,7 @@ int main(void) {
     pieces();
     failures();
     definitions();
+    annotations();
     replay_free(&replayer);
     sql_close(&sql);
     directory_empty(directory);

@@ -7,6 +7,7 @@
 #include "mysql/gtids.h"
 #include "mysql/names.h"
 #include "mysql/snapshot.h"
+#include "mysql/table_ddl.h"
 
 enum { ANSI_QUOTES = 1 << 2, NO_BACKSLASH_ESCAPES = 1 << 20 };
 
@@ -87,31 +88,64 @@ static void sessions_of_statements(void) {
 
 static struct statement statement_of(const char *text, uint64_t mode) { return (struct statement){text, strlen(text), mode, 80033}; }
 
-static void kinds(void) {
-    static const char *const texts[][12] = {
-        [STATEMENT_OTHER] = {"", "SELECT 'CREATE TABLE t'", "CREATE TEMPORARY TABLE t (a INT)", "DROP PREPARE p", "CREATED",
-                             "/* DROP TABLE t */ DO 1", "/*!80034 DROP TABLE t */", "SET @a = @@gtid_purged", "XA RECOVER", "RESET SLAVE",
-                             "SET @gtid_purged = @@gtid_purged", "ALTER INSTANCE RELOAD TLS"},
-        [STATEMENT_TABLE] = {"create table t (a int)", "# a\n-- b\n/* c */DROP\tTABLES t", "/*!80033 ALTER*/ /*!TABLE t FORCE*/",
-                             "CREATE UNIQUE INDEX i ON t (a)", "CREATE SPATIAL INDEX i ON t (a)", "RENAME TABLE a TO b", "TRUNCATE t",
-                             "CREATE /*!99999 TEMPORARY */ TABLE t (a INT)"},
-        [STATEMENT_DROP_DATABASE] = {"DROP DATABASE d", "drop schema if exists d"},
-        [STATEMENT_EVENT] = {"CREATE EVENT e", "ALTER DEFINER = view@'%' EVENT e", "/*!50106 CREATE*/ /*!50117 DEFINER=`a`@`b`*/ EVENT e"},
-        [STATEMENT_DEFINITION] = {"CREATE DATABASE d", "CREATE DEFINER = event@event VIEW v AS SELECT 1", "DROP EVENT e", "GRANT r TO u",
-                                  "RENAME USER a TO b", "SET PASSWORD = ''", "SET DEFAULT ROLE ALL TO u",
-                                  "CREATE SPATIAL REFERENCE SYSTEM 1"},
-        [STATEMENT_MAINTENANCE] = {"ANALYZE TABLE t", "OPTIMIZE TABLE t", "FLUSH PRIVILEGES"},
-        [STATEMENT_BOUNDARY] = {"BEGIN", "COMMIT", "SAVEPOINT `s`"},
-        [STATEMENT_ROLLBACK] = {"ROLLBACK TO `s`"},
-        [STATEMENT_XA_START] = {"XA START 'x'", "xa begin 'x'"},
-        [STATEMENT_CHANGES_GTIDS] = {"RESET MASTER", "RESET SLAVE, MASTER", "RESET BINARY LOGS AND GTIDS", "SET GLOBAL `gtid_purged` := ''",
-                                     "SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ ''", "SET @@gtid_purged = ''"}};
-    for (size_t kind = 0; kind < COUNT(texts); kind++) {
-        for (size_t i = 0; i < COUNT(*texts) && texts[kind][i]; i++) {
-            const struct statement statement = statement_of(texts[kind][i], 0);
-            expect(statement.text, statement_kind(&statement) == kind ? "its kind" : "another kind", "its kind");
-        }
+static void expect_truth(bool (*holds_for)(const struct statement *), bool wanted, const char *const *texts) {
+    for (; *texts; texts++) {
+        const struct statement statement = statement_of(*texts, 0);
+        expect(*texts, holds_for(&statement) ? "true" : "false", wanted ? "true" : "false");
     }
+}
+
+#define TEXTS(...) ((const char *const[]){__VA_ARGS__, NULL})
+
+static bool is_temporary(const struct statement *statement) { return statement_is_about(statement, "TEMPORARY "); }
+
+static void kinds(void) {
+    CHECK(kind_of_command(command_named("create_trigger")) == STATEMENT_TRIGGER && kind_of_command(0) == STATEMENT_LOCAL);
+    CHECK(kind_of_command(command_named("of_a_later_server")) == STATEMENT_UNKNOWN && kind_of_command(-1) == STATEMENT_UNKNOWN);
+    expect_truth(is_temporary, true, TEXTS("CREATE TEMPORARY TABLE t (a INT)", "# a\n-- b\n/* c */DROP\tTEMPORARY TABLES t",
+                                           "/*!80033 CREATE*/ /*!TEMPORARY TABLE t (a INT)*/"));
+    expect_truth(is_temporary, false, TEXTS("", "CREATE /*!80034 TEMPORARY */ TABLE t (a INT)", "CREATE TABLE temporary (a INT)",
+                                            "TRUNCATE temporary", "/* DROP TEMPORARY TABLE t */ DO 1"));
+    expect_truth(statement_schedules_event, true, TEXTS("CREATE EVENT e", "ALTER DEFINER = view@'%' EVENT e",
+                                                        "/*!50106 CREATE*/ /*!50117 DEFINER=`a`@`b`*/ EVENT e"));
+    expect_truth(statement_schedules_event, false, TEXTS("CREATE DEFINER = event@event VIEW v AS SELECT 1", "DROP EVENT e"));
+    expect_truth(statement_is_maintenance, true, TEXTS("ANALYZE TABLE t", "OPTIMIZE TABLE t", "REPAIR TABLE t", "FLUSH PRIVILEGES",
+                                                       "ALTER INSTANCE ROTATE INNODB MASTER KEY"));
+    expect_truth(statement_is_maintenance, false, TEXTS("ALTER TABLE instance FORCE", "SELECT 'FLUSH'"));
+    expect_truth(statement_changes_gtids, true, TEXTS("RESET MASTER", "RESET SLAVE, MASTER", "RESET BINARY LOGS AND GTIDS",
+                                                      "SET GLOBAL `gtid_purged` := ''", "SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ ''",
+                                                      "SET @@gtid_purged = ''"));
+    expect_truth(statement_changes_gtids, false, TEXTS("SET @a = @@gtid_purged", "RESET SLAVE", "SET @gtid_purged = @@gtid_purged"));
+}
+
+static void expect_names(void (*add)(const struct statement *, const char *, struct text *), const char *text, const char *wanted) {
+    const struct statement statement = statement_of(text, 0);
+    struct text names = {0};
+    struct text found = {0};
+    add(&statement, "d", &names);
+    text_add(&found, "", 0);
+    for (const char *database = NULL, *table = NULL; names_next(&names, &database, &table);) {
+        text_format(&found, "<%s.%s>", database, table);
+    }
+    expect(text, found.at, wanted);
+    text_free(&names);
+    text_free(&found);
+}
+
+static void other_objects(void) {
+    expect_names(statement_add_trigger_table, "CREATE TRIGGER x AFTER INSERT ON t FOR EACH ROW DO 1", "<d.t>");
+    expect_names(statement_add_trigger_table, "CREATE DEFINER=`on`@trigger TRIGGER IF NOT EXISTS o.on BEFORE DELETE ON t", "<o.t>");
+    expect_names(statement_add_trigger_table, "CREATE TRIGGER `on` AFTER UPDATE ON `o`.`t` FOR EACH ROW SELECT 1 FROM a JOIN b ON c",
+                 "<o.t>");
+    expect_names(statement_add_database, "DROP DATABASE IF EXISTS `o`", "<o.>");
+    expect_names(statement_add_database, "ALTER SCHEMA o READ ONLY = 1", "<o.>");
+    expect_names(statement_add_database, "ALTER DATABASE READ ONLY 1", "<d.>");
+    expect_names(statement_add_database, "ALTER DATABASE encryption READ ONLY 1", "<d.><encryption.>");
+    expect_names(statement_add_objects, "CREATE OR REPLACE ALGORITHM=MERGE DEFINER=view@view SQL SECURITY INVOKER VIEW o.v (a, b)",
+                 "<o.v>");
+    expect_names(statement_add_objects, "DROP VIEW IF EXISTS v, o.w", "<d.v><o.w>");
+    expect_names(statement_add_objects, "CREATE FUNCTION IF NOT EXISTS `f``g` (a INT, b INT)", "<d.f`g>");
+    expect_names(statement_add_model, "CREATE TABLE o.like (LIKE mysql.general_log)", "<mysql.general_log>");
 }
 
 // It may name more tables than are `wanted`, but for those that begin with "not".
@@ -121,7 +155,7 @@ static void expect_tables(const char *text, unsigned collation, uint64_t mode, c
     struct text found = {0};
     const struct statement statement =
         names_readable((struct bytes){(const uint8_t *)text, strlen(text)}, server.charset(collation, 0), mode, &converted);
-    names_of_tables(&statement, "d", &names);
+    names_of_ddl(STATEMENT_TABLE, &statement, "d", &names);
     text_add(&found, "", 0);
     for (const char *database = NULL, *table = NULL; names_next(&names, &database, &table);) {
         char name[80];
@@ -150,9 +184,7 @@ static void tables(void) {
         {"ALTER TABLE o.a ADD FOREIGN KEY (p) REFERENCES parent (id)", "<o.a><o.parent>"}, // the child's database, not the session's
         {"DROP INDEX not1 ON o.`table`", "<o.table>"},
         {"TRUNCATE a$1", "<d.a$1>"},
-        {"TRUNCATE TABLE o.update", "<o.update>"},
-        {"DROP DATABASE IF EXISTS `o`", "<o.>"},
-        {"GRANT SELECT ON not1 TO not2", ""}};
+        {"TRUNCATE TABLE o.update", "<o.update>"}};
     for (size_t i = 0; i < COUNT(cases); i++) {
         expect_tables(cases[i][0], COLLATION_UTF8MB4, 0, cases[i][1]);
     }
@@ -165,24 +197,49 @@ static void tables(void) {
     folds_names = 0;
 }
 
-static void engines(void) {
-    static const char *const cases[][2] = {{"CREATE TABLE t (engine INT, memory INT) COMMENT 'ENGINE=CSV'", "default"},
-                                           {"CREATE TABLE engine (a TEXT CHECK (a LIKE 'x')) SELECT engine csv FROM u", "default"},
-                                           {"CREATE TABLE t (a INT) ENGINE = InnoDB", "harmless"},
-                                           {"CREATE TABLE t (a INT) engine 'myisam'", "MyISAM"},
-                                           {"CREATE TABLE t (a INT) /*!50100 ENGINE=`Memory` */", "MEMORY"},
-                                           {"CREATE TABLE t LIKE u", "harmless"},
-                                           {"CREATE TABLE t (LIKE u)", "harmless"},
-                                           {"ALTER TABLE t CHANGE engine csv INT", "harmless"},
-                                           {"ALTER TABLE t ADD a INT, ENGINE=ARCHIVE", "ARCHIVE"},
-                                           {"ALTER TABLE t ENGINE=MyISAM, ADD engine INT", "MyISAM"},
-                                           {"ALTER TABLE t DISCARD TABLESPACE", "files"},
-                                           {"ALTER TABLE t IMPORT PARTITION p TABLESPACE", "files"}};
+static void add_token(struct text *to, const char *label, struct token token) {
+    if (token.kind != TOKEN_END) {
+        text_format(to, "%s=%.*s ", label, (int)token.length, token.at);
+    }
+}
+
+static void ddl_on_tables(void) {
+    static const char *const cases[][2] = {
+        {"CREATE TABLE t (engine INT, memory INT) COMMENT 'ENGINE=CSV'", "creates "},
+        {"CREATE TABLE engine (a TEXT CHECK (a LIKE 'x')) SELECT engine csv FROM u", "creates expressions "},
+        {"CREATE TABLE t (a INT KEY) ENGINE = InnoDB", "creates key engine=InnoDB "},
+        {"CREATE TABLE IF NOT EXISTS t (a INT, KEY (a)) engine 'myisam'", "creates if engine='myisam' "},
+        {"CREATE TABLE t (a INT) /*!50100 ENGINE=`Memory` */", "creates engine=`Memory` "},
+        {"CREATE TABLE t LIKE u", "creates copies "},
+        {"CREATE TABLE t (LIKE u)", "creates copies "},
+        {"CREATE TABLE `t` (`a` int) START TRANSACTION\n/*!50100 PARTITION BY HASH (`a`) */", "creates opens "},
+        {"CREATE TABLE t (a INT) DATA DIRECTORY '/d'", "creates directory "},
+        {"CREATE TABLE t (a INT DEFAULT (ps_thread_id(1)), b INT DEFAULT (uuid()))", "creates "},
+        {"CREATE TABLE t (a INT DEFAULT (1), b INT AS (ps_thread_id(1)))", "creates expressions generator=ps_thread_id "},
+        {"ALTER TABLE t CHANGE engine csv INT", ""},
+        {"ALTER TABLE t ADD a INT, ENGINE=ARCHIVE", "engine=ARCHIVE "},
+        {"ALTER TABLE t ENGINE=MyISAM, ADD engine INT", "engine=MyISAM "},
+        {"ALTER TABLE t DISCARD TABLESPACE", "files "},
+        {"ALTER TABLE t IMPORT PARTITION p TABLESPACE", "files "},
+        {"ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY", "key numbered=id "},
+        {"ALTER TABLE modify ADD COLUMN (a DECIMAL(5, 2), `id` SERIAL), AUTO_INCREMENT 5", "key counter numbered=`id` "},
+        {"ALTER TABLE t CHANGE a b INT AUTO_INCREMENT", "numbered=a "},
+        {"ALTER TABLE t ADD a INT AFTER serial, ADD serial INT, ADD KEY serial (a), AUTO_INCREMENT = 5", "key counter "},
+        {"ALTER TABLE t ADD a INT DEFAULT (1 + connection_id())", "default=connection_id "},
+        {"ALTER TABLE t MODIFY a INT DEFAULT (rand()), ALTER b SET DEFAULT (uuid()), ADD c INT DEFAULT 1 REFERENCES user (id)", ""}};
     for (size_t i = 0; i < COUNT(cases); i++) {
         const struct statement statement = statement_of(cases[i][0], 0);
-        const struct table_options is = statement_table_options(&statement);
-        expect(cases[i][0], is.foreign ? is.foreign : is.moves_files ? "files" : is.creates && !is.names_engine ? "default" : "harmless",
-               cases[i][1]);
+        const struct table_ddl is = table_ddl_read(&statement);
+        struct text found = {0};
+        text_format(&found, "%s%s%s%s%s%s%s%s%s", is.creates ? "creates " : "", is.if_not_exists ? "if " : "", is.copies ? "copies " : "",
+                    is.has_key ? "key " : "", is.has_expressions ? "expressions " : "", is.opens_transaction ? "opens " : "",
+                    is.moves_files ? "files " : "", is.names_directory ? "directory " : "", is.sets_counter ? "counter " : "");
+        add_token(&found, "engine", is.engine);
+        add_token(&found, "numbered", is.numbered);
+        add_token(&found, "default", is.varying_default);
+        add_token(&found, "generator", is.varying_generator);
+        expect(cases[i][0], found.at, cases[i][1]);
+        text_free(&found);
     }
 }
 
@@ -256,13 +313,14 @@ int main(void) {
     sessions_of_statements();
     kinds();
     tables();
-    engines();
+    other_objects();
+    ddl_on_tables();
     disabled_events();
     gtids();
     addresses();
     requests();
     static const char with_zero[] = "SET @a = 'gtid_purged \0 and more' = 1"; // a string may have any byte
-    CHECK(statement_kind(&(struct statement){with_zero, sizeof with_zero - 1, 0, server.version}) == STATEMENT_OTHER);
+    CHECK(!statement_changes_gtids(&(struct statement){with_zero, sizeof with_zero - 1, 0, server.version}));
     CHECK(failures == 0);
     puts("reading: ok");
     return 0;

@@ -88,6 +88,7 @@ static int64_t finish(struct client *client) {
     THD *thread = &client->thread;
     CHECK(commits_include(thread->observed.thread_id) == !thread->error && thread->outcome.rolls_back == (thread->error != 0));
     if (thread->error) {
+        client_resume(thread);
         CHECK(!thread->outcome.has_gtid && commits_rolled_back(&thread->observed) == 0);
         return -(int64_t)thread->error;
     }

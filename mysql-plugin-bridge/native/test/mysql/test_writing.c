@@ -4,9 +4,13 @@
 // From a transaction's caches to its write set: what conflicts with what, and what is refused.
 #include "samples.h"
 
+#include "mysql/annotation.h"
 #include "mysql/catalog.h"
 #include "mysql/changes.h"
 #include "mysql/errand.h"
+#include "mysql/statement.h"
+
+#include <fnmatch.h>
 
 struct collected {
     struct write_set ws;
@@ -23,6 +27,7 @@ static void collect(struct collected *c) {
     changes_free(&c->changes);
     free(client.transaction.piece);
     free(client.statement.piece);
+    client.transaction.piece = client.statement.piece = NULL;
 }
 
 static void collect_change(struct collected *c, const char *change) {
@@ -118,6 +123,110 @@ static void definitions(void) {
     CHECK(conflict("ALTER TABLE t FORCE", "+t 1|a") && conflict("DROP DATABASE d", "+heap 1|1") && !conflict("TRUNCATE t", "+heap 1|1"));
     CHECK(conflict("TRUNCATE parent", "+child 1|5") && conflict("ALTER TABLE item FORCE", "-owner 5|0"));
     CHECK(conflict("CREATE USER u", "DROP TABLE t") && !conflict("CREATE USER u", "+t 1|a") && is_serial("CREATE USER u"));
+    CHECK(conflict("CREATE TRIGGER x AFTER INSERT ON t", "+t 1|a") && !conflict("CREATE TRIGGER x AFTER INSERT ON t", "+heap 1|1"));
+    CHECK(conflict("DROP TRIGGER x", "+heap 1|1")); // the dictionary does not say whose it is
+    script_rows("*information_schema.triggers*'d'*'x'", "d|t");
+    CHECK(conflict("DROP TRIGGER x", "+t 1|a") && !conflict("DROP TRIGGER x", "+heap 1|1"));
+    CHECK(conflict("ALTER DATABASE READ ONLY 1", "+t 1|a") && !conflict("ALTER DATABASE o READ ONLY 1", "+t 1|a"));
+    CHECK(conflict("CREATE VIEW v", "+t 1|a") && conflict("CREATE PROCEDURE p", "+t 1|a") && !conflict("CREATE EVENT e", "+t 1|a"));
+    script_rows("*information_schema.schemata", "mysql;d");
+    CHECK(conflict("CREATE SPATIAL REFERENCE SYSTEM 1", "+t 1|a") && conflict("CREATE NOVELTY n", "+t 1|a"));
+}
+
+// Of `client`: its annotations and the tables of its rows events, in words. NULL: it is refused.
+static bool data_is(const char *wanted) {
+    struct collected c;
+    collect(&c);
+    struct text words = {0};
+    struct text fields = {0};
+    text_add(&words, "", 0);
+    struct bytes rest = {c.ws.data.at, c.ws.data.length};
+    for (struct bytes event; binlog_next(&rest, &event);) {
+        const bool is_annotation = annotation_read(event, &fields);
+        for (const char *name = NULL, *value = NULL; is_annotation && names_next(&fields, &name, &value);) {
+            text_format(&words, "%s=%s ", name, value);
+        }
+        text_format(&words, "%s", !binlog_is_rows(event) ? "" : event.at[ROWS_FLAGS_OFFSET] & ROWS_END_STATEMENT ? "rows. " : "rows ");
+    }
+    const bool is = wanted ? !c.changes.error && fnmatch(wanted, words.at, 0) == 0 : client.error == ER_NOT_SUPPORTED_YET;
+    if (!is) {
+        fprintf(stderr, "The write set has: %s%s\n", words.at, c.changes.reason);
+    }
+    evaluation_transaction_ends(&client);
+    text_free(&words);
+    text_free(&fields);
+    ws_free(&c.ws);
+    return is;
+}
+
+static void begin_statement(const struct text *events, bool is_system_zone, bool is_outermost) {
+    client.transaction.rest = bytes_of(events);
+    client.variables[VARIABLE_TIME_ZONE] = time_zone(is_system_zone);
+    evaluation_statement_begins(&client, STATEMENT_ROWS, is_outermost);
+    evaluation_statement_writes(&client);
+}
+
+static void write_in_zone(struct text *events, bool is_system_zone, const char *change) {
+    begin_statement(events, is_system_zone, true);
+    add_change(events, change);
+    client.transaction.rest = bytes_of(events);
+    evaluation_statement_ends(&client, STATEMENT_ROWS);
+}
+
+static void sessions_of_rows(void) {
+    struct text events = {0};
+    client_begin(&client, (struct bytes){0});
+    server_learn_cache(&client, &client.observed);
+    write_in_zone(&events, false, "+t 1|a");
+    CHECK(data_is("rows. ")); // it has no expressions
+    text_clear(&events);
+    write_in_zone(&events, false, "+computed 1|a");
+    write_in_zone(&events, false, "+computed 2|a");
+    write_in_zone(&events, true, "+t 1|a");
+    write_in_zone(&events, true, "+functional 1|1");
+    CHECK(data_is("time_zone=+13:00 sql_mode=0 lc_time_names=0 div_precision_increment=4 * rows. rows. rows. time_zone=SYSTEM * rows. "));
+
+    text_clear(&events);
+    write_in_zone(&events, true, "+computed 1|a");
+    const size_t savepoint = events.length;
+    write_in_zone(&events, true, "+computed 2|a");
+    write_in_zone(&events, false, "+computed 3|a");
+    events.length = savepoint;
+    write_in_zone(&events, false, "+computed 4|a");
+    CHECK(data_is("time_zone=SYSTEM *=0 rows. time_zone=+13:00 *=0 rows. "));
+
+    text_clear(&events);
+    begin_statement(&events, true, true);
+    begin_statement(&events, false, false); // a trigger
+    add_change(&events, "+computed 1|a");
+    client.transaction.rest = bytes_of(&events);
+    CHECK(data_is(NULL));
+    text_free(&events);
+    CHECK(conflict("+virtual 1|a", "+virtual 2|b") && !conflict("+computed 1|a", "+computed 2|b"));
+}
+
+static void rows_that_appliers_would_miss(void) {
+    struct text events = {0};
+    add_map(&events, "owner");
+    add_map(&events, "item");
+    add_rows(&events, "owner", BINLOG_DELETE, "5|0", NULL, false);
+    add_rows(&events, "item", BINLOG_DELETE, "1|5", NULL, true);
+    add_change(&events, "-item 2|6");
+    client_begin(&client, bytes_of(&events));
+    CHECK(data_is("rows rbr_exec_mode=IDEMPOTENT rows. rbr_exec_mode=STRICT rows. "));
+    text_free(&events);
+}
+
+static void creators_of_routines(void) {
+    struct text events = {0};
+    add_change(&events, "CREATE PROCEDURE p");
+    script_rows("SELECT @@automatic_sp_privileges*", "1");
+    client_begin(&client, bytes_of(&events));
+    CHECK(data_is(""));
+    client_begin(&client, bytes_of(&events));
+    client.lacks_routine_access = true;
+    CHECK(data_is("routine_type=PROCEDURE routine_database=d routine=p creator=o'hara creator_host=% "));
+    text_free(&events);
 }
 
 static void pieces_that_end_anywhere(void) {
@@ -209,7 +318,8 @@ static void statements_without_rows(void) {
     const struct bytes events = sample(SAMPLE_CREATE_SELECT);
     client_begin(&client, events);
     ran(NULL);
-    CHECK(outcome(0, "") == event_at(events, 4).at - event_at(events, 1).at && ran("")); // the information schema lacks the table yet
+    CHECK(outcome(0, "") == event_at(events, 4).at - event_at(events, 1).at);
+    CHECK(ran("SELECT variable_name, variable_value FROM performance_schema.variables_by_thread *'); ")); // the dictionary lacks the table
 }
 
 static void descriptions_are_kept(void) {
@@ -230,6 +340,9 @@ int main(void) {
     tables_without_identity();
     foreign_keys();
     definitions();
+    sessions_of_rows();
+    rows_that_appliers_would_miss();
+    creators_of_routines();
     pieces_that_end_anywhere();
     refusals();
     statements_without_rows();

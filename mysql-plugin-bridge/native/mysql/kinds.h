@@ -1,0 +1,43 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Every kind of statement that the server has, and what it means to the cluster. The server tells which one runs, so no text is read.
+#ifndef CARILLON_MYSQL_KINDS_H
+#define CARILLON_MYSQL_KINDS_H
+
+#include <stdbool.h>
+
+enum statement_kind {
+    STATEMENT_UNKNOWN,      // whatever it writes to the binary log is ordered against everything
+    STATEMENT_LOCAL,        // reads, or acts on its session or on this server in a way that no write set depends on
+    STATEMENT_ROWS,         // writes rows, which its transaction replicates
+    STATEMENT_CONTAINER,    // runs other statements, each of which is judged by itself
+    STATEMENT_SET,          // may set gtid_purged
+    STATEMENT_RESET,        // may reset the GTIDs
+    STATEMENT_XA_START,
+    STATEMENT_IMPORT,       // makes tables of MyISAM's files
+    STATEMENT_EXTENSION,    // installs or removes code on this server, which later write sets may need on all
+    STATEMENT_UNREPLICATED, // defines what the server never writes to its binary log
+    STATEMENT_MAINTENANCE,  // changes no data, and is of use on every node
+
+    // The rest is DDL. All DDL is ordered against all other DDL, and each kind also against the writers of what its comment names.
+    STATEMENT_TABLE,             // its tables, and their parents
+    STATEMENT_TRIGGER,           // the trigger's table
+    STATEMENT_DATABASE,          // all tables of the database
+    STATEMENT_VIEW,              // all tables of the view's database
+    STATEMENT_NEW_ROUTINE,       // all tables of the routine's database; its creator may get privileges on it
+    STATEMENT_ROUTINE,           // all tables of the routine's database
+    STATEMENT_ACCOUNT,           // the tables of database mysql
+    STATEMENT_EVENT,             // nothing
+    STATEMENT_TABLESPACE,        // nothing
+    STATEMENT_LOADABLE_FUNCTION, // nothing
+    STATEMENT_REFERENCE_SYSTEM   // everything, since a geometry in any row may name it
+};
+
+// Reads the server's names of its commands. Call it once, before the first statement.
+void kinds_learn(void);
+// `command` is the server's number for a statement, which differs between versions.
+enum statement_kind kind_of_command(int command);
+static inline bool kind_is_ddl(enum statement_kind kind) { return kind >= STATEMENT_TABLE; }
+
+#endif

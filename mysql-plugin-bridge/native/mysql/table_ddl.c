@@ -1,0 +1,127 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "table_ddl.h"
+
+// The server lets these into generated columns, although their values differ between servers.
+#define VARYING_ANYWHERE "PS_CURRENT_THREAD_ID PS_THREAD_ID VALIDATE_PASSWORD_STRENGTH WAIT_FOR_EXECUTED_GTID_SET "
+#define VARYING_IN_DEFAULTS                                                                                                                \
+    VARYING_ANYWHERE "CONNECTION_ID CURRENT_ROLE CURRENT_USER DATABASE FOUND_ROWS ICU_VERSION RAND RANDOM_BYTES ROLES_GRAPHML ROW_COUNT "  \
+                     "SCHEMA SESSION_USER SYSDATE SYSTEM_USER USER UUID UUID_SHORT VERSION "
+
+static bool calls(const struct lexer *lexer, const char *functions) {
+    return token_is(token_unquoted(lexer->token), functions) && token_is(lexer_peek(*lexer), "( ");
+}
+
+static int depth_change(struct token token) { return token_is(token, "( ") - token_is(token, ") "); }
+
+static bool sets_counter(const struct lexer *lexer) {
+    const struct token next = lexer_peek(*lexer);
+    return token_is(lexer->token, "AUTO_INCREMENT ") &&
+           (token_is(next, "= ") || (next.kind == TOKEN_WORD && *next.at >= '0' && *next.at <= '9'));
+}
+
+// From a column's name to the comma or parenthesis that ends its definition. An index or a constraint is passed over alike.
+static void read_column(struct lexer *lexer, struct token present_name, bool is_new, struct table_ddl *ddl) {
+    const bool is_column = !token_is(lexer->token, "INDEX KEY UNIQUE PRIMARY CONSTRAINT FOREIGN CHECK FULLTEXT SPATIAL PARTITION ");
+    bool is_in_default = false;
+    for (int depth = 0; lexer_advance(lexer) && (depth > 0 || !token_is(lexer->token, ", ) ")); depth += depth_change(lexer->token)) {
+        if (depth == 0) {
+            is_in_default = token_is(lexer->before, "DEFAULT ");
+        }
+        if (is_column && depth == 0 && token_is(lexer->token, "AUTO_INCREMENT SERIAL ") &&
+            !token_is(lexer->before, "AFTER REFERENCES CONSTRAINT . ")) {
+            ddl->numbered = present_name;
+        }
+        if (is_new && is_in_default && calls(lexer, VARYING_IN_DEFAULTS)) {
+            ddl->varying_default = lexer->token;
+        }
+    }
+}
+
+// From ADD, MODIFY or CHANGE to the end of that clause.
+static void read_columns(struct lexer *lexer, struct table_ddl *ddl) {
+    const bool is_new = token_is(lexer->token, "ADD ");
+    const bool renames = token_is(lexer->token, "CHANGE ");
+    lexer_advance(lexer);
+    if (token_is(lexer->token, "COLUMN ")) {
+        lexer_advance(lexer);
+    }
+    if (token_is(lexer->token, "( ")) {
+        while (!token_is(lexer->token, ") ") && lexer_advance(lexer)) {
+            read_column(lexer, lexer->token, is_new, ddl);
+        }
+        return;
+    }
+    const struct token present_name = lexer->token;
+    if (renames) {
+        lexer_advance(lexer);
+    }
+    read_column(lexer, present_name, is_new, ddl);
+}
+
+static void read_alterations(const struct statement *statement, struct table_ddl *ddl) {
+    for (struct lexer lexer = lexer_begin(statement); lexer_advance(&lexer);) {
+        // MODIFY is not reserved, so a table, column or index may have that name.
+        if (token_is(lexer.token, "ADD MODIFY CHANGE ") &&
+            !token_is(lexer.before, "TABLE . ( COLUMN INDEX KEY CONSTRAINT DROP ALTER RENAME TO AS BY ")) {
+            read_columns(&lexer, ddl);
+        }
+    }
+}
+
+static void read_option(const struct lexer *lexer, struct table_ddl *ddl) {
+    ddl->sets_counter |= sets_counter(lexer);
+    ddl->opens_transaction |= ddl->creates && token_is(lexer->token, "START ") && token_is(lexer_peek(*lexer), "TRANSACTION ");
+    if (token_is(lexer->token, "ENGINE ") &&
+        !token_is(lexer->before, "TABLE EXISTS LIKE . ADD MODIFY CHANGE COLUMN DROP ALTER RENAME TO AS AFTER BY INDEX KEY ON ")) {
+        struct lexer value = *lexer;
+        lexer_advance(&value);
+        ddl->engine = token_is(value.token, "= ") ? lexer_peek(value) : value.token;
+    }
+}
+
+struct table_ddl table_ddl_read(const struct statement *statement) {
+    struct lexer lexer = lexer_begin(statement);
+    const bool alters = token_is(lexer.token, "ALTER ");
+    struct table_ddl ddl = {.creates = token_is(lexer.token, "CREATE ") && token_is(lexer_peek(lexer), "TABLE TEMPORARY ")};
+    if (!alters && !token_is(lexer.token, "CREATE ")) {
+        return ddl;
+    }
+    int depth = 0;
+    int default_depth = 0; // not 0: within the parentheses of a default, which begin at this depth
+    while (lexer_advance(&lexer) && !token_is(lexer.token, "SELECT ")) {
+        depth += depth_change(lexer.token);
+        if (depth < default_depth) {
+            default_depth = 0;
+        } else if (!default_depth && token_is(lexer.before, "DEFAULT ") && token_is(lexer.token, "( ")) {
+            default_depth = depth;
+        }
+        ddl.if_not_exists |= token_is(lexer.token, "EXISTS ");
+        ddl.copies |= ddl.creates && token_is(lexer.token, "LIKE ") && (depth == 0 || token_is(lexer.before, "( "));
+        ddl.has_key |= token_is(lexer.token, "PRIMARY UNIQUE SERIAL ") ||
+                       (token_is(lexer.token, "KEY ") && !token_is(lexer.before, ", ( FOREIGN FULLTEXT SPATIAL BY "));
+        ddl.has_expressions |= token_is(lexer.token, "( ") && token_is(lexer.before, "AS CHECK ( , ");
+        ddl.moves_files |= token_is(lexer.token, "DISCARD IMPORT ") && token_is(lexer_peek(lexer), "TABLESPACE PARTITION ");
+        ddl.names_directory |= token_is(lexer.token, "DIRECTORY ") && token_is(lexer.before, "DATA ");
+        if (!default_depth && calls(&lexer, VARYING_ANYWHERE)) {
+            ddl.varying_generator = lexer.token;
+        }
+        if (depth == 0) {
+            read_option(&lexer, &ddl);
+        }
+    }
+    if (alters) {
+        read_alterations(statement, &ddl);
+    }
+    return ddl;
+}
+
+bool table_ddl_drops_column(const struct statement *statement, const char *column) {
+    for (struct lexer lexer = lexer_begin(statement); lexer_advance(&lexer);) {
+        if (token_is(lexer.before, "DROP ") && token_spells(token_is(lexer.token, "COLUMN ") ? lexer_peek(lexer) : lexer.token, column)) {
+            return true;
+        }
+    }
+    return false;
+}

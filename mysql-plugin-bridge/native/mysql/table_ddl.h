@@ -1,0 +1,30 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// What CREATE TABLE, ALTER TABLE and CREATE INDEX ask for, as far as it decides whether other nodes can do the same.
+#ifndef CARILLON_MYSQL_TABLE_DDL_H
+#define CARILLON_MYSQL_TABLE_DDL_H
+
+#include "lexer.h"
+
+// A token that the statement lacks has the kind TOKEN_END.
+struct table_ddl {
+    bool creates;
+    bool if_not_exists;
+    bool copies;            // CREATE TABLE ... LIKE
+    bool has_key;           // a primary or unique one
+    bool has_expressions;   // generated columns, checks or functional indexes
+    bool opens_transaction; // the form in which the server logs CREATE TABLE ... SELECT: its rows follow
+    bool moves_files;       // DISCARD or IMPORT TABLESPACE
+    bool names_directory;   // DATA DIRECTORY
+    bool sets_counter;      // the option AUTO_INCREMENT = n
+    struct token engine;
+    struct token numbered;          // the column to which ALTER TABLE gives AUTO_INCREMENT, by its present name
+    struct token varying_default;   // a function whose value differs by server, in the default of a column that ALTER TABLE adds
+    struct token varying_generator; // such a function in a generated column, a check or an index
+};
+
+struct table_ddl table_ddl_read(const struct statement *statement);
+bool table_ddl_drops_column(const struct statement *statement, const char *column);
+
+#endif

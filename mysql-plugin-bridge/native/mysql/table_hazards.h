@@ -1,0 +1,16 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// DDL on tables that the other nodes could not repeat, or would repeat with another result.
+#ifndef CARILLON_MYSQL_TABLE_HAZARDS_H
+#define CARILLON_MYSQL_TABLE_HAZARDS_H
+
+#include "lexer.h"
+#include "server.h"
+
+// Call it while the statement has its turn. `database` is the session's. False: the client has its error.
+bool table_hazards_allow(THD *thread, const struct statement *statement, const char *database);
+// For CREATE TEMPORARY TABLE, which stays on this server but may be the model of a later table.
+void table_hazards_note_temporary(THD *thread, const struct statement *statement);
+
+#endif
