@@ -200,6 +200,7 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     s->takes_health = takes_health;
     s->takes_product = takes & FRAME_WELCOME_TAKES_PRODUCT;
     s->takes_server = takes & FRAME_WELCOME_TAKES_SERVER;
+    s->takes_skip_votes = takes & FRAME_WELCOME_TAKES_SKIP_VOTES;
     const bool again = describe_server(p, fd) && (!s->ever_up || send_connect_again(p, fd));
     const bool ok = again && repeat_calls(p, fd);
     if (ok) {

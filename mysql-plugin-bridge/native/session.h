@@ -50,6 +50,7 @@ struct session {
     bool takes_health;        // under write_lock: the sidecar knows HEALTH
     bool takes_product;       // under write_lock: SERVER may end with the server's kind and version
     bool takes_server;        // under write_lock: the sidecar knows SERVER
+    _Atomic bool takes_skip_votes; // the sidecar answers a vote to skip a write set
     struct posts posts;
     int64_t progress_at;      // under write_lock: when PROGRESS was sent
     struct event *partial;    // reader: a write set whose parts are still coming

@@ -151,6 +151,7 @@ bool position_find(struct sql *sql, const char *data_directory, wsrep_gtid_t *po
         node_fail("it cannot note that it has its snapshot");
         return false;
     }
+    settings.new_cluster &= !is_cloned; // the restart after a clone repeats the command line, and the donor's cluster is running
     const bool begins = settings_begin_cluster();
     if (begins && *voucher.cloned) {
         node_fail("its data is half replaced by a snapshot, and cannot begin a cluster. Start another node first");

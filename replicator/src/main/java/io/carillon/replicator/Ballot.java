@@ -9,6 +9,7 @@ import io.carillon.replicator.message.Control;
 import io.carillon.replicator.submission.SubmissionQueue;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -37,16 +38,40 @@ final class Ballot {
 
     /** The application's result for {@code seqno}. */
     void cast(final long seqno, final long hash, final String error) {
-        own.put(seqno, new Own(hash, error));
-        bound(own);
+        if (hash == Votes.SKIPS) {
+            castSkip(seqno, error);
+            return;
+        }
         if (hash != Votes.SUCCESS) {
             node.saved.doubt(seqno);
         }
+        keep(seqno, new Own(hash, error));
+    }
+
+    /** The server has not passed {@code seqno}, so its saved position is in no doubt. It repeats its vote until it has an answer. */
+    private void castSkip(final long seqno, final String error) {
+        if (!node.isActive()) {
+            return;
+        }
+        if (node.state.protocol() < SkippedWriteSets.SINCE) {
+            leave("applying write set " + seqno + " failed, and the group cannot skip it while it has members of an earlier release");
+            return;
+        }
+        node.skipped.await(seqno);
+        if (!own.containsKey(seqno) && votes.decision(seqno) == null && node.skipped.isRecorded(seqno)) {
+            votes.adopt(seqno, Votes.SKIPS);
+        }
+        keep(seqno, new Own(Votes.SKIPS, error));
+    }
+
+    private void keep(final long seqno, final Own result) {
+        own.put(seqno, result);
+        bound(own);
         final Long decision = awaited.containsKey(seqno) ? awaited.remove(seqno) : votes.decision(seqno);
         if (decision != null) {
             compare(seqno, decision);
         } else {
-            say(seqno, hash);
+            say(seqno, result.hash);
         }
     }
 
@@ -65,17 +90,40 @@ final class Ballot {
 
     /** Who was away when the others decided, or has forgotten it, must not stay with another result. */
     private void answer(final long seqno) {
-        if (node.lifecycle.primary && answered.add(seqno)) {
+        // Who skips a write set sends that result anyway, and no other member may: it is the sender's record.
+        if (node.lifecycle.primary && votes.decision(seqno) != Votes.SKIPS && answered.add(seqno)) {
             node.send(new Control.VoteResult(seqno, votes.decision(seqno)), SubmissionQueue.NOBODY);
         }
     }
 
     /** An ordered answer to a late vote. It counts for whoever has a result to compare, and knows no decision. */
-    void result(final Control.VoteResult answer) {
+    void result(final Control.VoteResult answer, final boolean isOwn) {
         answered.add(answer.seqno());
         if (votes.adopt(answer.seqno(), answer.result()) && own.containsKey(answer.seqno())) {
             decide(answer.seqno());
         }
+        if (isOwn && answer.result() == Votes.SKIPS) {
+            node.skipped.recorded(answer.seqno());
+        }
+    }
+
+    /**
+     * The server has come to the entry {@code index}, which may be from a time when this node was down. If the group has skipped a write
+     * set, a server that has it differs, though it never failed.
+     */
+    void resultDelivered(final long index, final Control.VoteResult result) {
+        if (result.result() == Votes.SKIPS && node.skipped.isFirstRecord(index, result.seqno())) {
+            votes.adopt(result.seqno(), Votes.SKIPS);
+            compare(result.seqno(), Votes.SKIPS);
+        }
+    }
+
+    /** A member for which a vote on skipping waits may have lost its server, or have asked for a snapshot. */
+    void statesMayHaveChanged() {
+        final List<Long> rounds = votes.openForSkipping();
+        votes.evaluate(rounds, node.state.members(), node.config.votePolicy());
+        rounds.forEach(this::decide);
+        compareAwaited();
     }
 
     /** Members changed: rounds may be decided, and what was under way may be lost. */
@@ -107,10 +155,13 @@ final class Ballot {
                 say(seqno, isCopied(seqno) ? Votes.ABSTAINS : Votes.SUCCESS);
             }
         }
+        compareAwaited();
+    }
+
+    private void compareAwaited() {
         if (!awaited.isEmpty()) {
             for (final Map.Entry<Long, Long> decided : new LinkedHashMap<>(awaited).entrySet()) {
-                if (node.progress.released >= decided.getKey()) {
-                    awaited.remove(decided.getKey());
+                if (node.progress.released >= decided.getKey() && awaited.remove(decided.getKey()) != null) {
                     compare(decided.getKey(), decided.getValue());
                 }
             }
@@ -166,6 +217,9 @@ final class Ballot {
             bound(awaited);
             return;
         }
+        if (decision == Votes.SKIPS && settlesSkip(seqno, mine)) {
+            return;
+        }
         final Long copied = mine == null && isCopied(seqno) ? votes.of(node.progress.copiedFrom, seqno) : null;
         if (mine == null && isCopied(seqno) && (copied == null || copied == Votes.ABSTAINS)) {
             return; // unknown
@@ -175,13 +229,35 @@ final class Ballot {
             node.saved.agreed(seqno);
             return;
         }
+        leave("Inconsistent by consensus on " + node.groupUuid + ":" + seqno + ": the group's result is " + describe(decision)
+            + ", this node's " + describe(hash)
+            + (hash == Votes.SUCCESS ? "" : " (" + (mine != null ? mine.error : "the result of the donor of its data") + ")"));
+    }
+
+    /** The group skips {@code seqno}. False: this node has another result, and must leave. */
+    private boolean settlesSkip(final long seqno, final Own mine) {
+        if (mine != null && mine.hash == Votes.SKIPS) {
+            node.skipped.agree(seqno);
+            return true;
+        }
+        if (mine != null) {
+            return false;
+        }
+        if (node.lastResort.isUndecided()) {
+            awaited.put(seqno, Votes.SKIPS);
+            return true;
+        }
+        return node.skipped.isRecordedHere(seqno) || node.lastResort.keeps(seqno);
+    }
+
+    private static String describe(final long result) {
+        return result == Votes.SUCCESS ? "success" : result == Votes.SKIPS ? "to skip the write set" : Long.toHexString(result);
+    }
+
+    private void leave(final String why) {
         if (node.application == null || node.saved.isCorrupt()) {
             return; // a server that is gone asks for a snapshot; one that leaves already said why
         }
-        final String why = "Inconsistent by consensus on " + node.groupUuid + ":" + seqno + ": the group's result is "
-            + (decision == Votes.SUCCESS ? "success" : Long.toHexString(decision)) + ", this node's "
-            + (hash == Votes.SUCCESS ? "success"
-                : Long.toHexString(hash) + " (" + (mine != null ? mine.error : "the result of the donor of its data") + ")");
         LOG.error("Inconsistency detected: {}", why);
         node.saved.corrupt();
         node.stop(why);

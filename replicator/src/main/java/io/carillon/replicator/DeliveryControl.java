@@ -241,6 +241,9 @@ final class DeliveryControl implements Delivery.Listener {
         if (node.application == null) {
             return;
         }
+        if (control instanceof Control.VoteResult result && seqno >= delivery.position()) {
+            node.ballot.resultDelivered(index, result);
+        }
         while (!chosen.isEmpty() && chosen.peek().index < index) {
             chosen.poll();
         }

@@ -54,6 +54,10 @@ final class LocalMember {
         return desyncCount;
     }
 
+    boolean isStockMySql() {
+        return MemberInfo.isStockMySql(product);
+    }
+
     /** Tells whether this node has the group's data, perhaps behind. */
     boolean hasData() {
         return state == NodeState.JOINED || state == NodeState.SYNCED || state == NodeState.DONOR;

@@ -140,7 +140,7 @@ final class Membership {
         // the group goes on without it.
         final boolean resumed = node.local.session.isRunning() && !feed.delivery().isStarted();
         found = !resumed && !transfer.isAsked() && (bootstrap || address.addresses().isEmpty());
-        if (found && !node.saved.safeToBootstrap()) {
+        if (!node.lastResort.connects(found) && found && !node.saved.safeToBootstrap()) {
             node.answer(call, WsrepStatus.NODE_FAIL,
                 "It may not be safe to bootstrap the cluster from this node. It was not the last one to leave the"
                 + " cluster and may not contain all the updates. "
@@ -263,7 +263,7 @@ final class Membership {
             // What the process before this one had and was not ordered until here died with it.
             node.openCalls.inheritedUntil(joinView.index());
             node.showGtidDomain(joinView);
-            node.progress.position = restored.positionInGroup(node.progress.position);
+            node.progress.position = node.lastResort.positionIn(joinView, restored.positionInGroup(node.progress.position));
             transfer.entered(joinView, found, node.progress.position);
             ownState.entered(joinView);
             answerConnect(WsrepStatus.OK, "");

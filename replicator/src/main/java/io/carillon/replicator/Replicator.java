@@ -37,6 +37,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
@@ -76,7 +77,7 @@ public final class Replicator implements ReplicationEngine {
     public Replicator(final ReplicatorConfig config, final ViewReader views, final DonorChoice donorChoice, final LogRetention retention,
         final LongSupplier clock) {
         node = new ReplicatorContext(config, donorChoice, clock, this::rejected, this::rejectFenced);
-        ballot = new Ballot(node);
+        ballot = node.ballot;
         flow = new FlowControl(node, node.now());
         ownState = new LocalStateAnnouncer(node, flow);
         sender = new WriteSetSender(node, flow);
@@ -96,6 +97,11 @@ public final class Replicator implements ReplicationEngine {
     /** Sets where this node keeps its verdicts over a restart; before anything else. */
     public void verdictFile(final VerdictFile file) {
         feed.verdictFile(file);
+    }
+
+    /** Sets who saves and reports a committed write set that this node skips, by its seqno; before anything else. */
+    public void reportSkippedTo(final LongConsumer listener) {
+        node.skipped.reportLossTo(listener);
     }
 
     /** Sets where write sets wait that the group does not take at once and the memory does not hold; else it is with temporary files. */

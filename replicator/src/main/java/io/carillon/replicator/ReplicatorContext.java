@@ -58,6 +58,9 @@ public final class ReplicatorContext {
     final SidecarTakeover takeover = new SidecarTakeover(this);
     final Eviction eviction = new Eviction(this);
     final Drains drains = new Drains(this);
+    final SkippedWriteSets skipped = new SkippedWriteSets(this);
+    final Ballot ballot = new Ballot(this);
+    final LastResort lastResort = new LastResort(this);
     /** Null: no endpoint can run beside this node, as with an embedded store. */
     @Nullable Handover handover;
     /** Little room is left for the log, though all that is not needed here was dropped. */

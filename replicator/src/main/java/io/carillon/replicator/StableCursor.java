@@ -157,7 +157,7 @@ final class StableCursor {
                 }
             }
             case Control.Vote c -> ballot.vote(from, c);
-            case Control.VoteResult c -> ballot.result(c);
+            case Control.VoteResult c -> ballot.result(c, own);
             case Control.Position c -> node.state.position(from, c.released());
             case Control.StateIs c -> {
                 node.state.correct(from, c);
@@ -189,6 +189,7 @@ final class StableCursor {
         if (own && node.state.member(from) != null) {
             ownState.ordered(control, counted);
         }
+        ballot.statesMayHaveChanged();
     }
 
     private void evict(final MemberId from, final Control.Evict evict) {

@@ -412,6 +412,11 @@ public final class ToyServer implements ReplicatedApplication {
     }
 
     @Override
+    public void onSkipAgreed(final long seqno) {
+        events.add("skip agreed " + seqno);
+    }
+
+    @Override
     public void onInconsistent(final String reason) {
         events.add("inconsistent " + reason);
     }

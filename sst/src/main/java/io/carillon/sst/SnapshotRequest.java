@@ -185,11 +185,13 @@ public final class SnapshotRequest {
         }
         if (noDataSinceNs == NEVER) {
             noDataSinceNs = nowNs;
+            final String remedy = node.members().member(node.self()).isStockMySql() ? "restart one of them with --wsrep-new-cluster"
+                : "run 'mariadbd --wsrep-recover' on one of them. Start its server with --wsrep-start-position and the position that this"
+                    + " prints";
             LOG.warn("No member of the group knows the position of its data: {}. Their logs hold all write sets after seqno {} up to {}. If"
-                + " no other member has data, run 'mariadbd --wsrep-recover' on one of them. Start its server with --wsrep-start-position"
-                + " and the position that this prints. It gets the rest from the logs, and the others get a snapshot",
+                + " no other member has data, {}. It gets the rest from the logs, and the others get a snapshot",
                 node.members().members().stream().map(TransferMember::name).collect(Collectors.joining(", ")), node.log().baseSeqno(),
-                node.log().endSeqno());
+                node.log().endSeqno(), remedy);
         }
         return nowNs - noDataSinceNs >= PATIENCE * node.waitPrimaryNs();
     }

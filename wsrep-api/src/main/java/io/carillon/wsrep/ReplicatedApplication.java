@@ -121,6 +121,11 @@ public interface ReplicatedApplication {
     /** Answer to the calls that have no answer of their own. */
     void onResult(long call, WsrepStatus status, long value, String text);
 
+    /** The group skips the write set {@code seqno}, as this application has voted. The application goes on without that write set. */
+    default void onSkipAgreed(final long seqno) {
+        // Only an application that votes for skipping waits for this.
+    }
+
     /** The node may not go on with its state (it lost a vote, or its history differs). */
     void onInconsistent(String reason);
 

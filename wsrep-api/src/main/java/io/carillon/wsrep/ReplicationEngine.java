@@ -72,7 +72,10 @@ public interface ReplicationEngine {
     /** Takes the node out of flow control and donor choice, or back. Calls nest. */
     void desync(long call, boolean desync);
 
-    /** This node's result of applying {@code seqno}: 0 or a hash of the error, for the group to vote on. */
+    /**
+     * This node's result of applying {@code seqno}, for the group to vote on: 0, or a hash of the error. An application that has rolled
+     * the write set back may say 1 instead, and repeat that until it gets {@link ReplicatedApplication#onSkipAgreed} or has to leave.
+     */
     void vote(long seqno, long hash, String error);
 
     /**

@@ -75,6 +75,7 @@ public final class Frames {
     public static final int SST_SENT = 63;
     public static final int DESYNC = 64;
     public static final int VOTE = 65;
+    public static final int SKIP_AGREED = 67;
 
     /** HELLO flag: the server was asked for its request, and waits for a snapshot. */
     public static final int HELLO_AWAITS_SNAPSHOT = 1;
@@ -88,6 +89,8 @@ public final class Frames {
     public static final int WELCOME_TAKES_SERVER = 2;
     /** WELCOME flag: SERVER may end with the server's kind and version. */
     public static final int WELCOME_TAKES_PRODUCT = 4;
+    /** WELCOME flag: the sidecar answers a VOTE for skipping a write set. */
+    public static final int WELCOME_TAKES_SKIP_VOTES = 8;
     /** SERVER flag: the provider knows RELEASED_WANTED. */
     public static final int SERVER_TAKES_WANTED = 1;
     /** SERVER flag: the provider knows OPTIONS_CHANGED. */

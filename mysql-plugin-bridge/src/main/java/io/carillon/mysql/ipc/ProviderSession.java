@@ -171,8 +171,9 @@ public final class ProviderSession {
     /** WELCOME comes before every event that attaching caused, so it does not go through {@link #out}. */
     private void welcome(final WsrepStatus status, final String message, final String options, final String version) {
         final FrameWriter first = new FrameWriter(channel, flush -> () -> { });
-        first.begin(Frames.WELCOME, Frames.WELCOME_TAKES_HEALTH | Frames.WELCOME_TAKES_SERVER | Frames.WELCOME_TAKES_PRODUCT, 0)
-            .i32(status.code()).str(message).str(options).str(version).end();
+        final int takes = Frames.WELCOME_TAKES_HEALTH | Frames.WELCOME_TAKES_SERVER | Frames.WELCOME_TAKES_PRODUCT
+            | Frames.WELCOME_TAKES_SKIP_VOTES;
+        first.begin(Frames.WELCOME, takes, 0).i32(status.code()).str(message).str(options).str(version).end();
         first.flush();
     }
 

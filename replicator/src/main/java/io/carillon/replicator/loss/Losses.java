@@ -8,6 +8,7 @@ import io.carillon.certification.log.Storage;
 import io.carillon.certification.log.VerdictFile;
 import io.carillon.group.LossListener;
 import io.carillon.group.RingLog;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,7 @@ public final class Losses implements LossListener {
     private final LossReports reports;
     private final SavedWriteSets saved;
 
-    /** Reads the reports in the state directory {@code directory}. Throws {@link java.io.UncheckedIOException}. */
+    /** Reads the reports in the state directory {@code directory}. Throws {@link UncheckedIOException}. */
     public Losses(final Storage storage, final Path directory, final RingLog log, final CertifierConfig config) {
         this.log = log;
         reports = new LossReports(storage, directory);
@@ -67,6 +68,22 @@ public final class Losses implements LossListener {
             + " started from an old copy of its state. They are not mixed. If the nodes stay apart, choose a side: stop the nodes whose"
             + " data you give up, remove their grastate.dat, and start them; they save their write sets. If the side that you keep is not"
             + " primary, run 'carillon bootstrap --force' there instead");
+    }
+
+    /** The server is about to skip the write set {@code seqno}, for which a client has had its OK. */
+    public void skipping(final long seqno) {
+        String where;
+        try {
+            where = "Saved in " + saved.saveCommitted(seqno) + ". Read it with mysqlbinlog -v";
+        } catch (final UncheckedIOException e) {
+            // The majority skips it, often for lack of room. To stop here would cost the cluster, and bring no transaction back.
+            where = "It could not be saved: " + e.getMessage();
+        }
+        final String text = "write set " + seqno + " was committed, but most nodes could not apply it, and the cluster has skipped it. "
+            + where;
+        if (reports.add(text)) {
+            LOG.error("A commit is lost: {}. Confirm with: carillon confirm-loss", LossReports.oneLine(text));
+        }
     }
 
     private void reportGap(final String text) {

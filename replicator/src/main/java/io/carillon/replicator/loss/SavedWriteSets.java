@@ -59,7 +59,7 @@ final class SavedWriteSets {
         if (after >= log.endSeqno()) {
             return;
         }
-        final String name = (after + 1) + "-" + log.endSeqno() + "-" + fingerprint();
+        final String name = (after + 1) + "-" + log.endSeqno() + "-" + fingerprint(log.endSeqno());
         final Path committedPath = directory.resolve(name + ".binlog");
         final Path uncertainPath = directory.resolve(name + ".uncertain.binlog");
         if ((storage.exists(committedPath) || storage.exists(uncertainPath)) && !storage.exists(BinlogFile.draftOf(uncertainPath))) {
@@ -87,6 +87,28 @@ final class SavedWriteSets {
         }
     }
 
+    /** Saves the one transaction {@code seqno}, which is known to have committed. Gives the file. Throws {@link UncheckedIOException}. */
+    Path saveCommitted(final long seqno) {
+        final Path path = directory.resolve(seqno + "-" + seqno + "-" + fingerprint(seqno) + ".binlog");
+        final VerdictWindow verdict = new VerdictWindow(config.window());
+        verdict.reset(seqno - 1);
+        verdict.add(seqno, true);
+        try {
+            storage.createDirectories(directory);
+            try (BinlogFile file = new BinlogFile(storage, path)) {
+                // The fragments of a large write set begin less than a window before it.
+                replay(verdict, Math.max(log.baseSeqno(), seqno - config.window()), seqno, at -> at == seqno ? file : null);
+                file.force();
+                file.publish();
+            }
+            storage.forceDirectory(directory);
+            storage.forceDirectory(stateDirectory);
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return path;
+    }
+
     private UncheckedIOException cannotSave(final IOException cause) {
         return new UncheckedIOException("cannot save the write sets that the group lacks in " + directory + ": " + cause.getMessage()
             + ". The node keeps its log and does not join. Make room there, and start it again", cause);
@@ -109,10 +131,10 @@ final class SavedWriteSets {
     }
 
     /** Tells this end of the log from that of another history with the same seqnos. */
-    private String fingerprint() {
+    private String fingerprint(final long lastSeqno) {
         final LogEntry entry = new LogEntry();
         final CRC32 checksum = new CRC32();
-        if (log.read(log.indexOfSeqno(log.endSeqno()), entry)) {
+        if (log.read(log.indexOfSeqno(lastSeqno), entry)) {
             final byte[] payload = new byte[entry.payload.capacity()];
             entry.payload.getBytes(0, payload);
             checksum.update(payload);

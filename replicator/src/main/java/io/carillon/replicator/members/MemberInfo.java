@@ -51,6 +51,11 @@ public record MemberInfo(UUID session, String name, String incoming, NodeState s
 
     /** Tells whether its server is stock MySQL, whose keys, statements and snapshots are not those of servers with wsrep. */
     public boolean isStockMySql() {
+        return isStockMySql(product);
+    }
+
+    /** The same of a server's kind and version. */
+    public static boolean isStockMySql(final String product) {
         return product.startsWith(STOCK_MYSQL);
     }
 

@@ -144,6 +144,11 @@ public final class MemberState implements TransferMember {
         return session.getMostSignificantBits() != id.msb() || session.getLeastSignificantBits() != id.lsb();
     }
 
+    /** Tells whether its server runs, and has neither reported its data nor asked for a snapshot yet. */
+    public boolean isEntering() {
+        return hasServer() && state == NodeState.UNDEFINED && !isLost;
+    }
+
     /** What {@code wsrep_local_state_comment} says of a server in {@code state} that does, or does not, keep up. */
     public static String comment(final NodeState state, final boolean isSlow) {
         return isSlow && state == NodeState.JOINED ? "Joined: too far behind" : state.comment();

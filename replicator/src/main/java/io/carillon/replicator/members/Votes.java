@@ -18,12 +18,18 @@ import java.util.TreeMap;
  * many have it. Members that have no data, or another's, have no vote, and nobody waits
  * for one whose server does not keep up. By a policy of n above 0, n successes suffice, however many
  * others there are.
+ *
+ * <p>A vote for skipping a write set holds up only its own server, and may cost a committed transaction. So such a round also waits for
+ * slow members, and for those that are just entering with their data.
  */
 public final class Votes {
     /** Result of a member that applied it without error. */
     public static final long SUCCESS = 0;
     /** Of a member that has not applied it itself: its data is another's, who votes. */
     public static final long ABSTAINS = -1;
+
+    /** Of a member whose server has rolled the write set back, and waits for the decision. */
+    public static final long SKIPS = 1;
 
     private static final int ROUNDS_MAX = 256;
 
@@ -98,7 +104,17 @@ public final class Votes {
 
     /** Decides the rounds that need nobody any more. */
     public void evaluate(final List<MemberState> members, final int policy) {
-        for (final long seqno : open()) {
+        evaluate(open(), members, policy);
+    }
+
+    /** The open rounds in which a member has voted {@link #SKIPS}. */
+    public List<Long> openForSkipping() {
+        return open.isEmpty() ? List.of() : open.keySet().stream().filter(seqno -> open.get(seqno).containsValue(SKIPS)).toList();
+    }
+
+    /** Decides those of the open {@code rounds} that need nobody any more. */
+    public void evaluate(final Iterable<Long> rounds, final List<MemberState> members, final int policy) {
+        for (final long seqno : rounds) {
             final Long winner = winner(open.get(seqno), members, policy);
             if (winner != null) {
                 decided.put(seqno, winner);
@@ -114,9 +130,10 @@ public final class Votes {
         int voted = 0;
         // Unsigned order puts success first, then the same hash everywhere.
         final TreeMap<Long, Integer> counts = new TreeMap<>(Long::compareUnsigned);
+        final boolean isAboutSkipping = votes.containsValue(SKIPS);
         for (final MemberState member : members) {
             final Long vote = votes.get(member.id());
-            if (!member.hasData() || member.isSlow && vote == null || vote != null && vote == ABSTAINS) {
+            if (!counts(member, vote, isAboutSkipping)) {
                 continue;
             }
             voters++;
@@ -138,6 +155,13 @@ public final class Votes {
         }
         final boolean isDecided = best != null && (voted == voters || 2 * best.getValue() > voters && !isOpen);
         return isDecided ? best.getKey() : null;
+    }
+
+    private static boolean counts(final MemberState member, final Long vote, final boolean isAboutSkipping) {
+        if (vote != null && vote == ABSTAINS) {
+            return false;
+        }
+        return isAboutSkipping ? member.hasData() || member.isEntering() : member.hasData() && !(member.isSlow && vote == null);
     }
 
     private static void bound(final Map<?, ?> rounds) {

@@ -55,6 +55,7 @@ public final class Node implements AutoCloseable {
             loop::nowNs);
         replicator.verdictFile(verdicts);
         member.losses().verdictFile(verdicts);
+        replicator.reportSkippedTo(member.losses()::skipping);
         replicator.waitingDirectory(member.directory().path());
         replicator.options(new LiveOptions(this));
         replicator.group(member.group());

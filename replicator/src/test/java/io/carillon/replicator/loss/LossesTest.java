@@ -108,6 +108,19 @@ class LossesTest {
     }
 
     @Test
+    void aSkippedWriteSetIsSavedAloneAndReported() throws IOException {
+        commit("before");
+        append(2, WHOLE, 7, 0, "a", "skipped");
+        commit("after");
+        final Losses losses = open();
+        losses.skipping(2);
+        losses.skipping(2);
+        assertEquals(List.of("skipped"), rows(true));
+        assertEquals(1, losses.reports().all().size());
+        assertTrue(losses.reports().all().getFirst().text().contains(files().getFirst().toString()));
+    }
+
+    @Test
     void aStreamingTransactionIsSavedWholeWhereItCommits() throws IOException {
         append(1, WriteSetFlags.TRX_START, 5, 0, "a", "first fragment");
         append(2, WriteSetFlags.TRX_START, 5, 1, "b", "rolled back");

@@ -1,0 +1,90 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.replicator;
+
+import io.carillon.group.EntryKind;
+import io.carillon.group.LogEntry;
+import io.carillon.replicator.members.Votes;
+import io.carillon.replicator.message.Control;
+import io.carillon.replicator.submission.SubmissionQueue;
+import java.util.function.LongConsumer;
+
+/**
+ * The write sets that the group skips because most servers could not apply them.
+ *
+ * <p>A member that skips one first orders a <b>record</b> of that, a {@link Control.VoteResult} with {@link Votes#SKIPS}. Only then does
+ * its server go on. So the log tells who has skipped what, also to a node that was down during the vote or has restarted since.
+ */
+final class SkippedWriteSets {
+    /** The protocol version from which all members count a vote for skipping alike. */
+    static final int SINCE = 4;
+
+    private static final long NONE = -1;
+
+    private final ReplicatorContext node;
+    private final LogEntry entry = new LogEntry();
+    private LongConsumer reportLoss = seqno -> { };
+    /** The seqno at which the server waits for the decision. */
+    private long awaited = NONE;
+
+    SkippedWriteSets(final ReplicatorContext node) {
+        this.node = node;
+    }
+
+    /** Sets who saves and reports a write set before this node's server skips it. */
+    void reportLossTo(final LongConsumer listener) {
+        reportLoss = listener;
+    }
+
+    /** The server waits at {@code seqno}. */
+    void await(final long seqno) {
+        awaited = seqno;
+    }
+
+    /** The group and this node agree to skip {@code seqno}. */
+    void agree(final long seqno) {
+        if (isRecordedHere(seqno)) {
+            recorded(seqno);
+        } else if (node.isActive()) {
+            node.send(new Control.VoteResult(seqno, Votes.SKIPS), SubmissionQueue.NOBODY);
+        }
+    }
+
+    /** This node's record for {@code seqno} is stable. */
+    void recorded(final long seqno) {
+        if (seqno == awaited && node.application != null) {
+            awaited = NONE;
+            reportLoss.accept(seqno);
+            node.application.onSkipAgreed(seqno);
+        }
+    }
+
+    /** Tells whether the log says that this node has skipped {@code seqno}. */
+    boolean isRecordedHere(final long seqno) {
+        return find(seqno, true) != NONE;
+    }
+
+    /** Tells whether the log says that any member has skipped {@code seqno}. */
+    boolean isRecorded(final long seqno) {
+        return find(seqno, false) != NONE;
+    }
+
+    /** Tells whether the entry {@code index} is the first record for {@code seqno}. */
+    boolean isFirstRecord(final long index, final long seqno) {
+        return find(seqno, false) == index;
+    }
+
+    /** The index of the first stable record. May read all of the log after the write set. */
+    private long find(final long seqno, final boolean onlyOwn) {
+        final Control record = new Control.VoteResult(seqno, Votes.SKIPS);
+        long index = node.log().indexOfSeqno(seqno);
+        while (index >= 0 && ++index <= node.progress.stateCursor && node.log().read(index, entry)) {
+            if (entry.kind == EntryKind.CONTROL && (!onlyOwn || node.isOwn(entry))
+                && record.equals(node.codec.decode(SINCE, entry.payload, 0, entry.payload.capacity()))) {
+                return index;
+            }
+        }
+        return NONE;
+    }
+}
