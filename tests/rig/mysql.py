@@ -48,8 +48,10 @@ def stage() -> None:
     subprocess.run([f'{HERE}/stage-dist', PLACE], check=True)
     shutil.rmtree(PLACE / 'plugins', ignore_errors=True)
     (PLACE / 'plugins').mkdir()
-    for plugin in (PLACE / 'dist/lib/libcarillon_mysql.so', *HOME.glob('lib/plugin/*.so')):
-        (PLACE / 'plugins' / plugin.name).symlink_to(plugin)
+    # An installed server may have a link to another build of the plugin.
+    plugins = {plugin.name: plugin for plugin in (*HOME.glob('lib/plugin/*.so'), PLACE / 'dist/lib/libcarillon_mysql.so')}
+    for name, plugin in plugins.items():
+        (PLACE / 'plugins' / name).symlink_to(plugin)
 
 
 def initialize(data: Path, *options: str) -> None:
