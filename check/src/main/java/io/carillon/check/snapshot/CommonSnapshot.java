@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** A transaction on each node, all of which see the data of the same seqno. It is renewed often, so that InnoDB can purge. */
 public final class CommonSnapshot {
     private static final Duration LIFETIME = Duration.ofSeconds(5);
-    /** After a hold the next one waits nine times as long, so holds take at most a tenth of the time. */
+    /** While clients write, the next hold waits nine times as long as the last one took, so holds take a tenth of the time at most. */
     private static final int REST_PER_PAUSE = 9;
 
     private final Nodes nodes;
@@ -23,7 +23,9 @@ public final class CommonSnapshot {
     private final HeldMeeting held;
     private Meeting meeting;
     private boolean isOpen;
+    private boolean keepsLocks;
     private long openedNs;
+    private long lastSeqno = -1;
     private long nextHoldNs = System.nanoTime();
 
     public CommonSnapshot(final Nodes nodes, final Duration maxPause, final Findings findings) {
@@ -37,12 +39,14 @@ public final class CommonSnapshot {
     public void keepFresh() throws StepFailure, InterruptedException {
         if (!outlasts(Duration.ZERO)) {
             renew(node -> node);
+            nodes.forEach(node -> node.run("SAVEPOINT unlocked"));
+            keepsLocks = false;
         }
     }
 
     /**
      * Opens a new snapshot, and runs {@code atSeqno} while the nodes still are at its seqno. That is how to read what a snapshot does not
-     * cover, such as definitions. Metadata locks that {@code atSeqno} takes stay until {@link #close}.
+     * cover, such as definitions. This snapshot keeps all its metadata locks, so {@link #close} it soon.
      */
     public <T> Map<Server, T> renew(final Nodes.Read<T> atSeqno) throws StepFailure, InterruptedException {
         close();
@@ -55,7 +59,7 @@ public final class CommonSnapshot {
             node.run("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");
             return atSeqno.on(node);
         });
-        nodes.forEach(node -> node.run("SAVEPOINT unlocked"));
+        keepsLocks = true;
         findings.snapshotAt(readings.seqno());
         isOpen = true;
         openedNs = System.nanoTime();
@@ -66,14 +70,18 @@ public final class CommonSnapshot {
         if (meeting != held) {
             return meeting.read(read);
         }
+        boolean hasDelayedCommits = true;
         try {
-            return held.read(read);
+            final Meeting.Readings<T> readings = held.read(read);
+            hasDelayedCommits = lastSeqno >= 0 && readings.seqno() != lastSeqno;
+            lastSeqno = readings.seqno();
+            return readings;
         } catch (final HeldMeeting.Refused refused) {
             meeting = new QuietMeeting(nodes, "a node refuses to hold its commits (" + refused.getMessage() + "). To check while clients "
                 + "write, upgrade Carillon on all nodes, and grant the account SUPER (MariaDB) or SYSTEM_VARIABLES_ADMIN (MySQL)");
             return meeting.read(read);
         } finally {
-            nextHoldNs = System.nanoTime() + REST_PER_PAUSE * held.lastPause().toNanos();
+            nextHoldNs = System.nanoTime() + (hasDelayedCommits ? REST_PER_PAUSE * held.lastPause().toNanos() : 0);
         }
     }
 
@@ -82,7 +90,9 @@ public final class CommonSnapshot {
         throws StepFailure, InterruptedException {
         return nodes.read(some, table, node -> {
             final T value = read.on(node);
-            node.run("ROLLBACK TO SAVEPOINT unlocked"); // fails if the server has ended the transaction, and the value was read outside
+            if (!keepsLocks) {
+                node.run("ROLLBACK TO SAVEPOINT unlocked");
+            }
             return value;
         });
     }
