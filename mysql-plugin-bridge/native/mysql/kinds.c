@@ -64,7 +64,8 @@ static enum statement_kind kind_of_name(struct server_text name) {
     return STATEMENT_UNKNOWN;
 }
 
-static bool ends_the_list(struct server_text name) { return name.length == strlen("error") && memcmp(name.at, "error", name.length) == 0; }
+// The server leaves the length of this last name at 0.
+static bool ends_the_list(struct server_text name) { return !name.at || strcmp(name.at, "error") == 0; }
 
 void kinds_learn(void) {
     for (size_t command = 0; command < COMMANDS_MAX && !ends_the_list(server.command_names[command]); command++) {

@@ -457,7 +457,7 @@ void fake_server_start(void) {
                              .global_place = global_place, .engine_of_type = engine_of_type, .engine_data = engine_data, .warn = warn,
                              .lacks_routine_access = lacks_routine_access};
     for (size_t i = 0; i < COUNT(COMMANDS); i++) {
-        command_names[i] = (struct server_text){COMMANDS[i][0], strlen(COMMANDS[i][0])};
+        command_names[i] = (struct server_text){COMMANDS[i][0], i + 1 < COUNT(COMMANDS) ? strlen(COMMANDS[i][0]) : 0};
     }
     kinds_learn();
     set_globals();
