@@ -1,0 +1,140 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Appliers work as the origin did: statements whose effect depends on the session, or on what MySQL grants its own replicas."""
+import pytest
+
+from rig.mysql_clients import DEADLOCK, error_of, fresh, run
+
+DAYS = 'create table t (id int primary key, at timestamp, day date as (date(at)) stored)'
+MIDNIGHT = "'2024-01-02 00:30:00'"
+FAMILY = ('create table p (id int primary key)', 'insert into p values (1), (2)')
+PROGRAMS = {
+    'time zone': ((DAYS, "set time_zone = '+13:00'", f'insert into t (id, at) values (1, {MIDNIGHT})'),
+                  'select cast(day as char) from t', ['2024-01-02']),
+    'time zones of one transaction': (
+        (DAYS, 'begin', "set time_zone = '+13:00'", f'insert into t (id, at) values (1, {MIDNIGHT})', 'savepoint s',
+         "set time_zone = '+02:00'", f'insert into t (id, at) values (2, {MIDNIGHT})', 'rollback to s', "set time_zone = '-11:00'",
+         "insert into t (id, at) values (3, '2024-01-02 23:30:00')", "set time_zone = '+05:00'", 'commit'),
+        'select cast(day as char) from t order by id', ['2024-01-02', '2024-01-02']),
+    'time zone of a hint': ((DAYS, f"insert /*+ set_var(time_zone = '+13:00') */ into t (id, at) values (1, {MIDNIGHT})"),
+                            'select cast(day as char) from t', ['2024-01-02']),
+    'time zone of a check': (('create table t (id int primary key, at timestamp, check (hour(at) = 0))', "set time_zone = '+13:00'",
+                              f'insert into t values (1, {MIDNIGHT})'), 'select id from t', [1]),
+    'time zone of a copy': (('create table s (id int primary key, at timestamp)', "set time_zone = '+13:00'",
+                             f'insert into s values (1, {MIDNIGHT})',
+                             'create table t (id int primary key, at timestamp, day date as (date(at)) stored) select * from s'),
+                            'select cast(day as char) from t', ['2024-01-02']),
+    'locale, padding and cipher': (
+        ("create table t (id int primary key, d date, c char(5), w varchar(20) as (date_format(d, '%W')) stored, "
+         "n int as (length(c)) stored, e varbinary(64) as (aes_encrypt(c, 'k')) stored)",
+         "set lc_time_names = 'de_DE', sql_mode = 'PAD_CHAR_TO_FULL_LENGTH', block_encryption_mode = 'aes-256-ecb'",
+         "insert into t (id, d, c) values (1, '2024-01-07', 'a')"), 'select concat(w, n) from t', ['Sonntag5']),
+    'backslash in a pattern': (("create table t (id int primary key, c char(5), fits int as (c like 'a\\\\_%') stored)",
+                                "insert into t (id, c) values (1, 'a_b')"), 'select fits from t', [1]),
+    'variables of DDL': (('create table t (id int primary key, d date)', "insert into t values (1, '2023-01-01')",
+                          'set default_week_format = 1, div_precision_increment = 12',
+                          'alter table t add w int as (week(d)) stored, add q double as (id / 3) stored'),
+                         'select concat(w, length(q)) from t', ['018']),
+    'wide connection': (('set collation_connection = ucs2_unicode_ci', 'create table t (id int primary key)', 'insert into t values (1)',
+                         'create table u select * from t'), 'select id from u', [1]),
+    'copy with partitions': (('create table t (id int primary key) partition by hash (id) partitions 2 select 1 as id',),
+                             'select id from t', [1]),
+    'copy with an engine': (('create table t engine = InnoDB select 1 as id',), 'select id from t', [1]),
+    'parent and child at once': (
+        (*FAMILY, 'create table c (id int primary key, p int, foreign key (p) references p (id) on delete cascade)',
+         'insert into c values (1, 1), (2, 1), (3, 2)', 'delete p, c from p straight_join c on c.p = p.id where p.id = 1'),
+        'select id from c', [3]),
+    'parent and orphan at once': (
+        (*FAMILY, 'create table c (id int primary key, p int, foreign key (p) references p (id) on delete set null)',
+         'insert into c values (1, 1), (3, 2)', 'delete p, c from p straight_join c on c.p = p.id where p.id = 1'),
+        'select id from c', [3]),
+    'unique values move without a primary key': (
+        ('create table t (u int unique)', 'insert into t values (1), (2), (3), (4)', 'update t set u = u + 1 order by u desc'),
+        'select u from t order by u', [2, 3, 4, 5]),
+    'numbers for an empty table': (('create table t (v int)', 'alter table t add id int auto_increment primary key',
+                                    'insert into t (v) values (7)'), 'select v from t', [7]),
+    'numbers in the order of a key': (
+        ('create table t (v int primary key)', 'insert into t values (9), (7)', 'alter table t add id int auto_increment unique'),
+        'select v from t order by id', [7, 9]),
+    'own full-text ids': (('create table t (FTS_DOC_ID bigint unsigned auto_increment primary key, s text, fulltext (s))',
+                           *["insert into t (s) values ('bell')"] * 60), "select count(*) from t where match (s) against ('bell')", [60]),
+    'statistics of one server': (
+        ('set sql_log_bin = 0', "insert into mysql.innodb_table_stats values ('d', 'x', now(), 1, 1, 1)", 'set sql_log_bin = 1',
+         "delete from mysql.innodb_table_stats where database_name = 'd' and table_name = 'x'"),
+        "select count(*) from mysql.innodb_table_stats where table_name = 'x'", [0]),
+}
+
+
+def column_on_all(group, query):
+    for node in group.nodes:
+        group.drained(node)
+    return [[row[0] for row in group.sql(node, query, database='d')] for node in group.nodes]
+
+
+@pytest.mark.parametrize('name', PROGRAMS)
+def test_program_has_the_same_effect_on_all_nodes(shared_mysql_group, name):
+    group = shared_mysql_group
+    statements, query, expected = PROGRAMS[name]
+    fresh(group, 'd', *statements)
+    assert column_on_all(group, query) == [expected] * 3
+    group.require_equal('d')
+    assert len({str(group.sql(node, "select * from information_schema.columns where table_schema = 'd' order by 3, 4"))
+                for node in group.nodes}) == 1
+
+
+@pytest.mark.parametrize('privileges, is_granted', [('create routine', True), ('create routine, alter routine, execute', False)])
+def test_creator_of_a_routine_has_the_same_privileges_on_all_nodes(shared_mysql_group, privileges, is_granted):
+    group = shared_mysql_group
+    fresh(group, 'd', 'drop user if exists maker', 'create user maker', f'grant {privileges} on d.* to maker')
+    done = group.client('mysql', 1, '-umaker', '-e', 'create procedure d.p() select 1')
+    assert done.returncode == 0, done.stderr
+    expected = ['Execute,Alter Routine'] if is_granted else []
+    assert column_on_all(group, "select proc_priv from mysql.procs_priv where routine_name = 'p'") == [expected] * 3
+    if is_granted:
+        group.sql(2, 'revoke execute on procedure d.p from maker')
+        assert column_on_all(group, "select proc_priv from mysql.procs_priv where routine_name = 'p'") == [['Alter Routine']] * 3
+
+
+def test_password_policy_of_one_node_does_not_stop_its_applier(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd')
+    policy = "show global variables like 'validate_password%'"
+    assert 'on every node' in group.sql(1, "install component 'file://component_validate_password'", 'show warnings')[0][2]
+    before = group.sql(1, policy)
+    group.sql(2, 'create user owner account lock')
+    assert column_on_all(group, "select account_locked from mysql.user where user = 'owner'") == [['Y']] * 3
+    assert group.sql(1, policy) == before
+    group.sql(1, "uninstall component 'file://component_validate_password'", 'drop user owner')
+
+
+def test_partial_revoke_reaches_all_nodes(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', 'set global partial_revokes = ON', 'create user reader', 'grant select on *.* to reader',
+          'revoke select on d.* from reader')
+    assert [grants[-1] for grants in column_on_all(group, 'show grants for reader')] == ['REVOKE SELECT ON `d`.* FROM `reader`@`%`'] * 3
+    group.sql(1, 'drop user reader')
+    for node in group.nodes:
+        group.drained(node)
+        group.sql(node, 'set global partial_revokes = OFF')
+
+
+def test_full_text_ids_are_committed_in_their_order(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', 'create table t (FTS_DOC_ID bigint unsigned primary key, s text, fulltext (s))')
+    with group.connect(1, database='d') as early:
+        run(early, 'begin', "insert into t values (1, 'first')")
+        group.sql(1, "insert into d.t values (2, 'second')")
+        assert error_of(lambda: run(early, 'commit'))[0] == DEADLOCK
+    assert column_on_all(group, 'select s from t') == [['second']] * 3
+
+
+def test_dump_of_all_databases_loads(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', 'create table t (id int primary key)', 'insert into t values (1)', 'create user app', 'grant select on d.* to app')
+    dump = group.client('mysqldump', 1, '--all-databases', '--single-transaction', '--routines', '--events', '--set-gtid-purged=OFF')
+    assert dump.returncode == 0, dump.stderr
+    fresh(group, 'd', 'drop user app')
+    loaded = group.client('mysql', 2, given=dump.stdout + b'flush privileges;')
+    assert loaded.returncode == 0, loaded.stderr
+    assert column_on_all(group, 'select id from t') == [[1]] * 3
+    assert [grants[-1] for grants in column_on_all(group, 'show grants for app')] == ['GRANT SELECT ON `d`.* TO `app`@`%`'] * 3

@@ -1,0 +1,105 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""What would make nodes differ or leave is refused with the way round; wsrep_strict_mode can make a warning of that."""
+import pytest
+
+from rig.mysql_clients import REFUSED, error_of, fresh, run
+
+HEAP = ('create table t (v int)', 'insert into t values (1)')
+KEYED = ('create table t (id int primary key)', 'insert into t values (1)')
+OWN_MYISAM = ('set sql_log_bin = 0', 'create table own (id int) engine = MyISAM', 'set sql_log_bin = 1')
+# The words of the message, and the statements; the last one is refused.
+HAZARDS = {
+    'numbers without a key': ('INSERT ... SELECT', *HEAP, 'alter table t add id int auto_increment primary key'),
+    'numbers by SERIAL': ('INSERT ... SELECT', *HEAP, 'alter table t add (w int, id serial)'),
+    'numbers under LOCK TABLES': ('INSERT ... SELECT', *HEAP, 'lock tables t write', 'alter table t modify v int auto_increment key'),
+    'numbers from a counter': ('AUTO_INCREMENT = n', 'create table t (id int auto_increment primary key)', 'insert into t values ()',
+                               'alter table t modify id int, add n int auto_increment unique'),
+    'default of one server': ('SET DEFAULT', *KEYED, 'alter table t add c int default (connection_id())'),
+    'generated value of one server': ('ordinary column', 'create table t (id int key, c int as (ps_current_thread_id()) stored)'),
+    'directory': ('innodb_directories', "create table t (id int primary key) data directory '/nowhere'"),
+    'data file': ('innodb_directories', "create tablespace s add datafile '/nowhere/s.ibd'"),
+    'undo tablespace': ('on every node', "create undo tablespace u add datafile 'u.ibu'"),
+    'plugin': ('on every node', "install plugin auth_socket soname 'auth_socket.so'"),
+    'component': ('on every node', "install component 'file://component_query_attributes'"),
+    'loadable function': ('on every node', "create function f returns int soname 'f.so'"),
+    'observer': ('my.cnf', 'set sql_log_bin = 0', "install plugin rpl_semi_sync_source soname 'semisync_source.so'"),
+    'digits of a division': ('div_precision_increment', 'create table t (id int primary key, q double as (id / 3) stored)',
+                             'set div_precision_increment = 12', 'insert into t (id) values (1)'),
+    'names of days': ('DATE_FORMAT', 'create table t (d date primary key, n char(20) as (dayname(d)) stored)',
+                      'create view v as select * from t', "set lc_time_names = 'de_DE'", 'select * from v'),
+    'backslash in a pattern': ('ESCAPE', "create table t (c char(5) primary key, check (c like 'a\\\\_%'))",
+                               "set sql_mode = 'NO_BACKSLASH_ESCAPES'", 'select * from t'),
+    'time zone of a trigger': ('before the statement', 'create table t (id int primary key, at timestamp, day date as (date(at)) stored)',
+                               "create trigger z before insert on t for each row set time_zone = '+13:00'",
+                               'insert into t (id, at) values (1, now())'),
+    'parent and keyless child': ('child first', *KEYED, 'create table c (p int, foreign key (p) references t (id) on delete cascade)',
+                                 'insert into c values (1)', 'delete t, c from t straight_join c on c.p = t.id where t.id = 1'),
+}
+OTHER_ENGINES = {
+    'copy of a log table': ('is CSV', 'create table t like mysql.general_log'),
+    'copy of a temporary table': ('temporary', 'create temporary table m (id int) engine = MEMORY', 'create table t like m'),
+    'alias': ('not MEMORY', 'create table t (id int) engine = HEAP'),
+    'substitute': ('not MyISAM', "set sql_mode = '', default_storage_engine = MyISAM", 'create table t (id int) engine = RocksDB'),
+    'conversion': ('INSERT ... SELECT', *OWN_MYISAM, 'alter table own engine = InnoDB'),
+    'renaming of both': ('of its own', *OWN_MYISAM, *KEYED, 'rename table t to u, own to mine'),
+    'import': ('IMPORT TABLE', "import table from 't.sdi'"),
+}
+
+
+def require_refused(group, words, *statements):
+    fresh(group, 'd')
+    with group.connect(1, database='d') as connection:
+        run(connection, *statements[:-1])
+        number, message = error_of(lambda: run(connection, statements[-1]))
+    assert number == REFUSED and words in message
+    group.sql(1, 'set sql_log_bin = 0', 'drop table if exists d.own')
+    group.require_equal('d')
+    return message
+
+
+def warnings(group, *statements):
+    return [row[2] for row in group.sql(1, *statements, 'show warnings', database='d')]
+
+
+@pytest.fixture
+def strict_mode(shared_mysql_group):
+    yield lambda mode: shared_mysql_group.sql(1, f'set global wsrep_strict_mode = {mode}')
+    shared_mysql_group.sql(1, 'set global wsrep_strict_mode = default')
+
+
+@pytest.mark.parametrize('name', HAZARDS)
+def test_hazard_is_refused_by_default(shared_mysql_group, name):
+    assert require_refused(shared_mysql_group, *HAZARDS[name]).endswith('(wsrep_strict_mode=ENFORCING)')
+
+
+@pytest.mark.parametrize('name', OTHER_ENGINES)
+def test_other_engine_is_refused_in_every_mode(shared_mysql_group, strict_mode, name):
+    strict_mode('OFF')
+    require_refused(shared_mysql_group, *OTHER_ENGINES[name])
+
+
+@pytest.mark.parametrize('mode, count', [('PERMISSIVE', 1), ('OFF', 0)])
+def test_hazard_passes_in_other_modes(shared_mysql_group, strict_mode, mode, count):
+    fresh(shared_mysql_group, 'd', *HEAP)
+    strict_mode(mode)
+    said = warnings(shared_mysql_group, 'alter table t add id int auto_increment primary key')
+    assert sum('in another order' in warning for warning in said) == count
+    shared_mysql_group.require_equal('d')
+
+
+def test_table_without_a_key_gets_a_warning(shared_mysql_group):
+    fresh(shared_mysql_group, 'd')
+    assert 'no primary key' in warnings(shared_mysql_group, 'create table t (v int)')[0]
+    assert warnings(shared_mysql_group, 'create table u (v int primary key)') == []
+
+
+def test_way_round_numbers_all_nodes_alike(shared_mysql_group):
+    fresh(shared_mysql_group, 'd', *HEAP, 'insert into t values (3), (2)', 'create table n like t',
+          'alter table n add id int auto_increment primary key', 'insert into n (v) select v from t', 'rename table t to old, n to t')
+    assert shared_mysql_group.require_equal('d') == 2
+
+
+def test_odd_session_may_use_other_tables(shared_mysql_group):
+    fresh(shared_mysql_group, 'd', 'create table days (d date primary key, n char(20) as (dayname(d)) stored)', *KEYED)
+    assert shared_mysql_group.sql(1, "set lc_time_names = 'de_DE'", "select dayname('2024-01-07') from d.t") == (('Sonntag',),)
