@@ -81,7 +81,10 @@ void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind k
     if (kind == STATEMENT_NEW_ROUTINE) {
         ok = add_creator(thread, statement, database, fields);
     } else if (kind == STATEMENT_ACCOUNT) {
-        ok = errand_select(on_variable, fields, "SELECT 'partial_revokes', 'ON' FROM DUAL WHERE @@partial_revokes", NULL);
+        // No errand here: the statement holds the lock of the privileges' cache, for which an errand before it may be waiting.
+        if (*(const bool *)server.global_place(server.variables[VARIABLE_PARTIAL_REVOKES])) {
+            annotation_add(fields, "partial_revokes", "ON");
+        }
     } else if (statement_begins_with(statement, "CREATE ALTER TRUNCATE ") && kind != STATEMENT_DATABASE && kind != STATEMENT_TRIGGER) {
         ok = add_variables(thread_id, fields);
         add_time_zone(thread, statement, fields);

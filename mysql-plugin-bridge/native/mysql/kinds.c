@@ -14,20 +14,20 @@ enum { COMMANDS_MAX = 512 };
 static const char *const COMMANDS[] = {
     [STATEMENT_UNKNOWN] = "",
     [STATEMENT_LOCAL] =
-        "select do empty_query help explain_other check checksum ha_open ha_close ha_read signal resignal get_diagnostics "
-        "begin commit rollback savepoint release_savepoint rollback_to_savepoint xa_end xa_prepare xa_commit xa_rollback xa_recover "
-        "change_db set_role prepare_sql dealloc_sql lock_tables unlock_tables lock_instance unlock_instance "
-        "kill shutdown restart clone purge purge_before_date assign_to_keycache preload_keys "
-        "create_resource_group alter_resource_group drop_resource_group set_resource_group "
-        "change_master change_replication_source change_repl_filter slave_start slave_stop replica_start replica_stop "
-        "group_replication_start group_replication_stop "
-        "show_binary_log_status show_binlog_events show_binlogs show_charsets show_collations show_create_db show_create_event "
-        "show_create_func show_create_proc show_create_table show_create_trigger show_create_user show_databases show_engine_logs "
-        "show_engine_mutex show_engine_status show_errors show_events show_fields show_function_code show_function_status show_grants "
-        "show_keys show_master_status show_open_tables show_parse_tree show_plugins show_privileges show_procedure_code "
-        "show_procedure_status show_processlist show_profile show_profiles show_relaylog_events show_replica_status show_replicas "
-        "show_slave_hosts show_slave_status show_status show_storage_engines show_table_status show_tables show_triggers show_variables "
-        "show_warnings ",
+        ("select do empty_query help explain_other check checksum ha_open ha_close ha_read signal resignal get_diagnostics "
+         "begin commit rollback savepoint release_savepoint rollback_to_savepoint xa_end xa_prepare xa_commit xa_rollback xa_recover "
+         "change_db set_role prepare_sql dealloc_sql lock_tables unlock_tables lock_instance unlock_instance "
+         "kill shutdown restart clone purge purge_before_date assign_to_keycache preload_keys "
+         "create_resource_group alter_resource_group drop_resource_group set_resource_group "
+         "change_master change_replication_source change_repl_filter slave_start slave_stop replica_start replica_stop "
+         "group_replication_start group_replication_stop "
+         "show_binary_log_status show_binlog_events show_binlogs show_charsets show_collations show_create_db show_create_event "
+         "show_create_func show_create_proc show_create_table show_create_trigger show_create_user show_databases show_engine_logs "
+         "show_engine_mutex show_engine_status show_errors show_events show_fields show_function_code show_function_status show_grants "
+         "show_keys show_master_status show_open_tables show_parse_tree show_plugins show_privileges show_procedure_code "
+         "show_procedure_status show_processlist show_profile show_profiles show_relaylog_events show_replica_status show_replicas "
+         "show_slave_hosts show_slave_status show_status show_storage_engines show_table_status show_tables show_triggers show_variables "
+         "show_warnings "),
     [STATEMENT_ROWS] = "insert insert_select replace replace_select update update_multi delete delete_multi load binlog ",
     [STATEMENT_CONTAINER] = "call_procedure execute_sql ",
     [STATEMENT_SET] = "set_option ",
@@ -43,8 +43,8 @@ static const char *const COMMANDS[] = {
     [STATEMENT_VIEW] = "create_view drop_view ",
     [STATEMENT_NEW_ROUTINE] = "create_procedure create_function ",
     [STATEMENT_ROUTINE] = "alter_procedure drop_procedure alter_function drop_function ",
-    [STATEMENT_ACCOUNT] = "create_user alter_user rename_user drop_user set_password alter_user_default_role create_role drop_role "
-                          "grant grant_roles revoke revoke_all revoke_roles ",
+    [STATEMENT_ACCOUNT] = ("create_user alter_user rename_user drop_user set_password alter_user_default_role create_role drop_role "
+                           "grant grant_roles revoke revoke_all revoke_roles "),
     [STATEMENT_EVENT] = "create_event alter_event drop_event ",
     [STATEMENT_TABLESPACE] = "alter_tablespace ",
     [STATEMENT_LOADABLE_FUNCTION] = "create_udf ",

@@ -16,7 +16,7 @@ struct series {
     size_t caches;
 };
 
-// The server's own system variables that the plugin reads in place. The first ones take 64 bits each; the last is a bool, from 8.0.30 on.
+// The server's own system variables that the plugin reads in place. The first ones take 64 bits each, and the last two are bools.
 enum server_variable {
     VARIABLE_TIME_ZONE,
     VARIABLE_SQL_MODE,
@@ -25,7 +25,8 @@ enum server_variable {
     VARIABLE_WEEK_FORMAT,
     VARIABLE_ENCRYPTION_MODE,
     EVALUATION_VARIABLES,
-    VARIABLE_GENERATES_KEYS = EVALUATION_VARIABLES,
+    VARIABLE_PARTIAL_REVOKES = EVALUATION_VARIABLES,
+    VARIABLE_GENERATES_KEYS, // from 8.0.30 on
     SERVER_VARIABLES
 };
 

@@ -123,6 +123,7 @@ static void definitions(void) {
     CHECK(conflict("ALTER TABLE t FORCE", "+t 1|a") && conflict("DROP DATABASE d", "+heap 1|1") && !conflict("TRUNCATE t", "+heap 1|1"));
     CHECK(conflict("TRUNCATE parent", "+child 1|5") && conflict("ALTER TABLE item FORCE", "-owner 5|0"));
     CHECK(conflict("CREATE USER u", "DROP TABLE t") && !conflict("CREATE USER u", "+t 1|a") && is_serial("CREATE USER u"));
+    CHECK(ran(NULL) && is_serial("CREATE USER u") && ran("")); // an errand could wait for a lock that the statement holds
     CHECK(conflict("CREATE TRIGGER x AFTER INSERT ON t", "+t 1|a") && !conflict("CREATE TRIGGER x AFTER INSERT ON t", "+heap 1|1"));
     CHECK(conflict("DROP TRIGGER x", "+heap 1|1")); // the dictionary does not say whose it is
     script_rows("*information_schema.triggers*'d'*'x'", "d|t");
