@@ -6,6 +6,7 @@ package io.carillon.check;
 import io.carillon.check.report.Findings;
 import io.carillon.check.server.CheckAccount;
 import io.carillon.check.server.Nodes;
+import io.carillon.check.server.ResultRow;
 import io.carillon.check.server.Server;
 import io.carillon.check.server.ServerAddress;
 import io.carillon.check.server.StepFailure;
@@ -13,16 +14,21 @@ import io.carillon.check.snapshot.Steps.Abandoned;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Finds the nodes to compare, and makes sure that comparing them means something. */
 final class NodeDiscovery {
     /** Without one of these the catalog silently omits objects, on all nodes alike. */
     private static final List<String> PRIVILEGES = List.of("SELECT", "SHOW VIEW", "TRIGGER", "EVENT", "PROCESS");
     private static final Pattern GLOBAL_GRANT = Pattern.compile("GRANT ([A-Z_, ]+) ON \\*\\.\\* TO .*", Pattern.DOTALL);
+    private static final String AUTO = "AUTO";
+    private static final String ADVICE = "Name all nodes on the command line, or set wsrep_node_incoming_address on each";
 
     private final CheckAccount account;
     private final Findings findings;
@@ -32,20 +38,14 @@ final class NodeDiscovery {
         this.findings = findings;
     }
 
-    /** Connects to {@code addresses}; if there is only one, to all the members that this server names. */
+    /** Connects to {@code addresses}; if there is only one, to all the members that this server knows. */
     Nodes connect(final List<ServerAddress> addresses) throws Abandoned, InterruptedException {
         try {
-            final List<ServerAddress> all = addresses.size() > 1 ? addresses : members(addresses.getFirst());
-            final Nodes nodes = new Nodes(all.stream().map(address -> new Server(address, account)).toList());
-            nodes.resetAll().forEach((node, failure) -> findings.unchecked("node " + node.address(), failure.reason()));
+            final Nodes nodes = addresses.size() > 1 ? named(addresses) : discovered(new Server(addresses.getFirst(), account));
             nodes.makeNamesDistinct();
             findings.compares(nodes.all());
             requireDistinctMembers(nodes.all());
             nodes.forEach(NodeDiscovery::requirePrivileges);
-            final int members = nodes.read(node -> addressesInView(node).size()).values().iterator().next();
-            if (members > all.size()) {
-                findings.note("The cluster has " + members + " nodes, and only " + all.size() + " were named.");
-            }
             if (nodes.bySeries().size() > 1) {
                 findings.note("The servers are of different series. Tables, columns and rows are compared among all nodes; other "
                     + "definitions and accounts only among the nodes of one series.");
@@ -56,24 +56,58 @@ final class NodeDiscovery {
         }
     }
 
-    private List<ServerAddress> members(final ServerAddress first) throws StepFailure, Abandoned {
-        final Server node = new Server(first, account);
-        try {
-            node.reset();
-            final int port = (int) node.query("SELECT @@port AS port").getFirst().number("port");
-            final List<ServerAddress> members = new ArrayList<>();
-            for (final String address : addressesInView(node)) {
-                if (address.equals("AUTO") || address.contains("/")) {
-                    throw new IllegalArgumentException("'" + address + "' is no address");
-                }
-                members.add(ServerAddress.parse(address, port));
-            }
-            return members;
-        } catch (final IllegalArgumentException unusable) {
-            throw new Abandoned("wsrep_incoming_addresses: " + unusable.getMessage() + ". Name all nodes on the command line");
-        } finally {
-            node.disconnect();
+    private Nodes named(final List<ServerAddress> addresses) throws StepFailure, InterruptedException {
+        final Nodes nodes = new Nodes(addresses.stream().map(address -> new Server(address, account)).toList());
+        reportUnusable(nodes.resetAll());
+        final int members = nodes.read(node -> addressesInView(node).size()).values().stream().findFirst().orElse(0);
+        if (members > addresses.size()) {
+            findings.note("The cluster has " + members + " nodes, and only " + addresses.size() + " were named.");
         }
+        return nodes;
+    }
+
+    /** An address may lead nowhere, or to a server that another address leads to. Only the count of the members found decides. */
+    private Nodes discovered(final Server first) throws StepFailure, Abandoned, InterruptedException {
+        first.reset();
+        final List<String> inView = addressesInView(first);
+        final ResultRow settings = first.query("SELECT @@port AS port, @@wsrep_cluster_address AS members").getFirst();
+        final List<Server> candidates = new ArrayList<>(List.of(first));
+        try {
+            candidates(inView, settings.text("members"), (int) settings.number("port")).stream()
+                .filter(address -> !address.equals(first.address())).forEach(address -> candidates.add(new Server(address, account)));
+        } catch (final IllegalArgumentException unusable) {
+            throw new Abandoned("a node's address is unusable: " + unusable.getMessage() + ". " + ADVICE);
+        }
+        final Nodes nodes = new Nodes(candidates);
+        final Map<Server, StepFailure> unusable = nodes.resetAll();
+        final Set<String> identities = new HashSet<>();
+        for (final Server node : nodes.all()) {
+            if (!node.history().equals(first.history()) || !identities.add(node.identity())) {
+                nodes.remove(node);
+            }
+        }
+        if (identities.size() < inView.size()) {
+            reportUnusable(unusable);
+            findings.unchecked(inView.size() - identities.size() + " of " + inView.size() + " nodes", "they were not reached. " + ADVICE);
+        }
+        return nodes;
+    }
+
+    /**
+     * Where the members may take connections. MariaDB can show "AUTO" in place of its address; the hosts of wsrep_cluster_address are
+     * tried then, at the first server's port.
+     */
+    static List<ServerAddress> candidates(final List<String> inView, final String clusterAddress, final int port) {
+        final Stream<String> hosts = !inView.contains(AUTO) ? Stream.empty()
+            : Arrays.stream(clusterAddress.replaceFirst("^\\w+://", "").replaceFirst("\\?.*", "").split(","))
+                .map(member -> member.strip().replaceFirst(":\\d+$", ""));
+        // A path would name a socket on this machine, which no other node may choose.
+        return Stream.concat(inView.stream(), hosts).filter(each -> !each.isEmpty() && !each.equals(AUTO) && !each.contains("/"))
+            .map(address -> ServerAddress.parse(address, port)).distinct().toList();
+    }
+
+    private void reportUnusable(final Map<Server, StepFailure> failures) {
+        failures.forEach((node, failure) -> findings.unchecked("node " + node.address(), failure.reason()));
     }
 
     /** An arbitrator has no address. */

@@ -160,6 +160,28 @@ public final class Server {
         }
     }
 
+    /** Waits until the node has committed everything that any node had committed before this call. No transaction may be open. */
+    public void catchUp() throws StepFailure {
+        run("SET SESSION wsrep_sync_wait = 1");
+        try {
+            run("SELECT COUNT(*) FROM mysql.plugin"); // MySQL's plugin waits only before a statement that reads a table
+        } catch (final StepFailure failure) {
+            throw new StepFailure(Kind.BEHIND, this, "the node does not catch up with the others (" + failure.reason() + ")");
+        } finally {
+            run("SET SESSION wsrep_sync_wait = 0");
+        }
+    }
+
+    /** The same through a second session, since a server does not wait within a transaction. */
+    public void catchUpBesideTransaction() throws StepFailure {
+        try (Connection second = account.connect(address)) {
+            query(second, "SET SESSION wsrep_sync_wait = 1");
+            query(second, "SELECT COUNT(*) FROM mysql.plugin");
+        } catch (final SQLException failure) {
+            throw new StepFailure(this, failure);
+        }
+    }
+
     /** Runs a statement whose result is of no interest. */
     public void run(final String sql) throws StepFailure {
         query(sql);

@@ -53,7 +53,7 @@ public final class CommonSnapshot {
         Thread.sleep(Duration.ofNanos(nextHoldNs - System.nanoTime()));
         nodes.forEach(node -> {
             node.reset();
-            Meeting.catchUp(node); // so that commits need not wait for a node that is far behind
+            node.catchUp(); // so that commits need not wait for a node that is far behind
         });
         final Meeting.Readings<T> readings = meet(node -> {
             node.run("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");

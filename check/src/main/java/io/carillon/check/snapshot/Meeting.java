@@ -17,18 +17,6 @@ interface Meeting {
     /** Runs {@code read}, which must be short. Fails unless it can prove that the data of all nodes were at one seqno throughout. */
     <T> Readings<T> read(Nodes.Read<T> read) throws StepFailure, InterruptedException;
 
-    /** Waits until the node has committed everything that any node had committed before this call. */
-    static void catchUp(final Server node) throws StepFailure {
-        node.run("SET SESSION wsrep_sync_wait = 1");
-        try {
-            node.run("SELECT COUNT(*) FROM mysql.plugin"); // MySQL's plugin waits only before a statement that reads a table
-        } catch (final StepFailure failure) {
-            throw new StepFailure(StepFailure.Kind.BEHIND, node, "the node does not catch up with the others (" + failure.reason() + ")");
-        } finally {
-            node.run("SET SESSION wsrep_sync_wait = 0");
-        }
-    }
-
     static long lastCommitted(final Map<String, String> status) {
         return Long.parseLong(status.getOrDefault("wsrep_last_committed", "-1"));
     }

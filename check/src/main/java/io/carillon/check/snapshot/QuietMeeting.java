@@ -26,7 +26,7 @@ final class QuietMeeting implements Meeting {
         final Map<Server, T> values = nodes.read(read);
         // A commit can be visible before wsrep_last_committed counts it, so each node first finishes all that is under way.
         seqnos.addAll(nodes.read(node -> {
-            Meeting.catchUp(node);
+            node.catchUpBesideTransaction();
             return Meeting.lastCommitted(node.status());
         }).values());
         if (seqnos.size() > 1) {
