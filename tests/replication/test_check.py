@@ -1,0 +1,32 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""`carillon check` on MariaDB nodes."""
+import pytest
+
+from replication.check_scenarios import CheckScenarios, found
+from rig import check
+
+
+class TestCheck(CheckScenarios):
+    @pytest.fixture
+    def nodes(self, shared_cluster):
+        return shared_cluster
+
+    @staticmethod
+    def stop(nodes, node):
+        nodes.do('stop', node)
+
+    @staticmethod
+    def start(nodes, node):
+        nodes.do('start', node)
+
+    def test_sequences_and_periods_may_differ_and_rows_of_other_engines_may_not(self, nodes, sql):
+        sql('create sequence drawn increment 0 engine InnoDB', 'select nextval(drawn)', 'create sequence changed increment 0 engine InnoDB',
+            'create table versioned (id int primary key, a int) with system versioning', 'insert into versioned values (1, 1), (2, 2)',
+            'update versioned set a = 3', 'create table typed (id uuid primary key, a inet6, b int invisible)',
+            "insert into typed values (uuid(), '::1'), (uuid(), '::2'), (uuid(), null)",
+            'create table local (id int primary key) engine Aria', 'insert into local values (1)')
+        check.on_one_node(nodes, 2, 'select nextval(shop.drawn)', 'alter sequence shop.changed maxvalue 99',
+                          'update shop.typed set b = 1 where a is null')
+        report = check.run(nodes, '--chunk-rows', '1')
+        assert (found(report), report['unchecked']) == ({('table', 'changed', 'n2'), ('rows', 'typed', 'n2'), ('rows', 'local', 'n1')}, [])
