@@ -104,6 +104,7 @@ class CheckScenarios:
         assert found(report) == {('rows', name, 'n2') for name in [*VALUES, 'twins', 'parts']}
         assert {each['where'] for each in report['differences'] if each['name'] != 'twins'} == {'`id` > 1 AND `id` <= 2'}
 
+    @pytest.mark.long
     def test_chunks_cover_each_row_once_and_a_range_has_the_changed_row(self, nodes, sql):
         tables = {name: f'`{name.replace("`", "``")}`' for name in KEYS}
         for name, (columns, keys) in KEYS.items():

@@ -1,10 +1,12 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """`carillon check` on MariaDB nodes."""
+import signal
+
 import pytest
 
-from replication.check_scenarios import CheckScenarios, found
-from rig import check
+from replication.check_scenarios import CheckScenarios, found, is_checking
+from rig import check, until
 
 
 class TestCheck(CheckScenarios):
@@ -30,3 +32,16 @@ class TestCheck(CheckScenarios):
                           'update shop.typed set b = 1 where a is null')
         report = check.run(nodes, '--chunk-rows', '1')
         assert (found(report), report['unchecked']) == ({('table', 'changed', 'n2'), ('rows', 'typed', 'n2'), ('rows', 'local', 'n1')}, [])
+
+    @pytest.mark.long
+    def test_the_check_continues_without_a_server_that_hangs(self, nodes, sql):
+        sql('create table big (id int primary key)', f'insert into big select n from {check.numbers(10000)}')
+        process = check.start(nodes, '--chunk-rows', '20', '--timeout', '5')
+        until(lambda: is_checking(nodes, 3), 'the check reads rows', 60, 0)
+        nodes.signal(3, signal.SIGSTOP)
+        try:
+            report = check.finish(process)
+        finally:
+            nodes.signal(3, signal.SIGCONT)
+            nodes.await_healthy()
+        assert (report['result'], report['rows'], [each['what'] for each in report['unchecked']]) == ('incomplete', 10000, ['node n3'])

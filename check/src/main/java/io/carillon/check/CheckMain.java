@@ -32,6 +32,7 @@ import picocli.CommandLine.Parameters;
     exitCodeListHeading = "Exit status:%n", exitCodeOnExecutionException = 3, exitCodeList = {
         "0:The nodes are equal.", "1:The nodes differ.", "2:The command line is wrong.",
         "3:No difference was found, but not everything could be compared."})
+@SuppressWarnings({"FieldCanBeFinal", "UnusedVariable"}) // picocli sets the options, and reads the one for help
 public final class CheckMain implements Callable<Integer> {
     private static final int LONGEST_PAUSE_MS = 10_000;
     private static final int LONGEST_TIMEOUT_S = 86_400;
@@ -105,7 +106,7 @@ public final class CheckMain implements Callable<Integer> {
             throw new CommandLine.ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
         }
         final Findings findings = new Findings();
-        final ProgressBar bar = new ProgressBar(System.err, progress != null ? progress : System.console() != null);
+        final ProgressBar bar = new ProgressBar(System.err, progress != null ? progress : LoginOptions.terminal().isPresent());
         try {
             check(new NodeDiscovery(account, findings).connect(servers), findings, bar);
         } catch (final Steps.Abandoned abandoned) {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -70,12 +71,12 @@ final class LoginOptions {
     }
 
     private static String askPassword() {
-        final Console terminal = System.console();
-        final char[] typed = terminal == null ? null : terminal.readPassword("Password: ");
-        if (typed == null) {
-            throw new IllegalArgumentException("--ask-password needs a terminal for input and output. Use an option file instead");
-        }
-        return new String(typed);
+        return terminal().map(console -> console.readPassword("Password: ")).map(String::new).orElseThrow(
+            () -> new IllegalArgumentException("--ask-password needs a terminal for input and output. Use an option file instead"));
+    }
+
+    static Optional<Console> terminal() {
+        return Optional.ofNullable(System.console()).filter(Console::isTerminal);
     }
 
     private Map<String, String> fromFile() {

@@ -86,7 +86,7 @@ record TableLayout(TableName table, List<TableColumn> columns, ChunkKey key) {
         });
         return candidates.stream().max(Comparator.comparing(Candidate::isUnique)
             .thenComparing(candidate -> candidate.key().index().equals("PRIMARY"))
-            .thenComparing(candidate -> candidate.key().parts().size())
+            .thenComparingInt(candidate -> candidate.key().parts().size())
             .thenComparing(candidate -> candidate.key().index())).map(Candidate::key).orElse(ChunkKey.NONE);
     }
 
