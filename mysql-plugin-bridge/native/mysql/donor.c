@@ -59,20 +59,13 @@ static int serve_joiner(const char *executed) {
 
 static void donate(struct sql *sql, void *context) {
     (void)context;
-    const int digits = SNAPSHOT_ACCOUNT_DIGITS;
-    const bool has_account = sql_run(sql, "SET sql_log_bin = 0") &&
-                             sql_run(sql, "CREATE USER '" SNAPSHOT_ACCOUNT "%.*s' IDENTIFIED BY '%s' PASSWORD EXPIRE NEVER", digits,
-                                     request.greeting, request.password);
-    char *executed = has_account && sql_run(sql, "GRANT BACKUP_ADMIN ON *.* TO '" SNAPSHOT_ACCOUNT "%.*s'", digits, request.greeting)
-                         ? sql_value(sql, "SELECT @@global.gtid_executed")
-                         : NULL;
+    char *executed = snapshot_account_create(sql, &request) ? sql_value(sql, "SELECT @@global.gtid_executed") : NULL;
     if (!executed) {
         server_log(WSREP_LOG_ERROR, "SST failed: this server cannot make an account for the joiner: %s", sql->message);
     }
     const int code = executed ? serve_joiner(executed) : -ECANCELED;
     free(executed);
-    if (has_account && !(sql_run(sql, "SET sql_log_bin = 0") && sql_run(sql, "DROP USER '" SNAPSHOT_ACCOUNT "%.*s'", digits,
-                                                                         request.greeting))) {
+    if (!snapshot_account_drop(sql, &request)) {
         server_log(WSREP_LOG_WARN, "The joiner's account stays until this server starts again: %s", sql->message);
     }
     provider_sst_sent(node_wsrep(), &began_at, code);

@@ -13,7 +13,6 @@
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/random.h>
 #include <sys/socket.h>
 
 #define WORD_PATIENCE (5 * SECOND)
@@ -31,17 +30,7 @@ struct cloning {
 static struct sql_thread joiner;
 static struct snapshot_request request;
 static int listener = -1;
-
-static bool make_secret(char secret[SECRET_DIGITS + 1]) {
-    uint8_t bytes[SECRET_DIGITS / 2];
-    if (getrandom(bytes, sizeof bytes, 0) != sizeof bytes) {
-        return false;
-    }
-    for (size_t i = 0; i < sizeof bytes; i++) {
-        snprintf(secret + 2 * i, 3, "%02x", bytes[i]);
-    }
-    return true;
-}
+static struct text failed_donors; // their addresses, each between blanks
 
 static bool is_readable(int fd) { return poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, LOOK_MS) > 0; }
 
@@ -116,6 +105,34 @@ static bool await_clone(struct cloning *cloning, int fd) {
     return is_gone || is_readable(fd);
 }
 
+// Donors differ in version, plugins and settings. The group chooses the same one again only when it has no other.
+static bool fails_for_the_first_time(const struct address *donor) {
+    char word[sizeof donor->text + 2];
+    snprintf(word, sizeof word, " %s ", donor->text);
+    const bool is_first = !failed_donors.at || !strstr(failed_donors.at, word);
+    text_format(&failed_donors, "%s", word);
+    return is_first && !failed_donors.failed;
+}
+
+// Tells whether another donor is to be waited for.
+static bool after_failure(struct sql *sql, const struct cloning *cloning, bool is_gone, const struct text *schemas) {
+    const enum clone_stage stage = snapshot_failed_at(sql, position_clone_began());
+    // Such a node is as it was, so that its data can still begin a cluster.
+    const bool is_untouched = stage == CLONE_CHECKING && snapshot_relock_schemas(sql, schemas) && position_clone_refused();
+    if (is_gone) {
+        server_log(WSREP_LOG_WARN, "The donor at %s is gone; waiting for another one", cloning->donor.text);
+        return true;
+    }
+    if (fails_for_the_first_time(&cloning->donor) && (is_untouched || (stage == CLONE_DROPPING && snapshot_drop_schemas(sql)))) {
+        server_log(WSREP_LOG_WARN, "The clone of %s failed with error %u: %s. Asking for a donor again", cloning->donor.text,
+                   cloning->error, cloning->message);
+        return true;
+    }
+    node_fail("the clone of %s failed with error %u: %s%s", cloning->donor.text, cloning->error, cloning->message,
+              is_untouched ? ". It has not changed this server's data" : "");
+    return false;
+}
+
 // Tells whether another donor is to be waited for.
 static bool take_snapshot(struct sql *sql, int fd, const char *word) {
     struct cloning cloning = {0};
@@ -130,25 +147,25 @@ static bool take_snapshot(struct sql *sql, int fd, const char *word) {
     }
     const wsrep_uuid_t history = membership_now().state.uuid;
     server_log(WSREP_LOG_INFO, "Cloning the donor at %s", cloning.donor.text);
-    if (!position_clones(&history) || !sql_thread_start(&cloning.thread, run_clone, &cloning)) {
-        node_fail("it cannot begin the snapshot, for the reason above");
+    struct text schemas = {0};
+    if (!position_clones(sql, &history) || !snapshot_unlock_schemas(sql, &schemas) ||
+        !sql_thread_start(&cloning.thread, run_clone, &cloning)) {
+        node_fail("it cannot begin the snapshot: %s", sql->error ? sql->message : "see the reason above");
+        text_free(&schemas);
         return false;
     }
     const bool is_gone = await_clone(&cloning, fd);
     if (cloning.error == ER_RESTART_SERVER_FAILED) {
         ending_restarts();
     }
-    if (!cloning.error || cloning.error == ER_RESTART_SERVER_FAILED) {
+    const bool is_complete = !cloning.error || cloning.error == ER_RESTART_SERVER_FAILED;
+    if (is_complete) {
         server_log(WSREP_LOG_INFO, "The snapshot is complete, and the server restarts with it");
         (void)!send(fd, &(char){SNAPSHOT_DONE}, 1, MSG_NOSIGNAL); // a donor that misses it takes the end of the connection
-        return false;
     }
-    if (is_gone) {
-        server_log(WSREP_LOG_WARN, "The donor at %s is gone; waiting for another one", cloning.donor.text);
-    } else {
-        node_fail("the clone of %s failed with error %u: %s", cloning.donor.text, cloning.error, cloning.message);
-    }
-    return is_gone;
+    const bool waits = !is_complete && after_failure(sql, &cloning, is_gone, &schemas);
+    text_free(&schemas);
+    return waits;
 }
 
 static void join(struct sql *sql, void *context) {
@@ -166,19 +183,20 @@ static void join(struct sql *sql, void *context) {
         }
     }
     close(listener);
+    text_free(&failed_donors);
 }
 
 wsrep_cb_status_t snapshot_request(void *context, void **bytes, size_t *length) {
     (void)context;
     request.address = *address_for_donors();
     const char *reason = "the system gives no random numbers";
-    if (joiner.is_started || !make_secret(request.greeting) || !make_secret(request.password) ||
+    if (joiner.is_started || !snapshot_make_secret(request.greeting) || !snapshot_make_secret(request.password) ||
         (listener = address_listen(&request.address, &reason)) < 0) {
         server_log(WSREP_LOG_ERROR, "This server needs a snapshot, and cannot wait for its donor at %s (%s). Set wsrep_sst_receive_address",
                    request.address.text, joiner.is_started ? "it waits there already" : reason);
         return WSREP_CB_FAILURE;
     }
-    memcpy(request.password, "Aa.1", 4); // whatever validate_password asks for
+    memcpy(request.password, "Aa.1", 4); // a donor of an earlier release has validate_password judge it
     struct text text = {0};
     snapshot_add_request(&request, &text);
     if (text.failed || !sql_thread_start(&joiner, join, NULL)) {

@@ -20,6 +20,7 @@
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static char directory[PATH_MAX];
 static struct voucher voucher; // as in the file
+static struct voucher before_clone;
 static bool has_entered;
 static bool is_frozen;
 static _Atomic int source;
@@ -121,6 +122,23 @@ static bool adopt_copy(struct sql *sql) {
     return true;
 }
 
+static int64_t wall_clock_ms(void) {
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    return now.tv_sec * 1000 + now.tv_nsec / MS;
+}
+
+// Read-only schemas are writable meanwhile. With a later time in the file the clone counts as incomplete, so a crash costs another one.
+static bool settle_clone(struct sql *sql) {
+    struct voucher unsettled = voucher;
+    unsettled.cloned_at = wall_clock_ms();
+    if (!save(&unsettled)) {
+        snprintf(sql->message, sizeof sql->message, "it cannot note that it has its snapshot");
+        return false;
+    }
+    return snapshot_settle_events(sql, directory);
+}
+
 bool position_find(struct sql *sql, const char *data_directory, wsrep_gtid_t *position) {
     this_boot();
     snprintf(directory, sizeof directory, "%s", data_directory);
@@ -128,7 +146,8 @@ bool position_find(struct sql *sql, const char *data_directory, wsrep_gtid_t *po
     bool is_cloned = false;
     struct voucher seen;
     int64_t end;
-    if (!adopt_copy(sql) || !snapshot_tidy(sql, *voucher.cloned ? voucher.cloned_at : 0, &is_cloned) ||
+    if (!adopt_copy(sql) || !snapshot_check(sql, *voucher.cloned ? voucher.cloned_at : 0, &is_cloned) ||
+        !snapshot_drop_accounts(sql) || (is_cloned && !settle_clone(sql)) ||
         !observe(sql, is_cloned ? voucher.cloned : voucher.history, &seen, &end)) {
         node_fail("%s", sql->message);
         return false;
@@ -221,15 +240,29 @@ void position_keep(struct sql *sql) {
     }
 }
 
-bool position_clones(const wsrep_uuid_t *history) {
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
+bool position_clones(struct sql *sql, const wsrep_uuid_t *history) {
+    bool is_member;
+    if (!*current(&is_member).cloned && !snapshot_note_events(sql, directory)) { // half of a snapshot has lost its events
+        return false;
+    }
     pthread_mutex_lock(&lock);
-    struct voucher next = voucher;
+    struct voucher next = before_clone = voucher;
     uuid_to_text(history, next.cloned);
-    next.cloned_at = now.tv_sec * 1000 + now.tv_nsec / MS;
+    next.cloned_at = wall_clock_ms();
     has_entered = false;
     const bool ok = save(&next);
+    pthread_mutex_unlock(&lock);
+    return ok;
+}
+
+int64_t position_clone_began(void) {
+    bool is_member;
+    return current(&is_member).cloned_at;
+}
+
+bool position_clone_refused(void) {
+    pthread_mutex_lock(&lock);
+    const bool ok = save(&before_clone);
     pthread_mutex_unlock(&lock);
     return ok;
 }

@@ -14,8 +14,12 @@ bool position_find(struct sql *sql, const char *directory, wsrep_gtid_t *positio
 bool position_enter(struct sql *sql, const wsrep_uuid_t *history);
 // Once a second: keeps carillon.state true, and commits empty transactions for seqnos that no applier was given.
 void position_keep(struct sql *sql);
-// The clone plugin is about to replace the data.
-bool position_clones(const wsrep_uuid_t *history);
+// The clone plugin is about to replace the data. False: see sql->error, or else the log.
+bool position_clones(struct sql *sql, const wsrep_uuid_t *history);
+// When that was, in milliseconds since 1970.
+int64_t position_clone_began(void);
+// That clone has not touched the data.
+bool position_clone_refused(void);
 // A write set could not be applied: its seqno must never be taken for one without work.
 void position_freeze(void);
 // The server has ended in order, so all is on the disk.

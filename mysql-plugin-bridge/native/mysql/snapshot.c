@@ -3,12 +3,22 @@
 
 #include "snapshot.h"
 
-#include "statement.h"
-
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/random.h>
 
 static const char METHOD[] = "clone";
+
+bool snapshot_make_secret(char secret[SECRET_DIGITS + 1]) {
+    uint8_t bytes[SECRET_DIGITS / 2];
+    if (getrandom(bytes, sizeof bytes, 0) != sizeof bytes) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof bytes; i++) {
+        snprintf(secret + 2 * i, 3, "%02x", bytes[i]);
+    }
+    return true;
+}
 
 void snapshot_add_request(const struct snapshot_request *request, struct text *to) {
     text_add(to, METHOD, sizeof METHOD);
@@ -24,38 +34,28 @@ bool snapshot_read_request(const void *bytes, size_t length, struct snapshot_req
            address_parse(address, &(struct address){0}, &request->address);
 }
 
-static void on_statement(void *context, const char *const *fields) { text_add(context, fields[0], strlen(fields[0]) + 1); }
-
-// Runs the statements that `select` gives, on this server alone.
-static bool run_each(struct sql *sql, const char *select) {
-    struct text statements = {0};
-    bool ok = sql_select(sql, on_statement, &statements, "%s", select) && !statements.failed && sql_run(sql, "SET sql_log_bin = 0");
-    for (size_t at = 0; ok && at < statements.length; at += strlen(statements.at + at) + 1) {
-        ok = sql_run(sql, "%s", statements.at + at);
+bool snapshot_check(struct sql *sql, int64_t began_ms, bool *is_complete) {
+    *is_complete = false;
+    if (!began_ms) {
+        return true;
     }
-    text_free(&statements);
-    return ok && sql_run(sql, "SET sql_log_bin = 1");
+    char *found = sql_value(sql, "SELECT 1 FROM performance_schema.clone_status WHERE state = 'Completed' AND destination = "
+                                 "'LOCAL INSTANCE' AND UNIX_TIMESTAMP(begin_time) * 1000 >= %lld", (long long)began_ms - 1);
+    *is_complete = found && *found;
+    free(found);
+    return !sql->error;
 }
 
-#define NAME(value) "'`', REPLACE(" value ", '`', '``'), '`'"
-
-bool snapshot_tidy(struct sql *sql, int64_t began_ms, bool *is_complete) {
-    *is_complete = false;
-    if (began_ms) {
-        char *found = sql_value(sql, "SELECT 1 FROM performance_schema.clone_status WHERE state = 'Completed' AND destination = "
-                                     "'LOCAL INSTANCE' AND UNIX_TIMESTAMP(begin_time) * 1000 >= %lld", (long long)began_ms - 1);
-        *is_complete = found && *found;
-        free(found);
-        if (sql->error) {
-            return false;
-        }
-    }
-    // An event runs on one node, and the copy of a donor's events would be the second.
-    return run_each(sql, "SELECT CONCAT('DROP USER ', " NAME("user") ") FROM mysql.user WHERE user LIKE '" SNAPSHOT_ACCOUNT "%'") &&
-           (!*is_complete ||
-            run_each(sql, "SELECT CONCAT('ALTER DEFINER = ', " NAME("LEFT(definer, CHAR_LENGTH(definer) - LOCATE('@', REVERSE(definer)))")
-                          ", '@', " NAME("SUBSTRING_INDEX(definer, '@', -1)") ", ' EVENT ', " NAME("event_schema") ", '.', "
-                          NAME("event_name") ", ' DISABLE ON SLAVE') FROM information_schema.events WHERE status = 'ENABLED'"));
+// The clone plugin compares versions, plugins and settings before it begins a stage. Its first stage drops the data.
+enum clone_stage snapshot_failed_at(struct sql *sql, int64_t began_ms) {
+    char *begun = sql_value(sql, "SELECT COUNT(*) FROM performance_schema.clone_progress WHERE UNIX_TIMESTAMP(begin_time) * 1000 >= %lld",
+                            (long long)began_ms - 1);
+    const enum clone_stage stage = !begun                    ? CLONE_COPYING
+                                   : strcmp(begun, "0") == 0 ? CLONE_CHECKING
+                                   : strcmp(begun, "1") == 0 ? CLONE_DROPPING
+                                                             : CLONE_COPYING;
+    free(begun);
+    return stage;
 }
 
 void snapshot_stop(void) {
