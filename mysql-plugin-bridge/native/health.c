@@ -44,6 +44,7 @@ static const struct {
     {"opt_readonly", FRAME_HEALTH_READ_ONLY}, // what statements obey; read_only is what was last asked for
     {"wsrep_reject_queries", FRAME_HEALTH_REJECTS},
     {"wsrep_sst_donor_rejects_queries", FRAME_HEALTH_DONOR_REJECTS},
+    {"offline_mode", FRAME_HEALTH_OFFLINE}, // only MySQL has it
 };
 
 static struct variable variables[sizeof shown / sizeof *shown];

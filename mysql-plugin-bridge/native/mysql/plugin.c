@@ -8,6 +8,7 @@
 #include "ending.h"
 #include "kinds.h"
 #include "node.h"
+#include "persist.h"
 #include "settings.h"
 #include "shown.h"
 
@@ -83,9 +84,17 @@ static int stop(void *plugin) {
     return 0;
 }
 
+static int on_audit_event(THD *thread, int event_class, const void *event) {
+    if (!persist_admits(event_class, event)) {
+        return 1;
+    }
+    return event_class == AUDIT_VARIABLE ? 0 : admission_audit(thread, event_class, event);
+}
+
 static int replication = REPLICATION_INTERFACE_VERSION;
-static struct audit_descriptor audit = {AUDIT_INTERFACE_VERSION, admission_release, admission_audit,
-                                        {[AUDIT_COMMAND] = AUDIT_COMMAND_END, [AUDIT_QUERY] = AUDIT_QUERY_START | AUDIT_QUERY_END}};
+static struct audit_descriptor audit = {
+    AUDIT_INTERFACE_VERSION, admission_release, on_audit_event,
+    {[AUDIT_VARIABLE] = AUDIT_VARIABLE_SET, [AUDIT_COMMAND] = AUDIT_COMMAND_END, [AUDIT_QUERY] = AUDIT_QUERY_START | AUDIT_QUERY_END}};
 
 #define AUTHOR "The Carillon authors"
 // mysqld --initialize ignores plugin_load_add, and obeys early_plugin_load.

@@ -30,12 +30,27 @@ static const struct {
 
 static void on_log_status(void *context, const char *const *fields) { *(bool *)context = *fields[2] || *fields[3]; }
 
+// A remedy begins with its variable. That may have been persisted before the server was a node, and my.cnf does not override it then.
+static void fail_with_remedy(struct sql *sql, const char *remedy) {
+    const int length = (int)strcspn(remedy, " ");
+    char *persisted = sql_value(sql, "SELECT 1 FROM performance_schema.persisted_variables WHERE variable_name = '%.*s'", length, remedy);
+    if (persisted && *persisted) {
+        node_fail("%s. It is persisted: start the server once with --wsrep-cluster-address= and run RESET PERSIST %.*s", remedy, length,
+                  remedy);
+    } else {
+        node_fail("%s", remedy);
+    }
+    free(persisted);
+}
+
 bool requirements_hold(struct sql *sql) {
     for (size_t i = 0; i < sizeof required / sizeof *required; i++) {
         char *holds = sql_value(sql, "SELECT %s", required[i].condition);
         const bool ok = holds && strcmp(holds, "1") == 0;
-        if (!ok) {
-            node_fail("%s", holds ? required[i].remedy : sql->message);
+        if (!ok && holds) {
+            fail_with_remedy(sql, required[i].remedy);
+        } else if (!ok) {
+            node_fail("%s", sql->message);
         }
         free(holds);
         if (!ok) {

@@ -182,6 +182,17 @@ struct audit_descriptor {
     unsigned long wanted[AUDIT_CLASSES];
 };
 
+enum { AUDIT_VARIABLE = 5, AUDIT_VARIABLE_SET = 2 };
+
+// Comes before a global or persisted assignment, unless its value is DEFAULT.
+struct audit_variable {
+    int subclass;
+    unsigned long thread_id;
+    int command;
+    struct server_text name;
+    struct server_text value; // of a literal; NULL for most expressions
+};
+
 struct audit_query {
     int subclass;
     int status;

@@ -4,6 +4,7 @@
 #include "settings.h"
 
 #include "node.h"
+#include "persist.h"
 
 #include <stdlib.h>
 #include <strings.h>
@@ -16,17 +17,32 @@ static unsigned long schema_change_method;
 
 bool settings_begin_cluster(void) { return settings.new_cluster || strcmp(settings.cluster_address, "gcomm://") == 0; }
 
-void settings_show_options(void) {
-    char *options = provider_options_get(node_wsrep());
+// Takes `options`.
+static void show_options(char *options) {
     if (options) {
         __atomic_store_n(&settings.provider_options, options, __ATOMIC_RELEASE);
         free(__atomic_exchange_n(&shown_options, options, __ATOMIC_ACQ_REL));
     }
 }
 
+void settings_show_options(void) { show_options(provider_options_get(node_wsrep())); }
+
 static int refuse(const char *variable, const char *why) {
     server_raise(ER_WRONG_VALUE_FOR_VAR, "Variable '%s' can't be set: %s", variable, why);
     return 1;
+}
+
+// NULL, or why the options are refused.
+static const char *set_options(const char *options) {
+    if (!*server.has_started) { // the server applies mysqld-auto.cnf
+        persisted_options_load(options);
+        return NULL;
+    }
+    const char *refusal = persist_is_running() ? persisted_options_prepare(options) : NULL;
+    if (!refusal && (!node_provider() || provider_options_set(node_wsrep(), options) != WSREP_OK)) {
+        refusal = "the server's error log has the reason";
+    }
+    return refusal;
 }
 
 // The sidecar is asked in the checks: during an update the server holds a lock that every new connection needs.
@@ -36,15 +52,17 @@ static int check_options(THD *thread, void *variable, void *checked, struct assi
     int length = sizeof buffer;
     const char *text = value->text(value, buffer, &length);
     char *options = text ? strndup(text, (size_t)length) : NULL;
-    const bool ok = options && node_provider() && provider_options_set(node_wsrep(), options) == WSREP_OK;
+    const char *refusal = options ? set_options(options) : "it is a text such as 'name=value; name=value'";
     free(options);
     *(char **)checked = NULL;
-    return ok ? 0 : refuse("wsrep_provider_options", "the server's error log has the reason");
+    return refusal ? refuse("wsrep_provider_options", refusal) : 0;
 }
 
 static void update_options(THD *thread, void *variable, void *value, const void *checked) {
     (void)thread, (void)variable, (void)value, (void)checked;
-    if (node_provider()) {
+    if (persisted_options_prepared()) {
+        show_options(strdup(persisted_options_prepared()));
+    } else if (node_provider()) {
         settings_show_options();
     }
 }
@@ -73,6 +91,9 @@ static int check_desync(THD *thread, void *variable, void *checked, struct assig
     const long long wanted = truth_of(value);
     if (wanted != 0 && wanted != 1) {
         return refuse("wsrep_desync", "it is ON or OFF");
+    }
+    if (persist_is_running()) { // the audit event that refuses this comes after the check, when the node would be desynced already
+        return refuse("wsrep_desync", "it ends with the server, and is not persisted. Use SET GLOBAL");
     }
     if (wanted != settings.desync && (!node_provider() || (wanted ? provider_desync : provider_resync)(node_wsrep()) != WSREP_OK)) {
         return refuse("wsrep_desync", "this node is not in the primary component");

@@ -20,6 +20,7 @@ public record ServerHealth(int known, int set) {
     private static final int READ_ONLY = 4;
     private static final int REJECTS = 8;
     private static final int DONOR_REJECTS = 16;
+    private static final int OFFLINE = 32;
 
     private static final Map<Integer, String> VARIABLES = new TreeMap<>(Map.of(ACCEPTS, "mysqld_server_started", READY, "wsrep_ready",
         READ_ONLY, "read_only", REJECTS, "wsrep_reject_queries", DONOR_REJECTS, "wsrep_sst_donor_rejects_queries"));
@@ -50,6 +51,11 @@ public record ServerHealth(int known, int set) {
     /** {@code wsrep_sst_donor_rejects_queries}: it rejects them while it is a donor. */
     public boolean rejectsQueriesAsDonor() {
         return (known & set & DONOR_REJECTS) != 0;
+    }
+
+    /** {@code offline_mode}, which only MySQL has: it admits no client but administrators. */
+    public boolean isOffline() {
+        return (known & set & OFFLINE) != 0;
     }
 
     /** Names of the variables that this server does not show. */

@@ -144,6 +144,9 @@ final class NodeHealth {
         if (!server.isReady()) {
             return "The server is not ready (wsrep_ready).";
         }
+        if (server.isOffline()) {
+            return "The server admits only administrators (offline_mode).";
+        }
         if (server.rejectsQueries()) {
             return "The server rejects queries (wsrep_reject_queries).";
         }
