@@ -19,12 +19,12 @@ class Verdict(NamedTuple):
     # If there is a finding, the program ends with the step at which it was noticed.
     program: Program
     finding: Finding | None
-    logged_errors: list[str]
+    evidence: list[str]
     answers: dict[int, tuple[int, str]]
     seconds: float
 
     def __str__(self) -> str:
-        return '\n'.join((f'{self.program.name}: {self.finding or "no finding"}', *self.logged_errors))
+        return '\n'.join((f'{self.program.name}: {self.finding or "no finding"}', *self.evidence))
 
     def write(self, directory: Path, suffix: str = '') -> Path:
         """The file can be replayed. Its comments have the finding, and the errors that the steps got."""
@@ -57,7 +57,8 @@ def run(nodes: Nodes, program: Program) -> Verdict:
     try:
         play_and_judge(nodes, player)
     except Finding as finding:
-        verdict = Verdict(program._replace(steps=program.steps[:player.steps_begun]), finding, nodes.logged_errors(), dict(player.answers),
+        evidence = nodes.logged_errors() + (nodes.busy_threads() if finding.kind == 'hang' else [])
+        verdict = Verdict(program._replace(steps=program.steps[:player.steps_begun]), finding, evidence, dict(player.answers),
                           time.monotonic() - began)
         # Differences vanish with the databases and accounts that have them. After anything else, new nodes are quicker than a repair.
         if finding.kind not in ('nodes differ', 'trigger skipped', 'row lost', 'rejected row kept') or not nodes.clean():

@@ -40,12 +40,15 @@ CONSTANT_ROWS = re.compile(r"insert\s+into\s+\w+\s+values(?:[-\d\s(),.]|null|'[^
 CREATES_FUNCTION = re.compile(r'create\b[^(]*\bfunction\s+(?:if\s+not\s+exists\s+)?(?:\w+\.)?`?(\w+)', re.IGNORECASE)
 CREATES_TABLE = re.compile(r'create\s+(?:or\s+replace\s+)?table\s+`?(\w+)', re.IGNORECASE)
 DROPS_TABLES = re.compile(r'drop\s+tables?\s+(.+)', re.IGNORECASE | re.DOTALL)
+# MySQL drops none of the tables if one is missing. The others would then stand in the way of the file's next cases.
+DROPS_SEVERAL = re.compile(r'^(drop\s+(?:table|view)s?\s+)(?=\w+\s*,)', re.IGNORECASE)
 OTHER_ENGINE = re.compile(r'(engine\s*=?\s*)[\'"]?(myisam|aria|maria|memory|heap)\b[\'"]?', re.IGNORECASE)
 ENGINES_KEPT = 10
 
 
 def files(patterns: list[str]) -> list[Path]:
-    return sorted({file for pattern in patterns or ['*'] for file in (SUITES / 'main').glob(f'{pattern}.test')})
+    """In the order of the patterns."""
+    return list(dict.fromkeys(file for pattern in patterns or ['*'] for file in sorted((SUITES / 'main').glob(f'{pattern}.test'))))
 
 
 def with_innodb(sql: str) -> str:
@@ -88,7 +91,7 @@ class Corpus:
             if reason := reason_to_leave_out(sql, functions):
                 self.left_out[reason] += 1
             else:
-                yield with_innodb(sql)
+                yield DROPS_SEVERAL.sub(r'\1IF EXISTS ', with_innodb(sql))
 
     def program(self, file: Path) -> Program:
         statements, case = ['SET NAMES latin1'], []  # as mariadb-test connects

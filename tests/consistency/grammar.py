@@ -40,6 +40,8 @@ class Author:
         body = [self.write() for _ in range(self.choices.randint(2, 3))]
         if self.choices.chance(0.25):
             body[1:2] = ['SAVEPOINT s', body[1], 'ROLLBACK TO SAVEPOINT s']
+        if self.choices.chance(0.2):
+            body.insert(1, self.choices.one(*statements.SETTINGS_OF_EXPRESSIONS))
         return ['BEGIN', *body, self.choices.one('<COMMIT|COMMIT|COMMIT|COMMIT|ROLLBACK>')]
 
     def definition(self) -> list[str]:

@@ -1,21 +1,24 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """Decides whether the nodes have survived a program: all are synced, their GTIDs and data are equal, and no acknowledged row is missing."""
+import json
 import os
 import re
+import subprocess
 
 import pymysql
 
-from rig import Failure, until
+from rig import Failure, check, until
 
 from consistency.ledger import Ledger
-from consistency.nodes import SYSTEM_SCHEMAS, Connection, Nodes, quoted
+from consistency.nodes import Connection, Nodes, quoted
+from consistency.program import ENCODING
 
 DROP = re.compile(r'drop\s+(table|view|procedure|function|trigger|user|database|schema)s?\s+(?:if\s+exists\s+)?(.+)',
                   re.IGNORECASE | re.DOTALL)
-# Each node has its own next AUTO_INCREMENT value. After CREATE TABLE ... SELECT the other nodes spell out a column's collation, which the
-# origin only implies; SHOW FULL COLUMNS has the collations themselves.
-UNIMPORTANT = re.compile(r' AUTO_INCREMENT=\d+| CHARACTER SET \w+| COLLATE \w+')
+# Each node has its own next value.
+AUTO_INCREMENT = re.compile(r' AUTO_INCREMENT=\d+')
+COLLATIONS = re.compile(r' AUTO_INCREMENT=\d+| CHARACTER SET \w+| COLLATE \w+')
 CLIENT_ERRORS = range(2000, 3000)
 
 
@@ -57,18 +60,18 @@ def require_settled(nodes: Nodes) -> None:
         raise Finding('hang', f'a node does not apply what the others have committed: {error}') from error
 
 
-def answer(admin: Connection, sql: str) -> object:
+def answer(admin: Connection, sql: str, ignored: re.Pattern[str] = AUTO_INCREMENT) -> object:
     """The rows, or the number of the error."""
     try:
-        return [[UNIMPORTANT.sub('', value) for value in row] for row in admin.rows(sql)]
+        return [[ignored.sub('', value) for value in row] for row in admin.rows(sql)]
     except pymysql.MySQLError as error:
         if isinstance(error, pymysql.InterfaceError) or error.args[0] in CLIENT_ERRORS:
             raise
         return error.args[0]
 
 
-def require_same(nodes: Nodes, sql: str) -> None:
-    answers = {node: answer(admin, sql) for node, admin in nodes.admins.items()}
+def require_same(nodes: Nodes, sql: str, ignored: re.Pattern[str] = AUTO_INCREMENT) -> None:
+    answers = {node: answer(admin, sql, ignored) for node, admin in nodes.admins.items()}
     for node in nodes.numbers[1:]:
         if answers[node] != answers[1]:
             require_members(nodes, is_locked=True)
@@ -78,8 +81,11 @@ def require_same(nodes: Nodes, sql: str) -> None:
 
 
 def compare_table(nodes: Nodes, name: str) -> None:
-    require_same(nodes, f'SHOW CREATE TABLE {name}')
-    require_same(nodes, f'SHOW FULL COLUMNS FROM {name}')
+    try:
+        require_same(nodes, f'SHOW CREATE TABLE {name}')
+    except Finding:  # after CREATE TABLE ... SELECT the other nodes spell out collations that the origin only implies
+        require_same(nodes, f'SHOW CREATE TABLE {name}', COLLATIONS)
+        require_same(nodes, f'SHOW FULL COLUMNS FROM {name}')
     try:
         require_same(nodes, f'CHECKSUM TABLE {name}')
     except Finding:  # a checksum also covers bytes that belong to no value, so the rows decide
@@ -124,9 +130,16 @@ def require_same_gtids(nodes: Nodes) -> None:
 
 
 def require_clean_check(nodes: Nodes) -> None:
-    for schema, table in nodes.admins[1].rows("SELECT table_schema, table_name FROM information_schema.tables "
-                                              f"WHERE table_type = 'BASE TABLE' AND table_schema NOT IN {SYSTEM_SCHEMAS}"):
-        compare_table(nodes, f'{quoted(schema)}.{quoted(table)}')
+    if nodes.are_empty():  # as after most files of the corpus, which would otherwise take several times as long
+        return
+    done = subprocess.run(check.command(nodes.cluster, '--json', '--max-pause=5000'), capture_output=True, check=False, **ENCODING)
+    if done.returncode == 0:
+        return
+    require_members(nodes)
+    report = json.loads(done.stdout or '{}')
+    if report.get('differences'):
+        raise Finding('nodes differ', f'carillon check has found {json.dumps(report["differences"])[:3000]}')
+    raise Finding('not judged', f'carillon check has exited with {done.returncode}: {report.get("unchecked") or done.stderr}')
 
 
 def require_ledger(nodes: Nodes, ledger: Ledger) -> None:

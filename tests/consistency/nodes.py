@@ -34,6 +34,11 @@ ANSWER_SECONDS = 60
 SYSTEM_STATE = ("SELECT table_name, engine FROM information_schema.tables WHERE table_schema = 'mysql' ORDER BY 1",
                 'CHECKSUM TABLE mysql.db, mysql.tables_priv, mysql.columns_priv, mysql.procs_priv, mysql.func, mysql.plugin',
                 'SHOW CREATE TABLE mysql.user', 'SHOW CREATE TABLE mysql.db', 'SHOW GRANTS FOR root@localhost')
+# All that `carillon check` compares, for nodes that have no tables of users.
+CONTENTS = (f'SELECT * FROM information_schema.schemata WHERE schema_name NOT IN {SYSTEM_SCHEMAS}',
+            *(f'SELECT COUNT(*) FROM information_schema.{kind}s WHERE {kind}_schema NOT IN {SYSTEM_SCHEMAS}'
+              for kind in ('table', 'routine', 'event')),
+            'SELECT * FROM mysql.user ORDER BY user, host', SYSTEM_STATE[1])
 
 
 def quoted(name: str) -> str:
@@ -102,8 +107,8 @@ def mariadb_nodes(provider: str, count: int) -> Iterator[Cluster]:
 class Nodes:
     """`admins` has a session of root on each node. It stays open, so that it keeps its privileges whatever a program does to accounts."""
 
-    def __init__(self, kind: str, count: int = 3) -> None:
-        self.kind, self.numbers = kind, range(1, count + 1)
+    def __init__(self, kind: str, count: int = 3, **mysql_settings: object) -> None:
+        self.kind, self.numbers, self.settings = kind, range(1, count + 1), {**MYSQL_SETTINGS, **mysql_settings}
         self.running = ExitStack()
         self.is_started = False
         self.admins: dict[int, Connection] = {}
@@ -116,6 +121,7 @@ class Nodes:
         self.discard()
         if not failure:
             shutil.rmtree(PLACE, ignore_errors=True)
+            saved_mariadb_data.cache_clear()
 
     def discard(self) -> None:
         """Kills the nodes. The next program gets new ones."""
@@ -125,7 +131,7 @@ class Nodes:
     def start(self) -> None:
         PLACE.mkdir(parents=True, exist_ok=True)
         if self.kind == 'mysql':
-            servers = running_group(PLACE / 'mysql', BASE, len(self.numbers), **MYSQL_SETTINGS)
+            servers = running_group(PLACE / 'mysql', BASE, len(self.numbers), **self.settings)
         else:
             servers = mariadb_nodes('carillon' if self.kind == 'mariadb' else 'galera', len(self.numbers))
         self.cluster = self.running.enter_context(servers)
@@ -157,6 +163,13 @@ class Nodes:
     def system_state(self) -> object:
         return [self.admins[1].rows(sql) for sql in SYSTEM_STATE]
 
+    def contents(self) -> object:
+        return [admin.rows(sql) for admin in self.admins.values() for sql in CONTENTS]
+
+    def are_empty(self) -> bool:
+        """Whether every node is as `prepare` has left it."""
+        return self.contents() == self.empty_contents
+
     def settle(self) -> None:
         """Waits until every node has applied all that was committed anywhere."""
         for admin in self.admins.values():
@@ -171,6 +184,7 @@ class Nodes:
         self.logs = {node: LogTail(self.cluster, node) for node in self.numbers}
         self.admins[1].execute('CREATE DATABASE test')
         self.settle()
+        self.empty_contents = self.contents()
 
     def clean(self) -> bool:
         """Tells whether the nodes are as good as new."""
@@ -203,6 +217,17 @@ class Nodes:
                 if value != first and not re.match('gtid_|wsrep_', name):
                     literal = first if re.fullmatch(r'[\d.]+', first) else f"'{first}'"
                     admin.execute(f'SET GLOBAL {name} = {literal}')
+
+    def busy_threads(self) -> list[str]:
+        """Shows who waits for what after a hang."""
+        found = []
+        for node, admin in self.admins.items():
+            try:
+                threads = admin.rows('SHOW PROCESSLIST')
+            except pymysql.MySQLError as error:
+                threads = [('no answer', str(error))]
+            found += [f'n{node}: {" ".join(" | ".join(thread).split())}' for thread in threads if 'Sleep' not in thread]
+        return found
 
     def logged_errors(self) -> list[str]:
         """The errors with which each node has left, or else its latest ones. MariaDB also logs each DDL that fails on all nodes."""

@@ -6,15 +6,20 @@ Some templates are only for MySQL although MariaDB knows them, because they woul
 """
 from consistency.tables import ID
 
-SETTINGS = (
+# These change what an expression gives, and may change within a transaction.
+SETTINGS_OF_EXPRESSIONS = (
     *["mysql: SET time_zone = '<+13:00|-11:00|+05:30|SYSTEM>'"] * 4,
     *["SET sql_mode = '<|ANSI|TRADITIONAL|NO_BACKSLASH_ESCAPES|NO_AUTO_VALUE_ON_ZERO|ALLOW_INVALID_DATES|PAD_CHAR_TO_FULL_LENGTH"
       "|NO_UNSIGNED_SUBTRACTION|REAL_AS_FLOAT,PIPES_AS_CONCAT>'"] * 3,
     "mysql: SET sql_mode = 'TIME_TRUNCATE_FRACTIONAL'",
-    'SET NAMES <latin1|utf8mb3|binary|utf8mb4 COLLATE utf8mb4_bin>',
     "mysql: SET lc_time_names = '<de_DE|ja_JP>'",
     'mysql: SET div_precision_increment = <0|9>',
     'mysql: SET default_week_format = <1|3|6>',
+)
+SETTINGS = (
+    *SETTINGS_OF_EXPRESSIONS,
+    'SET NAMES <latin1|utf8mb3|binary|utf8mb4 COLLATE utf8mb4_bin>',
+    'mysql: SET collation_connection = <ucs2_general_ci|utf16_bin>',
     'SET timestamp = <1000000000.5|1704155400|DEFAULT>',
     'SET auto_increment_increment = <1|7>, auto_increment_offset = <1|2>',
     f'SET insert_id = {ID}',
