@@ -3,6 +3,7 @@
 
 // What is said when a connection begins: docs/internals/formats.md, HELLO and WELCOME.
 #include "connection.h"
+#include "log_encryption.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -75,6 +76,7 @@ static bool build_hello(struct provider *p, struct frame_out *out, int64_t *rele
         }
     }
     pthread_mutex_unlock(&p->calls.lock);
+    log_keys_put(out);
     if (!out->failed) {
         put_u32(out->bytes + count_at, count);
         put_u16(out->bytes + 6, (uint16_t)flags);
@@ -184,6 +186,7 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     free(message);
     const uint16_t takes = get_u16(s->buffer + 6);
     const bool takes_health = takes & FRAME_WELCOME_TAKES_HEALTH;
+    log_encryption_set(takes & FRAME_WELCOME_ENCRYPTS_LOG);
     options_keep(&p->options, options, options_length);
     char sidecar[64];
     snprintf(sidecar, sizeof sidecar, "%.*s", (int)(version_length < sizeof sidecar ? version_length : sizeof sidecar - 1), version);

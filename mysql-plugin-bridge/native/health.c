@@ -4,6 +4,7 @@
 // Tells the sidecar regularly how the server is, so that a load balancer's question never reaches the server. A server that is stopped, or
 // whose memory cannot be read, falls silent. A thread of its own: the session's reader must not wait for locks of the server.
 #include "health.h"
+#include "log_encryption.h"
 #include "provider.h"
 
 #include <dlfcn.h>
@@ -99,6 +100,9 @@ static void tell(struct provider *p) {
     uint8_t frame[FRAME_HEADER_LENGTH + 8];
     uint32_t known;
     const uint32_t set = health_read(&known);
+    if (set & FRAME_HEALTH_ACCEPTS) { // its plugins are loaded, and not yet unloaded
+        log_encryption_ask_mariadb(p);
+    }
     frame_header(frame, sizeof frame, FRAME_HEALTH, 0);
     put_u32(frame + FRAME_HEADER_LENGTH, known);
     put_u32(frame + FRAME_HEADER_LENGTH + 4, set);

@@ -22,12 +22,12 @@ static void say_early(const char *text) {
     fflush(stderr);
 }
 
-// A server with encrypt_binlog says it, and ends: its log here would be in the clear.
+// A server with encrypt_binlog says it, and ends: the server gives only its latest key, and older segments need theirs.
 static wsrep_status_t provider_enc_set_key(wsrep_t *w, const wsrep_enc_key_t *key) {
     (void)w;
     (void)key;
-    say_early("encrypt_binlog=ON asks for an encrypted log of write sets, which Carillon does not have: "
-              "turn it off, and put the state directory on an encrypted file system");
+    say_early("encrypt_binlog=ON asks for an encrypted log of write sets, with a key of the server that Carillon cannot use: "
+              "turn it off, and set the provider option carillon.log.key_file");
     return WSREP_NOT_IMPLEMENTED;
 }
 

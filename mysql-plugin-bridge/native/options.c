@@ -148,7 +148,7 @@ static int64_t size_option(const char *text, const char *name, int64_t standard)
 }
 
 // The sidecar has refused what is neither yes nor no.
-static bool bool_option(const char *text, const char *name, bool standard) {
+bool options_bool(const char *text, const char *name, bool standard) {
     char *value = options_find(text, name);
     const bool is = value && *value ? strchr("1yYtT", *value) || strcasecmp(value, "on") == 0 : standard;
     free(value);
@@ -181,7 +181,7 @@ void options_keep(struct options *options, const char *text, size_t length) {
     atomic_store(&options->sidecar_grace, duration_option(copy, "carillon.sidecar_grace", atomic_load(&options->sidecar_grace)));
     atomic_store(&options->fate_timeout, duration_option(copy, "carillon.fate_timeout", atomic_load(&options->fate_timeout)));
     atomic_store(&options->causal_read_timeout, duration_option(copy, "repl.causal_read_timeout", CAUSAL_READ_TIMEOUT));
-    atomic_store(&options->is_mixed_writer, bool_option(copy, "carillon.mixed_writer", true));
+    atomic_store(&options->is_mixed_writer, options_bool(copy, "carillon.mixed_writer", true));
     atomic_store(&options->max_ws_size, size_option(copy, "repl.max_ws_size", INT32_MAX));
     pthread_mutex_lock(&options->lock);
     free(options->text);

@@ -30,6 +30,8 @@ void options_destroy(struct options *options);
 void options_keep(struct options *options, const char *text, size_t length);
 // The value of `name` in "a=b; c=d" text, from malloc, or NULL.
 char *options_find(const char *text, const char *name);
+// The value of a yes-or-no option in such a text; `standard` where it has none.
+bool options_bool(const char *text, const char *name, bool standard);
 // `before` with the values that `changes` has, from malloc, or NULL. What is done once, such as pc.bootstrap, is left out.
 char *options_changed(const char *before, const char *changes);
 // Nanoseconds of a duration as test/durations.h has them; -1 if it is none.

@@ -3,6 +3,7 @@
 
 // Files are written with system calls, which report a full disk, and mapped only to be read: a store into a mapping beyond what the disk
 // can hold would kill the server with SIGBUS.
+#include "log_encryption.h"
 #include "provider.h"
 
 #include <errno.h>
@@ -146,8 +147,9 @@ static bool to_heap(const struct spill_place *place, struct spill *spill, const 
     return true;
 }
 
+// The server reads a mapped file as it is, so such a file cannot be encrypted. Where the log is, write sets stay on the heap.
 static bool beyond(const struct spill_place *place, const struct spill *spill, uint64_t length) {
-    return place->dir && !spill->refused && !spill->file && length > place->limit;
+    return place->dir && !spill->refused && !spill->file && length > place->limit && !log_is_encrypted();
 }
 
 void spill_expect(const struct spill_place *place, struct spill *spill, uint64_t length) {

@@ -8,6 +8,7 @@
 #include "blockers.h"
 #include "ending.h"
 #include "errand.h"
+#include "keyring.h"
 #include "membership.h"
 #include "position.h"
 #include "requirements.h"
@@ -96,6 +97,7 @@ static bool start_provider(struct sql *sql) {
                                                   .sst_donate_cb = snapshot_donate};
         plugin_traits.health = health;
         plugin_traits.show_options = show_options;
+        keyring_load_log_keys();
         ok = provider_init(&wsrep, &arguments) == WSREP_OK;
     }
     free(directory);
@@ -142,6 +144,7 @@ static void keep(struct sql *sql, void *context) {
     }
     while (node_pause(SECOND)) {
         position_keep(sql);
+        keyring_watch();
     }
     if (joined) {
         provider_disconnect(&wsrep);

@@ -31,6 +31,8 @@ final class EntryLayout {
     private static final int KIND_OFFSET = 56;
     static final int PREVIOUS_CRC_OFFSET = 60;
     static final int HEADER_LENGTH = 64;
+    /** In an encrypted segment the payload is stored as {@link PayloadCipher} makes it, and the checksum covers that form. */
+    static final int CIPHERTEXT_OFFSET = HEADER_LENGTH + PayloadCipher.OVERHEAD;
 
     /** Largest payload; the ring's limit is 1 MiB, a view of 255 members stays below it. */
     static final int PAYLOAD_MAX = (2 << 20) - HEADER_LENGTH;
@@ -41,6 +43,11 @@ final class EntryLayout {
     private static final int BEHIND_MAX = (1 << Integer.SIZE - BEHIND_SHIFT) - 1;
 
     private EntryLayout() {
+    }
+
+    /** Bytes of the payload of the entry at {@code offset}, as it is stored. */
+    static int payloadLength(final DirectBuffer buffer, final int offset) {
+        return buffer.getInt(offset + PAYLOAD_LENGTH_OFFSET, LITTLE_ENDIAN);
     }
 
     /** Bytes that an entry takes in the file. */

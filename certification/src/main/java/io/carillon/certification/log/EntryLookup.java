@@ -5,6 +5,7 @@ package io.carillon.certification.log;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.carillon.group.LogEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.agrona.DirectBuffer;
@@ -16,6 +17,7 @@ final class EntryLookup {
     private final SegmentReader reader = new SegmentReader();
     private DirectBuffer buffer;
     private int offset;
+    private Segment located;
 
     EntryLookup(final SegmentFiles files, final TailCache tail) {
         this.files = files;
@@ -40,8 +42,28 @@ final class EntryLookup {
             files.load(segment);
             offset = chunk != null ? chunk.offsetOf(index) : reader.read(segment, index);
             buffer = chunk != null ? chunk.buffer : reader.buffer();
+            located = segment;
         } catch (final IOException e) {
             throw cannotRead(index, segment, e);
+        }
+    }
+
+    /** Sets {@code into} to an entry that is held, with its payload in clear. */
+    void read(final long index, final LogEntry into) {
+        locate(index);
+        EntryLayout.decode(buffer, offset, into);
+        if (located.isEncrypted()) {
+            into.payload.wrap(clearPayloads(index), offset + EntryLayout.CIPHERTEXT_OFFSET,
+                EntryLayout.payloadLength(buffer, offset) - PayloadCipher.OVERHEAD);
+        }
+    }
+
+    private DirectBuffer clearPayloads(final long index) {
+        final TailCache.Chunk chunk = tail.chunkOf(index);
+        try {
+            return chunk != null ? chunk.clear() : reader.decrypt(files.keys().require(located.keyId, located.path), offset);
+        } catch (final IOException e) {
+            throw cannotRead(index, located, e);
         }
     }
 

@@ -24,6 +24,9 @@ final class Segment {
 
     private static final long MAGIC = 0x474553_4C524143L;
     private static final int VERSION = 1;
+    /** Its payloads are encrypted, and its header names the key. A release that knows only the first version must not read it. */
+    private static final int VERSION_ENCRYPTED = 2;
+    private static final int KEY_ID_OFFSET = 12;
     private static final int HEADER_CRC_OFFSET = 60;
 
     /** Log that it belongs to; another one after the directory was wiped. */
@@ -38,6 +41,8 @@ final class Segment {
     final Path path;
     final Storage storage;
 
+    /** The id of the key that encrypts all payloads of this segment, or {@link LogKey#NO_ID}. */
+    int keyId = LogKey.NO_ID;
     int count;
     int end = HEADER_LENGTH;
     int lastCrc;
@@ -74,14 +79,34 @@ final class Segment {
         try (FileChannel file = storage.open(path, StandardOpenOption.READ)) {
             readFully(file, header, 0);
         }
-        if (header.position() < HEADER_LENGTH || header.getLong(0) != MAGIC || header.getInt(8) != VERSION
+        final int keyId = header.getInt(KEY_ID_OFFSET);
+        if (header.position() < HEADER_LENGTH || header.getLong(0) != MAGIC || header.getInt(8) != versionWith(keyId)
             || header.getInt(HEADER_CRC_OFFSET) != headerCrc(header)) {
             return null;
         }
         final Segment segment = new Segment(storage, path.getParent(), header.getLong(16), header.getLong(24),
             header.getLong(32), header.getLong(40), header.getLong(48), header.getInt(56));
+        segment.keyId = keyId;
         segment.created = true;
         return segment;
+    }
+
+    private static int versionWith(final int keyId) {
+        return keyId == LogKey.NO_ID ? VERSION : VERSION_ENCRYPTED;
+    }
+
+    boolean isEncrypted() {
+        return keyId != LogKey.NO_ID;
+    }
+
+    /** Gives a segment without entries another key. No loss of power may leave the header of one key with the entries of another. */
+    void changeKey(final int newKeyId) throws IOException {
+        if (created) {
+            storage.force(channel(), true); // the entries that were cut are gone
+            writeFully(channel(), header(newKeyId), 0);
+            storage.force(channel(), true);
+        }
+        keyId = newKeyId;
     }
 
     /** By their names. */
@@ -110,8 +135,12 @@ final class Segment {
 
     /** What the file begins with. */
     ByteBuffer header() {
+        return header(keyId);
+    }
+
+    private ByteBuffer header(final int id) {
         final ByteBuffer header = ByteBuffer.allocate(HEADER_LENGTH).order(LITTLE_ENDIAN);
-        header.putLong(0, MAGIC).putInt(8, VERSION).putLong(16, logId).putLong(24, generation);
+        header.putLong(0, MAGIC).putInt(8, versionWith(id)).putInt(KEY_ID_OFFSET, id).putLong(16, logId).putLong(24, generation);
         header.putLong(32, baseIndex).putLong(40, baseSeqno).putLong(48, baseEpoch).putInt(56, baseCrc);
         return header.putInt(HEADER_CRC_OFFSET, headerCrc(header));
     }

@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The segments of a log, ascending; the last one is appended to. Owner's thread only. */
@@ -27,6 +29,7 @@ final class SegmentFiles {
     private final EpochIndex epochs;
     private final ArrayDeque<Segment> loaded = new ArrayDeque<>();
     private boolean mayBeUnsealed = true;
+    private LogKeys keys = LogKeys.NONE;
 
     private SegmentFiles(final Storage storage, final Path directory, final LogConfig config, final LogRecovery recovery) {
         this.storage = storage;
@@ -47,8 +50,10 @@ final class SegmentFiles {
         throws IOException {
         storage.createDirectories(directory);
         final SegmentFiles files = new SegmentFiles(storage, directory, config, new LogRecovery(storage, directory, lacksDisk).run());
+        files.keys(config.keys());
         if (files.segments.isEmpty()) {
             final Segment first = new Segment(storage, directory, ThreadLocalRandom.current().nextLong(), 1, 0, 0, 0, 0);
+            first.keyId = config.keys().currentId();
             first.create(config.segmentLength());
             files.segments.add(first);
         }
@@ -98,8 +103,34 @@ final class SegmentFiles {
         return storage;
     }
 
+    LogKeys keys() {
+        return keys;
+    }
+
+    /** Takes other keys, unless one is missing that an entry needs. The log is not given up by itself: the key may only be mislaid. */
+    void keys(final LogKeys newKeys) throws IOException {
+        try {
+            for (final Segment segment : segments) {
+                if (segment.isEncrypted() && segment.count > 0) {
+                    newKeys.require(segment.keyId, segment.path);
+                }
+            }
+        } catch (final IOException missing) {
+            throw new IOException(missing.getMessage() + ". If the key is lost, remove " + directory
+                + ": the node then joins as a new member with an empty log, and the group sends it what is missing", missing);
+        }
+        keys = newKeys;
+    }
+
+    /** What recovery found, and which keys the segments need now. */
     String report() {
-        return report;
+        final Map<Integer, Integer> counts = new LinkedHashMap<>();
+        segments.stream().filter(segment -> segment.count > 0).forEach(segment -> counts.merge(segment.keyId, 1, Integer::sum));
+        counts.remove(keys.currentId());
+        final StringBuilder said = new StringBuilder(report).append(keys.encrypts() ? "; encrypted with the key " + keys.current() : "");
+        counts.forEach((id, count) -> said.append("; older segments ")
+            .append(id == LogKey.NO_ID ? "in clear" : "with the key " + LogKey.nameOf(id)).append(": ").append(count));
+        return said.toString();
     }
 
     boolean lostAcknowledged() {
@@ -127,6 +158,7 @@ final class SegmentFiles {
         final Segment last = active();
         final Segment next = new Segment(storage, directory, last.logId, last.generation, last.lastIndex(), last.lastSeqno,
             last.lastEpoch, last.lastCrc);
+        next.keyId = keys.currentId();
         segments.add(next);
         mayBeUnsealed = true;
         return next;
@@ -222,6 +254,7 @@ final class SegmentFiles {
     /** Begins anew after the entry {@code index}. */
     void reset(final long index, final long seqno, final long epoch) throws IOException {
         final Segment first = new Segment(storage, directory, active().logId, active().generation + 1, index, seqno, epoch, 0);
+        first.keyId = keys.currentId();
         first.create(config.segmentLength());
         if (config.durability() == Durability.DISK) {
             storage.force(first.channel(), true);

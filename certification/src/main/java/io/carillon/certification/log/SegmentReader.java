@@ -19,6 +19,11 @@ final class SegmentReader {
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private final ByteBuffer number = ByteBuffer.allocateDirect(Long.BYTES).order(LITTLE_ENDIAN);
     private ByteBuffer bytes = ByteBuffer.allocate(0);
+    /** The payloads of the block that were asked for, in clear, each at the offset of its ciphertext. */
+    private final UnsafeBuffer clear = new UnsafeBuffer(0, 0);
+    private PayloadCipher cipher;
+    /** Where the entry begins that was decrypted last: a large write set is read in many small steps. */
+    private int decryptedAt = -1;
     private Segment segment;
     private int start;
     private int length;
@@ -38,6 +43,22 @@ final class SegmentReader {
         return at;
     }
 
+    /** Decrypts the payload of the entry at {@code offset} of {@link #buffer}. Returns a buffer that has it in the ciphertext's place. */
+    DirectBuffer decrypt(final LogKey key, final int offset) {
+        if (cipher == null) {
+            cipher = new PayloadCipher();
+        }
+        if (clear.capacity() < bytes.capacity()) {
+            clear.wrap(segment.storage.allocate(bytes.capacity()));
+        }
+        if (decryptedAt != offset) {
+            cipher.decrypt(key, buffer, offset + EntryLayout.HEADER_LENGTH, EntryLayout.payloadLength(buffer, offset), clear,
+                offset + EntryLayout.CIPHERTEXT_OFFSET);
+            decryptedAt = offset;
+        }
+        return clear;
+    }
+
     /** Seqno of the entry {@code index} of {@code from}: only these bytes are read, and not checked. */
     long seqnoOf(final Segment from, final long index) throws IOException {
         number.clear();
@@ -53,6 +74,7 @@ final class SegmentReader {
     void forget() {
         segment = null;
         length = 0;
+        decryptedAt = -1;
     }
 
     private void fill(final Segment from, final int entryStart, final int entryLength) throws IOException {

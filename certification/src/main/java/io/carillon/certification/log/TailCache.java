@@ -26,10 +26,21 @@ final class TailCache {
         int fileStart;
         int length;
         long firstIndex;
+        private final Storage storage;
+        private UnsafeBuffer clear;
 
         Chunk(final Storage storage) {
+            this.storage = storage;
             bytes = storage.allocate(CHUNK_LENGTH);
             buffer = new UnsafeBuffer(bytes);
+        }
+
+        /** For an encrypted segment: the payloads in clear, each at the offset of its ciphertext. So the tail is never decrypted. */
+        UnsafeBuffer clear() {
+            if (clear == null) {
+                clear = new UnsafeBuffer(storage.allocate(CHUNK_LENGTH));
+            }
+            return clear;
         }
 
         int offsetOf(final long index) {

@@ -37,6 +37,8 @@ public final class WriteSetLog implements DurableRingLog, AutoCloseable {
     private final EntryLookup lookup;
     private final LogFlusher flusher;
     private final CRC32C crc = new CRC32C();
+    /** Made for the first entry that is encrypted. */
+    private PayloadCipher cipher;
     private long retainNs;
 
     private WriteSetLog(final LogConfig config, final SegmentFiles files, final Executor owner) {
@@ -129,26 +131,69 @@ public final class WriteSetLog implements DurableRingLog, AutoCloseable {
         Check.that(seqno == segment.lastSeqno + (kind.counts() ? 1 : 0), "appended with a wrong seqno: seqno, end",
             seqno, segment.lastSeqno);
         Check.that(epoch >= segment.lastEpoch, "appended an older epoch: epoch, end", epoch, segment.lastEpoch);
-        Check.that(length <= EntryLayout.PAYLOAD_MAX, "appended too much: length, limit", length, EntryLayout.PAYLOAD_MAX);
-        final int entryLength = EntryLayout.entryLength(length);
+        final LogKey key = files.keys().current();
+        final int stored = key == null ? length : length + PayloadCipher.OVERHEAD;
+        Check.that(stored <= EntryLayout.PAYLOAD_MAX, "appended too much: length, limit", stored, EntryLayout.PAYLOAD_MAX);
+        final int entryLength = EntryLayout.entryLength(stored);
         if (tail.needsChunk(segment, entryLength)) {
-            flusher.makeRoom((long) UNWRITTEN_FACTOR * config.tailLength());
+            // An encrypted entry is in memory twice.
+            flusher.makeRoom((long) UNWRITTEN_FACTOR * config.tailLength() / (key == null ? 1 : 2));
         }
-        if (segment.end + entryLength > config.segmentLength() && segment.count > 0) {
-            segment = files.roll();
-        }
+        segment = segmentFor(entryLength);
         final TailCache.Chunk chunk = tail.reserve(segment, entryLength);
         final int at = segment.end - chunk.fileStart;
-        EntryLayout.encodeHeader(chunk.buffer, at, index, seqno, epoch, originMsb, originLsb, originSeq, kind, length, segment.lastCrc,
+        EntryLayout.encodeHeader(chunk.buffer, at, index, seqno, epoch, originMsb, originLsb, originSeq, kind, stored, segment.lastCrc,
             flusher.logged());
-        chunk.buffer.putBytes(at + EntryLayout.HEADER_LENGTH, payload, offset, length);
-        chunk.buffer.setMemory(at + EntryLayout.HEADER_LENGTH + length, entryLength - EntryLayout.HEADER_LENGTH - length, (byte) 0);
-        final int checksum = EntryLayout.checksum(crc, chunk.bytes, at, length);
+        if (key == null) {
+            chunk.buffer.putBytes(at + EntryLayout.HEADER_LENGTH, payload, offset, length);
+        } else {
+            chunk.clear().putBytes(at + EntryLayout.CIPHERTEXT_OFFSET, payload, offset, length);
+            cipher().encrypt(key, payload, offset, length, chunk.buffer, at + EntryLayout.HEADER_LENGTH);
+        }
+        chunk.buffer.setMemory(at + EntryLayout.HEADER_LENGTH + stored, entryLength - EntryLayout.HEADER_LENGTH - stored, (byte) 0);
+        final int checksum = EntryLayout.checksum(crc, chunk.bytes, at, stored);
         chunk.buffer.putInt(at + EntryLayout.CRC_OFFSET, checksum, LITTLE_ENDIAN);
         segment.append(entryLength, checksum, seqno, epoch);
         files.epochs().add(index, epoch);
         if (kind.isConfiguration()) {
             flusher.configurationAppended();
+        }
+    }
+
+    /** The segment that takes the next entry. All entries of a segment have one key, so a new key begins a new segment. */
+    private Segment segmentFor(final int entryLength) {
+        final Segment active = files.active();
+        final boolean hasOtherKey = active.keyId != files.keys().currentId();
+        if (active.count > 0) {
+            return hasOtherKey || active.end + entryLength > config.segmentLength() ? files.roll() : active;
+        }
+        if (hasOtherKey) {
+            try {
+                active.changeKey(files.keys().currentId());
+            } catch (final IOException e) {
+                throw new UncheckedIOException("cannot write the header of " + active.path + ": " + e.getMessage(), e);
+            }
+        }
+        return active;
+    }
+
+    private PayloadCipher cipher() {
+        if (cipher == null) {
+            cipher = new PayloadCipher();
+        }
+        return cipher;
+    }
+
+    public LogKeys keys() {
+        return files.keys();
+    }
+
+    /** Continues with other keys. Throws {@link UncheckedIOException} if one is missing that an entry needs. */
+    public void keys(final LogKeys keys) {
+        try {
+            files.keys(keys);
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
         }
     }
 
@@ -194,8 +239,7 @@ public final class WriteSetLog implements DurableRingLog, AutoCloseable {
         if (index <= baseIndex() || index > endIndex()) {
             return false;
         }
-        lookup.locate(index);
-        EntryLayout.decode(lookup.buffer(), lookup.offset(), into);
+        lookup.read(index, into);
         return true;
     }
 

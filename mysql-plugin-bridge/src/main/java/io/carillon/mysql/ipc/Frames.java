@@ -91,6 +91,8 @@ public final class Frames {
     public static final int WELCOME_TAKES_PRODUCT = 4;
     /** WELCOME flag: the sidecar answers a VOTE for skipping a write set. */
     public static final int WELCOME_TAKES_SKIP_VOTES = 8;
+    /** WELCOME flag: the node encrypts its log. */
+    public static final int WELCOME_ENCRYPTS_LOG = 256;
     /** SERVER flag: the provider knows RELEASED_WANTED. */
     public static final int SERVER_TAKES_WANTED = 1;
     /** SERVER flag: the provider knows OPTIONS_CHANGED. */

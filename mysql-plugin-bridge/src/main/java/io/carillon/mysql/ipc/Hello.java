@@ -5,6 +5,8 @@ package io.carillon.mysql.ipc;
 
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.RequestMark;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 
 /**
@@ -22,14 +24,17 @@ import java.util.UUID;
  * @param released every seqno up to it is committed, -1 none.
  * @param openCalls calls of an earlier connection that wait for their verdict.
  * @param flags those of the frame: state transfers that go on from an earlier connection.
+ * @param logKeys the keys for the log from the server's keyring; the last one is the newest.
  */
 public record Hello(UUID session, int pid, String nodeName, String nodeAddress, String incoming, String dataDir, String options,
-    Gtid state, long received, long released, long[] openCalls, int flags) {
+    Gtid state, long received, long released, long[] openCalls, int flags, List<byte[]> logKeys) {
     private static final int OPEN_CALLS_MAX = 65_536;
+    private static final int LOG_KEY_LENGTH = 32;
 
     /** The same of a server that is {@code member} now. */
     public Hello as(final UUID member) {
-        return new Hello(member, pid, nodeName, nodeAddress, incoming, dataDir, options, state, received, released, openCalls, flags);
+        return new Hello(member, pid, nodeName, nodeAddress, incoming, dataDir, options, state, received, released, openCalls, flags,
+            logKeys);
     }
 
     /** Tells whether the server waits for a snapshot since an earlier connection. */
@@ -62,7 +67,7 @@ public record Hello(UUID session, int pid, String nodeName, String nodeAddress, 
         final long received = frame.i64();
         final long released = frame.i64();
         final long count = frame.u32();
-        if (count > OPEN_CALLS_MAX || count * Long.BYTES != frame.remaining()) {
+        if (count > OPEN_CALLS_MAX || count * Long.BYTES > frame.remaining()) {
             throw new FrameFormatException("HELLO names " + count + " open calls in " + frame.remaining() + " bytes");
         }
         final long[] openCalls = new long[(int) count];
@@ -70,6 +75,18 @@ public record Hello(UUID session, int pid, String nodeName, String nodeAddress, 
             openCalls[i] = frame.i64();
         }
         return new Hello(session, pid, nodeName, nodeAddress, incoming, dataDir, options, new Gtid(stateUuid, stateSeqno), received,
-            released, openCalls, frame.flags());
+            released, openCalls, frame.flags(), readLogKeys(frame));
+    }
+
+    private static List<byte[]> readLogKeys(final FrameReader frame) throws FrameFormatException {
+        final List<byte[]> keys = new ArrayList<>();
+        while (frame.remaining() > 0) {
+            final byte[] key = frame.bytes();
+            if (key.length != LOG_KEY_LENGTH) {
+                throw new FrameFormatException("HELLO has a key of " + key.length + " bytes after its open calls");
+            }
+            keys.add(key);
+        }
+        return keys;
     }
 }

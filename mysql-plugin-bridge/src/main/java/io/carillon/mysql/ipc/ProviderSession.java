@@ -171,9 +171,10 @@ public final class ProviderSession {
     /** WELCOME comes before every event that attaching caused, so it does not go through {@link #out}. */
     private void welcome(final WsrepStatus status, final String message, final String options, final String version) {
         final FrameWriter first = new FrameWriter(channel, flush -> () -> { });
+        final int encrypts = status == WsrepStatus.OK && attachment.encryptsLog() ? Frames.WELCOME_ENCRYPTS_LOG : 0;
         final int takes = Frames.WELCOME_TAKES_HEALTH | Frames.WELCOME_TAKES_SERVER | Frames.WELCOME_TAKES_PRODUCT
             | Frames.WELCOME_TAKES_SKIP_VOTES;
-        first.begin(Frames.WELCOME, takes, 0).i32(status.code()).str(message).str(options).str(version).end();
+        first.begin(Frames.WELCOME, takes | encrypts, 0).i32(status.code()).str(message).str(options).str(version).end();
         first.flush();
     }
 

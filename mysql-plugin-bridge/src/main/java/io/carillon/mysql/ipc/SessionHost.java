@@ -32,6 +32,11 @@ public interface SessionHost {
         /** Text of {@code options_get}. */
         String options();
 
+        /** Tells whether write sets are encrypted on the disk. The provider then keeps its own copies out of files. */
+        default boolean encryptsLog() {
+            return false;
+        }
+
         /** Version of the engine, for people. */
         String version();
 

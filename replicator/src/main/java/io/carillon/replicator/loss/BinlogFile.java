@@ -5,6 +5,8 @@ package io.carillon.replicator.loss;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.carillon.certification.log.EncryptedFile;
+import io.carillon.certification.log.LogKey;
 import io.carillon.certification.log.Storage;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -19,6 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.zip.CRC32;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes transactions as a binary log that {@code mariadb-binlog} reads. A server's write set consists of binary log events already, so
@@ -47,11 +50,13 @@ final class BinlogFile implements Closeable {
     private long transactions;
     private boolean isPublished;
 
-    BinlogFile(final Storage storage, final Path path) throws IOException {
+    /** With a {@code key} the file is an {@link EncryptedFile}. */
+    BinlogFile(final Storage storage, final Path path, final @Nullable LogKey key) throws IOException {
         this.storage = storage;
         this.path = path;
         channel = storage.open(draftOf(path), StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING);
-        out = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16);
+        final OutputStream file = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16);
+        out = key == null ? file : EncryptedFile.encrypting(file, key);
         out.write(MAGIC);
         describeFormat();
     }

@@ -4,12 +4,14 @@
 package io.carillon.replicator.loss;
 
 import io.carillon.certification.CertifierConfig;
+import io.carillon.certification.log.LogKey;
 import io.carillon.certification.log.Storage;
 import io.carillon.certification.log.VerdictFile;
 import io.carillon.group.LossListener;
 import io.carillon.group.RingLog;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,11 @@ public final class Losses implements LossListener {
         saved.verdictFile(file);
     }
 
+    /** Sets the key with which write sets are saved; null: they are saved in clear. */
+    public void key(final @Nullable LogKey key) {
+        saved.key(key);
+    }
+
     public LossReports reports() {
         return reports;
     }
@@ -48,7 +55,7 @@ public final class Losses implements LossListener {
         final String purged = afterSeqno >= log.baseSeqno() ? ""
             : ". The log had purged seqnos " + (afterSeqno + 1) + " to " + log.baseSeqno() + ", which are not saved";
         saved.save(afterSeqno, stableSeqno, files -> reportGap("this node has write sets that the group lacks (" + why + "). Saved: "
-            + files + purged + ". Read them with mariadb-binlog -v"));
+            + files + purged + ". Read them with " + saved.reader("mariadb-binlog")));
     }
 
     @Override
@@ -74,7 +81,7 @@ public final class Losses implements LossListener {
     public void skipping(final long seqno) {
         String where;
         try {
-            where = "Saved in " + saved.saveCommitted(seqno) + ". Read it with mysqlbinlog -v";
+            where = "Saved in " + saved.saveCommitted(seqno) + ". Read it with " + saved.reader("mysqlbinlog");
         } catch (final UncheckedIOException e) {
             // The majority skips it, often for lack of room. To stop here would cost the cluster, and bring no transaction back.
             where = "It could not be saved: " + e.getMessage();

@@ -5,6 +5,7 @@ package io.carillon.replicator.loss;
 
 import io.carillon.certification.CertifierConfig;
 import io.carillon.certification.VerdictWindow;
+import io.carillon.certification.log.LogKey;
 import io.carillon.certification.log.Storage;
 import io.carillon.certification.log.VerdictFile;
 import io.carillon.group.LogEntry;
@@ -35,6 +36,7 @@ final class SavedWriteSets {
     private final RingLog log;
     private final CertifierConfig config;
     private @Nullable VerdictFile verdictFile;
+    private @Nullable LogKey key;
 
     SavedWriteSets(final Storage storage, final Path stateDirectory, final RingLog log, final CertifierConfig config) {
         this.storage = storage;
@@ -46,6 +48,19 @@ final class SavedWriteSets {
 
     void verdictFile(final VerdictFile file) {
         verdictFile = file;
+    }
+
+    void key(final @Nullable LogKey newKey) {
+        key = newKey;
+    }
+
+    /** The command that shows a file with {@code program}, which reads binary logs. */
+    String reader(final String program) {
+        return key == null ? program + " -v" : "carillon decrypt FILE | " + program + " -v -";
+    }
+
+    private String suffix() {
+        return key == null ? ".binlog" : ".binlog.encrypted";
     }
 
     /**
@@ -60,15 +75,15 @@ final class SavedWriteSets {
             return;
         }
         final String name = (after + 1) + "-" + log.endSeqno() + "-" + fingerprint(log.endSeqno());
-        final Path committedPath = directory.resolve(name + ".binlog");
-        final Path uncertainPath = directory.resolve(name + ".uncertain.binlog");
+        final Path committedPath = directory.resolve(name + suffix());
+        final Path uncertainPath = directory.resolve(name + ".uncertain" + suffix());
         if ((storage.exists(committedPath) || storage.exists(uncertainPath)) && !storage.exists(BinlogFile.draftOf(uncertainPath))) {
             return;
         }
         try {
             storage.createDirectories(directory);
-            try (BinlogFile committed = new BinlogFile(storage, committedPath);
-                BinlogFile uncertain = new BinlogFile(storage, uncertainPath)) {
+            try (BinlogFile committed = new BinlogFile(storage, committedPath, key);
+                BinlogFile uncertain = new BinlogFile(storage, uncertainPath, key)) {
                 write(after, stableSeqno, committed, uncertain);
                 committed.force();
                 uncertain.force();
@@ -89,13 +104,13 @@ final class SavedWriteSets {
 
     /** Saves the one transaction {@code seqno}, which is known to have committed. Gives the file. Throws {@link UncheckedIOException}. */
     Path saveCommitted(final long seqno) {
-        final Path path = directory.resolve(seqno + "-" + seqno + "-" + fingerprint(seqno) + ".binlog");
+        final Path path = directory.resolve(seqno + "-" + seqno + "-" + fingerprint(seqno) + suffix());
         final VerdictWindow verdict = new VerdictWindow(config.window());
         verdict.reset(seqno - 1);
         verdict.add(seqno, true);
         try {
             storage.createDirectories(directory);
-            try (BinlogFile file = new BinlogFile(storage, path)) {
+            try (BinlogFile file = new BinlogFile(storage, path, key)) {
                 // The fragments of a large write set begin less than a window before it.
                 replay(verdict, Math.max(log.baseSeqno(), seqno - config.window()), seqno, at -> at == seqno ? file : null);
                 file.force();

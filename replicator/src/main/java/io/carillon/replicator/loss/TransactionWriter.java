@@ -3,10 +3,15 @@
 
 package io.carillon.replicator.loss;
 
+import io.carillon.certification.log.EncryptedFile;
+import io.carillon.certification.log.LogKey;
+import io.carillon.certification.log.LogKeys;
 import io.carillon.replicator.AbsentApplication;
 import io.carillon.wsrep.WriteSetFlags;
+import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
@@ -15,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.LongFunction;
@@ -23,15 +29,36 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a server's place in a replay of the log, and writes each transaction that commits to a binary log. The fragments of a streaming
- * transaction wait in a file without a name until its last one commits.
+ * transaction wait in a file without a name until its last one commits. That file is encrypted with a key that ends with it.
  */
 final class TransactionWriter extends AbsentApplication implements Closeable {
     private record Transaction(UUID origin, long id) {
     }
 
+    private record Fragments(FileChannel file, OutputStream out, LogKey key) implements Closeable {
+        static Fragments in(final Path directory) throws IOException {
+            final FileChannel file = FileChannel.open(Files.createTempFile(directory, "fragments", ".tmp"), StandardOpenOption.READ,
+                StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+            final LogKey key = LogKey.random();
+            return new Fragments(file, EncryptedFile.encrypting(new BufferedOutputStream(Channels.newOutputStream(file)), key), key);
+        }
+
+        void transferTo(final OutputStream target) throws IOException {
+            out.flush();
+            final InputStream in = Channels.newInputStream(file.position(0));
+            final byte[] fileKey = EncryptedFile.fileKey(EncryptedFile.readHeader(in), new LogKeys(List.of(key), false));
+            EncryptedFile.decrypting(in, fileKey).transferTo(target);
+        }
+
+        @Override
+        public void close() throws IOException {
+            file.close();
+        }
+    }
+
     private final LongFunction<@Nullable BinlogFile> files;
     private final Path directory;
-    private final Map<Transaction, FileChannel> streaming = new HashMap<>();
+    private final Map<Transaction, Fragments> streaming = new HashMap<>();
 
     // The write set whose data is arriving.
     private OutputStream out = OutputStream.nullOutputStream();
@@ -61,7 +88,7 @@ final class TransactionWriter extends AbsentApplication implements Closeable {
                 beginCommit(seqno, transaction);
             } else {
                 commitsIn = null;
-                out = Channels.newOutputStream(fragmentsOf(transaction));
+                out = fragmentsOf(transaction).out();
             }
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
@@ -78,25 +105,24 @@ final class TransactionWriter extends AbsentApplication implements Closeable {
         if (file != null) {
             file.begin(seqno, isDdl);
         }
-        try (FileChannel fragments = isDdl ? null : streaming.remove(transaction)) {
+        try (Fragments fragments = isDdl ? null : streaming.remove(transaction)) {
             if (fragments != null) {
-                Channels.newInputStream(fragments.position(0)).transferTo(out);
+                fragments.transferTo(out);
             }
         }
     }
 
-    private FileChannel fragmentsOf(final Transaction transaction) throws IOException {
-        FileChannel fragments = streaming.get(transaction);
+    private Fragments fragmentsOf(final Transaction transaction) throws IOException {
+        Fragments fragments = streaming.get(transaction);
         if (fragments == null) {
-            fragments = FileChannel.open(Files.createTempFile(directory, "fragments", ".tmp"), StandardOpenOption.READ,
-                StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+            fragments = Fragments.in(directory);
             streaming.put(transaction, fragments);
         }
         return fragments;
     }
 
     private void forget(final Transaction transaction) throws IOException {
-        final FileChannel fragments = streaming.remove(transaction);
+        final Fragments fragments = streaming.remove(transaction);
         if (fragments != null) {
             fragments.close();
         }
@@ -122,7 +148,7 @@ final class TransactionWriter extends AbsentApplication implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (final FileChannel fragments : streaming.values()) {
+        for (final Fragments fragments : streaming.values()) {
             fragments.close();
         }
     }

@@ -3,6 +3,7 @@
 
 package io.carillon.replicator.node;
 
+import io.carillon.certification.log.LogKeys;
 import io.carillon.certification.log.NodeDirectory;
 import io.carillon.certification.log.NodeStateFile;
 import io.carillon.certification.log.WriteSetLog;
@@ -59,6 +60,7 @@ public final class GroupMember implements LogRetention, AutoCloseable {
         this.tls = tls;
         log = WriteSetLog.open(directory, settings.log(), loop::execute);
         losses = openBesideLog(() -> new Losses(directory.storage(), directory.path(), log, settings.replicator().certifier()));
+        losses.key(log.keys().current());
         stateFile = openBesideLog(() -> NodeStateFile.open(directory, settings.durability(), log, loop::execute));
         LOG.info("Log: {}; this node {}", log.recovery(), stateFile.description());
         group = new GroupNode(loop, settings.ring(), settings.transport(), log, stateFile, failed);
@@ -118,6 +120,12 @@ public final class GroupMember implements LogRetention, AutoCloseable {
 
     public WriteSetLog log() {
         return log;
+    }
+
+    /** Encrypts with other keys from now on. Throws {@link java.io.UncheckedIOException} if one is missing that the log needs. */
+    public void keys(final LogKeys keys) {
+        log.keys(keys);
+        losses.key(keys.current());
     }
 
     /** Gives the group what the options say now; most of it for the next time that it joins. */

@@ -5,6 +5,8 @@ package io.carillon.replicator.node;
 
 import io.carillon.certification.log.Durability;
 import io.carillon.certification.log.LogConfig;
+import io.carillon.certification.log.LogKey;
+import io.carillon.certification.log.LogKeys;
 import io.carillon.group.ring.OutagePolicy;
 import io.carillon.group.ring.RingConfig;
 import io.carillon.group.ring.TokenRotation;
@@ -38,6 +40,7 @@ public final class NodeSettings {
 
     private final String name;
     private final ProviderOptions options;
+    private List<LogKey> givenKeys = List.of();
 
     private NodeSettings(final String name, final ProviderOptions options) {
         this.name = name;
@@ -263,7 +266,17 @@ public final class NodeSettings {
 
     /** Who sets a large cache wants members to come back without a snapshot that were away for long. */
     LogConfig log() {
-        return LogConfig.defaults(durability()).retaining(options.integer("gcache.size"));
+        return LogConfig.defaults(durability()).retaining(options.integer("gcache.size")).with(logKeys());
+    }
+
+    /** Sets the keys for the log that come from elsewhere than the key file. The last one is the newest. */
+    public void givenKeys(final List<LogKey> keys) {
+        givenKeys = keys;
+    }
+
+    /** Reads the key file, if there is one. */
+    public LogKeys logKeys() {
+        return LogEncryption.keys(options, givenKeys);
     }
 
     Durability durability() {

@@ -3,6 +3,8 @@
 
 package io.carillon.replicator.submission;
 
+import io.carillon.certification.log.LogKey;
+import io.carillon.certification.log.PayloadCipher;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,12 +15,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Payloads that wait for the ring: as many bytes in memory as are granted, the rest in a file without a name, which
  * ends with the process. A client waits for its one commit, so what waits is bounded by the clients; the heap must not be
  * what bounds it, nor may the reading of the provider's frames stop, since what it says meanwhile (how far it has applied,
- * what it takes back) is what ends the wait.
+ * what it takes back) is what ends the wait. The file is encrypted with a key that ends with the process, too.
  */
 public final class PayloadSpill {
     /** One payload; handed back by {@link #release}. */
@@ -53,6 +56,8 @@ public final class PayloadSpill {
     private final IntArrayList free = new IntArrayList();
     private Path directory;
     private FileChannel file;
+    private LogKey key;
+    private PayloadCipher cipher;
     private long memory;
     private int slots;
     private int used;
@@ -82,11 +87,15 @@ public final class PayloadSpill {
         if (memory + length <= memoryMax || length <= SHORT_MAX) {
             return keepInMemory(buffer, offset, length);
         }
-        if (length > SLOT_LENGTH) {
+        if (length > SLOT_LENGTH - PayloadCipher.OVERHEAD) {
             throw new IOException("it has " + length + " bytes, more than an entry may have");
         }
-        final byte[] copy = new byte[length];
-        buffer.getBytes(offset, copy);
+        if (cipher == null) {
+            key = LogKey.random();
+            cipher = new PayloadCipher();
+        }
+        final byte[] copy = new byte[length + PayloadCipher.OVERHEAD];
+        cipher.encrypt(key, buffer, offset, length, new UnsafeBuffer(copy), 0);
         final int slot = free.isEmpty() ? slots : free.getInt(free.size() - 1);
         try {
             write(ByteBuffer.wrap(copy), (long) slot * SLOT_LENGTH);
@@ -141,14 +150,16 @@ public final class PayloadSpill {
     }
 
     private byte[] readFile(final Payload payload) throws IOException {
-        final ByteBuffer into = ByteBuffer.allocate(payload.length);
+        final ByteBuffer into = ByteBuffer.allocate(payload.length + PayloadCipher.OVERHEAD);
         final long start = (long) payload.slot * SLOT_LENGTH;
         while (into.hasRemaining()) {
             if (file.read(into, start + into.position()) < 0) {
-                throw new EOFException("it ends after " + into.position() + " of " + payload.length + " bytes");
+                throw new EOFException("it ends after " + into.position() + " of " + into.capacity() + " bytes");
             }
         }
-        return into.array();
+        final byte[] clear = new byte[payload.length];
+        cipher.decrypt(key, new UnsafeBuffer(into.array()), 0, into.capacity(), new UnsafeBuffer(clear), 0);
+        return clear;
     }
 
     /** Nobody needs {@code payload} any more. The file's room is given back when it is empty. */

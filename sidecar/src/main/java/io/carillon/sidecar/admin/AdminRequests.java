@@ -13,6 +13,8 @@ public final class AdminRequests {
     public static final String RESTART = "restart";
     /** Followed by options as in {@code wsrep_provider_options}. */
     public static final String SET = "set ";
+    /** Followed by the header of an encrypted file, in hexadecimal digits. */
+    public static final String FILE_KEY = "file-key ";
 
     private static final String DRAIN_ON = "drain on ";
     private static final String DRAIN_OFF = "drain off ";
@@ -45,6 +47,7 @@ public final class AdminRequests {
                 case RESTART -> Map.of("said", "Process " + service.restart() + " takes the place of this sidecar");
                 case String drain when drain.startsWith(DRAIN_ON) -> Map.of("id", service.drain(drain.substring(DRAIN_ON.length()), true));
                 case String drain when drain.startsWith(DRAIN_OFF) -> drainOff(drain.substring(DRAIN_OFF.length()));
+                case String key when key.startsWith(FILE_KEY) -> Map.of("key", service.fileKey(key.substring(FILE_KEY.length())));
                 case String set when set.startsWith(SET) -> Map.of("warnings", service.set(set.substring(SET.length())).warnings());
                 default -> throw new RequestRefusedException("unknown request '" + request + "'");
             };

@@ -3,11 +3,13 @@
 
 package io.carillon.sidecar.admin;
 
+import io.carillon.certification.log.EncryptedFile;
 import io.carillon.group.blackbox.BlackBoxFiles;
 import io.carillon.group.transport.EngineLoop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -90,6 +92,15 @@ public final class AdminService {
     /** Removes the node's reports of lost commits, by the operator's word; says which these were. */
     public String confirmLoss() throws RequestRefusedException {
         return ask(Report::confirmLoss);
+    }
+
+    /** The key of a file of saved write sets that has this header. Both are in hexadecimal digits. The key opens no other file. */
+    public String fileKey(final String header) throws RequestRefusedException {
+        try {
+            return HexFormat.of().formatHex(EncryptedFile.fileKey(HexFormat.of().parseHex(header), ask(Report::logKeys)));
+        } catch (final IOException | IllegalArgumentException e) {
+            throw new RequestRefusedException(String.valueOf(e.getMessage()));
+        }
     }
 
     /**

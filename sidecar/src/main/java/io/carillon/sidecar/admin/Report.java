@@ -3,6 +3,7 @@
 
 package io.carillon.sidecar.admin;
 
+import io.carillon.certification.log.LogKeys;
 import io.carillon.group.RingView;
 import io.carillon.group.message.Obstacle;
 import io.carillon.replicator.loss.LossReport;
@@ -79,6 +80,10 @@ public abstract class Report {
     private String obstacle() {
         final Obstacle obstacle = member.group().obstacle();
         return obstacle == null ? "" : obstacle.text();
+    }
+
+    final LogKeys logKeys() {
+        return member.log().keys();
     }
 
     /** The answer to {@code carillon confirm-loss}: removes the reports of lost commits, and says which these were. */

@@ -3,6 +3,7 @@
 
 package io.carillon.sidecar.process;
 
+import io.carillon.certification.log.LogKey;
 import io.carillon.group.message.Configuration;
 import io.carillon.group.transport.EngineLoop;
 import io.carillon.group.transport.LoopTimer;
@@ -30,6 +31,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
@@ -104,6 +106,7 @@ public final class ArbitratorProcess {
             settings.take(inAddress.toString());
             if (config.log() == null) {
                 settings.options().derive("carillon.log.durability", "memory"); // it is deleted with the process
+                settings.givenKeys(List.of(LogKey.random())); // so nobody has to keep a key for it
             }
             final GroupUrl group = GroupUrl.parse(config.address(), (int) settings.options().integer("base_port"));
             if (group.addresses().isEmpty()) {

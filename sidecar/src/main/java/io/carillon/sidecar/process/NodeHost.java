@@ -3,6 +3,7 @@
 
 package io.carillon.sidecar.process;
 
+import io.carillon.certification.log.LogKey;
 import io.carillon.group.transport.EngineLoop;
 import io.carillon.group.transport.LoopTimer;
 import io.carillon.group.transport.tls.TlsException;
@@ -30,6 +31,7 @@ import io.carillon.wsrep.options.OptionException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -133,15 +135,22 @@ final class NodeHost implements SessionHost {
             final NodeSettings settings = NodeSettings.ofServer(hello.nodeName(), hello.nodeAddress(), hello.dataDir(), ownOptions,
                 hello.options());
             settings.http(); // said now if it is none
+            final List<LogKey> keyring = hello.logKeys().stream().map(LogKey::new).toList();
             if (node == null) {
+                settings.givenKeys(keyring);
                 LoggingSetup.debug(settings.options().bool("debug"));
                 node = open(hello, settings);
                 node.onDebug(LoggingSetup::debug);
                 node.group().admission(peers);
                 share();
                 options = hello.options();
-            } else if (!hello.session().equals(server) && !hello.options().equals(options)) {
-                LOG.warn("wsrep_provider_options has changed, but this sidecar still uses '{}': restart it, too", options);
+            } else if (!hello.session().equals(server)) {
+                if (!hello.options().equals(options)) {
+                    LOG.warn("wsrep_provider_options has changed, but this sidecar still uses '{}': restart it, too", options);
+                }
+                // The server may have got a keyring, or a new key, with its restart.
+                node.settings().givenKeys(keyring);
+                node.member().keys(node.settings().logKeys());
             }
             server = hello.session();
             process = ServerProcess.of(hello.pid());
@@ -245,6 +254,11 @@ final class NodeHost implements SessionHost {
         @Override
         public String options() {
             return node.settings().options().toString();
+        }
+
+        @Override
+        public boolean encryptsLog() {
+            return node.member().log().keys().encrypts();
         }
 
         @Override

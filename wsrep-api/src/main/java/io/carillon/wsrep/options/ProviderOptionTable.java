@@ -184,6 +184,9 @@ final class ProviderOptionTable {
         add(fixed("carillon.fate_timeout", DURATION, null));
         add(fixed("carillon.http", TEXT, null));
         add(fixed("carillon.log.durability", DURABILITY, null));
+        add(fixed("carillon.log.encryption", BOOL, null));
+        add(fixed("carillon.log.key_file", TEXT, null));
+        add(fixed("carillon.log.key_version", INTEGER, null).within(1, 255));
         add(dynamic("carillon.log.retention", DURATION, null));
         add(dynamic("carillon.mixed_writer", BOOL, null));
         add(dynamic("carillon.outage_wait", DURATION, null));

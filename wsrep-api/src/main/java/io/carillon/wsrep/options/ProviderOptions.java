@@ -34,6 +34,7 @@ public final class ProviderOptions {
         Map.entry("carillon.fate_timeout", "PT10S"),
         Map.entry("carillon.http", "127.0.0.1:9200"),
         Map.entry("carillon.log.durability", "os"),
+        Map.entry("carillon.log.key_version", "1"),
         Map.entry("carillon.log.retention", "PT1M"),
         Map.entry("carillon.mixed_writer", "yes"),
         Map.entry("carillon.outage_wait", "PT40S"),
