@@ -53,6 +53,14 @@ def test_ddl_on_a_whole_database_does_not_lose_to_writers(shared_mysql_group):
     writers.judge()
 
 
+def test_ddl_on_accounts_does_not_hang_beside_writers_of_its_node(shared_mysql_group):
+    group = shared_mysql_group
+    with Writers(group, 'w', nodes=(1,)) as writers, group.connect(1, read_timeout=30) as connection:
+        writers.await_commits((1,), 5)
+        run(connection, *['create user passing', 'drop user passing'] * 20)
+    writers.judge()
+
+
 @pytest.mark.long
 def test_online_schema_change_loses_no_row(shared_mysql_group):
     group = shared_mysql_group

@@ -24,6 +24,9 @@ PROGRAMS = {
                              f'insert into s values (1, {MIDNIGHT})',
                              'create table t (id int primary key, at timestamp, day date as (date(at)) stored) select * from s'),
                             'select cast(day as char) from t', ['2024-01-02']),
+    'time zone that no column depends on': (
+        ('create table t (v int, twice int as (2 * v) stored)', "set time_zone = '+13:00'", 'insert into t (v) values (1), (2)',
+         'delete from t where v = 1'), 'select twice from t', [4]),
     'locale, padding and cipher': (
         ("create table t (id int primary key, d date, c char(5), w varchar(20) as (date_format(d, '%W')) stored, "
          "n int as (length(c)) stored, e varbinary(64) as (aes_encrypt(c, 'k')) stored)",
@@ -35,6 +38,16 @@ PROGRAMS = {
                           'set default_week_format = 1, div_precision_increment = 12',
                           'alter table t add w int as (week(d)) stored, add q double as (id / 3) stored'),
                          'select concat(w, length(q)) from t', ['018']),
+    'errors that are handled': (
+        ('create table t (id int primary key)', 'create table log like t',
+         'create function f(i int) returns int deterministic begin declare exit handler for sqlexception return 5; '
+         "signal sqlstate '45000'; return i; end",
+         'create trigger z before insert on t for each row begin declare continue handler for 1062 insert ignore into log values (2); '
+         'insert into log values (1); end',
+         'create procedure p() begin declare continue handler for 1062 insert into t values (7); insert into t values (1); '
+         'insert into t values (8); end',
+         'insert into t values (1), (2)', 'insert into t values (f(1))', 'insert ignore into t values (1)', 'call p()'),
+        'select id from t order by id', [1, 2, 5, 7, 8]),
     'wide connection': (('set collation_connection = ucs2_unicode_ci', 'create table t (id int primary key)', 'insert into t values (1)',
                          'create table u select * from t'), 'select id from u', [1]),
     'copy with partitions': (('create table t (id int primary key) partition by hash (id) partitions 2 select 1 as id',),

@@ -17,6 +17,13 @@ HAZARDS = {
                                'alter table t modify id int, add n int auto_increment unique'),
     'default of one server': ('SET DEFAULT', *KEYED, 'alter table t add c int default (connection_id())'),
     'generated value of one server': ('ordinary column', 'create table t (id int key, c int as (ps_current_thread_id()) stored)'),
+    'copy of a temporary table': ('SHOW CREATE TABLE', 'create temporary table m (id int) charset latin1', 'create table t like m'),
+    'copy of the information schema': ('SHOW CREATE TABLE', 'create table t like information_schema.processlist'),
+    'rows that are found by their hour': ('time_zone', 'create table t (at timestamp, h int as (hour(at)) stored)',
+                                          "set time_zone = '-11:00'", 'insert into t (at) values (now())'),
+    'key that has the day': ('time_zone', 'create table t (id int, at timestamp, day date as (date(at)) stored, primary key (day, id))',
+                             'insert into t (id, at) values (1, now())', "set time_zone = '-11:00'", 'delete from t'),
+    'comment between two words': ('blank', *KEYED, 'create trigger z before delete on t for each row delete/*!from*/t'),
     'directory': ('innodb_directories', "create table t (id int primary key) data directory '/nowhere'"),
     'data file': ('innodb_directories', "create tablespace s add datafile '/nowhere/s.ibd'"),
     'undo tablespace': ('on every node', "create undo tablespace u add datafile 'u.ibu'"),
@@ -38,7 +45,6 @@ HAZARDS = {
 }
 OTHER_ENGINES = {
     'copy of a log table': ('is CSV', 'create table t like mysql.general_log'),
-    'copy of a temporary table': ('temporary', 'create temporary table m (id int) engine = MEMORY', 'create table t like m'),
     'alias': ('not MEMORY', 'create table t (id int) engine = HEAP'),
     'substitute': ('not MyISAM', "set sql_mode = '', default_storage_engine = MyISAM", 'create table t (id int) engine = RocksDB'),
     'conversion': ('INSERT ... SELECT', *OWN_MYISAM, 'alter table own engine = InnoDB'),
@@ -86,6 +92,13 @@ def test_hazard_passes_in_other_modes(shared_mysql_group, strict_mode, mode, cou
     said = warnings(shared_mysql_group, 'alter table t add id int auto_increment primary key')
     assert sum('in another order' in warning for warning in said) == count
     shared_mysql_group.require_equal('d')
+
+
+@pytest.mark.parametrize('begins', ['do 0', 'begin'])
+def test_rows_that_the_server_would_not_log_are_refused(shared_mysql_group, begins):
+    require_refused(shared_mysql_group, 'SHOW WARNINGS', 'create table t (id int primary key)',
+                    "create view v as select id from t where id = 'x' with check option", begins, 'insert into v values (0)')
+    assert shared_mysql_group.value(1, 'select count(*) from d.t') == 0
 
 
 def test_table_without_a_key_gets_a_warning(shared_mysql_group):

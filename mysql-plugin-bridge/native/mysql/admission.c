@@ -12,6 +12,7 @@
 #include "node.h"
 #include "opening.h"
 #include "settings.h"
+#include "strict.h"
 #include "table_hazards.h"
 #include "turns.h"
 
@@ -119,6 +120,14 @@ static bool admit_ddl(THD *thread, const struct audit_query *query, enum stateme
     return ok;
 }
 
+// The server cuts the marks of versioned comments out of a stored program's text before it logs that.
+static bool is_logged_whole(enum statement_kind kind, const struct statement *statement) {
+    const bool has_body = kind == STATEMENT_TRIGGER || kind == STATEMENT_NEW_ROUTINE || kind == STATEMENT_EVENT || kind == STATEMENT_VIEW;
+    return !has_body || !statement_has_words_that_touch(statement) ||
+           strict_allows("The server would log two words of this statement as one, and the other nodes could not read it. Put a blank "
+                         "before each versioned comment");
+}
+
 static bool admit_text(THD *thread, const struct audit_query *query, enum statement_kind kind, const struct statement *statement) {
     if ((kind == STATEMENT_SET || kind == STATEMENT_RESET) && statement_changes_gtids(statement)) {
         server_raise(ER_NOT_SUPPORTED_YET, "The GTIDs are this node's position in its cluster, and stay as they are. Make dumps with "
@@ -126,7 +135,6 @@ static bool admit_text(THD *thread, const struct audit_query *query, enum statem
         return false;
     }
     if (kind == STATEMENT_TABLE && statement_is_about(statement, "TEMPORARY ")) {
-        table_hazards_note_temporary(thread, statement);
         return true;
     }
     if (!extensions_allow(kind, statement, replicates(thread))) {
@@ -135,7 +143,7 @@ static bool admit_text(THD *thread, const struct audit_query *query, enum statem
     if (!kind_is_ddl(kind)) {
         return kind == STATEMENT_SET || opening_allows(thread, statement);
     }
-    return !replicates(thread) || admit_ddl(thread, query, kind, statement);
+    return !replicates(thread) || (is_logged_whole(kind, statement) && admit_ddl(thread, query, kind, statement));
 }
 
 static bool admit(THD *thread, const struct audit_query *query, enum statement_kind kind) {
@@ -159,6 +167,13 @@ static bool admit(THD *thread, const struct audit_query *query, enum statement_k
     return ok;
 }
 
+// The server overlooks some errors, such as one in the CHECK OPTION of a view. It then stores the row and says OK, but logs nothing. The
+// statement is not committed yet, and an error rolls it back.
+static void refuse_unlogged_rows(void) {
+    server_raise(ER_NOT_SUPPORTED_YET, "The server has overlooked an error of this statement, and would not log its rows for the other "
+                 "nodes. SHOW WARNINGS has that error: remove its cause");
+}
+
 int admission_audit(THD *thread, int event_class, const void *event) {
     if (!settings.is_on || sql_is_own_thread()) {
         return 0;
@@ -170,6 +185,9 @@ int admission_audit(THD *thread, int event_class, const void *event) {
     const struct audit_query *query = event;
     const enum statement_kind kind = kind_of_command(query->command);
     if (!(query->subclass & AUDIT_QUERY_START)) {
+        if (kind == STATEMENT_ROWS && query->status == 0 && server_error_count(thread) > 0 && replicates(thread)) {
+            refuse_unlogged_rows();
+        }
         evaluation_statement_ends(thread, kind);
         turn_end(thread, query->command);
         return 0;

@@ -15,6 +15,7 @@ struct named_column {
     struct key_part part;
     bool has_countable_characters;
     bool is_virtual;
+    bool is_stored;
 };
 
 struct describing {
@@ -22,6 +23,7 @@ struct describing {
     struct table *table;
     struct named_column *columns;
     size_t column_count;
+    unsigned variables; // a bit for each that the generated columns may depend on
     struct key key; // each new key begins as this one
     bool failed;
 };
@@ -54,6 +56,13 @@ static void select_by_table(struct describing *d, const char *database, const ch
     select_of(d, database, table, row, d, select, (const char *[]){"table_schema", "table_name"}, more);
 }
 
+// `text` is a column's type, a blank, and its expression if it has one.
+static unsigned variables_in(const char *text) {
+    const bool has_zone = strncmp(text, "timestamp", strlen("timestamp")) == 0 || strstr(text, "unixtime(");
+    return 1U << VARIABLE_SQL_MODE | (unsigned)has_zone << VARIABLE_TIME_ZONE | (unsigned)!!strstr(text, "_format(") << VARIABLE_LOCALE |
+           (unsigned)!!strstr(text, "(week ") << VARIABLE_WEEK_FORMAT | (unsigned)!!strstr(text, "aes_") << VARIABLE_ENCRYPTION_MODE;
+}
+
 static void on_column(void *context, const char *const *fields) {
     struct describing *d = context;
     const size_t number = d->column_count++;
@@ -71,7 +80,9 @@ static void on_column(void *context, const char *const *fields) {
                                      .ignores_no_blanks = is_text && strcmp(fields[4], "NO PAD") == 0};
     column->has_countable_characters = !is_text || column->part.is_utf8 || strcmp(fields[5], "1") == 0;
     column->is_virtual = strncmp(fields[6], "VIRTUAL GENERATED", strlen("VIRTUAL GENERATED")) == 0;
-    d->table->has_expressions |= column->is_virtual || strncmp(fields[6], "STORED GENERATED", strlen("STORED GENERATED")) == 0;
+    column->is_stored = strncmp(fields[6], "STORED GENERATED", strlen("STORED GENERATED")) == 0;
+    d->table->has_expressions |= column->is_virtual || column->is_stored;
+    d->variables |= variables_in(fields[7]);
     d->table->has_document_ids |= strcmp(column->name, "FTS_DOC_ID") == 0;
     d->failed |= is_text && !column->part.collation;
 }
@@ -220,6 +231,20 @@ static void read_expressions(struct describing *d) {
                     "AND column_name IS NULL");
 }
 
+static bool finds_rows_by_stored_column(const struct describing *d) {
+    const struct table *table = d->table;
+    bool does = false;
+    for (size_t i = 0; !table->has_identity && i < table->column_count; i++) {
+        does |= d->columns[i].is_stored;
+    }
+    for (size_t i = 0; i < table->key_count; i++) {
+        for (size_t j = 0; table->keys[i].role == KEY_IDENTITY && j < table->keys[i].part_count; j++) {
+            does |= d->columns[table->keys[i].parts[j].column].is_stored;
+        }
+    }
+    return does;
+}
+
 // NULL, or what is wrong.
 static const char *fill(struct describing *d, const struct table_map *map) {
     struct table *table = d->table;
@@ -234,8 +259,8 @@ static const char *fill(struct describing *d, const struct table_map *map) {
         return "a column has a type that Carillon does not know";
     }
     select_by_table(d, table->database, table->name, on_column,
-                    "SELECT column_name, is_nullable, id, character_set_name, pad_attribute, maxlen, extra "
-                    "FROM information_schema.columns "
+                    "SELECT column_name, is_nullable, id, character_set_name, pad_attribute, maxlen, extra, "
+                    "CONCAT(data_type, ' ', CONVERT(generation_expression USING utf8mb4)) FROM information_schema.columns "
                     "LEFT JOIN information_schema.collations USING (collation_name, character_set_name) "
                     "LEFT JOIN information_schema.character_sets USING (character_set_name)", "ORDER BY ordinal_position");
     if (!d->failed && d->column_count != table->column_count) {
@@ -244,6 +269,7 @@ static const char *fill(struct describing *d, const struct table_map *map) {
     read_keys(d);
     read_expressions(d);
     table->is_opaque |= table->has_document_ids;
+    table->finds_rows_by = finds_rows_by_stored_column(d) ? d->variables : 0;
     if (d->failed || table->cascaded_parents.failed) {
         return d->sql->error ? d->sql->message : "memory ran out";
     }

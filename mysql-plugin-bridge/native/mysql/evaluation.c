@@ -9,6 +9,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 // Strict modes are not among them: what the origin has stored must not be an error for an applier.
 #define MODES_OF_EXPRESSIONS (MODES_OF_VALUES | MODES_OF_ZERO_DATES | MODE_NO_UNSIGNED_SUBTRACTION | MODE_NO_BACKSLASH_ESCAPES)
@@ -33,7 +34,23 @@ static struct evaluation read_values(THD *thread) {
 
 struct evaluation evaluation_of_session(THD *thread) { return read_values(thread); }
 
-struct evaluation evaluation_of_server(void) { return read_values(NULL); }
+// Dumps set the time zone +00:00, and most servers have UTC as that of their system.
+static bool is_utc(uint64_t zone) {
+    const struct server_text *name = server_time_zone_name((const void *)(uintptr_t)zone);
+    const struct token token = {TOKEN_WORD, name->at, name->length};
+    return token_is(token, "+00:00 UTC ") || (token_is(token, "SYSTEM ") && timezone == 0 && !daylight);
+}
+
+const char *evaluation_unlike_server(const struct evaluation *evaluation, unsigned variables) {
+    const struct evaluation common = read_values(NULL);
+    for (size_t i = 0; i < EVALUATION_VARIABLES; i++) {
+        const uint64_t difference = (evaluation->values[i] ^ common.values[i]) & (i == VARIABLE_SQL_MODE ? MODES_OF_VALUES : UINT64_MAX);
+        if (variables >> i & 1 && difference && !(i == VARIABLE_TIME_ZONE && is_utc(evaluation->values[i]) && is_utc(common.values[i]))) {
+            return server_variable_name(i);
+        }
+    }
+    return NULL;
+}
 
 static struct evaluation latest(THD *thread) {
     struct evaluation kept;

@@ -48,7 +48,7 @@ static void follow_cascades(struct guidance *guidance, const struct table *table
 }
 
 static bool allows_in_mixed_group(const struct table *table, const struct evaluation *evaluation) {
-    return !table->has_expressions || evaluation->values[VARIABLE_TIME_ZONE] == evaluation_of_server().values[VARIABLE_TIME_ZONE] ||
+    return !table->has_expressions || !evaluation_unlike_server(evaluation, 1U << VARIABLE_TIME_ZONE) ||
            strict_allows("MariaDB would compute the expressions of %s.%s in its own time zone. While the group has both kinds of server, "
                          "write to this table with the global time_zone", table->database, table->name);
 }
@@ -111,6 +111,12 @@ bool guidance_add_rows(struct guidance *guidance, const struct table *table, str
         !strict_allows("A trigger or function of this transaction has run with another time_zone, sql_mode or similar variable than its "
                        "statement, so the other nodes cannot compute the expressions of %s.%s alike. Set the variable before the statement",
                        table->database, table->name)) {
+        return false;
+    }
+    const char *own = table->finds_rows_by ? evaluation_unlike_server(&evaluation, table->finds_rows_by) : NULL;
+    if (own && !strict_allows("The other nodes find the rows of %s.%s by a generated column that may depend on %s, so all its writers need "
+                              "the global value of that. Set it, or give the table a primary key of ordinary columns", table->database,
+                              table->name, own)) {
         return false;
     }
     const bool is_gone = may_be_gone(guidance, table, event);

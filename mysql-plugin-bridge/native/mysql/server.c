@@ -52,7 +52,7 @@ static const struct {
     {"sql_statement_names", &server.command_names, NULL},
     {"thd_sql_command", &server.command_of, NULL},
     {"_Z12push_warningP3THDN13Sql_condition19enum_severity_levelEjPKc", &server.warn, NULL},
-    {"_Z26ha_default_temp_handlertonP3THD", &server.default_temporary_engine, NULL},
+    {"_Z20find_temporary_tableP3THDPKcS2_", &server.find_temporary, NULL},
     {"_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type", &server.engine_of_type, NULL},
     {"thd_get_ha_data", &server.engine_data, NULL},
     {"_Z20check_routine_accessP3THDjPKcPcbb", &server.lacks_routine_access, "_Z20check_routine_accessP3THDmPKcPcbb"},
@@ -72,6 +72,7 @@ static const char *const variable_names[SERVER_VARIABLES] = {
     [VARIABLE_ENCRYPTION_MODE] = "block_encryption_mode",
     [VARIABLE_PARTIAL_REVOKES] = "partial_revokes",
     [VARIABLE_GENERATES_KEYS] = "sql_generate_invisible_primary_key",
+    [VARIABLE_ERROR_COUNT] = "error_count",
 };
 
 static _Atomic ptrdiff_t cache_offset = -1; // within what the binary log keeps for a session
@@ -110,6 +111,9 @@ static bool finds_variables(void) {
         server.variables[i] = server.find_variable(variable_names[i], strlen(variable_names[i]));
         found &= server.variables[i] || i == VARIABLE_GENERATES_KEYS;
     }
+    void *value = dlsym(RTLD_DEFAULT, "_ZN7sys_var9value_ptrEP3THD13enum_var_typeSt17basic_string_viewIcSt11char_traitsIcEE");
+    value = value ? value : dlsym(RTLD_DEFAULT, "_ZN7sys_var9value_ptrEP3THD13enum_var_typeP16MYSQL_LEX_STRING");
+    memcpy(&server.computed_value, &value, sizeof value);
     enum { TABLE_HEAD = 2, SLOTS_MAX = 8 }; // a table of virtual functions begins with two other words
     void *const *functions = server.system_zone_functions + TABLE_HEAD;
     while (server.zone_name_slot < SLOTS_MAX && functions[server.zone_name_slot] != server.system_zone_name) {
@@ -186,6 +190,14 @@ uint64_t server_collation_hash(const CHARSET *charset, const uint8_t *text, size
     charset->collation->hash(charset, text, length, &first, &first_step);
     charset->collation->hash(charset, text, length, &second, &second_step);
     return first * 0xFF51AFD7ED558CCD + second;
+}
+
+const char *server_variable_name(enum server_variable variable) { return variable_names[variable]; }
+
+uint64_t server_error_count(THD *thread) {
+    enum { OF_SESSION = 1 };
+    void *variable = server.variables[VARIABLE_ERROR_COUNT];
+    return server.computed_value ? *(const uint64_t *)server.computed_value(variable, thread, OF_SESSION, 0, NULL) : 0;
 }
 
 const struct server_text *server_time_zone_name(const void *zone) {

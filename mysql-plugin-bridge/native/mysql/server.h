@@ -16,7 +16,8 @@ struct series {
     size_t caches;
 };
 
-// The server's own system variables that the plugin reads in place. The first ones take 64 bits each, and the last two are bools.
+// The server's own system variables that the plugin reads in place. The first ones take 64 bits each, the next two are bools, and the
+// last is computed.
 enum server_variable {
     VARIABLE_TIME_ZONE,
     VARIABLE_SQL_MODE,
@@ -27,6 +28,7 @@ enum server_variable {
     EVALUATION_VARIABLES,
     VARIABLE_PARTIAL_REVOKES = EVALUATION_VARIABLES,
     VARIABLE_GENERATES_KEYS, // from 8.0.30 on
+    VARIABLE_ERROR_COUNT,
     SERVER_VARIABLES
 };
 
@@ -70,7 +72,7 @@ struct server {
     void (*roll_back_all)(THD *, int all);
     void *(*allocate)(THD *, size_t); // until the statement ends
     const void *(*default_engine)(THD *);
-    const void *(*default_temporary_engine)(THD *);
+    const void *(*find_temporary)(THD *, const char *database, const char *table);
     const char *(*engine_name)(const void *engine);
     const void *(*engine_of_type)(THD *, int type);
     char *(*engine_data)(const THD *, const void *engine);
@@ -80,6 +82,8 @@ struct server {
     void *(*find_variable)(const char *name, size_t length);
     const void *(*session_place)(void *variable, THD *);
     const void *(*global_place)(void *variable);
+    // The last two arguments are the name of a key cache, which is none. NULL in a server that exports it under no known name.
+    const void *(*computed_value)(void *variable, THD *, int scope, size_t, const char *);
     void *const *system_zone_functions;
     void *system_zone_name;
     size_t zone_name_slot; // among the virtual functions of any time zone
@@ -106,6 +110,9 @@ void server_log(wsrep_log_level_t level, const char *format, ...) __attribute__(
 void server_raise(enum server_error error, const char *format, ...) __attribute__((format(printf, 2, 3)));
 // The same for all texts that the collation takes for equal.
 uint64_t server_collation_hash(const CHARSET *charset, const uint8_t *text, size_t length);
+const char *server_variable_name(enum server_variable variable);
+// The number of errors among the conditions of the session's statement.
+uint64_t server_error_count(THD *thread);
 // `zone` is a value of the variable time_zone.
 const struct server_text *server_time_zone_name(const void *zone);
 // Any commit shows where a session has its cache; appliers commit before the first client may write.

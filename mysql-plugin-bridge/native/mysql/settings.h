@@ -38,9 +38,8 @@ enum session_value {
     SESSION_SYNC_WAIT,
     SESSION_BEGAN_AT,
     SESSION_CATCHES_UP_TO,
-    SESSION_SAW_EMPTY_TABLE_AT,    // not 0: its DDL is safe only if nobody has written to the table since that seqno
-    SESSION_HAS_FOREIGN_TEMPORARY, // it has created a temporary table that is not InnoDB's
-    SESSION_RUNNING_STATEMENTS,    // the rest is evaluation.c's
+    SESSION_SAW_EMPTY_TABLE_AT, // not 0: its DDL is safe only if nobody has written to the table since that seqno
+    SESSION_RUNNING_STATEMENTS, // the rest is evaluation.c's
     SESSION_STATEMENT_WRITES,
     SESSION_EVALUATION_IS_UNKNOWN,
     SESSION_EARLIER_EVALUATIONS,

@@ -58,6 +58,17 @@ bool statement_schedules_event(const struct statement *statement) {
 
 bool statement_creates_procedure(const struct statement *statement) { return token_is(at_object(statement).token, "PROCEDURE "); }
 
+bool statement_has_words_that_touch(const struct statement *statement) {
+    for (struct lexer lexer = lexer_begin(statement); lexer_advance(&lexer);) {
+        const char *gap = lexer.before.at + lexer.before.length;
+        if (lexer.before.kind == TOKEN_WORD && lexer.token.kind == TOKEN_WORD && lexer.token.at - gap >= 3 && memcmp(gap, "/*!", 3) == 0 &&
+            (unsigned char)lexer.token.at[-1] > ' ') {
+            return true;
+        }
+    }
+    return false;
+}
+
 void statement_add_disabled_event(const struct statement *statement, struct text *to) {
     const bool creates = statement_begins_with(statement, "CREATE ");
     struct lexer lexer = at_object(statement);

@@ -17,6 +17,8 @@ bool statement_changes_gtids(const struct statement *statement);
 bool statement_is_maintenance(const struct statement *statement);
 bool statement_schedules_event(const struct statement *statement);
 bool statement_creates_procedure(const struct statement *statement);
+// Whether only a versioned comment parts two of its words, as in INSERT/*!INTO*/t.
+bool statement_has_words_that_touch(const struct statement *statement);
 // Adds the definition of an event in the form that keeps the scheduler of this server from running it.
 void statement_add_disabled_event(const struct statement *statement, struct text *to);
 

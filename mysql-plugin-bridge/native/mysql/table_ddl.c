@@ -84,7 +84,7 @@ static void read_option(const struct lexer *lexer, struct table_ddl *ddl) {
 struct table_ddl table_ddl_read(const struct statement *statement) {
     struct lexer lexer = lexer_begin(statement);
     const bool alters = token_is(lexer.token, "ALTER ");
-    struct table_ddl ddl = {.creates = token_is(lexer.token, "CREATE ") && token_is(lexer_peek(lexer), "TABLE TEMPORARY ")};
+    struct table_ddl ddl = {.creates = token_is(lexer.token, "CREATE ") && token_is(lexer_peek(lexer), "TABLE ")};
     if (!alters && !token_is(lexer.token, "CREATE ")) {
         return ddl;
     }

@@ -15,8 +15,6 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#define OWN_TABLES "With sql_log_bin=0 the statement runs on this server alone"
-
 // What the dictionary says of a table. All is empty where there is none.
 struct facts {
     const char *database;
@@ -115,10 +113,12 @@ static bool allows_model(THD *thread, const struct statement *statement, const c
     names_fold(&model);
     struct facts facts;
     bool ok = find_facts_of_first(&model, &facts);
-    if (ok && (is_foreign(facts.engine) || (!*facts.engine && *session_value(thread, SESSION_HAS_FOREIGN_TEMPORARY)))) {
-        server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and %s.%s %s %s: write out the columns, with ENGINE=InnoDB. "
-                     OWN_TABLES, facts.database, facts.table, *facts.engine ? "is" : "may be",
-                     *facts.engine ? facts.engine : "a temporary table of another engine");
+    if (ok && (server.find_temporary(thread, facts.database, facts.table) || strcasecmp(facts.database, "information_schema") == 0)) {
+        ok = strict_allows("The other nodes do not have %s.%s, and the server does not log its engine and character set. Write out the "
+                           "definition that SHOW CREATE TABLE gives, or use CREATE TABLE ... SELECT", facts.database, facts.table);
+    } else if (ok && is_foreign(facts.engine)) {
+        server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and %s.%s is %s: write out the columns, with ENGINE=InnoDB. "
+                     "With sql_log_bin=0 the statement runs on this server alone", facts.database, facts.table, facts.engine);
         ok = false;
     }
     text_free(&model);
@@ -229,18 +229,4 @@ bool table_hazards_allow(THD *thread, const struct statement *statement, const c
     }
     text_free(&tables);
     return ok;
-}
-
-void table_hazards_note_temporary(THD *thread, const struct statement *statement) {
-    const struct table_ddl ddl = table_ddl_read(statement);
-    const bool is_innodb = ddl.engine.kind == TOKEN_END ? !is_foreign(server.engine_name(server.default_temporary_engine(thread)))
-                                                        : token_spells(ddl.engine, "InnoDB");
-    // A copy has the engine of its model. Outside of the server's own databases that is InnoDB, or this has been noted before.
-    struct text model = {0};
-    if (ddl.copies) {
-        statement_add_model(statement, "", &model);
-    }
-    const bool copies_foreign = model.at && (strcasecmp(model.at, "mysql") == 0 || strcasecmp(model.at, "performance_schema") == 0);
-    *session_value(thread, SESSION_HAS_FOREIGN_TEMPORARY) |= ddl.creates && (!is_innodb || copies_foreign);
-    text_free(&model);
 }

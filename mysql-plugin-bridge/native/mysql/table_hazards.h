@@ -10,7 +10,5 @@
 
 // Call it while the statement has its turn. `database` is the session's. False: the client has its error.
 bool table_hazards_allow(THD *thread, const struct statement *statement, const char *database);
-// For CREATE TEMPORARY TABLE, which stays on this server but may be the model of a later table.
-void table_hazards_note_temporary(THD *thread, const struct statement *statement);
 
 #endif
