@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
     subcommands = {SidecarCommand.class, ArbitratorCommand.class, StatusCommand.class, RingCommand.class, ConflictsCommand.class,
         BlackBoxCommand.class, BootstrapCommand.class, RestartCommand.class, DrainCommand.class, OptionsCommand.class, SetCommand.class,
         DemoCommand.class, DemoNodeCommand.class, Commands.EndpointCommand.class, Commands.VersionCommand.class, SelfTestCommand.class,
-        ConfirmLossCommand.class, DecryptCommand.class, CommandLine.HelpCommand.class})
+        ConfirmLossCommand.class, DecryptCommand.class, Commands.CheckEntry.class, CommandLine.HelpCommand.class})
 public final class Commands implements Callable<Integer> {
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
@@ -50,6 +50,15 @@ public final class Commands implements Callable<Integer> {
         @Override
         public Integer call() throws IOException {
             throw new IOException("bin/carillon runs the endpoint: lib/carillon-endpoint-*.jar");
+        }
+    }
+
+    /** {@code carillon check}, for the list of commands: the launcher runs another program for it. */
+    @Command(name = "check", description = "Compares the definitions, accounts and rows of all nodes, while clients write.")
+    static final class CheckEntry implements Callable<Integer> {
+        @Override
+        public Integer call() throws IOException {
+            throw new IOException("bin/carillon runs the check: lib/carillon-check-*.jar");
         }
     }
 
