@@ -188,6 +188,7 @@ static void join(struct sql *sql, void *context) {
 
 wsrep_cb_status_t snapshot_request(void *context, void **bytes, size_t *length) {
     (void)context;
+    membership_lacks_data();
     request.address = *address_for_donors();
     const char *reason = "the system gives no random numbers";
     if (joiner.is_started || !snapshot_make_secret(request.greeting) || !snapshot_make_secret(request.password) ||

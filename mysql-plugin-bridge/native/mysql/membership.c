@@ -32,6 +32,8 @@ struct membership membership_now(void) {
 
 bool membership_is_synced(void) { return is_synced; }
 
+void membership_lacks_data(void) { is_synced = false; }
+
 wsrep_cb_status_t membership_connected(void *context, const wsrep_view_info_t *view) {
     (void)context;
     is_synced = false;

@@ -22,5 +22,7 @@ wsrep_cb_status_t membership_synced(void *context);
 
 struct membership membership_now(void);
 bool membership_is_synced(void);
+// The server needs a snapshot. It may have been called synced while it waited for the other members.
+void membership_lacks_data(void);
 
 #endif

@@ -43,6 +43,10 @@ final class LastResort {
         return isChosen;
     }
 
+    boolean isChosen() {
+        return isChosen;
+    }
+
     /** The node enters the group with {@code view}. Gives the position from which its server goes on. */
     Gtid positionIn(final RingView view, final Gtid position) {
         if (!isChosen) {

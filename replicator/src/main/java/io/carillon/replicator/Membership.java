@@ -409,7 +409,10 @@ final class Membership {
 
     /** The server does not wait in its connect until the others are there: they may wait for it to be up. */
     private void standIn() {
-        if (node.progress.position.isDefined() && bootstrap.canStandIn()) {
+        if (node.lastResort.isChosen()) {
+            // Clients must not read data that was given up before it is known to be the only one.
+            connectDeadlineNs = node.now() + STAND_IN_FACTOR * node.config.waitPrimaryNs();
+        } else if (node.progress.position.isDefined() && bootstrap.canStandIn()) {
             bootstrap.standIn(STAND_IN_FACTOR * node.config.waitPrimaryNs());
             transfer.connectedEarly();
             answerConnect(WsrepStatus.OK, "");
