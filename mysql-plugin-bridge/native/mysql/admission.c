@@ -196,6 +196,9 @@ int admission_audit(THD *thread, int event_class, const void *event) {
         return 1;
     }
     evaluation_statement_begins(thread, kind, query->subclass == AUDIT_OUTERMOST_START);
+    if (kind == STATEMENT_ROW_EVENTS && replicates(thread)) {
+        evaluation_statement_writes(thread);
+    }
     return 0;
 }
 

@@ -164,6 +164,7 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     }
     if (commit->is_definition) {
         isolate(trx, (int64_t)*session_value(thread, SESSION_SAW_EMPTY_TABLE_AT));
+        *session_value(thread, SESSION_SAW_EMPTY_TABLE_AT) = 0;
     } else if (changes.keys.is_ordered || has_snapshot(thread)) {
         isolate(trx, (int64_t)*session_value(thread, SESSION_BEGAN_AT));
     }

@@ -64,6 +64,11 @@ static bool add_creator(THD *thread, const struct statement *statement, const ch
                              "SELECT @@automatic_sp_privileges AND NOT EXISTS (SELECT 1 FROM information_schema.routines WHERE "
                              "routine_schema = ? AND routine_name = ? AND routine_type = ?)",
                              (const char *[]){its_database, routine, type});
+    if (ok && may_grant && !server.lacks_routine_access) {
+        server_raise(ER_NOT_SUPPORTED_YET, "This build of MySQL does not tell Carillon which privileges a routine's creator gets. Set "
+                     "automatic_sp_privileges=OFF on all nodes, and grant EXECUTE yourself");
+        ok = false;
+    }
     if (ok && may_grant &&
         server.lacks_routine_access(thread, ACCESS_EXECUTE | ACCESS_ALTER_ROUTINE, its_database, routine, is_procedure, true)) {
         annotation_add(fields, "routine_type", type);

@@ -81,10 +81,13 @@ static void note(THD *thread) {
     const struct evaluation before = latest(thread);
     const bool has_changed = memcmp(&now, &before, sizeof now) != 0;
     struct text *periods = periods_of(thread);
-    if (!has_changed && !periods) {
+    if (!has_changed && !periods && !*session_value(thread, SESSION_EVALUATION_IS_UNKNOWN)) {
         return;
     }
     const uint64_t position = server_cache_position(thread);
+    if (position == 0) { // a transaction that has logged nothing ends without a hook
+        *session_value(thread, SESSION_EVALUATION_IS_UNKNOWN) = false;
+    }
     // ROLLBACK TO SAVEPOINT shortens the cache.
     for (size_t i = period_count(periods); i > 0 && ((struct period *)periods->at)[i - 1].end > position; i--) {
         ((struct period *)periods->at)[i - 1].end = position;

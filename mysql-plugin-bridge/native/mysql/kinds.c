@@ -28,7 +28,8 @@ static const char *const COMMANDS[] = {
          "show_procedure_status show_processlist show_profile show_profiles show_relaylog_events show_replica_status show_replicas "
          "show_slave_hosts show_slave_status show_status show_storage_engines show_table_status show_tables show_triggers show_variables "
          "show_warnings "),
-    [STATEMENT_ROWS] = "insert insert_select replace replace_select update update_multi delete delete_multi load binlog ",
+    [STATEMENT_ROWS] = "insert insert_select replace replace_select update update_multi delete delete_multi load ",
+    [STATEMENT_ROW_EVENTS] = "binlog ",
     [STATEMENT_CONTAINER] = "call_procedure execute_sql ",
     [STATEMENT_SET] = "set_option ",
     [STATEMENT_RESET] = "reset ",

@@ -11,6 +11,7 @@ enum statement_kind {
     STATEMENT_UNKNOWN,      // whatever it writes to the binary log is ordered against everything
     STATEMENT_LOCAL,        // reads, or acts on its session or on this server in a way that no write set depends on
     STATEMENT_ROWS,         // writes rows, which its transaction replicates
+    STATEMENT_ROW_EVENTS,   // BINLOG does the same, but the server calls no hook before it
     STATEMENT_CONTAINER,    // runs other statements, each of which is judged by itself
     STATEMENT_SET,          // may set gtid_purged
     STATEMENT_RESET,        // may reset the GTIDs

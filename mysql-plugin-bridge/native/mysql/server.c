@@ -17,50 +17,61 @@ static const struct series known[] = {{80027, 80099, 40, 64}, {80400, 80499, 96,
 static const struct {
     const char *name;
     void *slot;
-    const char *other_name; // in other versions
 } symbols[] = {
-    {"mysqld_server_started", &server.has_started, NULL},
-    {"lower_case_table_names", &server.folds_names, NULL},
-    {"mysqld_port", &server.port, NULL},
-    {"register_trans_observer", &server.observe_transactions, NULL},
-    {"unregister_trans_observer", &server.ignore_transactions, NULL},
-    {"register_server_state_observer", &server.observe_state, NULL},
-    {"unregister_server_state_observer", &server.ignore_state, NULL},
-    {"_Z10kill_mysqlv", &server.shut_down, NULL},
-    {"_Z15my_printf_errorjPKciz", &server.raise, NULL},
-    {"_ZN16Security_context11skip_grantsEPKcS1_", &server.skip_grants, NULL},
-    {"_Z19thd_get_current_thdv", &server.current_thread, NULL},
-    {"_Z25thd_is_transaction_activeP3THD", &server.has_transaction, NULL},
-    {"key_thread_one_connection", &server.connection_instrument, NULL},
-    {"_Z17pfs_new_thread_vcjjPKvy", &server.new_instrumented, NULL},
-    {"_Z17pfs_set_thread_vcP10PSI_thread", &server.set_instrumented, NULL},
-    {"_Z28pfs_delete_current_thread_vcv", &server.end_instrumented, NULL},
-    {"thd_killed", &server.is_killed, NULL},
-    {"_Z17thd_binlog_formatPK3THD", &server.binlog_format, NULL},
-    {"thd_tx_isolation", &server.isolation, NULL},
-    {"thd_test_options", &server.options, NULL},
-    {"thd_mark_transaction_to_rollback", &server.roll_back_all, NULL},
-    {"_Z9thd_allocP3THDm", &server.allocate, NULL},
-    {"_Z21ha_default_handlertonP3THD", &server.default_engine, NULL},
-    {"_Z30ha_resolve_storage_engine_namePK10handlerton", &server.engine_name, NULL},
-    {"_ZNK29IO_CACHE_binlog_cache_storage6lengthEv", &server.cache_length, NULL},
-    {"_ZN29IO_CACHE_binlog_cache_storage5beginEPPhPy", &server.cache_begin, NULL},
-    {"_ZN29IO_CACHE_binlog_cache_storage4nextEPPhPy", &server.cache_next, NULL},
-    {"_Z11get_charsetji", &server.charset, NULL},
-    {"_Z19innobase_casedn_strPc", &server.to_lower, NULL},
-    {"_Z10my_convertPcmPK12CHARSET_INFOPKcmS2_Pj", &server.convert, NULL},
-    {"sql_statement_names", &server.command_names, NULL},
-    {"thd_sql_command", &server.command_of, NULL},
-    {"_Z12push_warningP3THDN13Sql_condition19enum_severity_levelEjPKc", &server.warn, NULL},
-    {"_Z20find_temporary_tableP3THDPKcS2_", &server.find_temporary, NULL},
-    {"_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type", &server.engine_of_type, NULL},
-    {"thd_get_ha_data", &server.engine_data, NULL},
-    {"_Z20check_routine_accessP3THDjPKcPcbb", &server.lacks_routine_access, "_Z20check_routine_accessP3THDmPKcPcbb"},
-    {"_Z19intern_find_sys_varPKcm", &server.find_variable, NULL},
-    {"_ZN7sys_var15session_var_ptrEP3THD", &server.session_place, NULL},
-    {"_ZN7sys_var14global_var_ptrEv", &server.global_place, NULL},
-    {"_ZTV16Time_zone_system", &server.system_zone_functions, NULL},
-    {"_ZNK16Time_zone_system8get_nameEv", &server.system_zone_name, NULL},
+    {"mysqld_server_started", &server.has_started},
+    {"lower_case_table_names", &server.folds_names},
+    {"mysqld_port", &server.port},
+    {"register_trans_observer", &server.observe_transactions},
+    {"unregister_trans_observer", &server.ignore_transactions},
+    {"register_server_state_observer", &server.observe_state},
+    {"unregister_server_state_observer", &server.ignore_state},
+    {"_Z10kill_mysqlv", &server.shut_down},
+    {"_Z15my_printf_errorjPKciz", &server.raise},
+    {"_ZN16Security_context11skip_grantsEPKcS1_", &server.skip_grants},
+    {"_Z19thd_get_current_thdv", &server.current_thread},
+    {"_Z25thd_is_transaction_activeP3THD", &server.has_transaction},
+    {"key_thread_one_connection", &server.connection_instrument},
+    {"_Z17pfs_new_thread_vcjjPKvy", &server.new_instrumented},
+    {"_Z17pfs_set_thread_vcP10PSI_thread", &server.set_instrumented},
+    {"_Z28pfs_delete_current_thread_vcv", &server.end_instrumented},
+    {"thd_killed", &server.is_killed},
+    {"_Z17thd_binlog_formatPK3THD", &server.binlog_format},
+    {"thd_tx_isolation", &server.isolation},
+    {"thd_test_options", &server.options},
+    {"thd_mark_transaction_to_rollback", &server.roll_back_all},
+    {"_Z9thd_allocP3THDm", &server.allocate},
+    {"_Z21ha_default_handlertonP3THD", &server.default_engine},
+    {"_Z30ha_resolve_storage_engine_namePK10handlerton", &server.engine_name},
+    {"_ZNK29IO_CACHE_binlog_cache_storage6lengthEv", &server.cache_length},
+    {"_ZN29IO_CACHE_binlog_cache_storage5beginEPPhPy", &server.cache_begin},
+    {"_ZN29IO_CACHE_binlog_cache_storage4nextEPPhPy", &server.cache_next},
+    {"_Z11get_charsetji", &server.charset},
+    {"_Z19innobase_casedn_strPc", &server.to_lower},
+    {"_Z10my_convertPcmPK12CHARSET_INFOPKcmS2_Pj", &server.convert},
+    {"sql_statement_names", &server.command_names},
+    {"thd_sql_command", &server.command_of},
+    {"_Z12push_warningP3THDN13Sql_condition19enum_severity_levelEjPKc", &server.warn},
+    {"_Z20find_temporary_tableP3THDPKcS2_", &server.find_temporary},
+    {"_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type", &server.engine_of_type},
+    {"thd_get_ha_data", &server.engine_data},
+    {"_Z19intern_find_sys_varPKcm", &server.find_variable},
+    {"_ZN7sys_var15session_var_ptrEP3THD", &server.session_place},
+    {"_ZN7sys_var14global_var_ptrEv", &server.global_place},
+    {"_ZTV16Time_zone_system", &server.system_zone_functions},
+    {"_ZNK16Time_zone_system8get_nameEv", &server.system_zone_name},
+};
+
+// The types of these functions' arguments change between patch versions, and so do their names. A server that has none of the names still
+// starts; server.h says what is missing then.
+static const struct {
+    const char *name;
+    void *slot;
+} optional_symbols[] = {
+    {"_Z20check_routine_accessP3THDmPKcPcbb", &server.lacks_routine_access},
+    {"_Z20check_routine_accessP3THDjPKcPcbb", &server.lacks_routine_access},
+    {"_Z20check_routine_accessP3THDjPKcS2_bb", &server.lacks_routine_access},
+    {"_ZN7sys_var9value_ptrEP3THD13enum_var_typeP16MYSQL_LEX_STRING", &server.computed_value},
+    {"_ZN7sys_var9value_ptrEP3THD13enum_var_typeSt17basic_string_viewIcSt11char_traitsIcEE", &server.computed_value},
 };
 
 static const char *const variable_names[SERVER_VARIABLES] = {
@@ -111,9 +122,6 @@ static bool finds_variables(void) {
         server.variables[i] = server.find_variable(variable_names[i], strlen(variable_names[i]));
         found &= server.variables[i] || i == VARIABLE_GENERATES_KEYS;
     }
-    void *value = dlsym(RTLD_DEFAULT, "_ZN7sys_var9value_ptrEP3THD13enum_var_typeSt17basic_string_viewIcSt11char_traitsIcEE");
-    value = value ? value : dlsym(RTLD_DEFAULT, "_ZN7sys_var9value_ptrEP3THD13enum_var_typeP16MYSQL_LEX_STRING");
-    memcpy(&server.computed_value, &value, sizeof value);
     enum { TABLE_HEAD = 2, SLOTS_MAX = 8 }; // a table of virtual functions begins with two other words
     void *const *functions = server.system_zone_functions + TABLE_HEAD;
     while (server.zone_name_slot < SLOTS_MAX && functions[server.zone_name_slot] != server.system_zone_name) {
@@ -133,15 +141,18 @@ bool server_bind(void *plugin) {
     }
     for (size_t i = 0; i < sizeof symbols / sizeof *symbols; i++) {
         void *address = dlsym(RTLD_DEFAULT, symbols[i].name);
-        if (!address && symbols[i].other_name) {
-            address = dlsym(RTLD_DEFAULT, symbols[i].other_name);
-        }
         if (!address) {
             server_log(WSREP_LOG_ERROR, "This build of MySQL %s does not export %s, which Carillon needs: use Oracle's build", version,
                        symbols[i].name);
             return false;
         }
         memcpy(symbols[i].slot, &address, sizeof address);
+    }
+    for (size_t i = 0; i < sizeof optional_symbols / sizeof *optional_symbols; i++) {
+        void *address = dlsym(RTLD_DEFAULT, optional_symbols[i].name);
+        if (address) {
+            memcpy(optional_symbols[i].slot, &address, sizeof address);
+        }
     }
     if (!hashes_by_collation()) {
         server_log(WSREP_LOG_ERROR, "This build of MySQL %s compares texts otherwise than Carillon expects: use Oracle's build", version);

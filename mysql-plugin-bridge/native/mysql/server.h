@@ -77,12 +77,13 @@ struct server {
     const void *(*engine_of_type)(THD *, int type);
     char *(*engine_data)(const THD *, const void *engine);
     int (*command_of)(const THD *);
+    // Where it is NULL, routines can be created only with automatic_sp_privileges=OFF.
     bool (*lacks_routine_access)(THD *, unsigned long access, const char *database, const char *name, bool is_procedure, bool is_quiet);
 
     void *(*find_variable)(const char *name, size_t length);
     const void *(*session_place)(void *variable, THD *);
     const void *(*global_place)(void *variable);
-    // The last two arguments are the name of a key cache, which is none. NULL in a server that exports it under no known name.
+    // The last two arguments are the name of a key cache, which is none. Where it is NULL, no statement seems to have errors.
     const void *(*computed_value)(void *variable, THD *, int scope, size_t, const char *);
     void *const *system_zone_functions;
     void *system_zone_name;
