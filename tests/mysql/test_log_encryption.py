@@ -71,6 +71,19 @@ def test_log_is_encrypted_with_a_key_of_the_keyring(group):
 
 
 @pytest.mark.long
+@pytest.mark.mysql_settings(nodes=2)
+def test_rotation_of_the_master_key_reaches_the_other_node(group):
+    group.up()
+    write_secret(group, 1)
+    group.drained(2)
+    keys = "select count(*) from performance_schema.keyring_keys where key_id like 'INNODB%'"
+    before = group.value(2, keys)
+    group.sql(1, 'alter instance rotate innodb master key')
+    group.drained(2)
+    assert group.value(2, keys) == before + 1
+
+
+@pytest.mark.long
 def test_node_catches_up_from_encrypted_logs_with_rotated_keys(group):
     group.up()
     write_secret(group, 1)

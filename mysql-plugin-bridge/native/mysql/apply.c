@@ -4,6 +4,7 @@
 #include "apply.h"
 
 #include "catalog.h"
+#include "kinds.h"
 #include "node.h"
 #include "position.h"
 #include "replay.h"
@@ -111,6 +112,7 @@ static void work(struct sql *sql, void *context) {
 }
 
 bool appliers_start(void) {
+    kinds_allow_to_appliers();
     bool ok = true;
     for (size_t i = 0; ok && i < settings.appliers; i++) {
         ok = sql_thread_start(&workers[i].thread, work, &workers[i]);

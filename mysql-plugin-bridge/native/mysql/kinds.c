@@ -74,4 +74,12 @@ void kinds_learn(void) {
     }
 }
 
+void kinds_allow_to_appliers(void) {
+    for (size_t command = 0; command < COMMANDS_MAX; command++) {
+        if (kinds[command] >= STATEMENT_MAINTENANCE && !(server.command_flags[command] & COMMAND_ALLOWED_TO_PLUGINS)) {
+            server.command_flags[command] |= COMMAND_ALLOWED_TO_PLUGINS;
+        }
+    }
+}
+
 enum statement_kind kind_of_command(int command) { return command >= 0 && command < COMMANDS_MAX ? kinds[command] : STATEMENT_UNKNOWN; }

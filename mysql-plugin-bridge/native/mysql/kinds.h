@@ -37,6 +37,9 @@ enum statement_kind {
 
 // Reads the server's names of its commands. Call it once, before the first statement.
 void kinds_learn(void);
+// The server keeps some statements from the sessions of plugins, such as ALTER INSTANCE. This allows all that appliers may have to run.
+// Call it when the server has started.
+void kinds_allow_to_appliers(void);
 // `command` is the server's number for a statement, which differs between versions.
 enum statement_kind kind_of_command(int command);
 static inline bool kind_is_ddl(enum statement_kind kind) { return kind >= STATEMENT_TABLE; }

@@ -49,6 +49,7 @@ static const struct {
     {"_Z19innobase_casedn_strPc", &server.to_lower},
     {"_Z10my_convertPcmPK12CHARSET_INFOPKcmS2_Pj", &server.convert},
     {"sql_statement_names", &server.command_names},
+    {"sql_command_flags", &server.command_flags},
     {"thd_sql_command", &server.command_of},
     {"_Z12push_warningP3THDN13Sql_condition19enum_severity_levelEjPKc", &server.warn},
     {"_Z20find_temporary_tableP3THDPKcS2_", &server.find_temporary},

@@ -41,6 +41,7 @@ struct server {
     const unsigned *folds_names;
     const unsigned *port;
     const struct server_text *command_names;
+    unsigned *command_flags;
     void *variables[SERVER_VARIABLES];
 
     const struct outcome_service *outcome;

@@ -237,7 +237,7 @@ struct security_service {
     char (*get_option)(void *context, const char *name, void *value);
 };
 
-enum { COMMAND_QUERY = 3, RESULTS_AS_TEXT = 1 };
+enum { COMMAND_QUERY = 3, RESULTS_AS_TEXT = 1, COMMAND_ALLOWED_TO_PLUGINS = 1 << 16 };
 
 struct command_query {
     const char *text;

@@ -105,6 +105,7 @@ static const char *const COMMANDS[][2] = {
     {"create_procedure", "CREATE PROCEDURE "}, {"create_event", "CREATE EVENT "}, {"insert", "INSERT "}, {"call_procedure", "CALL "},
     {"create_spatial_reference_system", "CREATE SPATIAL "}, {"of_a_later_server", "CREATE NOVELTY "}, {"error", ""}};
 static struct server_text command_names[COUNT(COMMANDS)];
+static unsigned command_flags[COUNT(COMMANDS)];
 
 int command_named(const char *name) {
     size_t command = 0;
@@ -455,7 +456,7 @@ void fake_server_start(void) {
                              .new_instrumented = new_instrumented, .set_instrumented = set_instrumented, .end_instrumented = deinit_thread,
                              .command_names = command_names, .command_of = command_of, .session_place = session_place,
                              .global_place = global_place, .engine_of_type = engine_of_type, .engine_data = engine_data, .warn = warn,
-                             .lacks_routine_access = lacks_routine_access};
+                             .lacks_routine_access = lacks_routine_access, .command_flags = command_flags};
     for (size_t i = 0; i < COUNT(COMMANDS); i++) {
         command_names[i] = (struct server_text){COMMANDS[i][0], i + 1 < COUNT(COMMANDS) ? strlen(COMMANDS[i][0]) : 0};
     }
