@@ -123,12 +123,13 @@ static void on_key_part(void *context, const char *const *fields) {
             return;
         }
     }
-    table->is_opaque = true; // an expression has no column
+    key->has_expression |= !*fields[1];
+    table->is_opaque = true;
 }
 
 static void choose_identity(struct table *table) {
     for (size_t i = 0; i < table->key_count && !table->has_identity; i++) {
-        table->has_identity = true;
+        table->has_identity = !table->keys[i].has_expression;
         for (size_t j = 0; j < table->keys[i].part_count; j++) {
             table->has_identity &= !table->keys[i].parts[j].is_nullable;
         }

@@ -31,6 +31,7 @@ struct key_part {
 struct key {
     enum key_role role;
     bool is_primary;
+    bool has_expression;       // which is none of its parts, and may be NULL
     size_t parents_primary;    // number of parts of the parent's primary key, if the key refers to that from its beginning
     bool cascades_delete;
     bool cascades_update;
