@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""Every program that has ever failed. `tests/run sql-programs` runs more, and shrinks findings."""
+"""A minute of the generator, and every program that has ever failed. `tests/run sql-programs` runs more, and shrinks findings."""
 import itertools
 import time
 from pathlib import Path
@@ -44,6 +44,9 @@ class TestMysql:
     def nodes(self):
         with Nodes('mysql') as nodes:
             yield nodes
+
+    def test_seeded_programs_leave_the_nodes_equal(self, nodes):
+        run_seeds(nodes, 60)
 
     @pytest.mark.parametrize('file', sorted(HERE.glob('programs/*.txt')), ids=lambda file: file.stem)
     def test_kept_program_leaves_the_nodes_equal(self, nodes, file):
