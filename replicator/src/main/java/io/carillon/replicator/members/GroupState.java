@@ -71,11 +71,14 @@ public final class GroupState implements TransferMembers {
                 after.donor = before.donor;
             }
         }
+        // The view in which a member leaves in order continues its ring, and repeats what the others said when that ring was formed.
+        final boolean continuesRing = view != null && view.epoch() == newView.epoch() && view.group().equals(newView.group());
         view = newView;
         members = List.copyOf(next);
         writer = WriterRule.lastKnown(members);
         terms.view(index, newView.protocol(),
-            members.stream().filter(member -> member.info.routing().claimsTerm()).map(MemberState::id).collect(Collectors.toSet()));
+            members.stream().filter(member -> continuesRing ? terms.isClaimedBy(member.id) : member.info.routing().claimsTerm())
+                .map(MemberState::id).collect(Collectors.toSet()));
         changed();
     }
 
