@@ -10,6 +10,9 @@
 #include <string.h>
 #include <strings.h>
 
+// The variables that any expression may depend on.
+enum { ANY_EXPRESSION = 1U << VARIABLE_SQL_MODE };
+
 struct named_column {
     char name[NAME_BYTES];
     struct key_part part;
@@ -59,7 +62,7 @@ static void select_by_table(struct describing *d, const char *database, const ch
 // `text` is a column's type, a blank, and its expression if it has one.
 static unsigned variables_in(const char *text) {
     const bool has_zone = strncmp(text, "timestamp", strlen("timestamp")) == 0 || strstr(text, "unixtime(");
-    return 1U << VARIABLE_SQL_MODE | (unsigned)has_zone << VARIABLE_TIME_ZONE | (unsigned)!!strstr(text, "_format(") << VARIABLE_LOCALE |
+    return ANY_EXPRESSION | (unsigned)has_zone << VARIABLE_TIME_ZONE | (unsigned)!!strstr(text, "_format(") << VARIABLE_LOCALE |
            (unsigned)!!strstr(text, "(week ") << VARIABLE_WEEK_FORMAT | (unsigned)!!strstr(text, "aes_") << VARIABLE_ENCRYPTION_MODE;
 }
 
@@ -119,7 +122,8 @@ static void on_key_part(void *context, const char *const *fields) {
         if (strcasecmp(d->columns[i].name, fields[1]) == 0 && (!prefix || d->columns[i].has_countable_characters)) {
             key->parts[key->part_count] = d->columns[i].part;
             key->parts[key->part_count++].prefix = prefix;
-            table->is_opaque |= d->columns[i].is_virtual; // an event need not have its true old value
+            // An event need not have the old value that the index has: the server may overwrite a string, or compute another value.
+            table->is_opaque |= d->columns[i].is_virtual && (table->columns[i].kind >= COLUMN_STRING || d->variables != ANY_EXPRESSION);
             return;
         }
     }
