@@ -6,13 +6,14 @@
 CC ?= gcc
 SOURCES := $(wildcard *.c)
 HEADERS := $(wildcard *.h)
-MYSQL_SOURCES := $(wildcard mysql/*.c) $(filter-out loader.c,$(SOURCES))
-MYSQL_HEADERS := $(wildcard mysql/*.h)
+PLUGIN_SOURCES := $(wildcard mysql/*.c mysql/*/*.c)
+MYSQL_SOURCES := $(PLUGIN_SOURCES) $(filter-out loader.c,$(SOURCES))
+MYSQL_HEADERS := $(wildcard mysql/*/*.h)
 DOUBLES := test/check.h $(wildcard test/fake_*.[ch] test/mock_*.[ch])
 DRIVER := test/driver.c test/check.h $(wildcard test/toy_*.[ch])
 TESTS := $(basename $(notdir $(wildcard test/test_*.c)))
 MYSQL_TESTS := $(patsubst test/%.c,build/asan/%,$(wildcard test/mysql/test_*.c test/mysql/fuzz_*.c)) build/tsan/mysql/test_threads
-MYSQL_TESTED := $(filter-out mysql/plugin.c mysql/shown.c mysql/admission.c,$(MYSQL_SOURCES)) \
+MYSQL_TESTED := $(filter-out mysql/plugin.c mysql/node/shown.c mysql/admission/admission.c,$(MYSQL_SOURCES)) \
 	test/mysql/fake_server.c test/mysql/samples.c test/fake_sidecar.c test/fake_answers.c
 WARN := -Wall -Wextra -Werror -Wshadow -Wstrict-prototypes -Wno-clobbered
 CFLAGS_ALL := -std=c11 -D_GNU_SOURCE -fPIC -fvisibility=hidden -pthread -I. $(WARN) $(CFLAGS)
@@ -34,7 +35,7 @@ build/release/%.o: %.c $(HEADERS) Makefile
 
 build/libcarillon_mysql.so: $(MYSQL_SOURCES:%.c=build/release/%.o)
 	$(CC) $(LDFLAGS_ALL) -o $@ $^
-$(foreach kind,release asan tsan,$(patsubst %.c,build/$(kind)/%.o,$(wildcard mysql/*.c))): $(MYSQL_HEADERS)
+$(foreach kind,release asan tsan,$(patsubst %.c,build/$(kind)/%.o,$(PLUGIN_SOURCES))): $(MYSQL_HEADERS)
 
 build/asan/libcarillon.so: $(SOURCES:%.c=build/asan/%.o)
 	$(CC) -shared -pthread $(ASAN) -Wl,-z,nodelete -o $@ $^

@@ -16,7 +16,7 @@ COPIES = 'create trigger copies after insert on t for each row insert into copy 
 
 
 def test_table_of_kinds_is_complete(shared_mysql_group):
-    source = Path(ROOT, 'mysql-plugin-bridge/native/mysql/kinds.c').read_text(encoding='utf-8')
+    source = Path(ROOT, 'mysql-plugin-bridge/native/mysql/statements/kinds.c').read_text(encoding='utf-8')
     known = ' '.join(re.findall(r'"([a-z_ ]+)"', source.split('COMMANDS[] =')[1].split('};')[0])).split()
     instruments = shared_mysql_group.sql(1, "select name from performance_schema.setup_instruments where name like 'statement/sql/%'")
     names = {name.rsplit('/', 1)[1] for (name,) in instruments} - {'error'}

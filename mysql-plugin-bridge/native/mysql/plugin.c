@@ -2,15 +2,15 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // What the server finds in libcarillon_mysql.so: the plugin "wsrep", and an audit plugin by which that one hears of statements.
-#include "admission.h"
-#include "catalog.h"
-#include "commits.h"
-#include "ending.h"
-#include "kinds.h"
-#include "node.h"
-#include "persist.h"
-#include "settings.h"
-#include "shown.h"
+#include "mysql/admission/admission.h"
+#include "mysql/admission/persist.h"
+#include "mysql/commit/catalog.h"
+#include "mysql/commit/commits.h"
+#include "mysql/node/ending.h"
+#include "mysql/node/node.h"
+#include "mysql/node/shown.h"
+#include "mysql/server/settings.h"
+#include "mysql/statements/kinds.h"
 
 #include <dlfcn.h>
 #include <stdlib.h>

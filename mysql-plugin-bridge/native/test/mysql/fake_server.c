@@ -3,10 +3,10 @@
 
 #include "fake_server.h"
 
-#include "mysql/catalog.h"
-#include "mysql/commits.h"
-#include "mysql/kinds.h"
-#include "mysql/settings.h"
+#include "mysql/commit/catalog.h"
+#include "mysql/commit/commits.h"
+#include "mysql/server/settings.h"
+#include "mysql/statements/kinds.h"
 
 #include <ctype.h>
 #include <fnmatch.h>

@@ -6,8 +6,8 @@
 #define CARILLON_FAKE_SERVER_H
 
 #include "binlog.h"
-#include "mysql/node.h"
-#include "mysql/settings.h"
+#include "mysql/node/node.h"
+#include "mysql/server/settings.h"
 #include "test/fake_sidecar.h"
 
 #include <poll.h>

@@ -4,13 +4,13 @@
 // Mutated events and texts for all that the plugin reads: fuzz_readers [CASES [SEED]]. Each input is a block of exactly its size.
 #include "samples.h"
 
-#include "mysql/changes.h"
-#include "mysql/gtids.h"
-#include "mysql/names.h"
-#include "mysql/replay.h"
-#include "mysql/snapshot.h"
-#include "mysql/table_ddl.h"
-#include "mysql/turns.h"
+#include "mysql/admission/turns.h"
+#include "mysql/apply/replay.h"
+#include "mysql/commit/changes.h"
+#include "mysql/server/gtids.h"
+#include "mysql/snapshot/snapshot.h"
+#include "mysql/statements/names.h"
+#include "mysql/statements/table_ddl.h"
 
 #include <signal.h>
 

@@ -4,11 +4,11 @@
 // From a write set to statements, and from the server's GTIDs to its position.
 #include "samples.h"
 
-#include "mysql/annotation.h"
-#include "mysql/position.h"
-#include "mysql/replay.h"
-#include "mysql/settings.h"
-#include "mysql/voucher.h"
+#include "mysql/apply/annotation.h"
+#include "mysql/apply/replay.h"
+#include "mysql/node/position.h"
+#include "mysql/node/voucher.h"
+#include "mysql/server/settings.h"
 
 #define TAKES "SET gtid_next = '" HISTORY ":9'; "
 #define AUTOMATIC "SET gtid_next = AUTOMATIC; "

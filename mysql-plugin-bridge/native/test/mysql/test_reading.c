@@ -4,10 +4,10 @@
 // What the plugin reads: events, statements, GTIDs, addresses and a joiner's request.
 #include "samples.h"
 
-#include "mysql/gtids.h"
-#include "mysql/names.h"
-#include "mysql/snapshot.h"
-#include "mysql/table_ddl.h"
+#include "mysql/server/gtids.h"
+#include "mysql/snapshot/snapshot.h"
+#include "mysql/statements/names.h"
+#include "mysql/statements/table_ddl.h"
 
 enum { ANSI_QUOTES = 1 << 2, NO_BACKSLASH_ESCAPES = 1 << 20 };
 

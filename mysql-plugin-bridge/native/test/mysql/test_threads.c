@@ -4,9 +4,9 @@
 // The whole plugin between a fake server and a fake sidecar: clients, appliers and turns at once.
 #include "samples.h"
 
-#include "mysql/apply.h"
-#include "mysql/commits.h"
-#include "mysql/turns.h"
+#include "mysql/admission/turns.h"
+#include "mysql/apply/apply.h"
+#include "mysql/commit/commits.h"
 
 enum { CLIENTS = 4, ROUNDS = 40, COMMAND = 3 };
 

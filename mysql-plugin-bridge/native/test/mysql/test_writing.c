@@ -4,11 +4,11 @@
 // From a transaction's caches to its write set: what conflicts with what, and what is refused.
 #include "samples.h"
 
-#include "mysql/annotation.h"
-#include "mysql/catalog.h"
-#include "mysql/changes.h"
-#include "mysql/errand.h"
-#include "mysql/statement.h"
+#include "mysql/apply/annotation.h"
+#include "mysql/commit/catalog.h"
+#include "mysql/commit/changes.h"
+#include "mysql/server/errand.h"
+#include "mysql/statements/statement.h"
 
 #include <fnmatch.h>
 

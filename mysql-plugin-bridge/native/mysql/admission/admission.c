@@ -1,0 +1,205 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "admission.h"
+
+#include "extensions.h"
+#include "mysql/apply/blockers.h"
+#include "mysql/commit/evaluation.h"
+#include "mysql/node/node.h"
+#include "mysql/server/errand.h"
+#include "mysql/server/errors.h"
+#include "mysql/server/settings.h"
+#include "mysql/statements/names.h"
+#include "opening.h"
+#include "strict.h"
+#include "table_hazards.h"
+#include "turns.h"
+
+#include <stdio.h>
+
+// Appliers may be at a long statement, with which the session's next transaction has nothing to do.
+#define CATCH_UP_PATIENCE SECOND
+
+static bool replicates(const THD *thread) { return !sql_is_own_thread() && server.binlog_format(thread) != BINLOG_OFF; }
+
+static bool takes_clients(void) {
+    return node_is_ready() && settings.reject_queries == REJECT_NONE &&
+           !(settings.donor_rejects_queries && status_desynced(node_provider()));
+}
+
+// Behind a conflict the session would lose to the same winner again. Behind a commit this is what slows a server's clients down to its
+// appliers' pace, as the commit order does with MariaDB; here they hold no locks.
+static void catch_up(THD *thread) {
+    uint64_t *seqno = session_value(thread, SESSION_CATCHES_UP_TO);
+    if (*seqno) {
+        monitor_wait(&node_provider()->apply, &(struct waiter){0}, (int64_t)*seqno, now_ns() + CATCH_UP_PATIENCE);
+        *seqno = 0;
+    }
+}
+
+int admission_begin(struct observed *observed, int *error) {
+    (void)observed;
+    THD *thread = server.current_thread();
+    if (!replicates(thread)) {
+        return 0;
+    }
+    if (!takes_clients()) {
+        error_not_ready();
+        *error = ER_UNKNOWN_COM_ERROR;
+        return 0;
+    }
+    if (server.has_transaction(thread)) {
+        return 0; // with autocommit=0 the server comes here again behind the first statement
+    }
+    catch_up(thread);
+    if (*session_value(thread, SESSION_SYNC_WAIT) && provider_sync_wait(node_wsrep(), NULL, -1, NULL) != WSREP_OK) {
+        *error = ER_LOCK_WAIT_TIMEOUT;
+    } else if (node_is_stopping()) { // then what it has waited for may have been left unapplied
+        *error = ER_UNKNOWN_COM_ERROR;
+    }
+    *session_value(thread, SESSION_BEGAN_AT) = (uint64_t)monitor_reached(&node_provider()->commit);
+    return 0;
+}
+
+static bool may_write(THD *thread, const struct observed *observed) {
+    const struct observed_caches *caches = observed_caches(observed);
+    for (unsigned i = 0; i < caches->table_count; i++) {
+        if (caches->tables[i].engine != ENGINE_INNODB) {
+            server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and table '%s' has another engine, such as MyISAM. With "
+                         "sql_log_bin=0 the statement runs on this server alone", caches->tables[i].name);
+            return false;
+        }
+    }
+    if (caches->table_count > 0 && server.binlog_format(thread) != BINLOG_FORMAT_ROW) {
+        server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate statements: SET binlog_format = ROW");
+        return false;
+    }
+    if (blockers_must_yield(observed->thread_id)) {
+        error_conflict();
+        server.roll_back_all(thread, 1);
+        return false;
+    }
+    return true;
+}
+
+int admission_write(struct observed *observed, int *refusals) {
+    THD *thread = server.current_thread();
+    if (replicates(thread)) {
+        *refusals += !may_write(thread, observed);
+        evaluation_statement_writes(thread);
+    }
+    return 0;
+}
+
+static void on_database(void *name, const char *const *fields) { snprintf(name, NAME_BYTES, "%s", fields[0]); }
+
+// What a table holds is judged within the turn, when all DDL before it has been applied.
+static bool admit_ddl(THD *thread, const struct audit_query *query, enum statement_kind kind, const struct statement *statement) {
+    char id[24];
+    char database[NAME_BYTES] = "";
+    snprintf(id, sizeof id, "%lu", query->thread_id);
+    if (!node_is_ready() || !errand_select(on_database, database, "SELECT processlist_db FROM performance_schema.threads WHERE "
+                                           "processlist_id = CAST(? AS UNSIGNED)", (const char *[]){id})) {
+        error_not_ready();
+        return false;
+    }
+    if (node_provider()->mixed.is_on) {
+        server_raise(ER_NOT_SUPPORTED_YET, MIXED_NO_DEFINITIONS ". With sql_log_bin=0 a statement runs on this server alone");
+        return false;
+    }
+    *session_value(thread, SESSION_SAW_EMPTY_TABLE_AT) = 0;
+    struct text names = {0};
+    names_of_ddl(kind, statement, database, &names);
+    turn_take(thread, query->command, &names);
+    text_free(&names);
+    const bool ok = kind != STATEMENT_TABLE || table_hazards_allow(thread, statement, database);
+    if (!ok) {
+        turn_end(thread, query->command);
+    }
+    return ok;
+}
+
+// The server cuts the marks of versioned comments out of a stored program's text before it logs that.
+static bool is_logged_whole(enum statement_kind kind, const struct statement *statement) {
+    const bool has_body = kind == STATEMENT_TRIGGER || kind == STATEMENT_NEW_ROUTINE || kind == STATEMENT_EVENT || kind == STATEMENT_VIEW;
+    return !has_body || !statement_has_words_that_touch(statement) ||
+           strict_allows("The server would log two words of this statement as one, and the other nodes could not read it. Put a blank "
+                         "before each versioned comment");
+}
+
+static bool admit_text(THD *thread, const struct audit_query *query, enum statement_kind kind, const struct statement *statement) {
+    if ((kind == STATEMENT_SET || kind == STATEMENT_RESET) && statement_changes_gtids(statement)) {
+        server_raise(ER_NOT_SUPPORTED_YET, "The GTIDs are this node's position in its cluster, and stay as they are. Make dumps with "
+                     "--set-gtid-purged=OFF");
+        return false;
+    }
+    if (kind == STATEMENT_TABLE && statement_is_about(statement, "TEMPORARY ")) {
+        return true;
+    }
+    if (!extensions_allow(kind, statement, replicates(thread))) {
+        return false;
+    }
+    if (!kind_is_ddl(kind)) {
+        return kind == STATEMENT_SET || opening_allows(thread, statement);
+    }
+    return !replicates(thread) || (is_logged_whole(kind, statement) && admit_ddl(thread, query, kind, statement));
+}
+
+static bool admit(THD *thread, const struct audit_query *query, enum statement_kind kind) {
+    if (kind == STATEMENT_XA_START && replicates(thread)) {
+        server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate XA transactions");
+        return false;
+    }
+    if (kind == STATEMENT_IMPORT && replicates(thread)) {
+        server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and IMPORT TABLE makes tables of MyISAM. With sql_log_bin=0 "
+                     "the statement runs on this server alone");
+        return false;
+    }
+    if ((kind == STATEMENT_LOCAL || kind == STATEMENT_ROWS || kind == STATEMENT_CONTAINER) && opening_is_as_usual(thread)) {
+        return true; // as for nearly all statements, whose text is not read
+    }
+    struct text converted = {0};
+    const struct statement statement =
+        names_readable((struct bytes){(const uint8_t *)query->text, query->length}, query->charset, server_sql_mode(thread), &converted);
+    const bool ok = admit_text(thread, query, kind, &statement);
+    text_free(&converted);
+    return ok;
+}
+
+// The server overlooks some errors, such as one in the CHECK OPTION of a view. It then stores the row and says OK, but logs nothing. The
+// statement is not committed yet, and an error rolls it back.
+static void refuse_unlogged_rows(void) {
+    server_raise(ER_NOT_SUPPORTED_YET, "The server has overlooked an error of this statement, and would not log its rows for the other "
+                 "nodes. SHOW WARNINGS has that error: remove its cause");
+}
+
+int admission_audit(THD *thread, int event_class, const void *event) {
+    if (!settings.is_on || sql_is_own_thread()) {
+        return 0;
+    }
+    if (event_class != AUDIT_QUERY) {
+        turn_end(thread, ANY_COMMAND);
+        return 0;
+    }
+    const struct audit_query *query = event;
+    const enum statement_kind kind = kind_of_command(query->command);
+    if (!(query->subclass & AUDIT_QUERY_START)) {
+        if (kind == STATEMENT_ROWS && query->status == 0 && server_error_count(thread) > 0 && replicates(thread)) {
+            refuse_unlogged_rows();
+        }
+        evaluation_statement_ends(thread, kind);
+        turn_end(thread, query->command);
+        return 0;
+    }
+    if (query->text && !admit(thread, query, kind)) {
+        return 1;
+    }
+    evaluation_statement_begins(thread, kind, query->subclass == AUDIT_OUTERMOST_START);
+    if (kind == STATEMENT_ROW_EVENTS && replicates(thread)) {
+        evaluation_statement_writes(thread);
+    }
+    return 0;
+}
+
+void admission_release(THD *thread) { turn_end(thread, ANY_COMMAND); }

@@ -1,0 +1,19 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Which statements of clients may run, and when. A session with sql_log_bin=0 works on this server alone, and passes.
+#ifndef CARILLON_MYSQL_ADMISSION_H
+#define CARILLON_MYSQL_ADMISSION_H
+
+#include "mysql/server/server.h"
+
+// Before the first statement of a transaction, and before its locks.
+int admission_begin(struct observed *observed, int *error);
+// Before a statement writes rows; its tables are open.
+int admission_write(struct observed *observed, int *refusals);
+// The beginning and the end of each statement.
+int admission_audit(THD *thread, int event_class, const void *event);
+// A session ends.
+void admission_release(THD *thread);
+
+#endif

@@ -1,0 +1,17 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// The server reads some session variables into a table's expressions when it opens the table, and then lends the open table to all
+// sessions. So a client with its own value of such a variable would change what this node stores for everybody, even by a SELECT.
+#ifndef CARILLON_MYSQL_OPENING_H
+#define CARILLON_MYSQL_OPENING_H
+
+#include "mysql/server/server.h"
+#include "mysql/statements/lexer.h"
+
+// Whether the session has the global values of all these variables.
+bool opening_is_as_usual(THD *thread);
+// False: the statement names a table that the session would open otherwise than other nodes do, and the client has its error.
+bool opening_allows(THD *thread, const struct statement *statement);
+
+#endif

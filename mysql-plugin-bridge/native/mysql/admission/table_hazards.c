@@ -1,0 +1,232 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "table_hazards.h"
+
+#include "mysql/node/node.h"
+#include "mysql/server/errand.h"
+#include "mysql/server/errors.h"
+#include "mysql/server/settings.h"
+#include "mysql/statements/names.h"
+#include "mysql/statements/table_ddl.h"
+#include "strict.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+
+// What the dictionary says of a table. All is empty where there is none.
+struct facts {
+    const char *database;
+    const char *table;
+    char engine[NAME_BYTES];
+    char counter[NAME_BYTES]; // its AUTO_INCREMENT column
+    bool has_identity;
+};
+
+static void on_facts(void *context, const char *const *fields) {
+    struct facts *facts = context;
+    snprintf(facts->engine, sizeof facts->engine, "%s", fields[0]);
+    snprintf(facts->counter, sizeof facts->counter, "%s", fields[1]);
+    facts->has_identity = *fields[2] == '1';
+}
+
+// False: the server shuts down, and the client has its error.
+static bool find_facts(const char *database, const char *table, struct facts *facts) {
+    *facts = (struct facts){.database = database, .table = table};
+    const bool is_answered = errand_select(
+        on_facts, facts,
+        "SELECT (SELECT engine FROM information_schema.tables WHERE table_schema = ? AND table_name = ?), "
+        "MAX(IF(extra LIKE '%auto_increment%', column_name, NULL)), MAX(column_key = 'PRI') "
+        "FROM information_schema.columns WHERE table_schema = ? AND table_name = ?", (const char *[]){database, table, database, table});
+    if (!is_answered) {
+        error_not_ready();
+    }
+    return is_answered;
+}
+
+static bool find_facts_of_first(const struct text *names, struct facts *facts) {
+    const char *database = NULL;
+    const char *table = NULL;
+    *facts = (struct facts){.database = "", .table = ""};
+    return !names_next(names, &database, &table) || find_facts(database, table, facts);
+}
+
+static bool is_foreign(const char *engine) { return *engine && strcmp(engine, "InnoDB") != 0; }
+
+static void on_engine(void *engine, const char *const *fields) { snprintf(engine, NAME_BYTES, "%s", fields[0]); }
+
+// The engine that the statement gives its table; empty if the table keeps the one that it has. The server takes its default for an engine
+// that it lacks, unless it refuses the statement.
+static bool find_engine(THD *thread, const struct table_ddl *ddl, char engine[NAME_BYTES]) {
+    *engine = 0;
+    if (token_spells(ddl->engine, "InnoDB") || token_spells(ddl->engine, "InnoBase")) {
+        snprintf(engine, NAME_BYTES, "InnoDB");
+    } else if (ddl->engine.kind != TOKEN_END) {
+        struct text name = {0};
+        token_add_name(ddl->engine, &name);
+        const char *known = token_spells(ddl->engine, "HEAP") ? "MEMORY" : token_spells(ddl->engine, "MERGE") ? "MRG_MYISAM" : name.at;
+        const bool is_answered = !name.failed && errand_select(on_engine, engine, "SELECT engine FROM information_schema.engines WHERE "
+                                                               "engine = ? AND support <> 'NO'", (const char *[]){known});
+        text_free(&name);
+        if (!is_answered) {
+            error_not_ready();
+            return false;
+        }
+    }
+    if (!*engine && ((ddl->creates && !ddl->copies) || token_spells(ddl->engine, "DEFAULT"))) {
+        snprintf(engine, NAME_BYTES, "%s", server.engine_name(server.default_engine(thread)));
+    }
+    return true;
+}
+
+static bool allows_engine(THD *thread, const struct table_ddl *ddl, const struct text *tables) {
+    char engine[NAME_BYTES];
+    if (!find_engine(thread, ddl, engine)) {
+        return false;
+    }
+    if (!*engine || (ddl->creates && !is_foreign(engine))) {
+        return true;
+    }
+    struct facts facts;
+    if (!find_facts_of_first(tables, &facts)) {
+        return false;
+    }
+    if (ddl->creates && ddl->if_not_exists && *facts.engine) { // as a dump has it for the server's log tables
+        return true;
+    }
+    if (is_foreign(engine)) {
+        server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, not %s: use ENGINE=InnoDB", engine);
+        return false;
+    }
+    if (is_foreign(facts.engine)) {
+        server_raise(ER_NOT_SUPPORTED_YET, "Table %s.%s is %s, so the other nodes have none of its rows. Create an InnoDB table, and fill "
+                     "it with INSERT ... SELECT", facts.database, facts.table, facts.engine);
+        return false;
+    }
+    return true;
+}
+
+static bool allows_model(THD *thread, const struct statement *statement, const char *database) {
+    struct text model = {0};
+    statement_add_model(statement, database, &model);
+    names_fold(&model);
+    struct facts facts;
+    bool ok = find_facts_of_first(&model, &facts);
+    if (ok && (server.find_temporary(thread, facts.database, facts.table) || strcasecmp(facts.database, "information_schema") == 0)) {
+        ok = strict_allows("The other nodes do not have %s.%s, and the server does not log its engine and character set. Write out the "
+                           "definition that SHOW CREATE TABLE gives, or use CREATE TABLE ... SELECT", facts.database, facts.table);
+    } else if (ok && is_foreign(facts.engine)) {
+        server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and %s.%s is %s: write out the columns, with ENGINE=InnoDB. "
+                     "With sql_log_bin=0 the statement runs on this server alone", facts.database, facts.table, facts.engine);
+        ok = false;
+    }
+    text_free(&model);
+    return ok;
+}
+
+// With a table of another engine in it the statement is not atomic, and has happened before the cluster can be asked.
+static bool allows_renaming(const struct text *tables) {
+    struct facts foreign = {0};
+    bool has_innodb = false;
+    for (const char *database = NULL, *table = NULL; names_next(tables, &database, &table);) {
+        struct facts facts;
+        if (!find_facts(database, table, &facts)) {
+            return false;
+        }
+        has_innodb |= *facts.engine && !is_foreign(facts.engine);
+        foreign = is_foreign(facts.engine) ? facts : foreign;
+    }
+    if (has_innodb && *foreign.engine) {
+        server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and %s.%s is %s: rename that table by a statement of its own",
+                     foreign.database, foreign.table, foreign.engine);
+    }
+    return !has_innodb || !*foreign.engine;
+}
+
+// It does not wait for a lock, which the asking client itself may hold. The table is opened under the server's sql_mode: see opening.h.
+static bool is_empty(struct sql *sql, void *context) {
+    const struct facts *facts = context;
+    struct text table = {0};
+    text_quote(&table, '`', facts->database);
+    text_format(&table, ".");
+    text_quote(&table, '`', facts->table);
+    char *row = NULL;
+    if (!table.failed && sql_run(sql, "SET sql_mode = DEFAULT, lock_wait_timeout = 1")) {
+        row = sql_value(sql, "SELECT 1 FROM %s LIMIT 1", table.at);
+    }
+    const bool is = row && !*row;
+    free(row);
+    text_free(&table);
+    if (!sql_reset(sql)) {
+        sql_close(sql);
+    }
+    return is;
+}
+
+// A server numbers rows in the order in which it has stored them, and from its own counter if the table has one.
+static bool allows_numbering(THD *thread, const struct statement *statement, const struct table_ddl *ddl, const struct text *tables) {
+    struct facts facts;
+    if (!find_facts_of_first(tables, &facts)) {
+        return false;
+    }
+    const bool keeps_counter = *facts.counter && !ddl->sets_counter && !table_ddl_drops_column(statement, facts.counter);
+    if (!*facts.engine || token_spells(ddl->numbered, facts.counter) || (facts.has_identity && !keeps_counter)) {
+        return true;
+    }
+    const int64_t looked_at = monitor_reached(&node_provider()->commit);
+    if (errand_run(is_empty, &facts)) {
+        *session_value(thread, SESSION_SAW_EMPTY_TABLE_AT) = (uint64_t)looked_at;
+        return true;
+    }
+    if (facts.has_identity) {
+        return strict_allows("Each node would number the rows of %s.%s from its own counter of column %s. Say where to begin, with the "
+                             "option AUTO_INCREMENT = n", facts.database, facts.table, facts.counter);
+    }
+    return strict_allows("Table %s.%s has no primary key, so each node would number its rows in another order. Add a key first; or make a "
+                         "new table with the AUTO_INCREMENT column, fill it with INSERT ... SELECT, and swap the two with RENAME TABLE",
+                         facts.database, facts.table);
+}
+
+static bool allows_text(THD *thread, const struct table_ddl *ddl) {
+    if (ddl->moves_files) {
+        server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate files of tablespaces: load the rows instead");
+        return false;
+    }
+    if (ddl->creates && server.binlog_format(thread) != BINLOG_FORMAT_ROW) {
+        server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate statements: SET binlog_format = ROW");
+        return false;
+    }
+    const struct token in_default = ddl->varying_default;
+    const struct token in_generator = ddl->varying_generator;
+    return (!ddl->names_directory ||
+            strict_allows("A node that lacks the DATA DIRECTORY would leave the cluster. Leave it out; or give it to all nodes, also in "
+                          "innodb_directories, and set wsrep_strict_mode=PERMISSIVE for this statement")) &&
+           (in_default.kind == TOKEN_END ||
+            strict_allows("Each node would fill the new column with its own values of %.*s(). Add the column without the default, UPDATE "
+                          "its rows, and then run ALTER COLUMN ... SET DEFAULT", (int)in_default.length, in_default.at)) &&
+           (in_generator.kind == TOKEN_END ||
+            strict_allows("Each node would compute its own values of %.*s(). Use an ordinary column, and fill it by a default or a trigger",
+                          (int)in_generator.length, in_generator.at));
+}
+
+static bool generates_keys(THD *thread) {
+    void *variable = server.variables[VARIABLE_GENERATES_KEYS];
+    return variable && *(const bool *)server.session_place(variable, thread);
+}
+
+bool table_hazards_allow(THD *thread, const struct statement *statement, const char *database) {
+    const struct table_ddl ddl = table_ddl_read(statement);
+    struct text tables = {0};
+    names_of_ddl(STATEMENT_TABLE, statement, database, &tables);
+    const bool ok = allows_engine(thread, &ddl, &tables) && allows_text(thread, &ddl) &&
+                    (!ddl.copies || allows_model(thread, statement, database)) &&
+                    (!statement_begins_with(statement, "RENAME ") || allows_renaming(&tables)) &&
+                    (ddl.numbered.kind == TOKEN_END || allows_numbering(thread, statement, &ddl, &tables));
+    if (ok && ddl.creates && !ddl.copies && !ddl.has_key && !generates_keys(thread)) {
+        strict_warn("The table has no primary key. In a cluster each UPDATE or DELETE of it conflicts with all its other writers, and the "
+                    "other nodes scan it for the rows");
+    }
+    text_free(&tables);
+    return ok;
+}

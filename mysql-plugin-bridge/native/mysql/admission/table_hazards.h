@@ -1,0 +1,14 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// DDL on tables that the other nodes could not repeat, or would repeat with another result.
+#ifndef CARILLON_MYSQL_TABLE_HAZARDS_H
+#define CARILLON_MYSQL_TABLE_HAZARDS_H
+
+#include "mysql/server/server.h"
+#include "mysql/statements/lexer.h"
+
+// Call it while the statement has its turn. `database` is the session's. False: the client has its error.
+bool table_hazards_allow(THD *thread, const struct statement *statement, const char *database);
+
+#endif

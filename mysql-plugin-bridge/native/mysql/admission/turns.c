@@ -1,0 +1,212 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "turns.h"
+
+#include "mysql/commit/keys.h"
+#include "mysql/node/node.h"
+#include "mysql/statements/statement.h"
+
+#include <stdlib.h>
+
+#define MOMENT (10 * MS)
+
+// Behind the header of an ignorable event; then the names.
+struct __attribute__((packed)) word {
+    char magic[4];
+    uint8_t begins;
+    uint64_t number;
+};
+
+static const char MAGIC[] = "turn";
+
+// As the group has ordered them.
+struct turn {
+    wsrep_uuid_t origin;
+    uint64_t number;
+    bool is_own;
+    struct text names;
+    struct turn *next;
+};
+
+// A statement of this server that has asked for a turn.
+struct claim {
+    THD *thread;
+    int command;
+    uint64_t number;
+    struct claim *next;
+};
+
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static struct turn *turns;
+static struct claim *claims;
+static uint64_t last_number;
+static _Atomic int turn_count;
+static _Atomic int claim_count;
+static _Atomic uint32_t changes;
+
+static void tell_change(void) {
+    changes++;
+    syscall(SYS_futex, &changes, FUTEX_WAKE_PRIVATE, INT32_MAX, NULL, NULL, 0);
+}
+
+void turns_await(void) { park(&changes, changes, now_ns() + MOMENT); }
+
+// Its seqno; undefined where the node has no primary component, and then the next view ends all turns.
+static int64_t say(uint64_t number, const struct text *names) {
+    struct provider *p = node_provider();
+    struct word word = {.begins = names != NULL, .number = number};
+    memcpy(word.magic, MAGIC, sizeof word.magic);
+    struct text event = {0};
+    binlog_add_header(&event, BINLOG_IGNORABLE, sizeof word + (names ? names->length : 0));
+    text_add(&event, &word, sizeof word);
+    struct trx *trx = trx_new(p, UINT64_MAX, false);
+    if (!trx) {
+        text_free(&event);
+        return WSREP_SEQNO_UNDEFINED;
+    }
+    struct keys keys = {.ws = &trx->ws};
+    if (names) {
+        text_add(&event, names->at, names->length);
+        keys_add_turn(&keys, names);
+    }
+    wsrep_ws_handle_t handle = {.trx_id = trx->id, .opaque = trx};
+    if (!event.failed && !keys.failed && ws_append_data(&trx->ws, &p->spills, event.at, event.length)) {
+        provider_certify(node_wsrep(), 0, &handle, WSREP_FLAG_ISOLATION | WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END, NULL);
+    }
+    text_free(&event);
+    const int64_t seqno = trx->seqno;
+    (seqno < 0 ? trx_release : provider_hand_over)(p, trx);
+    return seqno;
+}
+
+static bool is_behind_another_node(uint64_t number) {
+    bool other_before = false;
+    pthread_mutex_lock(&lock);
+    const struct turn *turn = turns;
+    for (; turn && !(turn->is_own && turn->number == number); turn = turn->next) {
+        other_before |= !turn->is_own;
+    }
+    const bool is_behind = turn && other_before;
+    pthread_mutex_unlock(&lock);
+    return is_behind;
+}
+
+void turn_take(THD *thread, int command, const struct text *names) {
+    turn_end(thread, ANY_COMMAND);
+    struct claim *claim = malloc(sizeof *claim);
+    if (!claim) {
+        return;
+    }
+    pthread_mutex_lock(&lock);
+    const uint64_t number = ++last_number;
+    *claim = (struct claim){thread, command, number, claims};
+    claims = claim;
+    claim_count++;
+    pthread_mutex_unlock(&lock);
+    const int64_t seqno = say(number, names);
+    struct monitor *applied = &node_provider()->apply;
+    while (!server.is_killed(thread) && node_is_ready()) {
+        if (monitor_wait(applied, &(struct waiter){0}, seqno, now_ns() + MOMENT) == MONITOR_ENTERED) {
+            if (!is_behind_another_node(number)) {
+                return;
+            }
+            turns_await();
+        }
+    }
+}
+
+void turn_end(THD *thread, int command) {
+    if (claim_count == 0) {
+        return;
+    }
+    pthread_mutex_lock(&lock);
+    struct claim **place = &claims;
+    while (*place && ((*place)->thread != thread || (command != ANY_COMMAND && (*place)->command != command))) {
+        place = &(*place)->next;
+    }
+    struct claim *claim = *place;
+    if (claim) {
+        *place = claim->next;
+        claim_count--;
+    }
+    pthread_mutex_unlock(&lock);
+    if (claim) {
+        say(claim->number, NULL);
+        free(claim);
+    }
+}
+
+// Under the lock.
+static void remove_turn(struct turn **place) {
+    struct turn *turn = *place;
+    *place = turn->next;
+    turn_count--;
+    text_free(&turn->names);
+    free(turn);
+}
+
+// Under the lock.
+static bool is_claimed(uint64_t number) {
+    const struct claim *claim = claims;
+    while (claim && claim->number != number) {
+        claim = claim->next;
+    }
+    return claim != NULL;
+}
+
+bool turns_hear(struct bytes events, const wsrep_uuid_t *origin) {
+    struct word word;
+    const size_t head = EVENT_HEADER + sizeof word;
+    if (events.length < head || binlog_type(events) != BINLOG_IGNORABLE ||
+        memcmp(events.at + EVENT_HEADER, MAGIC, sizeof word.magic) != 0) {
+        return false;
+    }
+    memcpy(&word, events.at + EVENT_HEADER, sizeof word);
+    const wsrep_uuid_t own = session_id(&node_provider()->session);
+    const bool is_own = uuid_equal(origin, &own);
+    pthread_mutex_lock(&lock);
+    struct turn **place = &turns;
+    while (*place && !((*place)->number == word.number && uuid_equal(&(*place)->origin, origin))) {
+        place = &(*place)->next;
+    }
+    if (*place && !word.begins) {
+        remove_turn(place);
+    } else if (!*place && word.begins && (*place = malloc(sizeof **place))) {
+        **place = (struct turn){.origin = *origin, .number = word.number, .is_own = is_own};
+        text_add(&(*place)->names, events.at + head, events.length - head);
+        turn_count++;
+    }
+    // Its client gave up while the node was cut off, and nobody may have heard that.
+    const bool is_deserted = word.begins && is_own && !is_claimed(word.number);
+    pthread_mutex_unlock(&lock);
+    tell_change();
+    if (is_deserted) {
+        say(word.number, NULL);
+    }
+    return true;
+}
+
+void turns_forget(void) {
+    pthread_mutex_lock(&lock);
+    while (turns) {
+        remove_turn(&turns);
+    }
+    pthread_mutex_unlock(&lock);
+    tell_change();
+}
+
+bool turns_hold(const char *database, const char *table) {
+    if (turn_count == 0) {
+        return false;
+    }
+    bool holds = false;
+    pthread_mutex_lock(&lock);
+    for (const struct turn *turn = turns; turn; turn = turn->next) {
+        for (const char *its_database = NULL, *its_table = NULL; !turn->is_own && names_next(&turn->names, &its_database, &its_table);) {
+            holds |= strcmp(its_database, database) == 0 && (!*its_table || strcmp(its_table, table) == 0);
+        }
+    }
+    pthread_mutex_unlock(&lock);
+    return holds;
+}

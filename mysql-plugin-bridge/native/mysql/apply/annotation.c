@@ -1,0 +1,92 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "annotation.h"
+
+#include "mysql/statements/statement.h"
+
+#include <string.h>
+
+// MariaDB's own annotations hold a client's statement, which cannot begin with a zero.
+static const char MAGIC[] = "\0session";
+
+static const char *const VARIABLES[] = {"time_zone", "sql_mode", "lc_time_names", "div_precision_increment", "default_week_format",
+                                        "block_encryption_mode", "rbr_exec_mode", "old_alter_table", "group_concat_max_len",
+                                        "innodb_ft_enable_stopword"};
+static const char STOPWORD_TABLE[] = "innodb_ft_user_stopword_table";
+
+void annotation_add(struct text *fields, const char *name, const char *value) { names_add(fields, name, value); }
+
+void annotation_add_number(struct text *fields, const char *name, uint64_t value) {
+    text_format(fields, "%s%c%llu%c", name, 0, (unsigned long long)value, 0);
+}
+
+void annotation_add_event(const struct text *fields, struct text *event) {
+    binlog_add_header(event, BINLOG_ANNOTATION, sizeof MAGIC + fields->length);
+    text_add(event, MAGIC, sizeof MAGIC);
+    text_add(event, fields->at, fields->length);
+    event->failed |= fields->failed;
+}
+
+bool annotation_read(struct bytes event, struct text *fields) {
+    const size_t head = EVENT_HEADER + sizeof MAGIC;
+    if (binlog_type(event) != BINLOG_ANNOTATION || event.length < head || memcmp(event.at + EVENT_HEADER, MAGIC, sizeof MAGIC) != 0) {
+        return false;
+    }
+    text_clear(fields);
+    text_add(fields, event.at + head, event.length - head);
+    return true;
+}
+
+const char *annotation_value(const struct text *fields, const char *name) {
+    for (const char *its_name = NULL, *value = NULL; names_next(fields, &its_name, &value);) {
+        if (strcmp(its_name, name) == 0) {
+            return value;
+        }
+    }
+    return NULL;
+}
+
+// A text is written in hexadecimal digits, since the session may have any sql_mode and character set by now.
+static void add_assignment(struct text *statement, const char *name, const char *value) {
+    text_format(statement, "%s %s = ", statement->length ? "," : "SET", name);
+    if (*value && !value[strspn(value, "0123456789")]) {
+        text_format(statement, "%s", value);
+        return;
+    }
+    text_format(statement, "_utf8mb4 X'");
+    for (; *value; value++) {
+        text_format(statement, "%02x", (unsigned char)*value);
+    }
+    text_format(statement, "'");
+}
+
+bool annotation_imitate(const struct text *fields, struct sql *sql) {
+    struct text statement = {.failed = fields->failed};
+    for (size_t i = 0; i < sizeof VARIABLES / sizeof *VARIABLES; i++) {
+        const char *value = annotation_value(fields, VARIABLES[i]);
+        if (value) {
+            add_assignment(&statement, VARIABLES[i], value);
+        }
+    }
+    bool ok = (statement.length == 0 && !statement.failed) || sql_run_built(sql, &statement);
+    const char *stopwords = annotation_value(fields, STOPWORD_TABLE);
+    if (ok && stopwords && *stopwords) {
+        add_assignment(&statement, STOPWORD_TABLE, stopwords);
+        // The table may have been dropped since the client named it. Then the origin has done without it, too.
+        ok = sql_run_built(sql, &statement) || sql->error == ER_WRONG_VALUE_FOR_VAR;
+    }
+    text_free(&statement);
+    return ok;
+}
+
+bool annotation_forget(struct sql *sql) {
+    struct text statement = {0};
+    text_format(&statement, "SET %s = DEFAULT", STOPWORD_TABLE);
+    for (size_t i = 0; i < sizeof VARIABLES / sizeof *VARIABLES; i++) {
+        text_format(&statement, ", %s = %s", VARIABLES[i], strcmp(VARIABLES[i], "sql_mode") == 0 ? SQL_OWN_MODE : "DEFAULT");
+    }
+    const bool ok = sql_run_built(sql, &statement);
+    text_free(&statement);
+    return ok;
+}

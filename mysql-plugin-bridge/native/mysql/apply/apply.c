@@ -1,0 +1,146 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "apply.h"
+
+#include "mysql/admission/turns.h"
+#include "mysql/commit/catalog.h"
+#include "mysql/node/node.h"
+#include "mysql/node/position.h"
+#include "mysql/server/settings.h"
+#include "mysql/statements/kinds.h"
+#include "replay.h"
+
+#define REFUSAL_PAUSE (200 * MS)
+
+struct worker {
+    struct sql_thread thread;
+    struct replayer replayer;
+    _Atomic int64_t busy_since; // 0: it is not
+};
+
+static struct worker workers[APPLIERS_MAX];
+static _Thread_local int64_t applied_seqno = WSREP_SEQNO_UNDEFINED;
+
+struct sql *applier_session(void *applier) { return &((struct worker *)applier)->thread.sql; }
+
+int64_t applier_seqno(void) { return applied_seqno; }
+
+// Tells whether the same can succeed later. Locks and deadlocks are the server's normal work; the rest is somebody's decision.
+static bool awaits_another_try(struct sql *sql, int64_t seqno, bool *is_said) {
+    if (sql->error == ER_LOCK_DEADLOCK || sql->error == ER_LOCK_WAIT_TIMEOUT) {
+        return true;
+    }
+    if (sql->session && sql->error != ER_OPTION_PREVENTS_STATEMENT && sql->error != ER_QUERY_INTERRUPTED) {
+        return false;
+    }
+    if (!*is_said) {
+        server_log(WSREP_LOG_WARN, "Write set %lld waits until the server lets an applier work: %s", (long long)seqno, sql->message);
+    }
+    *is_said = true;
+    node_pause(REFUSAL_PAUSE);
+    return true;
+}
+
+// A server that shuts down runs no more statements of a plugin. Nothing is wrong with its data: the write set comes again after a start.
+static bool is_left_for_next_start(int64_t seqno) {
+    if (!node_is_stopping() && server.session->is_available()) {
+        return false;
+    }
+    node_stop(); // first: no client may count on having seen it
+    position_freeze();
+    feed_lose(node_provider(), seqno);
+    return true;
+}
+
+static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
+    struct sql *sql = &worker->thread.sql;
+    worker->busy_since = now_ns();
+    applied_seqno = seqno;
+    bool is_said = false;
+    bool ok;
+    while (!(ok = replay(&worker->replayer, sql, events, seqno))) {
+        ok = is_left_for_next_start(seqno);
+        if (ok) {
+            sql_close(sql); // with its locks
+        }
+        if (ok || !awaits_another_try(sql, seqno, &is_said)) {
+            break;
+        }
+        replay_undo(&worker->replayer, sql);
+    }
+    if (!ok) {
+        server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: error %u, %s", (long long)seqno, sql->error, sql->message);
+        replay_undo(&worker->replayer, sql);
+    }
+    applied_seqno = WSREP_SEQNO_UNDEFINED;
+    worker->busy_since = 0;
+    return ok;
+}
+
+bool apply_nothing(void *applier, int64_t seqno) { return seqno <= 0 || apply(applier, (struct bytes){0}, seqno); }
+
+wsrep_cb_status_t apply_write_set(void *applier, const wsrep_ws_handle_t *handle, uint32_t flags, const wsrep_buf_t *data,
+                                  const wsrep_trx_meta_t *meta, wsrep_bool_t *exit_loop) {
+    (void)handle, (void)exit_loop;
+    const uint32_t whole = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
+    struct bytes events = {data->ptr, flags & WSREP_FLAG_ROLLBACK ? 0 : data->len};
+    if (events.length > 0 && (flags & whole) != whole) {
+        server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: it is a fragment of a transaction. Set wsrep_trx_fragment_size=0 "
+                   "on all servers", (long long)meta->gtid.seqno);
+        return WSREP_CB_FAILURE;
+    }
+    if (turns_hear(events, &meta->stid.node)) {
+        events.length = 0;
+    } else if (events.length > 0 && flags & WSREP_FLAG_ISOLATION) {
+        server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: it is a statement of MariaDB, from a time when the group had no "
+                   "MySQL. Give this server the data anew, by carillon-copy", (long long)meta->gtid.seqno);
+        return WSREP_CB_FAILURE;
+    }
+    const bool ok = apply(applier, events, meta->gtid.seqno);
+    if (((struct worker *)applier)->replayer.has_defined) {
+        catalog_forget();
+    }
+    return ok ? WSREP_CB_SUCCESS : WSREP_CB_FAILURE;
+}
+
+static void work(struct sql *sql, void *context) {
+    struct worker *worker = context;
+    sql_run(sql, "DO 0"); // takes its place among max_connections while there is one; a write set that finds none says so
+    provider_recv(node_wsrep(), worker);
+    replay_free(&worker->replayer);
+}
+
+bool appliers_start(void) {
+    kinds_allow_to_appliers();
+    bool ok = true;
+    for (size_t i = 0; ok && i < settings.appliers; i++) {
+        ok = sql_thread_start(&workers[i].thread, work, &workers[i]);
+    }
+    return ok;
+}
+
+void appliers_join(void) {
+    for (size_t i = 0; i < settings.appliers; i++) {
+        sql_thread_join(&workers[i].thread);
+    }
+}
+
+bool appliers_add_slow(int64_t before, struct text *ids) {
+    for (size_t i = 0; i < settings.appliers; i++) {
+        const int64_t since = workers[i].busy_since;
+        if (since && since < before) {
+            text_format(ids, "%s%u", ids->length ? "," : "", workers[i].thread.sql.id);
+        }
+    }
+    return ids->length > 0 && !ids->failed;
+}
+
+bool appliers_include(uint32_t session_id) {
+    for (size_t i = 0; i < settings.appliers; i++) {
+        if (workers[i].thread.sql.id == session_id) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,267 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "replay.h"
+
+#include "annotation.h"
+#include "exemptions.h"
+#include "mysql/node/position.h"
+#include "mysql/statements/statement.h"
+#include "mysql/statements/table_ddl.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { PIECE_BYTES = 1 << 20, OPTION_NO_FOREIGN_KEY_CHECKS = 1 << 26, OPTION_NO_UNIQUE_CHECKS = 1 << 27 };
+
+static bool fail(struct sql *sql, const char *message) {
+    sql->error = ER_UNKNOWN_ERROR;
+    snprintf(sql->message, sizeof sql->message, "%s", message);
+    return false;
+}
+
+static bool run_statement(struct replayer *replayer, struct sql *sql) { return sql_run_built(sql, &replayer->statement); }
+
+static bool run_piece(struct replayer *replayer, struct sql *sql) {
+    if (replayer->piece.length == 0 && !replayer->piece.failed) {
+        return true;
+    }
+    text_add(&replayer->statement, "BINLOG '", 8);
+    text_base64(&replayer->statement, replayer->piece.at, replayer->piece.length);
+    text_add(&replayer->statement, "'", 1);
+    replayer->statement.failed |= replayer->piece.failed || replayer->maps.failed;
+    text_clear(&replayer->piece);
+    return run_statement(replayer, sql);
+}
+
+static bool tell_format(struct replayer *replayer, struct sql *sql) {
+    if (sql->session && replayer->told_session == sql->id) {
+        return true;
+    }
+    binlog_add_format(&replayer->piece);
+    const bool ok = run_piece(replayer, sql);
+    replayer->told_session = ok ? sql->id : 0;
+    return ok;
+}
+
+// A piece must end a statement, or its tables stay open. Maps behind its last rows come again with the next piece.
+static bool end_piece(struct replayer *replayer, struct sql *sql) {
+    struct text *piece = &replayer->piece;
+    if (piece->length > 0 && !piece->failed) {
+        piece->at[replayer->last_rows + ROWS_FLAGS_OFFSET] |= ROWS_END_STATEMENT;
+        piece->length = replayer->rows_end;
+    }
+    return run_piece(replayer, sql);
+}
+
+// Each piece must have the maps of its tables, or the server crashes.
+static bool add_rows(struct replayer *replayer, struct sql *sql, struct bytes event) {
+    struct text *piece = &replayer->piece;
+    if (replayer->maps.length == 0) {
+        return fail(sql, "it has rows of no table");
+    }
+    if (piece->length == 0) {
+        text_add(piece, replayer->maps.at, replayer->maps.length);
+    }
+    replayer->last_rows = piece->length;
+    if (!binlog_add_rows(piece, event)) {
+        return fail(sql, "its rows are cut off");
+    }
+    replayer->rows_end = piece->length;
+    if (event.at[ROWS_FLAGS_OFFSET] & ROWS_END_STATEMENT) {
+        text_clear(&replayer->maps);
+    }
+    return piece->length < PIECE_BYTES || end_piece(replayer, sql);
+}
+
+static bool imitate_annotation(struct replayer *replayer, struct sql *sql) {
+    replayer->is_annotated = true;
+    return annotation_imitate(&replayer->annotation, sql);
+}
+
+static bool forget_annotation(struct replayer *replayer, struct sql *sql) {
+    replayer->is_annotated = replayer->is_annotated && !annotation_forget(sql);
+    return !replayer->is_annotated;
+}
+
+static bool run_rows(struct replayer *replayer, struct sql *sql, struct bytes events) {
+    bool ok = true;
+    for (struct bytes event; ok && binlog_next(&events, &event);) {
+        if (binlog_type(event) == BINLOG_TABLE_MAP) {
+            text_add(&replayer->maps, event.at, event.length);
+            if (replayer->piece.length > 0) {
+                text_add(&replayer->piece, event.at, event.length);
+            }
+        } else if (binlog_is_rows(event) || binlog_is_rows_v1(event)) {
+            ok = add_rows(replayer, sql, event);
+        } else if (annotation_read(event, &replayer->annotation)) {
+            ok = end_piece(replayer, sql) && imitate_annotation(replayer, sql);
+        } else if (!binlog_is_remark(event)) {
+            ok = fail(sql, "it has an event of unknown type");
+        }
+    }
+    ok = ok && (events.length == 0 || fail(sql, "its events are cut off")) && end_piece(replayer, sql);
+    text_clear(&replayer->maps);
+    return ok;
+}
+
+static void add_setting(struct text *statement, const char *name, long long value, long long absent) {
+    if (value != absent) {
+        text_format(statement, ", %s = %lld", name, value);
+    }
+}
+
+// The database comes first: that may fail, and after gtid_next a failure would use up the GTID. Then the rest of the origin's session.
+static bool imitate_session(struct replayer *replayer, struct sql *sql, const struct query *query) {
+    struct text *statement = &replayer->statement;
+    if (!sql_run(sql, "SET gtid_next = AUTOMATIC")) {
+        return false;
+    }
+    text_format(statement, "USE ");
+    text_quote(statement, '`', *query->database ? query->database : "mysql");
+    if (!run_statement(replayer, sql) && sql->error != ER_BAD_DB_ERROR) { // as for CREATE DATABASE, which names the new one
+        return false;
+    }
+    text_format(statement, "SET timestamp = %u.%06u, sql_mode = %llu, foreign_key_checks = %d, unique_checks = %d, "
+                "auto_increment_increment = %u, auto_increment_offset = %u, lc_time_names = %u, time_zone = ", query->seconds,
+                query->microseconds, (unsigned long long)query->sql_mode, !(query->options & OPTION_NO_FOREIGN_KEY_CHECKS),
+                !(query->options & OPTION_NO_UNIQUE_CHECKS), query->auto_increment_increment, query->auto_increment_offset, query->locale);
+    text_quote(statement, '\'', *query->time_zone ? query->time_zone : "SYSTEM");
+    add_setting(statement, "collation_server", query->server_collation, 0);
+    add_setting(statement, "collation_database", query->database_collation, 0);
+    add_setting(statement, "default_collation_for_utf8mb4", query->utf8mb4_collation, 0);
+    add_setting(statement, "explicit_defaults_for_timestamp", query->explicit_timestamps, SETTING_ABSENT);
+    add_setting(statement, "sql_require_primary_key", query->requires_primary_key, SETTING_ABSENT);
+    add_setting(statement, "default_table_encryption", query->encrypts_tables, SETTING_ABSENT);
+    sql_act_as(sql, *query->user ? query->user : NULL, query->host);
+    return run_statement(replayer, sql) && imitate_annotation(replayer, sql);
+}
+
+static struct statement statement_of(const struct query *query) {
+    return (struct statement){(const char *)query->text.at, query->text.length, query->sql_mode, server.version};
+}
+
+// This comes last, because the applier's own strings would be converted, too, and the server reads no GTID in UTF-16.
+static bool imitate_character_sets(struct sql *sql, const struct query *query) {
+    return !query->client_charset ||
+           sql_run(sql, "SET character_set_client = %u, collation_connection = %u", query->client_charset, query->connection_collation);
+}
+
+static bool run_definition(struct replayer *replayer, struct sql *sql, const struct query *query, int64_t seqno) {
+    const struct statement statement = statement_of(query);
+    if (!position_take(sql, seqno) || !imitate_character_sets(sql, query)) {
+        return false;
+    }
+    if (statement_schedules_event(&statement)) {
+        statement_add_disabled_event(&statement, &replayer->statement);
+    } else {
+        text_add(&replayer->statement, statement.text, statement.length);
+    }
+    return run_statement(replayer, sql);
+}
+
+static bool run_exempted(struct replayer *replayer, struct sql *sql, const struct query *query, int64_t seqno) {
+    const unsigned error = sql->error;
+    struct text undo = {0};
+    const bool ok = sql_run(sql, "ROLLBACK") && sql_run(sql, "SET gtid_next = AUTOMATIC") && sql_run(sql, "SET NAMES utf8mb4") &&
+                    exemption_begin(sql, error, &undo) && run_definition(replayer, sql, query, seqno);
+    exemption_end(sql, &undo);
+    return ok;
+}
+
+// As on the origin it is a transaction of its own that is not logged, and is left out if the account has been dropped.
+static bool grant_to_creator(struct replayer *replayer, struct sql *sql) {
+    static const char *const names[] = {"routine_type", "routine_database", "routine", "creator", "creator_host"};
+    const char *values[sizeof names / sizeof *names];
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        if (!(values[i] = annotation_value(&replayer->annotation, names[i]))) {
+            return true;
+        }
+    }
+    if (!sql_run(sql, "SET sql_log_bin = 0")) {
+        return false;
+    }
+    struct text *statement = &replayer->statement;
+    text_format(statement, "GRANT EXECUTE, ALTER ROUTINE ON %s ", strcmp(values[0], "PROCEDURE") == 0 ? "PROCEDURE" : "FUNCTION");
+    text_quote(statement, '`', values[1]);
+    text_format(statement, ".");
+    text_quote(statement, '`', values[2]);
+    text_format(statement, " TO ");
+    text_quote(statement, '\'', values[3]);
+    text_format(statement, "@");
+    text_quote(statement, '\'', values[4]);
+    sql_act_as(sql, values[3], values[4]);
+    const bool ok = run_statement(replayer, sql) || sql->error == ER_CANT_CREATE_USER_WITH_GRANT;
+    sql_act_as(sql, NULL, NULL);
+    return ok && sql_run(sql, "SET sql_log_bin = 1"); // after a failure replay_undo does that
+}
+
+// It changes no data, so this server is as good a node without it.
+static bool may_be_left_out(struct sql *sql, const struct query *query) {
+    const struct statement statement = statement_of(query);
+    const bool may = sql->session && sql->error != ER_SESSION_WAS_KILLED && statement_is_maintenance(&statement);
+    if (may) {
+        server_log(WSREP_LOG_WARN, "Another node's FLUSH, ANALYZE or OPTIMIZE has failed here, and is left out: %s", sql->message);
+    }
+    return may;
+}
+
+// CREATE TABLE ... SELECT comes as a statement with the option START TRANSACTION, and its rows.
+static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes event, struct bytes rows, int64_t seqno) {
+    struct query query;
+    if (!binlog_read_query(event, &query)) {
+        return fail(sql, "its statement is cut off");
+    }
+    replayer->has_defined = true;
+    if (!imitate_session(replayer, sql, &query)) {
+        return false;
+    }
+    if (!run_definition(replayer, sql, &query, seqno) &&
+        (!exemption_exists(sql->error, &replayer->annotation) || !run_exempted(replayer, sql, &query, seqno))) {
+        if (!may_be_left_out(sql, &query)) {
+            return false;
+        }
+        replay_undo(replayer, sql);
+        return replay(replayer, sql, (struct bytes){0}, seqno);
+    }
+    const struct statement statement = statement_of(&query);
+    const bool is_open = statement_is_about(&statement, "TABLE ") && table_ddl_read(&statement).opens_transaction;
+    return run_rows(replayer, sql, rows) && (!is_open || sql_run(sql, "COMMIT")) && sql_run(sql, "SET gtid_next = AUTOMATIC") &&
+           sql_reset(sql) && forget_annotation(replayer, sql) && grant_to_creator(replayer, sql);
+}
+
+bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int64_t seqno) {
+    replayer->has_defined = false;
+    if (!tell_format(replayer, sql)) {
+        return false;
+    }
+    text_clear(&replayer->annotation);
+    struct bytes rest = events;
+    struct bytes first;
+    bool has_event;
+    while ((has_event = binlog_next(&rest, &first)) && binlog_is_remark(first)) {
+        annotation_read(first, &replayer->annotation);
+    }
+    if (has_event && binlog_type(first) == BINLOG_QUERY) {
+        return run_query(replayer, sql, first, rest, seqno);
+    }
+    return position_take(sql, seqno) && sql_run_text(sql, "BEGIN", 5) && run_rows(replayer, sql, events) &&
+           forget_annotation(replayer, sql) && sql_run_text(sql, "COMMIT", 6);
+}
+
+void replay_undo(struct replayer *replayer, struct sql *sql) {
+    text_clear(&replayer->piece);
+    text_clear(&replayer->maps);
+    text_clear(&replayer->statement);
+    if (sql->session && !(sql_run(sql, "ROLLBACK") && sql_run(sql, "SET gtid_next = AUTOMATIC") && sql_run(sql, "SET sql_log_bin = 1") &&
+                          sql_reset(sql) && forget_annotation(replayer, sql))) {
+        sql_close(sql); // which rolls back, too; the next statement opens another
+    }
+}
+
+void replay_free(struct replayer *replayer) {
+    text_free(&replayer->maps);
+    text_free(&replayer->piece);
+    text_free(&replayer->annotation);
+    text_free(&replayer->statement);
+}

@@ -1,0 +1,28 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Turns the events of a write set into statements, and runs them as one transaction under the GTID of its seqno.
+#ifndef CARILLON_MYSQL_REPLAY_H
+#define CARILLON_MYSQL_REPLAY_H
+
+#include "binlog.h"
+#include "mysql/server/sql.h"
+
+struct replayer {
+    uint32_t told_session; // the one that has the description of the format
+    bool has_defined;      // the latest write set had a statement
+    struct text maps;      // of the origin's statement whose rows come
+    struct text piece;     // events for the next BINLOG statement
+    size_t last_rows;      // where the piece's last rows event begins, and where it ends
+    size_t rows_end;
+    struct text annotation; // the fields of the latest one
+    bool is_annotated;      // the session has variables of an annotation
+    struct text statement;
+};
+
+// False: see sql->error, and call replay_undo before the next one.
+bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int64_t seqno);
+void replay_undo(struct replayer *replayer, struct sql *sql);
+void replay_free(struct replayer *replayer);
+
+#endif

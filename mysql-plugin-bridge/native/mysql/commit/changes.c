@@ -1,0 +1,268 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "changes.h"
+
+#include "catalog.h"
+#include "ddl_session.h"
+#include "mysql/admission/turns.h"
+#include "mysql/apply/annotation.h"
+#include "mysql/node/node.h"
+#include "mysql/server/errand.h"
+#include "mysql/statements/names.h"
+
+#include <stdio.h>
+
+static void __attribute__((format(printf, 3, 4))) refuse(struct changes *changes, enum server_error error, const char *format, ...) {
+    if (!changes->error) {
+        changes->error = error;
+        va_list arguments;
+        va_start(arguments, format);
+        vsnprintf(changes->reason, sizeof changes->reason, format, arguments);
+        va_end(arguments);
+    }
+}
+
+static size_t table_count(const struct changes *changes) { return changes->tables.length / sizeof(struct table *); }
+
+static struct table *table_at(const struct changes *changes, size_t i) { return ((struct table **)changes->tables.at)[i]; }
+
+static const struct table *find_table(const struct changes *changes, uint64_t id) {
+    for (size_t i = table_count(changes); i > 0; i--) {
+        if (table_at(changes, i - 1)->id == id) {
+            return table_at(changes, i - 1);
+        }
+    }
+    return NULL;
+}
+
+static void add_data(struct changes *changes, struct bytes event) {
+    changes->keys.failed |= !ws_append_data(changes->keys.ws, changes->spills, event.at, event.length);
+}
+
+static bool add_table(struct changes *changes, struct bytes event) {
+    struct table_map map;
+    if (!binlog_read_table_map(event, &map)) {
+        return false;
+    }
+    if (find_table(changes, map.id)) {
+        return true;
+    }
+    char reason[MIXED_REASON_BYTES];
+    if (changes->keys.is_mixed && !mixed_may_write(node_provider(), &map, errand_ask, reason)) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, "%s", reason);
+        return true;
+    }
+    struct table *table = catalog_take(&map, reason, sizeof reason);
+    if (!table) {
+        refuse(changes, ER_ERROR_DURING_COMMIT, "Cannot find the keys of %.64s.%.64s: %.200s", map.database, map.name, reason);
+        return true;
+    }
+    text_add(&changes->tables, &table, sizeof table);
+    if (changes->tables.failed) {
+        changes->keys.failed = true;
+        catalog_give_back(table);
+    } else {
+        keys_add_table(&changes->keys, table);
+    }
+    return true;
+}
+
+static struct bytes bytes_of_text(const struct text *text) { return (struct bytes){(const uint8_t *)text->at, text->length}; }
+
+static bool add_rows(struct changes *changes, struct bytes event) {
+    struct rows rows;
+    const struct table *table = binlog_read_rows(event, &rows) ? find_table(changes, rows.table_id) : NULL;
+    if (!table || !keys_add_rows(&changes->keys, table, event)) {
+        return false;
+    }
+    const struct text *guided = &changes->guidance.events;
+    if (!guidance_add_rows(&changes->guidance, table, event, changes->position)) {
+        changes->error = ER_NOT_SUPPORTED_YET;
+    }
+    changes->keys.failed |= guided->failed;
+    add_data(changes, guided->length > 0 ? bytes_of_text(guided) : event);
+    return true;
+}
+
+static void add_ddl(struct changes *changes, enum statement_kind kind, const struct statement *statement, const char *database,
+                    struct bytes event) {
+    if (changes->keys.is_mixed) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, MIXED_NO_DEFINITIONS);
+        return;
+    }
+    struct text names = {0};
+    struct text fields = {0};
+    struct text annotation = {0};
+    names_of_ddl(kind, statement, database, &names);
+    ddl_session_annotate(server.current_thread(), changes->thread_id, kind, statement, database, &fields);
+    if (fields.length > 0) {
+        annotation_add_event(&fields, &annotation);
+    }
+    if (names.failed || fields.failed || annotation.failed) {
+        refuse(changes, ER_ERROR_DURING_COMMIT, "Cannot find what the statement touches: the server shuts down, or memory ran out");
+    } else {
+        keys_add_definition(&changes->keys, &names);
+        changes->is_definition = true;
+        if (annotation.length > 0) {
+            add_data(changes, bytes_of_text(&annotation));
+        }
+        add_data(changes, event);
+    }
+    text_free(&names);
+    text_free(&fields);
+    text_free(&annotation);
+}
+
+// The session's command is that of the event only for DDL and maintenance: the commit of other events may be the implicit one of a later
+// statement.
+//
+// DDL that is not transactional has happened, and cannot be refused. Of InnoDB's tables it has changed nothing: DROP ... IF EXISTS of what
+// does not exist is such a statement. It takes a seqno all the same, or it would get a GTID of this server alone.
+static void add_statement(struct changes *changes, const struct statement *statement, const char *database, struct bytes event,
+                          bool is_transactional, bool is_definition) {
+    if (statement_begins_with(statement, "BEGIN COMMIT SAVEPOINT ")) {
+        return;
+    }
+    const enum statement_kind kind = kind_of_command(server.command_of(server.current_thread()));
+    // The server marks most DDL as such. The exception that matters is CREATE TABLE ... SELECT, whose rows follow.
+    const bool reads_as_ddl = statement_begins_with(statement, "CREATE ALTER DROP RENAME TRUNCATE GRANT REVOKE ") &&
+                              !statement_is_about(statement, "TEMPORARY ");
+    if (is_transactional ? is_definition || reads_as_ddl : kind == STATEMENT_UNKNOWN) {
+        add_ddl(changes, kind, statement, database, event);
+    } else if (statement_is_maintenance(statement)) {
+        if (!changes->keys.is_mixed) { // else it stays on this server
+            changes->keys.is_serial = true;
+            add_data(changes, event);
+        }
+    } else if (is_transactional && statement_begins_with(statement, "ROLLBACK ")) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not replicate ROLLBACK TO SAVEPOINT behind a write to a table that is not "
+               "InnoDB's: make temporary tables with ENGINE=InnoDB");
+    } else if (is_transactional) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not replicate statements: SET binlog_format = ROW");
+    }
+}
+
+static bool add_query(struct changes *changes, struct bytes event, bool is_transactional, bool is_definition) {
+    struct query query;
+    if (!binlog_read_query(event, &query)) {
+        return false;
+    }
+    struct text converted = {0};
+    const struct statement statement = names_readable(query.text, server.charset(query.client_charset, 0), query.sql_mode, &converted);
+    add_statement(changes, &statement, query.database, event, is_transactional, is_definition);
+    changes->keys.failed |= converted.failed;
+    text_free(&converted);
+    return true;
+}
+
+static void add_event(struct changes *changes, struct bytes event, bool is_transactional, bool is_definition) {
+    const enum binlog_type type = binlog_type(event);
+    bool is_readable = true;
+    if (type == BINLOG_QUERY) {
+        is_readable = add_query(changes, event, is_transactional, is_definition);
+    } else if (type == BINLOG_TABLE_MAP || binlog_is_rows(event)) {
+        if (!is_transactional) {
+            refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and the statement has written to another engine");
+        } else if (changes->is_definition) { // they are of the new table, which nobody else sees yet
+            add_data(changes, event);
+        } else if (type == BINLOG_TABLE_MAP) {
+            is_readable = add_table(changes, event);
+            add_data(changes, event);
+        } else {
+            is_readable = add_rows(changes, event);
+        }
+    } else if (type == BINLOG_PARTIAL_UPDATE) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not replicate parts of JSON values: SET binlog_row_value_options = ''");
+    } else if (type == BINLOG_COMPRESSED) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not read compressed events: SET binlog_transaction_compression = OFF");
+    } else if (type != BINLOG_XID && type != BINLOG_ROWS_QUERY) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not replicate events of type %d, as XA and binlog_format=STATEMENT write "
+               "them", (int)type);
+    }
+    if (!is_readable) {
+        refuse(changes, ER_ERROR_DURING_COMMIT, "Carillon cannot read an event of type %d that this server has written", (int)type);
+    }
+}
+
+// The cache gives its bytes in pieces that end anywhere.
+static void read_cache(struct changes *changes, char *cache, bool is_transactional, bool is_definition) {
+    void *storage = cache + CACHE_STORAGE_OFFSET;
+    if (server.cache_length(storage) == 0) {
+        return; // to begin with an empty one would leave it closed for writing, and the session's later commits would be lost
+    }
+    changes->position = 0;
+    struct text begun = {0};
+    unsigned char *at = NULL;
+    unsigned long long length = 0;
+    bool failed = server.cache_begin(storage, &at, &length);
+    while (!failed && length > 0 && !changes->error && !changes->keys.failed && !begun.failed) {
+        const bool continues = begun.length > 0;
+        if (continues) {
+            text_add(&begun, at, length);
+        }
+        struct bytes rest = continues ? (struct bytes){(const uint8_t *)begun.at, begun.length} : (struct bytes){at, length};
+        for (struct bytes event; !changes->error && !changes->keys.failed && binlog_next(&rest, &event);) {
+            add_event(changes, event, is_transactional, is_definition);
+            changes->position += event.length;
+        }
+        if (!continues && rest.length > 0) {
+            text_add(&begun, rest.at, rest.length);
+        } else if (continues && rest.length < begun.length) {
+            memmove(begun.at, rest.at, rest.length);
+            begun.length = rest.length;
+        }
+        failed = server.cache_next(storage, &at, &length);
+    }
+    if (changes->keys.failed || begun.failed) {
+        refuse(changes, ER_ERROR_DURING_COMMIT, "Memory or disk space ran out for the transaction's write set");
+    } else if (failed || begun.length > 0) {
+        refuse(changes, ER_ERROR_DURING_COMMIT, "Carillon cannot read the transaction from the binary log's cache");
+    }
+    text_free(&begun);
+}
+
+void changes_collect(struct changes *changes, const struct observed *observed) {
+    const struct observed_caches *caches = observed_caches(observed);
+    if (observed_gtid(observed)->kind != GTID_AUTOMATIC) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, "The cluster gives each transaction its GTID: SET gtid_next = AUTOMATIC. A node cannot be "
+               "the replica of another server");
+        return;
+    }
+    changes->described_at = catalog_changes();
+    changes->thread_id = observed->thread_id;
+    changes->guidance.is_mixed = changes->keys.is_mixed;
+    read_cache(changes, caches->statement, false, false);
+    read_cache(changes, caches->transaction, true, caches->is_definition);
+    if (changes->keys.is_partial) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon needs all columns of a row's keys: SET binlog_row_image = FULL");
+    }
+}
+
+bool changes_are_held(const struct changes *changes) {
+    bool held = false;
+    for (size_t i = 0; i < table_count(changes); i++) {
+        const struct table *table = table_at(changes, i);
+        held |= turns_hold(table->database, table->name);
+        for (size_t j = 0; j < table->key_count; j++) {
+            held |= table->keys[j].role == KEY_PARENT && turns_hold(table->keys[j].database, table->keys[j].table);
+        }
+        for (const char *database = NULL, *name = NULL; changes->keys.is_serial && names_next(&table->cascaded, &database, &name);) {
+            held |= turns_hold(database, name);
+        }
+    }
+    return held;
+}
+
+bool changes_are_outdated(const struct changes *changes) {
+    return changes->keys.is_serial && table_count(changes) > 0 && changes->described_at != catalog_changes();
+}
+
+void changes_free(struct changes *changes) {
+    for (size_t i = 0; i < table_count(changes); i++) {
+        catalog_give_back(table_at(changes, i));
+    }
+    text_free(&changes->tables);
+    guidance_free(&changes->guidance);
+    text_free(&changes->keys.scratch);
+}

@@ -1,0 +1,253 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "commits.h"
+
+#include "catalog.h"
+#include "changes.h"
+#include "evaluation.h"
+#include "mysql/admission/turns.h"
+#include "mysql/apply/apply.h"
+#include "mysql/apply/blockers.h"
+#include "mysql/node/membership.h"
+#include "mysql/node/node.h"
+#include "mysql/node/position.h"
+#include "mysql/server/errand.h"
+#include "mysql/server/errors.h"
+#include "mysql/server/settings.h"
+
+#include <stdlib.h>
+
+#define MOMENT (10 * MS)
+
+enum { SHARDS = 64 };
+
+struct commit {
+    uint32_t thread_id;
+    struct trx *trx;
+    bool is_definition;
+    struct commit *next;
+};
+
+static struct shard {
+    _Alignas(64) pthread_mutex_t lock;
+    struct commit *_Atomic first;
+} shards[SHARDS];
+
+static _Atomic uint64_t last_trx_id;
+
+static void __attribute__((constructor)) make_locks(void) {
+    for (size_t i = 0; i < SHARDS; i++) {
+        pthread_mutex_init(&shards[i].lock, NULL);
+    }
+}
+
+static void enlist(struct commit *commit) {
+    struct shard *shard = &shards[commit->thread_id % SHARDS];
+    pthread_mutex_lock(&shard->lock);
+    commit->next = shard->first;
+    shard->first = commit;
+    pthread_mutex_unlock(&shard->lock);
+}
+
+static struct commit *look_up(uint32_t thread_id, bool takes) {
+    struct shard *shard = &shards[thread_id % SHARDS];
+    if (!shard->first) {
+        return NULL; // as for every read
+    }
+    pthread_mutex_lock(&shard->lock);
+    struct commit *before = NULL;
+    struct commit *commit = shard->first;
+    for (; commit && commit->thread_id != thread_id; commit = commit->next) {
+        before = commit;
+    }
+    if (commit && takes && before) {
+        before->next = commit->next;
+    } else if (commit && takes) {
+        shard->first = commit->next;
+    }
+    pthread_mutex_unlock(&shard->lock);
+    return commit;
+}
+
+bool commits_include(uint32_t thread_id) { return look_up(thread_id, false) != NULL; }
+
+// Without snapshot isolation a verdict waits for nobody. With it a commit waits for its place, unless one before it needs its locks.
+static void await_order(int64_t seqno, uint32_t thread_id) {
+    struct monitor *order = &node_provider()->commit;
+    while (settings.snapshot_isolation && monitor_wait(order, &(struct waiter){0}, seqno - 1, now_ns() + MOMENT) != MONITOR_ENTERED &&
+           !blockers_must_yield(thread_id) && !node_provider()->inconsistent) {
+    }
+}
+
+// A commit beyond a hold waits with its locks, so it breaks the hold if an earlier write set needs one of them.
+static void await_hold(int64_t seqno, uint32_t thread_id) {
+    struct hold *hold = &node_provider()->hold;
+    for (int64_t limit; seqno > (limit = hold_limit(hold));) {
+        if (blockers_must_yield(thread_id)) {
+            hold_break(hold, seqno);
+        }
+        hold_await_change(hold, limit, now_ns() + MOMENT);
+    }
+}
+
+// Tells whether the write set may go, and notes how far the server is at that moment: a turn that comes later makes it fail.
+static bool await_turns(struct trx *trx, const struct changes *changes, THD *thread, uint32_t thread_id) {
+    for (;;) {
+        trx->seen_at_most = monitor_reached(&node_provider()->apply);
+        if (!node_is_ready()) {
+            error_not_ready();
+            return false;
+        }
+        if (blockers_must_yield(thread_id) || changes_are_outdated(changes)) {
+            error_conflict();
+            return false;
+        }
+        if (position_source() != 0 && !changes_are_held(changes)) {
+            return true;
+        }
+        if (server.is_killed(thread)) {
+            server_raise(ER_QUERY_INTERRUPTED, "Query execution was interrupted");
+            return false;
+        }
+        turns_await();
+    }
+}
+
+// The first committer wins: what was committed anywhere since that seqno counts as unseen.
+static void isolate(struct trx *trx, int64_t since) {
+    if (since > 0) {
+        trx->seen_at_most = since < trx->seen_at_most ? since : trx->seen_at_most;
+        trx->is_unshielded = true;
+    }
+}
+
+static bool has_snapshot(THD *thread) {
+    return settings.snapshot_isolation && server.options(thread, OPTION_IN_TRANSACTION) &&
+           server.isolation(thread) >= ISOLATION_REPEATABLE_READ;
+}
+
+static void explain(wsrep_status_t status, uint32_t thread_id) {
+    if (status == WSREP_TRX_FAIL) {
+        error_conflict();
+    } else if (status == WSREP_SIZE_EXCEEDED) {
+        server_raise(ER_ERROR_DURING_COMMIT, "Maximum writeset size exceeded: write less at once, or raise repl.max_ws_size");
+    } else if (status == WSREP_WARNING) {
+        // Any error would read as "failed, try again". A lost connection is what clients take for an unknown outcome.
+        errand_disconnect(thread_id);
+        server_raise(ER_ERROR_DURING_COMMIT, "It is not known whether the cluster has committed the transaction");
+    } else {
+        error_not_ready();
+    }
+}
+
+// True: the group has committed it, and the commit is listed. Else the client has its error.
+static bool certify(struct commit *commit, const struct observed *observed) {
+    THD *thread = server.current_thread();
+    struct trx *trx = commit->trx;
+    struct changes changes = {.keys.ws = &trx->ws, .spills = &node_provider()->spills};
+    if (trx->has_mixed_keys) {
+        changes.keys.is_mixed = true;
+        changes.keys.lane = (uint8_t)membership_now().index;
+    }
+    changes_collect(&changes, observed);
+    evaluation_transaction_ends(thread);
+    if (changes.error && *changes.reason) {
+        server_raise(changes.error, "%s", changes.reason);
+    }
+    const bool goes = !changes.error && await_turns(trx, &changes, thread, commit->thread_id);
+    const uint32_t flags = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END | (changes.keys.is_serial ? WSREP_FLAG_PA_UNSAFE : 0);
+    commit->is_definition = changes.is_definition;
+    changes_free(&changes);
+    if (!goes) {
+        return false;
+    }
+    if (commit->is_definition) {
+        isolate(trx, (int64_t)*session_value(thread, SESSION_SAW_EMPTY_TABLE_AT));
+        *session_value(thread, SESSION_SAW_EMPTY_TABLE_AT) = 0;
+    } else if (changes.keys.is_ordered || has_snapshot(thread)) {
+        isolate(trx, (int64_t)*session_value(thread, SESSION_BEGAN_AT));
+    }
+    enlist(commit);
+    wsrep_ws_handle_t handle = {.trx_id = trx->id, .opaque = trx};
+    const wsrep_status_t status = provider_certify(node_wsrep(), commit->thread_id, &handle, flags, NULL);
+    if (status != WSREP_OK) {
+        look_up(commit->thread_id, true);
+        explain(status, commit->thread_id);
+    }
+    return status == WSREP_OK;
+}
+
+static int roll_back(const struct observed *observed) {
+    return server.outcome->set((struct transaction_outcome){.thread_id = observed->thread_id, .rolls_back = true});
+}
+
+static int before_own_commit(const struct observed *observed) {
+    if (observed_gtid(observed)->kind != GTID_AUTOMATIC) {
+        position_learn_source(observed_gtid(observed)->source);
+        await_order(applier_seqno(), observed->thread_id);
+    }
+    return 0;
+}
+
+int commits_before(struct observed *observed) {
+    server_learn_cache(server.current_thread(), observed);
+    if (sql_is_own_thread()) {
+        return before_own_commit(observed);
+    }
+    if (!node_is_ready()) {
+        error_not_ready();
+        return roll_back(observed);
+    }
+    struct provider *p = node_provider();
+    struct commit *commit = calloc(1, sizeof *commit);
+    struct trx *trx = commit ? trx_new(p, ++last_trx_id, true) : NULL;
+    if (!trx) {
+        free(commit);
+        server_raise(ER_ERROR_DURING_COMMIT, "Memory ran out for the transaction's write set");
+        return roll_back(observed);
+    }
+    *commit = (struct commit){.thread_id = observed->thread_id, .trx = trx};
+    if (certify(commit, observed)) {
+        *session_value(server.current_thread(), SESSION_CATCHES_UP_TO) = (uint64_t)trx->seqno;
+        await_order(trx->seqno, observed->thread_id);
+        await_hold(trx->seqno, observed->thread_id);
+        return server.outcome->set((struct transaction_outcome){
+            .thread_id = observed->thread_id, .has_gtid = true, .source = position_source(), .number = trx->seqno});
+    }
+    free(commit);
+    if (trx->seqno < 0) {
+        trx_release(p, trx);
+    } else {
+        *session_value(server.current_thread(), SESSION_CATCHES_UP_TO) = (uint64_t)(trx->call.value > 0 ? trx->call.value : 0);
+        provider_hand_over(p, trx);
+    }
+    return roll_back(observed);
+}
+
+int commits_after(struct observed *observed) {
+    struct commit *commit = look_up(observed->thread_id, true);
+    if (commit) {
+        if (commit->is_definition) {
+            catalog_forget();
+        }
+        provider_committed(node_provider(), commit->trx);
+        free(commit);
+    }
+    return 0;
+}
+
+int commits_rolled_back(struct observed *observed) {
+    if (observed->flags & OBSERVED_WHOLE) {
+        evaluation_transaction_ends(server.current_thread());
+    }
+    struct commit *commit = look_up(observed->thread_id, true);
+    if (commit) {
+        // Its seqno stays a hole in gtid_executed, so the write set comes again after a restart.
+        position_freeze();
+        server_log(WSREP_LOG_ERROR, "The server has rolled back write set %lld, which the cluster has committed. It ends, and applies it "
+                   "after its next start", (long long)commit->trx->seqno);
+        _exit(EXIT_FAILURE);
+    }
+    return 0;
+}

@@ -1,0 +1,98 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "ddl_session.h"
+
+#include "evaluation.h"
+#include "mysql/apply/annotation.h"
+#include "mysql/server/errand.h"
+#include "mysql/statements/names.h"
+#include "mysql/statements/table_ddl.h"
+
+#include <stdio.h>
+
+static void on_variable(void *fields, const char *const *row) { annotation_add(fields, row[0], row[1]); }
+
+static void on_truth(void *truth, const char *const *row) { *(bool *)truth = *row[0] == '1'; }
+
+// They go into the definition of a table or view, or into the values that ALTER TABLE computes.
+static bool add_variables(uint32_t thread_id, struct text *fields) {
+    char id[16];
+    snprintf(id, sizeof id, "%u", thread_id);
+    return errand_select(on_variable, fields,
+                         "SELECT variable_name, variable_value FROM performance_schema.variables_by_thread WHERE thread_id = "
+                         "(SELECT thread_id FROM performance_schema.threads WHERE processlist_id = CAST(? AS UNSIGNED)) AND "
+                         "variable_name IN ('div_precision_increment', 'default_week_format', 'block_encryption_mode', 'old_alter_table', "
+                         "'group_concat_max_len', 'innodb_ft_enable_stopword', 'innodb_ft_user_stopword_table')", (const char *[]){id});
+}
+
+// The event names the time zone only if the statement has used it so far, and the rows of CREATE TABLE ... SELECT are computed later.
+static void add_time_zone(THD *thread, const struct statement *statement, struct text *fields) {
+    const struct table_ddl ddl = table_ddl_read(statement);
+    if (ddl.opens_transaction && ddl.has_expressions) {
+        struct text all = {0};
+        const struct evaluation evaluation = evaluation_of_session(thread);
+        evaluation_annotate(&evaluation, &all);
+        if (!all.failed) {
+            annotation_add(fields, "time_zone", annotation_value(&all, "time_zone"));
+        }
+        fields->failed |= all.failed;
+        text_free(&all);
+    }
+}
+
+static bool add_account_part(THD *thread, const char *option, const char *name, struct text *fields) {
+    void *context = NULL;
+    struct server_text value = {"", 0};
+    const bool ok = !server.security->get(thread, &context) && !server.security->get_option(context, option, &value);
+    text_format(fields, "%s%c%.*s%c", name, 0, (int)value.length, value.length ? value.at : "", 0);
+    return ok;
+}
+
+// After the commit the server grants EXECUTE and ALTER ROUTINE to a creator who lacks them, and logs nothing of that. Whether the creator
+// lacks them depends on the roles that are active in this session, so only the origin can tell.
+static bool add_creator(THD *thread, const struct statement *statement, const char *database, struct text *fields) {
+    struct text names = {0};
+    statement_add_objects(statement, database, &names);
+    const char *its_database = NULL;
+    const char *routine = NULL;
+    bool ok = names_next(&names, &its_database, &routine);
+    const bool is_procedure = statement_creates_procedure(statement);
+    const char *type = is_procedure ? "PROCEDURE" : "FUNCTION";
+    bool may_grant = false;
+    ok = ok && errand_select(on_truth, &may_grant,
+                             "SELECT @@automatic_sp_privileges AND NOT EXISTS (SELECT 1 FROM information_schema.routines WHERE "
+                             "routine_schema = ? AND routine_name = ? AND routine_type = ?)",
+                             (const char *[]){its_database, routine, type});
+    if (ok && may_grant && !server.lacks_routine_access) {
+        server_raise(ER_NOT_SUPPORTED_YET, "This build of MySQL does not tell Carillon which privileges a routine's creator gets. Set "
+                     "automatic_sp_privileges=OFF on all nodes, and grant EXECUTE yourself");
+        ok = false;
+    }
+    if (ok && may_grant &&
+        server.lacks_routine_access(thread, ACCESS_EXECUTE | ACCESS_ALTER_ROUTINE, its_database, routine, is_procedure, true)) {
+        annotation_add(fields, "routine_type", type);
+        annotation_add(fields, "routine_database", its_database);
+        annotation_add(fields, "routine", routine);
+        ok = add_account_part(thread, "priv_user", "creator", fields) && add_account_part(thread, "priv_host", "creator_host", fields);
+    }
+    text_free(&names);
+    return ok;
+}
+
+void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind kind, const struct statement *statement,
+                          const char *database, struct text *fields) {
+    bool ok = true;
+    if (kind == STATEMENT_NEW_ROUTINE) {
+        ok = add_creator(thread, statement, database, fields);
+    } else if (kind == STATEMENT_ACCOUNT) {
+        // No errand here: the statement holds the lock of the privileges' cache, for which an errand before it may be waiting.
+        if (*(const bool *)server.global_place(server.variables[VARIABLE_PARTIAL_REVOKES])) {
+            annotation_add(fields, "partial_revokes", "ON");
+        }
+    } else if (statement_begins_with(statement, "CREATE ALTER TRUNCATE ") && kind != STATEMENT_DATABASE && kind != STATEMENT_TRIGGER) {
+        ok = add_variables(thread_id, fields);
+        add_time_zone(thread, statement, fields);
+    }
+    fields->failed |= !ok;
+}

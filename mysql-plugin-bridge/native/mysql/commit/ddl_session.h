@@ -1,0 +1,16 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// What an applier must know of the session that has run DDL, beyond what the statement's event tells.
+#ifndef CARILLON_MYSQL_DDL_SESSION_H
+#define CARILLON_MYSQL_DDL_SESSION_H
+
+#include "mysql/server/server.h"
+#include "mysql/statements/kinds.h"
+#include "mysql/statements/lexer.h"
+
+// Adds the fields of an annotation, at the commit of that DDL. `fields` has failed if the server gives no answer.
+void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind kind, const struct statement *statement,
+                          const char *database, struct text *fields);
+
+#endif

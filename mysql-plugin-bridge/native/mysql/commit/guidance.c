@@ -1,0 +1,149 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "guidance.h"
+
+#include "mysql/admission/strict.h"
+#include "mysql/apply/annotation.h"
+#include "mysql/statements/statement.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+// Each server fills these tables of database mysql for itself, so a row that a client writes may be there already, or be missing.
+static const char *const OF_EACH_SERVER[] = {"innodb_table_stats", "innodb_index_stats", "component", "plugin", "func", "servers"};
+
+static bool is_of_each_server(const struct table *table) {
+    for (size_t i = 0; strcmp(table->database, "mysql") == 0 && i < sizeof OF_EACH_SERVER / sizeof *OF_EACH_SERVER; i++) {
+        if (strcmp(table->name, OF_EACH_SERVER[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+// A DELETE of several tables also logs those rows of a child that the cascade of its parent has just deleted.
+static bool may_be_gone(const struct guidance *guidance, const struct table *table, struct bytes event) {
+    for (const char *database = NULL, *name = NULL; names_next(&guidance->cascaded, &database, &name);) {
+        if (strcmp(database, table->database) == 0 && strcmp(name, table->name) == 0) {
+            return binlog_type(event) == BINLOG_DELETE;
+        }
+    }
+    return false;
+}
+
+static void follow_cascades(struct guidance *guidance, const struct table *table, struct bytes event) {
+    if (binlog_type(event) != BINLOG_DELETE) {
+        return;
+    }
+    for (const char *database = NULL, *name = NULL; names_next(&table->cascaded, &database, &name);) {
+        bool is_known = false;
+        for (const char *its_database = NULL, *its_name = NULL; names_next(&guidance->cascaded, &its_database, &its_name);) {
+            is_known |= strcmp(database, its_database) == 0 && strcmp(name, its_name) == 0;
+        }
+        if (!is_known) {
+            names_add(&guidance->cascaded, database, name);
+        }
+    }
+}
+
+static bool allows_in_mixed_group(const struct table *table, const struct evaluation *evaluation) {
+    return !table->has_expressions || !evaluation_unlike_server(evaluation, 1U << VARIABLE_TIME_ZONE) ||
+           strict_allows("MariaDB would compute the expressions of %s.%s in its own time zone. While the group has both kinds of server, "
+                         "write to this table with the global time_zone", table->database, table->name);
+}
+
+static void annotate(struct guidance *guidance, const struct table *table, const struct evaluation *evaluation, bool tolerates) {
+    const bool is_news =
+        table->has_expressions && (!guidance->has_evaluation || memcmp(evaluation, &guidance->evaluation, sizeof *evaluation) != 0);
+    if (!is_news && tolerates == guidance->tolerates) {
+        return;
+    }
+    struct text fields = {0};
+    if (is_news) {
+        evaluation_annotate(evaluation, &fields);
+        guidance->evaluation = *evaluation;
+        guidance->has_evaluation = true;
+    }
+    if (tolerates != guidance->tolerates) {
+        annotation_add(&fields, "rbr_exec_mode", tolerates ? "IDEMPOTENT" : "STRICT");
+        guidance->tolerates = tolerates;
+    }
+    annotation_add_event(&fields, &guidance->events);
+    text_free(&fields);
+}
+
+// Without a primary key an applier changes the rows of one event in the order in which it finds them. That order may break a unique or
+// foreign key which the origin's order has kept, so each row gets an event of its own.
+static void add_row_by_row(const struct table *table, struct bytes event, struct text *to) {
+    struct rows rows;
+    struct value *row = malloc(table->column_count * sizeof *row);
+    to->failed |= !row || !binlog_read_rows(event, &rows);
+    const size_t head = to->failed ? 0 : (size_t)(rows.images.at - event.at);
+    while (!to->failed && rows.images.length > 0) {
+        const uint8_t *images = rows.images.at;
+        to->failed |= !binlog_read_row(&rows, 0, table->columns, row) ||
+                      (binlog_type(event) == BINLOG_UPDATE && !binlog_read_row(&rows, 1, table->columns, row));
+        const size_t begins = to->length;
+        text_add(to, event.at, head);
+        text_add(to, images, (size_t)(rows.images.at - images));
+        if (!to->failed) {
+            memcpy(to->at + begins + EVENT_LENGTH_OFFSET, &(uint32_t){(uint32_t)(to->length - begins)}, sizeof(uint32_t));
+            to->at[begins + ROWS_FLAGS_OFFSET] &= rows.images.length > 0 ? ~ROWS_END_STATEMENT : ~0;
+        }
+    }
+    free(row);
+}
+
+static bool depends_on_order(const struct table *table, struct bytes event) {
+    bool has_constraint = false;
+    for (size_t i = 0; i < table->key_count; i++) {
+        const enum key_role role = table->keys[i].role;
+        has_constraint |= role == KEY_REFERENCED || (role == KEY_UNIQUE && binlog_type(event) == BINLOG_UPDATE);
+    }
+    return has_constraint && !table->has_identity && binlog_type(event) != BINLOG_INSERT;
+}
+
+bool guidance_add_rows(struct guidance *guidance, const struct table *table, struct bytes event, uint64_t position) {
+    text_clear(&guidance->events);
+    struct evaluation evaluation = {0};
+    if (table->has_expressions && !evaluation_at(server.current_thread(), position, &evaluation) &&
+        !strict_allows("A trigger or function of this transaction has run with another time_zone, sql_mode or similar variable than its "
+                       "statement, so the other nodes cannot compute the expressions of %s.%s alike. Set the variable before the statement",
+                       table->database, table->name)) {
+        return false;
+    }
+    const char *own = table->finds_rows_by ? evaluation_unlike_server(&evaluation, table->finds_rows_by) : NULL;
+    if (own && !strict_allows("The other nodes find the rows of %s.%s by a generated column that may depend on %s, so all its writers need "
+                              "the global value of that. Set it, or give the table a primary key of ordinary columns", table->database,
+                              table->name, own)) {
+        return false;
+    }
+    const bool is_gone = may_be_gone(guidance, table, event);
+    if (is_gone && (!table->has_identity || guidance->is_mixed) &&
+        !strict_allows("One statement deletes rows of %s.%s and of a parent that cascades to them, so the other nodes may not find the "
+                       "rows. Delete from the child first, by a statement of its own", table->database, table->name)) {
+        return false;
+    }
+    if (!guidance->is_mixed) {
+        annotate(guidance, table, &evaluation, is_gone || is_of_each_server(table));
+    } else if (!allows_in_mixed_group(table, &evaluation)) {
+        return false;
+    }
+    if (depends_on_order(table, event)) {
+        add_row_by_row(table, event, &guidance->events);
+    } else if (guidance->events.length > 0) {
+        text_add(&guidance->events, event.at, event.length);
+    }
+    follow_cascades(guidance, table, event);
+    guidance->events.failed |= guidance->cascaded.failed;
+    if (event.at[ROWS_FLAGS_OFFSET] & ROWS_END_STATEMENT) {
+        text_clear(&guidance->cascaded);
+    }
+    return true;
+}
+
+void guidance_free(struct guidance *guidance) {
+    text_free(&guidance->cascaded);
+    text_free(&guidance->events);
+}

@@ -1,0 +1,78 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "membership.h"
+
+#include "mysql/admission/turns.h"
+#include "mysql/apply/apply.h"
+#include "mysql/server/settings.h"
+#include "position.h"
+
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static struct membership latest = {.state.seqno = WSREP_SEQNO_UNDEFINED, .view = WSREP_SEQNO_UNDEFINED, .index = -1};
+static _Atomic bool is_synced;
+
+static void remember(const wsrep_view_info_t *view) {
+    pthread_mutex_lock(&lock);
+    latest = (struct membership){.is_connected = view->memb_num > 0,
+                                 .is_primary = view->status == WSREP_VIEW_PRIMARY,
+                                 .state = view->state_id,
+                                 .view = view->view,
+                                 .size = view->memb_num,
+                                 .index = view->my_idx};
+    pthread_mutex_unlock(&lock);
+}
+
+struct membership membership_now(void) {
+    pthread_mutex_lock(&lock);
+    const struct membership now = latest;
+    pthread_mutex_unlock(&lock);
+    return now;
+}
+
+bool membership_is_synced(void) { return is_synced; }
+
+void membership_lacks_data(void) { is_synced = false; }
+
+wsrep_cb_status_t membership_connected(void *context, const wsrep_view_info_t *view) {
+    (void)context;
+    is_synced = false;
+    remember(view);
+    return WSREP_CB_SUCCESS;
+}
+
+// Sessions that are open keep their values. Then two nodes may draw the same number, which is a conflict like any other.
+static void share_auto_increment(struct sql *sql, const wsrep_view_info_t *view) {
+    if (settings.auto_increment_control && view->my_idx >= 0 &&
+        !sql_run(sql, "SET GLOBAL auto_increment_increment = %d, GLOBAL auto_increment_offset = %d", view->memb_num, view->my_idx + 1)) {
+        server_log(WSREP_LOG_WARN, "auto_increment_increment and auto_increment_offset stay as they were: %s", sql->message);
+    }
+}
+
+wsrep_cb_status_t membership_view(void *context, void *applier, const wsrep_view_info_t *view, const char *state, size_t length) {
+    (void)context, (void)state, (void)length;
+    const bool is_primary = view->status == WSREP_VIEW_PRIMARY;
+    if (!is_primary) {
+        is_synced = false;
+    }
+    turns_forget();
+    if (is_primary) {
+        struct sql *sql = applier_session(applier);
+        if (!position_enter(sql, &view->state_id.uuid) || !apply_nothing(applier, view->state_id.seqno)) {
+            return WSREP_CB_FAILURE;
+        }
+        share_auto_increment(sql, view);
+    }
+    remember(view);
+    server_log(WSREP_LOG_INFO, "View %lld at seqno %lld: %s, %d members", (long long)view->view, (long long)view->state_id.seqno,
+               is_primary ? "primary" : "non-primary", view->memb_num);
+    return WSREP_CB_SUCCESS;
+}
+
+wsrep_cb_status_t membership_synced(void *context) {
+    (void)context;
+    if (!atomic_exchange(&is_synced, true)) {
+        server_log(WSREP_LOG_INFO, "Synchronized with group, ready for connections");
+    }
+    return WSREP_CB_SUCCESS;
+}
