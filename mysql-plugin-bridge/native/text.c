@@ -56,7 +56,19 @@ void text_format(struct text *text, const char *format, ...) {
     va_end(arguments);
 }
 
+void text_hexadecimal(struct text *text, const char *value) {
+    text_format(text, "_utf8mb4 X'");
+    for (const char *at = value; *at; at++) {
+        text_format(text, "%02x", (unsigned char)*at);
+    }
+    text_format(text, "'");
+}
+
 void text_quote(struct text *text, char quote, const char *value) {
+    if (quote == '\'' && strchr(value, '\\')) {
+        text_hexadecimal(text, value);
+        return;
+    }
     text_add(text, &quote, 1);
     for (const char *at = value; *at; at++) {
         text_add(text, at, 1);

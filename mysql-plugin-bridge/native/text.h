@@ -19,7 +19,9 @@ struct text {
 void text_add(struct text *text, const void *bytes, size_t length);
 void text_format(struct text *text, const char *format, ...) __attribute__((format(printf, 2, 3)));
 void text_vformat(struct text *text, const char *format, va_list arguments) __attribute__((format(printf, 2, 0)));
-// Between `quote`s, which are doubled within: a name, or a string for a session with NO_BACKSLASH_ESCAPES.
+// A string that every sql_mode and character set read alike.
+void text_hexadecimal(struct text *text, const char *value);
+// Between `quote`s, which are doubled within: a name, or a string. A string with a backslash is hexadecimal, as sql_mode decides on those.
 void text_quote(struct text *text, char quote, const char *value);
 void text_base64(struct text *text, const void *bytes, size_t length);
 // Keeps the memory, unless it is much.

@@ -156,6 +156,13 @@ def require_ledger(nodes: Nodes, ledger: Ledger) -> None:
                 raise Finding('trigger skipped', f'on n{node} the entries {sorted(skipped)} of the ledger have not fired its trigger')
 
 
+def require_first_tries(nodes: Nodes) -> None:
+    """An applier that had to try again has met a dependency that no key named. The same gap could let a wrong result pass."""
+    for node, log in nodes.logs.items():
+        if lines := log.lines('has failed beside earlier write sets'):
+            raise Finding('key missing', f'n{node}: {lines[0]}')
+
+
 def require_sound(nodes: Nodes, ledger: Ledger) -> None:
     require_settled(nodes)
     require_members(nodes)
@@ -163,3 +170,4 @@ def require_sound(nodes: Nodes, ledger: Ledger) -> None:
         require_same_gtids(nodes)
     require_clean_check(nodes)
     require_ledger(nodes, ledger)
+    require_first_tries(nodes)

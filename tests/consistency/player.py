@@ -18,6 +18,8 @@ from consistency.program import SETTLE, Program, Step
 PATIENCE_SECONDS = 0.25
 # A lone session waits for nobody, so its statement is merely slow, or is an endless loop. It gets KILL QUERY after this time.
 SLOW_SECONDS = 3
+# A handler of a stored program can swallow the error of KILL QUERY, and the program then goes on.
+INTERRUPTIONS_MAX = 10
 SESSION_SETTINGS = 'SET lock_wait_timeout = 1, innodb_lock_wait_timeout = 1'
 OK = 0
 
@@ -112,7 +114,10 @@ class Player:
         session = self.sessions[step.client, step.node]
         if not session.locks_tables:
             judge.compare_before_drop(self.nodes, session.database, step.sql)
-        if wait([self.submit(index, step)], SLOW_SECONDS).not_done:
+        answer = self.submit(index, step)
+        for _ in range(INTERRUPTIONS_MAX):
+            if wait([answer], SLOW_SECONDS).done:
+                break
             session.interrupt()
         self.await_answers()
 

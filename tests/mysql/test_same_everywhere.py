@@ -34,6 +34,18 @@ PROGRAMS = {
          "insert into t (id, d, c) values (1, '2024-01-07', 'a')"), 'select concat(w, n) from t', ['Sonntag5']),
     'backslash in a pattern': (("create table t (id int primary key, c char(5), fits int as (c like 'a\\\\_%') stored)",
                                 "insert into t (id, c) values (1, 'a_b')"), 'select fits from t', [1]),
+    'backslash in the second table of a statement': (
+        (*FAMILY, "create table t (id int primary key, c char(5), check (c regexp '^\\\\d+$'))", "insert into t values (1, '7')",
+         'flush tables', "update p straight_join t using (id) set p.id = 3, t.c = '8'"), 'select c from t', ['8']),
+    'zero date of a trigger': (
+        (*FAMILY, "set sql_mode = ''", 'create table t (id int primary key, c char(10), day date as (date(c)) stored)',
+         "create trigger z before delete on p for each row insert into t (id, c) values (old.id, '0000-00-00')",
+         'set sql_mode = default', 'delete from p where id = 1'), 'select day is null from t', [0]),
+    'checks of kept statements': (
+        ('create table t (id int primary key)', *['alter table t add check (id > 0)'] * 2,
+         *["prepare s from 'alter table t add check (id > 1)'", 'execute s'] * 2,
+         'create procedure p() alter table t add constraint named check (id > 2)', 'call p()', 'alter table t drop check named',
+         'call p()'), "select count(*) from information_schema.check_constraints where constraint_schema = 'd'", [5]),
     'variables of DDL': (('create table t (id int primary key, d date)', "insert into t values (1, '2023-01-01')",
                           'set default_week_format = 1, div_precision_increment = 12',
                           'alter table t add w int as (week(d)) stored, add q double as (id / 3) stored'),

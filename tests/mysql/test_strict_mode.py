@@ -7,6 +7,7 @@ from rig.mysql_clients import REFUSED, error_of, fresh, run
 
 HEAP = ('create table t (v int)', 'insert into t values (1)')
 KEYED = ('create table t (id int primary key)', 'insert into t values (1)')
+THIRDS = ('create table thirds (id int primary key, q double as (id / 3) stored)', 'set div_precision_increment = 12')
 OWN_MYISAM = ('set sql_log_bin = 0', 'create table own (id int) engine = MyISAM', 'set sql_log_bin = 1')
 # The words of the message, and the statements; the last one is refused.
 HAZARDS = {
@@ -35,8 +36,20 @@ HAZARDS = {
                              'set div_precision_increment = 12', 'insert into t (id) values (1)'),
     'names of days': ('DATE_FORMAT', 'create table t (d date primary key, n char(20) as (dayname(d)) stored)',
                       'create view v as select * from t', "set lc_time_names = 'de_DE'", 'select * from v'),
-    'backslash in a pattern': ('ESCAPE', "create table t (c char(5) primary key, check (c like 'a\\\\_%'))",
+    'backslash in a pattern': ('backslashes', "create table t (c char(5) primary key, check (c like 'a\\\\_%'))",
                                "set sql_mode = 'NO_BACKSLASH_ESCAPES'", 'select * from t'),
+    'virtual difference': ('AS SIGNED', 'create table t (id int unsigned primary key, less int as (id - 5))',
+                           "set sql_mode = 'NO_UNSIGNED_SUBTRACTION'", 'insert into t (id) values (1)'),
+    'division by a prepare': ('div_precision_increment', *THIRDS, "prepare s from 'select * from thirds'"),
+    'division by a trigger': ('d.t has or uses', *KEYED, THIRDS[0], 'create procedure p() insert into thirds (id) values (1)',
+                              'create trigger z before delete on t for each row call p()', THIRDS[1], 'delete from t'),
+    'division by an assignment': ('div_precision_increment', *THIRDS, 'set @q = (select max(q) from thirds)'),
+    'division by DDL': ('div_precision_increment', *THIRDS, 'create view v as select * from thirds'),
+    'division in a copy': ('new table', THIRDS[1], f'{THIRDS[0]} select 1 as id'),
+    'unnamed check of a procedure': ('CONSTRAINT name', *KEYED, 'create procedure p() alter table t add constraint check (id > 0)',
+                                     'call p()', 'call p()'),
+    'unnamed check of a prepared statement': ('CONSTRAINT name', "prepare s from 'create table t (id int primary key check (id > 0))'",
+                                              'execute s', 'drop table t', 'execute s'),
     'time zone of a trigger': ('before the statement', 'create table t (id int primary key, at timestamp, day date as (date(at)) stored)',
                                "create trigger z before insert on t for each row set time_zone = '+13:00'",
                                'insert into t (id, at) values (1, now())'),

@@ -85,6 +85,12 @@ static int stop(void *plugin) {
 }
 
 static int on_audit_event(THD *thread, int event_class, const void *event) {
+    if (event_class == AUDIT_PARSE) {
+        return admission_parse(thread, event);
+    }
+    if (event_class == AUDIT_COMMAND && ((const struct audit_command *)event)->subclass == AUDIT_COMMAND_START) {
+        return admission_command(thread, event);
+    }
     if (!persist_admits(event_class, event)) {
         return 1;
     }
@@ -94,7 +100,8 @@ static int on_audit_event(THD *thread, int event_class, const void *event) {
 static int replication = REPLICATION_INTERFACE_VERSION;
 static struct audit_descriptor audit = {
     AUDIT_INTERFACE_VERSION, admission_release, on_audit_event,
-    {[AUDIT_VARIABLE] = AUDIT_VARIABLE_SET, [AUDIT_COMMAND] = AUDIT_COMMAND_END, [AUDIT_QUERY] = AUDIT_QUERY_START | AUDIT_QUERY_END}};
+    {[AUDIT_PARSE] = AUDIT_BEFORE_PARSE, [AUDIT_VARIABLE] = AUDIT_VARIABLE_SET, [AUDIT_COMMAND] = AUDIT_COMMAND_START | AUDIT_COMMAND_END,
+     [AUDIT_QUERY] = AUDIT_QUERY_START | AUDIT_QUERY_END}};
 
 #define AUTHOR "The Carillon authors"
 // mysqld --initialize ignores plugin_load_add, and obeys early_plugin_load.

@@ -12,6 +12,7 @@
 #include "mysql/server/settings.h"
 #include "mysql/statements/names.h"
 #include "opening.h"
+#include "prepared.h"
 #include "strict.h"
 #include "table_hazards.h"
 #include "turns.h"
@@ -134,16 +135,20 @@ static bool admit_text(THD *thread, const struct audit_query *query, enum statem
                      "--set-gtid-purged=OFF");
         return false;
     }
+    if (!opening_allows(thread, statement)) {
+        return false;
+    }
     if (kind == STATEMENT_TABLE && statement_is_about(statement, "TEMPORARY ")) {
         return true;
     }
     if (!extensions_allow(kind, statement, replicates(thread))) {
         return false;
     }
-    if (!kind_is_ddl(kind)) {
-        return kind == STATEMENT_SET || opening_allows(thread, statement);
+    if (!kind_is_ddl(kind) || !replicates(thread)) {
+        return true;
     }
-    return !replicates(thread) || (is_logged_whole(kind, statement) && admit_ddl(thread, query, kind, statement));
+    return is_logged_whole(kind, statement) && (kind != STATEMENT_TABLE || prepared_allows(thread, query, statement)) &&
+           admit_ddl(thread, query, kind, statement);
 }
 
 static bool admit(THD *thread, const struct audit_query *query, enum statement_kind kind) {
@@ -156,7 +161,8 @@ static bool admit(THD *thread, const struct audit_query *query, enum statement_k
                      "the statement runs on this server alone");
         return false;
     }
-    if ((kind == STATEMENT_LOCAL || kind == STATEMENT_ROWS || kind == STATEMENT_CONTAINER) && opening_is_as_usual(thread)) {
+    const bool is_ordinary = kind == STATEMENT_LOCAL || kind == STATEMENT_ROWS || kind == STATEMENT_CONTAINER || kind == STATEMENT_PREPARE;
+    if (is_ordinary && opening_is_as_usual(thread)) {
         return true; // as for nearly all statements, whose text is not read
     }
     struct text converted = {0};
@@ -174,6 +180,27 @@ static void refuse_unlogged_rows(void) {
                  "nodes. SHOW WARNINGS has that error: remove its cause");
 }
 
+int admission_command(THD *thread, const struct audit_command *command) {
+    if (!settings.is_on || sql_is_own_thread()) {
+        return 0;
+    }
+    prepared_command_begins(thread, command);
+    return command->command == COMMAND_FIELD_LIST && !opening_allows(thread, NULL);
+}
+
+// To prepare a statement, the server opens its tables.
+int admission_parse(THD *thread, const struct audit_parse *parse) {
+    if (!settings.is_on || sql_is_own_thread() || !prepared_parse_begins(thread, parse->text) || opening_is_as_usual(thread)) {
+        return 0;
+    }
+    struct text converted = {0};
+    const struct statement statement = names_readable((struct bytes){(const uint8_t *)parse->text.at, parse->text.length},
+                                                      server.client_charset(thread), server_sql_mode(thread), &converted);
+    const bool ok = opening_allows(thread, &statement);
+    text_free(&converted);
+    return !ok;
+}
+
 int admission_audit(THD *thread, int event_class, const void *event) {
     if (!settings.is_on || sql_is_own_thread()) {
         return 0;
@@ -184,6 +211,7 @@ int admission_audit(THD *thread, int event_class, const void *event) {
     }
     const struct audit_query *query = event;
     const enum statement_kind kind = kind_of_command(query->command);
+    prepared_follow(thread, query, kind);
     if (!(query->subclass & AUDIT_QUERY_START)) {
         if (kind == STATEMENT_ROWS && query->status == 0 && server_error_count(thread) > 0 && replicates(thread)) {
             refuse_unlogged_rows();

@@ -11,6 +11,10 @@
 int admission_begin(struct observed *observed, int *error);
 // Before a statement writes rows; its tables are open.
 int admission_write(struct observed *observed, int *refusals);
+// The beginning of each command of the protocol.
+int admission_command(THD *thread, const struct audit_command *command);
+// Before the server parses a client's text.
+int admission_parse(THD *thread, const struct audit_parse *parse);
 // The beginning and the end of each statement.
 int admission_audit(THD *thread, int event_class, const void *event);
 // A session ends.

@@ -8,7 +8,10 @@
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
 #include "mysql/statements/statement.h"
+#include "mysql/statements/table_ddl.h"
 #include "strict.h"
+
+#include <string.h>
 
 #define ALL_BITS UINT64_MAX
 
@@ -22,68 +25,104 @@ static const struct hazard {
     {VARIABLE_DIVISION_DIGITS, ALL_BITS, "div_precision_increment", " / ", "CAST the dividend where more digits are needed"},
     {VARIABLE_LOCALE, ALL_BITS, "lc_time_names", "(day|month)name[(]", "use DATE_FORMAT in the table instead of DAYNAME and MONTHNAME"},
     {VARIABLE_SQL_MODE, MODE_NO_UNSIGNED_SUBTRACTION, "sql_mode NO_UNSIGNED_SUBTRACTION", " - ", "CAST operands AS SIGNED"},
-    {VARIABLE_SQL_MODE, MODE_NO_BACKSLASH_ESCAPES, "sql_mode NO_BACKSLASH_ESCAPES", " like .*\\\\\\\\",
-     "give LIKE in the table another ESCAPE character"},
+    {VARIABLE_SQL_MODE, MODE_NO_BACKSLASH_ESCAPES, "sql_mode NO_BACKSLASH_ESCAPES", "\\\\\\\\",
+     "write the table's expressions without backslashes and quotes in strings"},
 };
 
 enum { HAZARD_COUNT = sizeof HAZARDS / sizeof *HAZARDS };
 
-// The tables with such an expression, and the views on them. A virtual column counts if it is indexed, since only then it is stored.
 static const char TABLES[] =
-    "WITH t (d, n) AS (SELECT table_schema, table_name FROM information_schema.columns c WHERE generation_expression <> '' AND "
-    "CONVERT(generation_expression USING utf8mb4) REGEXP ? AND (extra LIKE 'STORED%' OR column_name IN (SELECT column_name FROM "
-    "information_schema.statistics s WHERE s.table_schema = c.table_schema AND s.table_name = c.table_name)) "
+    "SELECT table_schema, table_name FROM information_schema.columns WHERE generation_expression <> '' AND "
+    "CONVERT(generation_expression USING utf8mb4) REGEXP ? "
     "UNION SELECT table_schema, table_name FROM information_schema.statistics WHERE CONVERT(expression USING utf8mb4) REGEXP ? "
     "UNION SELECT table_schema, table_name FROM information_schema.table_constraints JOIN information_schema.check_constraints "
-    "USING (constraint_schema, constraint_name) WHERE constraint_type = 'CHECK' AND CONVERT(check_clause USING utf8mb4) REGEXP ?) "
-    "SELECT d, n FROM t UNION SELECT view_schema, view_name FROM information_schema.view_table_usage JOIN t ON table_schema = d AND "
-    "table_name = n";
+    "USING (constraint_schema, constraint_name) WHERE constraint_type = 'CHECK' AND CONVERT(check_clause USING utf8mb4) REGEXP ?";
+
+// What opens other tables when a statement names it: database, name, and the text that names those.
+static const char USERS[] =
+    "SELECT table_schema, table_name, view_definition FROM information_schema.views WHERE table_schema <> 'sys' "
+    "UNION ALL SELECT event_object_schema, event_object_table, action_statement FROM information_schema.triggers "
+    "UNION ALL SELECT routine_schema, routine_name, routine_definition FROM information_schema.routines WHERE routine_schema <> 'sys'";
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct {
     bool is_known;
-    uint64_t as_of; // catalog_changes()
-    struct text names;
+    uint64_t as_of;    // catalog_changes()
+    struct text names; // the tables with such an expression, and all that use them
 } tables[HAZARD_COUNT];
 
 static void on_table(void *names, const char *const *fields) { names_add(names, fields[0], fields[1]); }
+
+static bool has_name(const struct statement *statement, const char *name) {
+    struct lexer lexer = lexer_begin(statement);
+    do {
+        if (token_is_name(lexer.token) && token_spells(lexer.token, name)) {
+            return true;
+        }
+    } while (lexer_advance(&lexer));
+    return false;
+}
+
+static void on_user(void *names, const char *const *fields) {
+    const struct statement text = {fields[2], strlen(fields[2]), 0, server.version};
+    bool uses = false;
+    for (const char *database = NULL, *name = NULL; names_next(names, &database, &name);) {
+        if (strcmp(database, fields[0]) == 0 && strcmp(name, fields[1]) == 0) {
+            return;
+        }
+        uses = uses || has_name(&text, name);
+    }
+    if (uses) {
+        names_add(names, fields[0], fields[1]);
+    }
+}
+
+static bool find_names(const char *pattern, struct text *names) {
+    bool ok = errand_select(on_table, names, TABLES, (const char *[]){pattern, pattern, pattern});
+    for (size_t known = 0; ok && names->length > known;) {
+        known = names->length;
+        ok = errand_select(on_user, names, USERS, NULL);
+    }
+    return ok && !names->failed;
+}
 
 // Under the lock.
 static bool look_up(size_t hazard) {
     const uint64_t now = catalog_changes();
     if (!tables[hazard].is_known || tables[hazard].as_of != now) {
-        const char *pattern = HAZARDS[hazard].pattern;
         text_free(&tables[hazard].names);
         tables[hazard].as_of = now;
-        tables[hazard].is_known = errand_select(on_table, &tables[hazard].names, TABLES, (const char *[]){pattern, pattern, pattern}) &&
-                                  !tables[hazard].names.failed;
+        tables[hazard].is_known = find_names(HAZARDS[hazard].pattern, &tables[hazard].names);
     }
     return tables[hazard].is_known;
 }
 
-static bool has_name(const struct statement *statement, const char *table) {
-    for (struct lexer lexer = lexer_begin(statement); lexer_advance(&lexer);) {
-        if (token_is_name(lexer.token) && token_spells(lexer.token, table)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool allows(size_t hazard, const struct statement *statement) {
+static bool allows_names(size_t hazard, const struct statement *statement) {
     pthread_mutex_lock(&lock);
     bool ok = look_up(hazard);
     if (!ok) {
         error_not_ready();
     }
-    for (const char *database = NULL, *table = NULL; ok && names_next(&tables[hazard].names, &database, &table);) {
-        ok = !has_name(statement, table) ||
-             strict_allows("This session's %s is not the server's, so this node would compute the expressions of %s.%s otherwise than the "
-                           "other nodes. Give the session the global value, or %s", HAZARDS[hazard].setting, database, table,
-                           HAZARDS[hazard].way_round);
+    for (const char *database = NULL, *name = NULL; ok && names_next(&tables[hazard].names, &database, &name);) {
+        ok = (statement && !has_name(statement, name)) ||
+             strict_allows("This session's %s is not the server's, so this node would compute the expressions that %s.%s has or uses "
+                           "otherwise than the other nodes. Give the session the global value, or %s", HAZARDS[hazard].setting, database,
+                           name, HAZARDS[hazard].way_round);
     }
     pthread_mutex_unlock(&lock);
     return ok;
+}
+
+static bool allows(size_t hazard, const struct statement *statement) {
+    if (!statement) {
+        return allows_names(hazard, NULL);
+    }
+    const struct table_ddl ddl = table_ddl_read(statement);
+    if (ddl.selects && ddl.has_expressions) { // the new table stays open
+        return strict_allows("This session's %s is not the server's, so the nodes could compute the new table's expressions differently. "
+                             "Give the session the global value", HAZARDS[hazard].setting);
+    }
+    return statement_begins_with(statement, "DROP ") || allows_names(hazard, statement);
 }
 
 static bool differs(THD *thread, const struct hazard *hazard) {

@@ -11,7 +11,8 @@
 
 // Whether the session has the global values of all these variables.
 bool opening_is_as_usual(THD *thread);
-// False: the statement names a table that the session would open otherwise than other nodes do, and the client has its error.
+// False: the statement would open a table otherwise than other nodes do, and the client has its error. NULL stands for a command that may
+// open any table.
 bool opening_allows(THD *thread, const struct statement *statement);
 
 #endif

@@ -54,11 +54,7 @@ static void add_assignment(struct text *statement, const char *name, const char 
         text_format(statement, "%s", value);
         return;
     }
-    text_format(statement, "_utf8mb4 X'");
-    for (; *value; value++) {
-        text_format(statement, "%02x", (unsigned char)*value);
-    }
-    text_format(statement, "'");
+    text_hexadecimal(statement, value);
 }
 
 bool annotation_imitate(const struct text *fields, struct sql *sql) {
@@ -84,7 +80,11 @@ bool annotation_forget(struct sql *sql) {
     struct text statement = {0};
     text_format(&statement, "SET %s = DEFAULT", STOPWORD_TABLE);
     for (size_t i = 0; i < sizeof VARIABLES / sizeof *VARIABLES; i++) {
-        text_format(&statement, ", %s = %s", VARIABLES[i], strcmp(VARIABLES[i], "sql_mode") == 0 ? SQL_OWN_MODE : "DEFAULT");
+        if (strcmp(VARIABLES[i], "sql_mode") == 0) {
+            text_format(&statement, ", sql_mode = %llu", sql_own_mode());
+        } else {
+            text_format(&statement, ", %s = DEFAULT", VARIABLES[i]);
+        }
     }
     const bool ok = sql_run_built(sql, &statement);
     text_free(&statement);

@@ -187,9 +187,9 @@ static bool grant_to_creator(struct replayer *replayer, struct sql *sql) {
     text_format(statement, ".");
     text_quote(statement, '`', values[2]);
     text_format(statement, " TO ");
-    text_quote(statement, '\'', values[3]);
+    text_quote(statement, '`', values[3]);
     text_format(statement, "@");
-    text_quote(statement, '\'', values[4]);
+    text_quote(statement, '`', values[4]);
     sql_act_as(sql, values[3], values[4]);
     const bool ok = run_statement(replayer, sql) || sql->error == ER_CANT_CREATE_USER_WITH_GRANT;
     sql_act_as(sql, NULL, NULL);

@@ -64,6 +64,7 @@ static bool add_table(struct changes *changes, struct bytes event) {
         catalog_give_back(table);
     } else {
         keys_add_table(&changes->keys, table);
+        changes->guidance.has_expressions |= table->has_expressions;
     }
     return true;
 }

@@ -102,8 +102,10 @@ static void note(THD *thread) {
 
 // The rows of a trigger or function lie between those of the statement that runs it, and nothing tells them apart. A stored program has the
 // sql_mode of its creation, which often differs from a session's in what it lets into a column; that alone is no reason to refuse.
+// Appliers get the mode that allows zero dates, since under the other one an expression that meets such a date fails its statement.
 static void compare(THD *thread) {
     struct evaluation now = read_values(thread);
+    *session_value(thread, SESSION_EVALUATION + VARIABLE_SQL_MODE) &= now.values[VARIABLE_SQL_MODE] | ~MODES_OF_ZERO_DATES;
     struct evaluation noted = latest(thread);
     now.values[VARIABLE_SQL_MODE] &= MODES_OF_VALUES;
     noted.values[VARIABLE_SQL_MODE] &= MODES_OF_VALUES;

@@ -53,9 +53,10 @@ static bool allows_in_mixed_group(const struct table *table, const struct evalua
                          "write to this table with the global time_zone", table->database, table->name);
 }
 
-static void annotate(struct guidance *guidance, const struct table *table, const struct evaluation *evaluation, bool tolerates) {
+// An applier opens all tables of a statement for its first rows, and needs the values by then: see opening.h.
+static void annotate(struct guidance *guidance, const struct evaluation *evaluation, bool tolerates) {
     const bool is_news =
-        table->has_expressions && (!guidance->has_evaluation || memcmp(evaluation, &guidance->evaluation, sizeof *evaluation) != 0);
+        guidance->has_expressions && (!guidance->has_evaluation || memcmp(evaluation, &guidance->evaluation, sizeof *evaluation) != 0);
     if (!is_news && tolerates == guidance->tolerates) {
         return;
     }
@@ -107,7 +108,8 @@ static bool depends_on_order(const struct table *table, struct bytes event) {
 bool guidance_add_rows(struct guidance *guidance, const struct table *table, struct bytes event, uint64_t position) {
     text_clear(&guidance->events);
     struct evaluation evaluation = {0};
-    if (table->has_expressions && !evaluation_at(server.current_thread(), position, &evaluation) &&
+    const bool is_known = !guidance->has_expressions || evaluation_at(server.current_thread(), position, &evaluation);
+    if (table->has_expressions && !is_known &&
         !strict_allows("A trigger or function of this transaction has run with another time_zone, sql_mode or similar variable than its "
                        "statement, so the other nodes cannot compute the expressions of %s.%s alike. Set the variable before the statement",
                        table->database, table->name)) {
@@ -126,7 +128,7 @@ bool guidance_add_rows(struct guidance *guidance, const struct table *table, str
         return false;
     }
     if (!guidance->is_mixed) {
-        annotate(guidance, table, &evaluation, is_gone || is_of_each_server(table));
+        annotate(guidance, &evaluation, is_gone || is_of_each_server(table));
     } else if (!allows_in_mixed_group(table, &evaluation)) {
         return false;
     }

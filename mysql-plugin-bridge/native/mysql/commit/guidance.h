@@ -11,6 +11,7 @@
 // Of one write set. It is all zero at first, but for `is_mixed`.
 struct guidance {
     bool is_mixed;        // MariaDB's appliers take no annotation
+    bool has_expressions; // a table has them whose map has come
     bool has_evaluation;  // these three are what the annotations have said so far
     bool tolerates;
     struct evaluation evaluation;

@@ -46,6 +46,7 @@ static const struct {
     {"_ZN29IO_CACHE_binlog_cache_storage5beginEPPhPy", &server.cache_begin},
     {"_ZN29IO_CACHE_binlog_cache_storage4nextEPPhPy", &server.cache_next},
     {"_Z11get_charsetji", &server.charset},
+    {"_Z11thd_charsetP3THD", &server.client_charset},
     {"_Z19innobase_casedn_strPc", &server.to_lower},
     {"_Z10my_convertPcmPK12CHARSET_INFOPKcmS2_Pj", &server.convert},
     {"sql_statement_names", &server.command_names},

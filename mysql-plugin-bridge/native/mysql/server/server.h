@@ -95,6 +95,7 @@ struct server {
     bool (*cache_next)(void *storage, unsigned char **at, unsigned long long *length);
 
     const CHARSET *(*charset)(unsigned collation, int flags);
+    const CHARSET *(*client_charset)(THD *);
     void (*to_lower)(char *name);
     size_t (*convert)(char *to, size_t room, const CHARSET *to_charset, const char *from, size_t length, const CHARSET *from_charset,
                       unsigned *errors);

@@ -173,7 +173,8 @@ struct state_observer {
 
 // ---- audit events
 enum { AUDIT_COMMAND = 8, AUDIT_QUERY = 9, AUDIT_CLASSES = 13, AUDIT_COMMAND_END = 2, AUDIT_QUERY_START = 1 | 2, AUDIT_QUERY_END = 4 | 8 };
-enum { AUDIT_OUTERMOST_START = 1 };
+enum { AUDIT_OUTERMOST_START = 1, AUDIT_COMMAND_START = 1, AUDIT_PARSE = 2, AUDIT_BEFORE_PARSE = 1 };
+enum { COMMAND_FIELD_LIST = 4, COMMAND_PREPARE = 22, COMMAND_EXECUTE = 23 };
 
 struct audit_descriptor {
     int version;
@@ -191,6 +192,19 @@ struct audit_variable {
     int command;
     struct server_text name;
     struct server_text value; // of a literal; NULL for most expressions
+};
+
+struct audit_command {
+    int subclass;
+    int status;
+    unsigned long thread_id;
+    int command;
+};
+
+struct audit_parse {
+    int subclass;
+    const int *flags;
+    struct server_text text;
 };
 
 struct audit_query {

@@ -39,6 +39,8 @@ enum session_value {
     SESSION_BEGAN_AT,
     SESSION_CATCHES_UP_TO,
     SESSION_SAW_EMPTY_TABLE_AT, // not 0: its DDL is safe only if nobody has written to the table since that seqno
+    SESSION_PREPARES_AS,        // its id while it prepares a statement, else 0
+    SESSION_RUNS_PREPARED,
     SESSION_RUNNING_STATEMENTS, // the rest is evaluation.c's
     SESSION_STATEMENT_WRITES,
     SESSION_EVALUATION_IS_UNKNOWN,

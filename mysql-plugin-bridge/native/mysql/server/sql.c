@@ -3,6 +3,8 @@
 
 #include "sql.h"
 
+#include "mysql/statements/lexer.h"
+
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -118,17 +120,25 @@ void sql_act_as(struct sql *sql, const char *user, const char *host) {
     }
 }
 
+// A table that such a session has opened is lent to clients, so it must be opened as they would: see opening.h.
+unsigned long long sql_own_mode(void) {
+    return *(const uint64_t *)server.global_place(server.variables[VARIABLE_SQL_MODE]) &
+           (MODE_NO_BACKSLASH_ESCAPES | MODE_NO_UNSIGNED_SUBTRACTION);
+}
+
 bool sql_reset(struct sql *sql) {
     // It has no string, which the session's present collation_connection would convert. Isolation level 1 is READ COMMITTED.
-    static const char settings[] =
-        "SET NAMES utf8mb4, sql_mode = " SQL_OWN_MODE ", timestamp = DEFAULT, autocommit = 1, completion_type = NO_CHAIN, "
+    char settings[1024];
+    const int length = snprintf(
+        settings, sizeof settings,
+        "SET NAMES utf8mb4, sql_mode = %llu, timestamp = DEFAULT, autocommit = 1, completion_type = NO_CHAIN, "
         "transaction_isolation = 1, transaction_read_only = 0, max_execution_time = 0, sql_select_limit = 1 << 62, "
         "sql_big_selects = 1, lock_wait_timeout = 31536000, innodb_lock_wait_timeout = 31536000, innodb_strict_mode = 0, "
         "foreign_key_checks = 1, unique_checks = 1, default_storage_engine = InnoDB"
         "/*!80030 , sql_generate_invisible_primary_key = 0, show_gipk_in_create_table_and_information_schema = 1 */"
-        "/*!80400 , restrict_fk_on_non_standard_key = 0 */";
+        "/*!80400 , restrict_fk_on_non_standard_key = 0 */", sql_own_mode());
     sql_act_as(sql, NULL, NULL);
-    return !sql->session || execute(sql, settings, sizeof settings - 1, NULL, NULL);
+    return !sql->session || execute(sql, settings, (size_t)length, NULL, NULL);
 }
 
 static bool open_session(struct sql *sql) {

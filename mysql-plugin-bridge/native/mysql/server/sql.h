@@ -13,9 +13,6 @@
 
 enum { SQL_FIELDS_MAX = 8 };
 
-// The sql_mode of these sessions, for which text_quote writes strings.
-#define SQL_OWN_MODE "NO_BACKSLASH_ESCAPES"
-
 struct sql {
     void *session;
     _Atomic uint32_t id; // as in the process list
@@ -51,6 +48,8 @@ bool sql_select(struct sql *sql, sql_row *row, void *context, const char *format
 char *sql_value(struct sql *sql, const char *format, ...) __attribute__((format(printf, 2, 3)));
 // Has CURRENT_USER() be that account; the rights stay. NULL: the plugin's own name.
 void sql_act_as(struct sql *sql, const char *user, const char *host);
+// The sql_mode of these sessions.
+unsigned long long sql_own_mode(void);
 // Gives the variables by which statements are read the values of a new session again.
 bool sql_reset(struct sql *sql);
 void sql_close(struct sql *sql);

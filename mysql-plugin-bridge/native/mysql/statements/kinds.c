@@ -16,7 +16,7 @@ static const char *const COMMANDS[] = {
     [STATEMENT_LOCAL] =
         ("select do empty_query help explain_other check checksum ha_open ha_close ha_read signal resignal get_diagnostics "
          "begin commit rollback savepoint release_savepoint rollback_to_savepoint xa_end xa_prepare xa_commit xa_rollback xa_recover "
-         "change_db set_role prepare_sql dealloc_sql lock_tables unlock_tables lock_instance unlock_instance "
+         "change_db set_role dealloc_sql lock_tables unlock_tables lock_instance unlock_instance "
          "kill shutdown restart clone purge purge_before_date assign_to_keycache preload_keys "
          "create_resource_group alter_resource_group drop_resource_group set_resource_group "
          "change_master change_replication_source change_repl_filter slave_start slave_stop replica_start replica_stop "
@@ -31,6 +31,7 @@ static const char *const COMMANDS[] = {
     [STATEMENT_ROWS] = "insert insert_select replace replace_select update update_multi delete delete_multi load ",
     [STATEMENT_ROW_EVENTS] = "binlog ",
     [STATEMENT_CONTAINER] = "call_procedure execute_sql ",
+    [STATEMENT_PREPARE] = "prepare_sql ",
     [STATEMENT_SET] = "set_option ",
     [STATEMENT_RESET] = "reset ",
     [STATEMENT_XA_START] = "xa_start ",

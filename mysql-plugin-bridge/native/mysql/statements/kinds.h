@@ -13,6 +13,7 @@ enum statement_kind {
     STATEMENT_ROWS,         // writes rows, which its transaction replicates
     STATEMENT_ROW_EVENTS,   // BINLOG does the same, but the server calls no hook before it
     STATEMENT_CONTAINER,    // runs other statements, each of which is judged by itself
+    STATEMENT_PREPARE,      // opens the tables of another statement
     STATEMENT_SET,          // may set gtid_purged
     STATEMENT_RESET,        // may reset the GTIDs
     STATEMENT_XA_START,

@@ -81,6 +81,11 @@ static void read_option(const struct lexer *lexer, struct table_ddl *ddl) {
     }
 }
 
+static bool begins_query(const struct lexer *lexer) {
+    return !token_is(lexer->before, "CREATE . ") &&
+           (token_is(lexer->token, "SELECT TABLE ") || (token_is(lexer->token, "VALUES ") && token_is(lexer_peek(*lexer), "ROW ")));
+}
+
 struct table_ddl table_ddl_read(const struct statement *statement) {
     struct lexer lexer = lexer_begin(statement);
     const bool alters = token_is(lexer.token, "ALTER ");
@@ -90,7 +95,10 @@ struct table_ddl table_ddl_read(const struct statement *statement) {
     }
     int depth = 0;
     int default_depth = 0; // not 0: within the parentheses of a default, which begin at this depth
-    while (lexer_advance(&lexer) && !token_is(lexer.token, "SELECT ")) {
+    bool follows_constraint = false; // the token before is the name of a constraint
+    while (lexer_advance(&lexer) && !(ddl.selects = ddl.creates && begins_query(&lexer))) {
+        ddl.has_unnamed_check |= token_is(lexer.token, "CHECK ") && token_is(lexer_peek(lexer), "( ") && !follows_constraint;
+        follows_constraint = token_is(lexer.before, "CONSTRAINT ");
         depth += depth_change(lexer.token);
         if (depth < default_depth) {
             default_depth = 0;
@@ -101,7 +109,8 @@ struct table_ddl table_ddl_read(const struct statement *statement) {
         ddl.copies |= ddl.creates && token_is(lexer.token, "LIKE ") && (depth == 0 || token_is(lexer.before, "( "));
         ddl.has_key |= token_is(lexer.token, "PRIMARY UNIQUE SERIAL ") ||
                        (token_is(lexer.token, "KEY ") && !token_is(lexer.before, ", ( FOREIGN FULLTEXT SPATIAL BY "));
-        ddl.has_expressions |= token_is(lexer.token, "( ") && token_is(lexer.before, "AS CHECK ( , ");
+        ddl.has_expressions |= token_is(lexer.token, "( ") && token_is(lexer.before, "AS CHECK ( , ") &&
+                               !token_is(lexer_peek(lexer), "SELECT WITH TABLE VALUES ");
         ddl.moves_files |= token_is(lexer.token, "DISCARD IMPORT ") && token_is(lexer_peek(lexer), "TABLESPACE PARTITION ");
         ddl.names_directory |= token_is(lexer.token, "DIRECTORY ") && token_is(lexer.before, "DATA ");
         if (!default_depth && calls(&lexer, VARYING_ANYWHERE)) {

@@ -14,6 +14,8 @@ struct table_ddl {
     bool copies;            // CREATE TABLE ... LIKE
     bool has_key;           // a primary or unique one
     bool has_expressions;   // generated columns, checks or functional indexes
+    bool has_unnamed_check;
+    bool selects;           // CREATE TABLE ... SELECT, TABLE or VALUES
     bool opens_transaction; // the form in which the server logs CREATE TABLE ... SELECT: its rows follow
     bool moves_files;       // DISCARD or IMPORT TABLESPACE
     bool names_directory;   // DATA DIRECTORY

@@ -14,7 +14,7 @@
 #define AUTOMATIC "SET gtid_next = AUTOMATIC; "
 #define RESET "SET NAMES utf8mb4*; "
 #define UNDO "ROLLBACK; " AUTOMATIC "SET sql_log_bin = 1; " RESET
-#define FORGET "SET innodb_ft_user_stopword_table = DEFAULT, time_zone = DEFAULT, sql_mode = NO_BACKSLASH_ESCAPES*; "
+#define FORGET "SET innodb_ft_user_stopword_table = DEFAULT, time_zone = DEFAULT, sql_mode = 0*; "
 
 static char directory[SCRATCH_LENGTH];
 static struct sql sql;
@@ -233,7 +233,7 @@ static void annotations(void) {
                               "%", NULL});
     add_change(&events, "CREATE PROCEDURE p");
     CHECK(replays() && ran("*CREATE PROCEDURE p; " AUTOMATIC RESET FORGET "SET sql_log_bin = 0; "
-                           "GRANT EXECUTE, ALTER ROUTINE ON PROCEDURE `d`.`p``` TO 'o''hara'@'%'; SET sql_log_bin = 1; "));
+                           "GRANT EXECUTE, ALTER ROUTINE ON PROCEDURE `d`.`p``` TO `o'hara`@`%`; SET sql_log_bin = 1; "));
     add_change(&events, "CREATE USER u");
     script_error("CREATE USER u", ER_NOT_VALID_PASSWORD);
     script_rows("*validate_password*ORDER BY*", "validate_password.policy|MEDIUM;validate_password.length|8");
