@@ -114,7 +114,7 @@ void schema_script(void) {
         }
         script_view("columns", table->name, "*", columns[i]);
         script_view("statistics", table->name, "*", table->unique);
-        script_view("statistics", table->name, "*column_name IS NULL", strcmp(table->name, "functional") == 0 ? "i" : "");
+        script_view("statistics", table->name, "*ORDER BY column_name", strcmp(table->name, "functional") == 0 ? "|`a` + 1" : "");
         script_view("referential_constraints", table->name, "*", table->children);
         script_view("key_column_usage", table->name, "*", table->parents);
         script_view("key_column_usage", table->name, "*'fk'*", "1|a");
