@@ -76,6 +76,9 @@ PROGRAMS = {
     'unique values move without a primary key': (
         ('create table t (u int unique)', 'insert into t values (1), (2), (3), (4)', 'update t set u = u + 1 order by u desc'),
         'select u from t order by u', [2, 3, 4, 5]),
+    'generated key and functional index': (
+        ('set sql_generate_invisible_primary_key = ON', 'create table t (v int, index ((v % 5)))', 'insert into t values (1), (2)',
+         'update t set v = 3 where v = 1', 'delete from t where v = 2'), 'select v from t', [3]),
     'numbers for an empty table': (('create table t (v int)', 'alter table t add id int auto_increment primary key',
                                     'insert into t (v) values (7)'), 'select v from t', [7]),
     'numbers in the order of a key': (

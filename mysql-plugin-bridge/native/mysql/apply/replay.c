@@ -84,10 +84,23 @@ static bool forget_annotation(struct replayer *replayer, struct sql *sql) {
     return !replayer->is_annotated;
 }
 
+// Unless the server knows its source's version, it guesses from the number of columns whether the rows have a generated primary key, and
+// a functional index makes that guess wrong. Older servers flag no map, so they are left to the guess. The commit resets the variable.
+static bool tell_of_generated_key(struct sql *sql, struct bytes map, bool *is_told) {
+    enum { MAP_HAS_GENERATED_KEY = 4 };
+    if (*is_told || map.length <= ROWS_FLAGS_OFFSET || !(map.at[ROWS_FLAGS_OFFSET] & MAP_HAS_GENERATED_KEY)) {
+        return true;
+    }
+    *is_told = true;
+    return sql_run(sql, "SET immediate_server_version = %d", server.version);
+}
+
 static bool run_rows(struct replayer *replayer, struct sql *sql, struct bytes events) {
     bool ok = true;
+    bool is_told = false;
     for (struct bytes event; ok && binlog_next(&events, &event);) {
         if (binlog_type(event) == BINLOG_TABLE_MAP) {
+            ok = tell_of_generated_key(sql, event, &is_told);
             text_add(&replayer->maps, event.at, event.length);
             if (replayer->piece.length > 0) {
                 text_add(&replayer->piece, event.at, event.length);

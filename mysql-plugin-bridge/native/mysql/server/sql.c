@@ -134,7 +134,7 @@ bool sql_reset(struct sql *sql) {
         "SET NAMES utf8mb4, sql_mode = %llu, timestamp = DEFAULT, autocommit = 1, completion_type = NO_CHAIN, "
         "transaction_isolation = 1, transaction_read_only = 0, max_execution_time = 0, sql_select_limit = 1 << 62, "
         "sql_big_selects = 1, lock_wait_timeout = 31536000, innodb_lock_wait_timeout = 31536000, innodb_strict_mode = 0, "
-        "foreign_key_checks = 1, unique_checks = 1, default_storage_engine = InnoDB"
+        "foreign_key_checks = 1, unique_checks = 1, default_storage_engine = InnoDB, immediate_server_version = DEFAULT"
         "/*!80030 , sql_generate_invisible_primary_key = 0, show_gipk_in_create_table_and_information_schema = 1 */"
         "/*!80400 , restrict_fk_on_non_standard_key = 0 */", sql_own_mode());
     sql_act_as(sql, NULL, NULL);
