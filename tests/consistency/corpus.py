@@ -36,6 +36,7 @@ LEFT_OUT = {reason: re.compile(pattern, re.DOTALL) for reason, pattern in {
 READS = re.compile(r'[(\s]*(select|with|values|explain|desc|describe|show|help|checksum|analyze\s+(?!(no_write\w+\s+|local\s+)?table))\b',
                    re.IGNORECASE)
 CHANGES_SOMETHING = re.compile(r'\b(into|update|delete)\b|:=', re.IGNORECASE)
+LOCKS_FOR_A_COPY = re.compile(r'flush\s+tables?\s+.+\s(for export|with read lock)')
 CONSTANT_ROWS = re.compile(r"insert\s+into\s+\w+\s+values(?:[-\d\s(),.]|null|'[^'\\]*')*")
 CREATES_FUNCTION = re.compile(r'create\b[^(]*\bfunction\s+(?:if\s+not\s+exists\s+)?(?:\w+\.)?`?(\w+)', re.IGNORECASE)
 CREATES_TABLE = re.compile(r'create\s+(?:or\s+replace\s+)?table\s+`?(\w+)', re.IGNORECASE)
@@ -58,9 +59,11 @@ def with_innodb(sql: str) -> str:
     return OTHER_ENGINE.sub(r'\1InnoDB', sql)
 
 
-def reason_to_leave_out(sql: str, functions: set[str]) -> str | None:
-    """`functions` are the stored functions of the file. A query that calls one of them may write."""
+def reason_to_leave_out(sql: str, functions: set[str], before: str = '') -> str | None:
+    """`functions` are the stored functions of the file. A query that calls one of them may write. `before` is the previous statement."""
     text = sql.lower()
+    if LOCKS_FOR_A_COPY.fullmatch(text) and before.lower() == 'flush tables with read lock':
+        return "hangs every MySQL with GTIDs, as it waits for a thread that the session's read lock stops"
     if READS.match(text) and not CHANGES_SOMETHING.search(text) and not (functions and functions & set(re.findall(r'\w+', text))):
         return 'only reads'
     if CONSTANT_ROWS.fullmatch(text):  # half of the corpus by its size, and no pattern needs to search it
@@ -84,13 +87,14 @@ class Corpus:
         self.cases: set[int] = set()
 
     def allowed_statements(self, file: Path) -> Iterator[str]:
-        functions = set()
+        functions, latest = set(), ''
         for sql in Reader(SUITES).statements(file):
             if function := CREATES_FUNCTION.match(sql):
                 functions.add(function[1].lower())
-            if reason := reason_to_leave_out(sql, functions):
+            if reason := reason_to_leave_out(sql, functions, latest):
                 self.left_out[reason] += 1
             else:
+                latest = sql
                 yield DROPS_SEVERAL.sub(r'\1IF EXISTS ', with_innodb(sql))
 
     def program(self, file: Path) -> Program:

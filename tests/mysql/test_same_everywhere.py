@@ -110,6 +110,17 @@ def test_program_has_the_same_effect_on_all_nodes(shared_mysql_group, name):
                 for node in group.nodes}) == 1
 
 
+def test_copy_of_columns_without_a_default_has_none_on_any_node(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', 'create table s (id int primary key, n int, j json, b blob, g point, at timestamp null)',
+          'alter table s alter j drop default, alter b drop default, alter g drop default, alter at drop default',
+          'create table t (index (id)) select *, id + 1 from s', 'create table u select max(id) from s group by n order by max(id)')
+    assert column_on_all(group, 'select count(*) from u') == [[0]] * 3
+    for table in 't', 'u':
+        (definition,) = {group.sql(node, f'show create table d.{table}')[0][1] for node in group.nodes}
+        assert '`j` json,' in definition or '`max(id)` int\n' in definition
+
+
 @pytest.mark.parametrize('privileges, is_granted', [('create routine', True), ('create routine, alter routine, execute', False)])
 def test_creator_of_a_routine_has_the_same_privileges_on_all_nodes(shared_mysql_group, privileges, is_granted):
     group = shared_mysql_group

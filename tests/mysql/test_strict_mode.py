@@ -42,6 +42,8 @@ HAZARDS = {
                       'create view v as select * from t', "set lc_time_names = 'de_DE'", 'select * from v'),
     'backslash in a pattern': ('backslashes', "create table t (c char(5) primary key, check (c like 'a\\\\_%'))",
                                "set sql_mode = 'NO_BACKSLASH_ESCAPES'", 'select * from t'),
+    'backslash in a default': ('backslashes', "create table t (id int primary key, c char(5) default ('\\\\'))",
+                               "set sql_mode = 'NO_BACKSLASH_ESCAPES'", 'insert into t (id) values (1)'),
     'virtual difference': ('AS SIGNED', 'create table t (id int unsigned primary key, less int as (id - 5))',
                            "set sql_mode = 'NO_UNSIGNED_SUBTRACTION'", 'insert into t (id) values (1)'),
     'division by a prepare': ('div_precision_increment', *THIRDS, "prepare s from 'select * from thirds'"),

@@ -32,8 +32,8 @@ static const struct hazard {
 enum { HAZARD_COUNT = sizeof HAZARDS / sizeof *HAZARDS };
 
 static const char TABLES[] =
-    "SELECT table_schema, table_name FROM information_schema.columns WHERE generation_expression <> '' AND "
-    "CONVERT(generation_expression USING utf8mb4) REGEXP ? "
+    "SELECT table_schema, table_name FROM information_schema.columns WHERE extra LIKE '%GENERATED%' AND "
+    "CONCAT_WS(' ', CONVERT(generation_expression USING utf8mb4), CONVERT(column_default USING utf8mb4)) REGEXP ? "
     "UNION SELECT table_schema, table_name FROM information_schema.statistics WHERE CONVERT(expression USING utf8mb4) REGEXP ? "
     "UNION SELECT table_schema, table_name FROM information_schema.table_constraints JOIN information_schema.check_constraints "
     "USING (constraint_schema, constraint_name) WHERE constraint_type = 'CHECK' AND CONVERT(check_clause USING utf8mb4) REGEXP ?";

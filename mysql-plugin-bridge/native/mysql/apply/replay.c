@@ -209,6 +209,21 @@ static bool grant_to_creator(struct replayer *replayer, struct sql *sql) {
     return ok && sql_run(sql, "SET sql_log_bin = 1"); // after a failure replay_undo does that
 }
 
+// The write set is committed by now, and no row depends on these defaults.
+static bool drop_implied_defaults(struct replayer *replayer, struct sql *sql, const struct statement *creation) {
+    table_ddl_add_dropping_of_defaults(creation, &replayer->statement);
+    if (replayer->statement.length == 0) {
+        return true;
+    }
+    if (!sql_run(sql, "SET sql_log_bin = 0")) {
+        return false;
+    }
+    if (!run_statement(replayer, sql)) {
+        server_log(WSREP_LOG_WARN, "A column of another node's CREATE TABLE ... SELECT keeps DEFAULT NULL here: %s", sql->message);
+    }
+    return sql_run(sql, "SET sql_log_bin = 1");
+}
+
 // It changes no data, so this server is as good a node without it.
 static bool may_be_left_out(struct sql *sql, const struct query *query) {
     const struct statement statement = statement_of(query);
@@ -240,7 +255,8 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
     const struct statement statement = statement_of(&query);
     const bool is_open = statement_is_about(&statement, "TABLE ") && table_ddl_read(&statement).opens_transaction;
     return run_rows(replayer, sql, rows) && (!is_open || sql_run(sql, "COMMIT")) && sql_run(sql, "SET gtid_next = AUTOMATIC") &&
-           sql_reset(sql) && forget_annotation(replayer, sql) && grant_to_creator(replayer, sql);
+           (!is_open || drop_implied_defaults(replayer, sql, &statement)) && sql_reset(sql) && forget_annotation(replayer, sql) &&
+           grant_to_creator(replayer, sql);
 }
 
 bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int64_t seqno) {

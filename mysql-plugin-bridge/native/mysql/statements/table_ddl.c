@@ -8,6 +8,8 @@
 #define VARYING_IN_DEFAULTS                                                                                                                \
     VARYING_ANYWHERE "CONNECTION_ID CURRENT_ROLE CURRENT_USER DATABASE FOUND_ROWS ICU_VERSION RAND RANDOM_BYTES ROLES_GRAPHML ROW_COUNT "  \
                      "SCHEMA SESSION_USER SYSDATE SYSTEM_USER USER UUID UUID_SHORT VERSION "
+// What else than a column's name may begin a part of a table's definition.
+#define NO_COLUMNS "INDEX KEY UNIQUE PRIMARY CONSTRAINT FOREIGN CHECK FULLTEXT SPATIAL PARTITION "
 
 static bool calls(const struct lexer *lexer, const char *functions) {
     return token_is(token_unquoted(lexer->token), functions) && token_is(lexer_peek(*lexer), "( ");
@@ -23,7 +25,7 @@ static bool sets_counter(const struct lexer *lexer) {
 
 // From a column's name to the comma or parenthesis that ends its definition. An index or a constraint is passed over alike.
 static void read_column(struct lexer *lexer, struct token present_name, bool is_new, struct table_ddl *ddl) {
-    const bool is_column = !token_is(lexer->token, "INDEX KEY UNIQUE PRIMARY CONSTRAINT FOREIGN CHECK FULLTEXT SPATIAL PARTITION ");
+    const bool is_column = !token_is(lexer->token, NO_COLUMNS);
     bool is_in_default = false;
     for (int depth = 0; lexer_advance(lexer) && (depth > 0 || !token_is(lexer->token, ", ) ")); depth += depth_change(lexer->token)) {
         if (depth == 0) {
@@ -133,4 +135,37 @@ bool table_ddl_drops_column(const struct statement *statement, const char *colum
         }
     }
     return false;
+}
+
+// The server prints no default for these types, whether they have one or not.
+#define TYPES_WITHOUT_DEFAULT "TINYBLOB BLOB MEDIUMBLOB LONGBLOB TINYTEXT TEXT MEDIUMTEXT LONGTEXT "
+
+// From a column's name to the comma or parenthesis that ends its definition.
+static bool lacks_default(struct lexer *lexer) {
+    bool lacks = !token_is(lexer->token, NO_COLUMNS) && !token_is(lexer_peek(*lexer), TYPES_WITHOUT_DEFAULT);
+    for (int depth = 0; lexer_advance(lexer) && (depth > 0 || !token_is(lexer->token, ", ) ")); depth += depth_change(lexer->token)) {
+        lacks &= depth > 0 || !token_is(lexer->token, "DEFAULT NOT GENERATED AUTO_INCREMENT ");
+    }
+    return lacks;
+}
+
+void table_ddl_add_dropping_of_defaults(const struct statement *statement, struct text *to) {
+    struct lexer lexer = lexer_begin(statement);
+    const char *table = NULL;
+    while (lexer_advance(&lexer) && !token_is(lexer.token, "( ")) {
+        table = token_is(lexer.before, "TABLE EXISTS ") ? lexer.token.at : table;
+    }
+    const char *behind_table = lexer.token.at;
+    while (table && !token_is(lexer.token, ") ") && lexer_advance(&lexer)) {
+        const struct token column = lexer.token;
+        if (!lacks_default(&lexer)) {
+            continue;
+        }
+        if (to->length == 0) {
+            text_format(to, "ALTER TABLE %.*s", (int)(behind_table - table), table);
+        } else {
+            text_format(to, ", ");
+        }
+        text_format(to, "ALTER %.*s DROP DEFAULT", (int)column.length, column.at);
+    }
 }
