@@ -19,6 +19,7 @@ DROP = re.compile(r'drop\s+(table|view|procedure|function|trigger|user|database|
 # Each node has its own next value.
 AUTO_INCREMENT = re.compile(r' AUTO_INCREMENT=\d+')
 COLLATIONS = re.compile(r' AUTO_INCREMENT=\d+| CHARACTER SET \w+| COLLATE \w+')
+OF_EACH_SERVER = re.compile(r'mysql`?\.`?(innodb_\w+_stats|general_log|slow_log)\b')
 CLIENT_ERRORS = range(2000, 3000)
 
 
@@ -112,6 +113,8 @@ def compare_before_drop(nodes: Nodes, database: str, sql: str) -> None:
             tables = answer(nodes.admins[1], f"SHOW FULL TABLES FROM {name} WHERE table_type = 'BASE TABLE'")
             for table, _ in tables if isinstance(tables, list) else ():
                 compare_table(nodes, f'{name}.{quoted(table)}')
+        elif kind == 'TABLE' and OF_EACH_SERVER.search(qualified):
+            continue
         elif kind == 'TABLE':
             compare_table(nodes, qualified)
         else:

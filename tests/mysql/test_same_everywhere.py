@@ -1,8 +1,12 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """Appliers work as the origin did: statements whose effect depends on the session, or on what MySQL grants its own replicas."""
+from contextlib import suppress
+
+import pymysql
 import pytest
 
+from rig import LogTail, until
 from rig.mysql_clients import DEADLOCK, error_of, fresh, run
 
 DAYS = 'create table t (id int primary key, at timestamp, day date as (date(at)) stored)'
@@ -24,6 +28,10 @@ PROGRAMS = {
                              f'insert into s values (1, {MIDNIGHT})',
                              'create table t (id int primary key, at timestamp, day date as (date(at)) stored) select * from s'),
                             'select cast(day as char) from t', ['2024-01-02']),
+    'time zone of a new column': (
+        ('create table t (id int primary key, at timestamp, v int, index ((v + 1)))', "set time_zone = '+13:00'",
+         f'insert into t values (1, {MIDNIGHT}, 1)', 'alter table t add day date as (date(at)) stored', 'alter table t force'),
+        'select cast(day as char) from t', ['2024-01-02']),
     'time zone that no column depends on': (
         ('create table t (v int, at timestamp, twice int as (2 * v) stored, index ((v + 1)))', "set time_zone = '+13:00'",
          'insert into t (v) values (1), (2)', 'delete from t where v = 1'), 'select twice from t', [4]),
@@ -132,6 +140,58 @@ def test_creator_of_a_routine_has_the_same_privileges_on_all_nodes(shared_mysql_
     if is_granted:
         group.sql(2, 'revoke execute on procedure d.p from maker')
         assert column_on_all(group, "select proc_priv from mysql.procs_priv where routine_name = 'p'") == [['Alter Routine']] * 3
+
+
+def test_empty_password_does_not_expire_on_other_nodes(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', "create user a identified by 'x', b identified by 'x', c identified by 'x'",
+          "alter user a identified by '', b identified by 'y'", 'alter user c identified with caching_sha2_password')
+    query = "select concat(password_expired, length(authentication_string)) from mysql.user where user in ('a', 'b', 'c') order by user"
+    assert column_on_all(group, query) == [['N0', 'N70', 'Y0']] * 3
+    group.sql(1, 'drop user a, b, c')
+
+
+def test_account_that_expires_its_own_password_stops_no_applier(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', 'create user admin', 'grant all on *.* to admin')
+    done = group.client('mysql', 1, '-uadmin', '-e', 'alter user current_user() password expire')
+    assert done.returncode == 0, done.stderr
+    assert column_on_all(group, "select password_expired from mysql.user where user = 'admin'") == [['Y']] * 3
+    group.sql(1, 'drop user admin')
+    group.require_equal('d')
+
+
+def test_names_of_accounts_keep_their_letters_from_a_latin1_client(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd')
+    script = "create user 'é' identified by 'ö'; grant select on `ä`.* to 'é'; rename user 'é' to 'ü';"
+    done = group.client('mysql', 1, '--default-character-set=latin1', given=script.encode('latin-1'))
+    assert done.returncode == 0, done.stderr
+    assert column_on_all(group, "select concat(db, user) from mysql.db where host = '%' and length(user) = 2") == [['äü']] * 3
+    group.sql(1, "drop user 'ü'")
+
+
+def test_uncommitted_duplicate_does_not_fail_another_nodes_unique_index(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', 'create table t (id int primary key, v int)', 'set cte_max_recursion_depth = 100000',
+          'insert into t with recursive n (i) as (select 1 union all select i + 1 from n where i < 100000) select i, i from n')
+    group.drained(2)
+    log = LogTail(group, 2)
+    with group.connect(2, database='d') as writer:
+        def has_failed_once():
+            group.sql(1, 'alter table d.t add unique index u (v)')
+            while not group.sql(2, "show index from d.t where key_name = 'u'"):
+                with suppress(pymysql.OperationalError, pymysql.IntegrityError):  # it is in the applier's way, or too late
+                    writer.ping(reconnect=True)
+                    run(writer, 'begin', 'insert into t values (0, 1)')
+                with suppress(pymysql.OperationalError, pymysql.InterfaceError):
+                    writer.rollback()
+                assert group.sql(2, "show status like 'wsrep_ready'")[0][1] == 'ON'
+            group.sql(1, 'alter table d.t drop index u')
+            group.drained(2)
+            return log.lines('runs again with its table locked')
+        until(has_failed_once, 'a duplicate has met the online DDL', 120)
+    group.require_equal('d')
 
 
 def test_password_policy_of_one_node_does_not_stop_its_applier(shared_mysql_group):

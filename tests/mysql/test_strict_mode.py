@@ -28,6 +28,19 @@ HAZARDS = {
                                 "set time_zone = '-11:00'", 'insert into t (id, at) values (1, now())'),
     'functional index on the hour': ('STORED', 'create table t (id int primary key, at timestamp, index ((hour(at))))',
                                      "set time_zone = '-11:00'", 'insert into t values (1, now())'),
+    'cascade to an index on the hour': (
+        'or of a child', *KEYED, 'create table c (id int primary key, at timestamp, index ((hour(at))), '
+        'foreign key (id) references t (id) on delete cascade)', "set time_zone = '-11:00'", 'delete from t'),
+    'hour for rows without a key': ('time_zone', 'create table t (at timestamp)', "set time_zone = '-11:00'",
+                                    'alter table t add h int as (hour(at)) stored'),
+    'new index on the hour': ('time_zone', 'create table t (id int primary key, at timestamp, h int as (hour(at)))',
+                              "set time_zone = '-11:00'", 'create unique index i on t (h)'),
+    'rebuilt index on the hour': ('time_zone', *KEYED, 'create table u (id int primary key, at timestamp, index ((hour(at))))',
+                                  "set time_zone = '-11:00'", 'alter table u disable keys', 'optimize table t, u'),
+    'numbers from insert_id': ('insert_id = 0', *KEYED, 'set insert_id = 100', 'alter table t add n int auto_increment unique'),
+    'log table': ('on every node', 'rename table mysql.slow_log to mysql.old_log'),
+    'empty password beside a plugin': ('of its own', 'create user if not exists one, two',
+                                       "alter user one identified by '', two identified with sha256_password"),
     'comment between two words': ('blank', *KEYED, 'create trigger z before delete on t for each row delete/*!from*/t'),
     'directory': ('innodb_directories', "create table t (id int primary key) data directory '/nowhere'"),
     'data file': ('innodb_directories', "create tablespace s add datafile '/nowhere/s.ibd'"),
@@ -118,6 +131,10 @@ def test_rows_that_the_server_would_not_log_are_refused(shared_mysql_group, begi
     require_refused(shared_mysql_group, 'SHOW WARNINGS', 'create table t (id int primary key)',
                     "create view v as select id from t where id = 'x' with check option", begins, 'insert into v values (0)')
     assert shared_mysql_group.value(1, 'select count(*) from d.t') == 0
+
+
+def test_copy_without_a_visible_column_is_refused(shared_mysql_group):
+    require_refused(shared_mysql_group, 'INVISIBLE', 'create table t (a int invisible) select 1 as a')
 
 
 def test_table_without_a_key_gets_a_warning(shared_mysql_group):

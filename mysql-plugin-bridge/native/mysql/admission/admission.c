@@ -95,14 +95,22 @@ int admission_write(struct observed *observed, int *refusals) {
 
 static void on_database(void *name, const char *const *fields) { snprintf(name, NAME_BYTES, "%s", fields[0]); }
 
-// What a table holds is judged within the turn, when all DDL before it has been applied.
-static bool admit_ddl(THD *thread, const struct audit_query *query, enum statement_kind kind, const struct statement *statement) {
+// False: the client has its error.
+static bool find_database(const struct audit_query *query, char database[NAME_BYTES]) {
     char id[24];
-    char database[NAME_BYTES] = "";
     snprintf(id, sizeof id, "%lu", query->thread_id);
     if (!node_is_ready() || !errand_select(on_database, database, "SELECT processlist_db FROM performance_schema.threads WHERE "
                                            "processlist_id = CAST(? AS UNSIGNED)", (const char *[]){id})) {
         error_not_ready();
+        return false;
+    }
+    return true;
+}
+
+// What a table holds is judged within the turn, when all DDL before it has been applied.
+static bool admit_ddl(THD *thread, const struct audit_query *query, enum statement_kind kind, const struct statement *statement) {
+    char database[NAME_BYTES] = "";
+    if (!find_database(query, database)) {
         return false;
     }
     if (node_provider()->mixed.is_on) {
@@ -143,6 +151,10 @@ static bool admit_text(THD *thread, const struct audit_query *query, enum statem
     }
     if (!extensions_allow(kind, statement, replicates(thread))) {
         return false;
+    }
+    if (kind == STATEMENT_MAINTENANCE && statement_begins_with(statement, "OPTIMIZE ") && replicates(thread)) {
+        char database[NAME_BYTES] = "";
+        return find_database(query, database) && table_hazards_allow(thread, statement, database);
     }
     if (!kind_is_ddl(kind) || !replicates(thread)) {
         return true;
@@ -213,7 +225,8 @@ int admission_audit(THD *thread, int event_class, const void *event) {
     const enum statement_kind kind = kind_of_command(query->command);
     prepared_follow(thread, query, kind);
     if (!(query->subclass & AUDIT_QUERY_START)) {
-        if (kind == STATEMENT_ROWS && query->status == 0 && server_error_count(thread) > 0 && replicates(thread)) {
+        if (kind == STATEMENT_ROWS && query->status == 0 && server_computed_number(thread, VARIABLE_ERROR_COUNT) > 0 &&
+            replicates(thread)) {
             refuse_unlogged_rows();
         }
         evaluation_statement_ends(thread, kind);

@@ -3,6 +3,8 @@
 
 #include "table_hazards.h"
 
+#include "mysql/commit/dependence.h"
+#include "mysql/commit/evaluation.h"
 #include "mysql/node/node.h"
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
@@ -11,6 +13,7 @@
 #include "mysql/statements/table_ddl.h"
 #include "strict.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -144,6 +147,18 @@ static bool allows_renaming(const struct text *tables) {
     return !has_innodb || !*foreign.engine;
 }
 
+// DDL on a table of another engine stays on its server, and every node has the log tables.
+static bool allows_system_tables(const struct statement *statement, const struct text *tables) {
+    for (const char *database = NULL, *table = NULL; names_next(tables, &database, &table);) {
+        if (strcmp(database, "mysql") == 0 && (strcmp(table, "general_log") == 0 || strcmp(table, "slow_log") == 0) &&
+            statement_begins_with(statement, "ALTER DROP RENAME ")) {
+            return strict_allows("Each server has its own mysql.%s, and this statement would not reach the others. Run SET sql_log_bin=0 "
+                                 "and then this statement on every node", table);
+        }
+    }
+    return true;
+}
+
 // It does not wait for a lock, which the asking client itself may hold. The table is opened under the server's sql_mode: see opening.h.
 static bool is_empty(struct sql *sql, void *context) {
     const struct facts *facts = context;
@@ -188,6 +203,54 @@ static bool allows_numbering(THD *thread, const struct statement *statement, con
                          facts.database, facts.table);
 }
 
+struct inquiry {
+    const char *database;
+    const char *table;
+    const struct statement *statement;
+    struct dependence found;
+};
+
+static bool inquire(struct sql *sql, void *context) {
+    struct inquiry *inquiry = context;
+    return dependence_read(sql, inquiry->database, inquiry->table, inquiry->statement, &inquiry->found);
+}
+
+// DDL that builds a table or an index computes expressions as a write does, and the same rule holds: see guidance.c. The definition that
+// will result is not known yet, so a change of keys or a new virtual value counts as a use of every expression.
+static bool allows_variables(THD *thread, const struct statement *statement, const struct table_ddl *ddl, const struct text *tables) {
+    const struct evaluation evaluation = evaluation_of_session(thread);
+    struct inquiry inquiry = {.statement = statement};
+    if (!evaluation_unlike_server(&evaluation, UINT_MAX) || !ddl->computes_rows) {
+        return true;
+    }
+    while (names_next(tables, &inquiry.database, &inquiry.table)) {
+        if (!errand_run(inquire, &inquiry)) {
+            error_not_ready();
+            return false;
+        }
+        const struct dependence *found = &inquiry.found;
+        const unsigned added = !ddl->has_expressions ? 0 : found->of_statement | (ddl->selects ? 1U << VARIABLE_TIME_ZONE : 0);
+        const bool keeps_ways = !ddl->has_virtual_values && (ddl->creates ? ddl->has_key : found->has_identity && !ddl->changes_keys);
+        const unsigned variables = keeps_ways ? found->of_indexes | found->of_identity : found->of_all | added;
+        const char *own = evaluation_unlike_server(&evaluation, variables);
+        if (own && !strict_allows("The nodes may find the rows of %s.%s by an expression that depends on %s, so this statement needs the "
+                                  "global value of that. Set it", inquiry.database, inquiry.table, own)) {
+            return false;
+        }
+        if (!statement_begins_with(statement, "OPTIMIZE ")) {
+            break; // the others are parents, or new names
+        }
+    }
+    return true;
+}
+
+// Only the copying algorithm of the origin begins at that number.
+static bool allows_insert_id(THD *thread) {
+    return server_computed_number(thread, VARIABLE_INSERT_ID) == 0 ||
+           strict_allows("This node would number the rows from the session's insert_id, and the other nodes would not. Run SET insert_id = "
+                         "0, and use the option AUTO_INCREMENT = n");
+}
+
 static bool allows_text(THD *thread, const struct table_ddl *ddl) {
     if (ddl->moves_files) {
         server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate files of tablespaces: load the rows instead");
@@ -222,7 +285,8 @@ bool table_hazards_allow(THD *thread, const struct statement *statement, const c
     const bool ok = allows_engine(thread, &ddl, &tables) && allows_text(thread, &ddl) &&
                     (!ddl.copies || allows_model(thread, statement, database)) &&
                     (!statement_begins_with(statement, "RENAME ") || allows_renaming(&tables)) &&
-                    (ddl.numbered.kind == TOKEN_END || allows_numbering(thread, statement, &ddl, &tables));
+                    (ddl.numbered.kind == TOKEN_END || (allows_insert_id(thread) && allows_numbering(thread, statement, &ddl, &tables))) &&
+                    allows_variables(thread, statement, &ddl, &tables) && allows_system_tables(statement, &tables);
     if (ok && ddl.creates && !ddl.copies && !ddl.has_key && !generates_keys(thread)) {
         strict_warn("The table has no primary key. In a cluster each UPDATE or DELETE of it conflicts with all its other writers, and the "
                     "other nodes scan it for the rows");

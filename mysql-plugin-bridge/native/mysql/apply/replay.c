@@ -4,7 +4,7 @@
 #include "replay.h"
 
 #include "annotation.h"
-#include "exemptions.h"
+#include "definition.h"
 #include "mysql/node/position.h"
 #include "mysql/statements/statement.h"
 #include "mysql/statements/table_ddl.h"
@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { PIECE_BYTES = 1 << 20, OPTION_NO_FOREIGN_KEY_CHECKS = 1 << 26, OPTION_NO_UNIQUE_CHECKS = 1 << 27 };
+enum { PIECE_BYTES = 1 << 20 };
 
 static bool fail(struct sql *sql, const char *message) {
     sql->error = ER_UNKNOWN_ERROR;
@@ -118,115 +118,9 @@ static bool run_rows(struct replayer *replayer, struct sql *sql, struct bytes ev
     return ok;
 }
 
-static void add_setting(struct text *statement, const char *name, long long value, long long absent) {
-    if (value != absent) {
-        text_format(statement, ", %s = %lld", name, value);
-    }
-}
-
-// The database comes first: that may fail, and after gtid_next a failure would use up the GTID. Then the rest of the origin's session.
-static bool imitate_session(struct replayer *replayer, struct sql *sql, const struct query *query) {
-    struct text *statement = &replayer->statement;
-    if (!sql_run(sql, "SET gtid_next = AUTOMATIC")) {
-        return false;
-    }
-    text_format(statement, "USE ");
-    text_quote(statement, '`', *query->database ? query->database : "mysql");
-    if (!run_statement(replayer, sql) && sql->error != ER_BAD_DB_ERROR) { // as for CREATE DATABASE, which names the new one
-        return false;
-    }
-    text_format(statement, "SET timestamp = %u.%06u, sql_mode = %llu, foreign_key_checks = %d, unique_checks = %d, "
-                "auto_increment_increment = %u, auto_increment_offset = %u, lc_time_names = %u, time_zone = ", query->seconds,
-                query->microseconds, (unsigned long long)query->sql_mode, !(query->options & OPTION_NO_FOREIGN_KEY_CHECKS),
-                !(query->options & OPTION_NO_UNIQUE_CHECKS), query->auto_increment_increment, query->auto_increment_offset, query->locale);
-    text_quote(statement, '\'', *query->time_zone ? query->time_zone : "SYSTEM");
-    add_setting(statement, "collation_server", query->server_collation, 0);
-    add_setting(statement, "collation_database", query->database_collation, 0);
-    add_setting(statement, "default_collation_for_utf8mb4", query->utf8mb4_collation, 0);
-    add_setting(statement, "explicit_defaults_for_timestamp", query->explicit_timestamps, SETTING_ABSENT);
-    add_setting(statement, "sql_require_primary_key", query->requires_primary_key, SETTING_ABSENT);
-    add_setting(statement, "default_table_encryption", query->encrypts_tables, SETTING_ABSENT);
-    sql_act_as(sql, *query->user ? query->user : NULL, query->host);
-    return run_statement(replayer, sql) && imitate_annotation(replayer, sql);
-}
-
-static struct statement statement_of(const struct query *query) {
-    return (struct statement){(const char *)query->text.at, query->text.length, query->sql_mode, server.version};
-}
-
-// This comes last, because the applier's own strings would be converted, too, and the server reads no GTID in UTF-16.
-static bool imitate_character_sets(struct sql *sql, const struct query *query) {
-    return !query->client_charset ||
-           sql_run(sql, "SET character_set_client = %u, collation_connection = %u", query->client_charset, query->connection_collation);
-}
-
-static bool run_definition(struct replayer *replayer, struct sql *sql, const struct query *query, int64_t seqno) {
-    const struct statement statement = statement_of(query);
-    if (!position_take(sql, seqno) || !imitate_character_sets(sql, query)) {
-        return false;
-    }
-    if (statement_schedules_event(&statement)) {
-        statement_add_disabled_event(&statement, &replayer->statement);
-    } else {
-        text_add(&replayer->statement, statement.text, statement.length);
-    }
-    return run_statement(replayer, sql);
-}
-
-static bool run_exempted(struct replayer *replayer, struct sql *sql, const struct query *query, int64_t seqno) {
-    const unsigned error = sql->error;
-    struct text undo = {0};
-    const bool ok = sql_run(sql, "ROLLBACK") && sql_run(sql, "SET gtid_next = AUTOMATIC") && sql_run(sql, "SET NAMES utf8mb4") &&
-                    exemption_begin(sql, error, &undo) && run_definition(replayer, sql, query, seqno);
-    exemption_end(sql, &undo);
-    return ok;
-}
-
-// As on the origin it is a transaction of its own that is not logged, and is left out if the account has been dropped.
-static bool grant_to_creator(struct replayer *replayer, struct sql *sql) {
-    static const char *const names[] = {"routine_type", "routine_database", "routine", "creator", "creator_host"};
-    const char *values[sizeof names / sizeof *names];
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
-        if (!(values[i] = annotation_value(&replayer->annotation, names[i]))) {
-            return true;
-        }
-    }
-    if (!sql_run(sql, "SET sql_log_bin = 0")) {
-        return false;
-    }
-    struct text *statement = &replayer->statement;
-    text_format(statement, "GRANT EXECUTE, ALTER ROUTINE ON %s ", strcmp(values[0], "PROCEDURE") == 0 ? "PROCEDURE" : "FUNCTION");
-    text_quote(statement, '`', values[1]);
-    text_format(statement, ".");
-    text_quote(statement, '`', values[2]);
-    text_format(statement, " TO ");
-    text_quote(statement, '`', values[3]);
-    text_format(statement, "@");
-    text_quote(statement, '`', values[4]);
-    sql_act_as(sql, values[3], values[4]);
-    const bool ok = run_statement(replayer, sql) || sql->error == ER_CANT_CREATE_USER_WITH_GRANT;
-    sql_act_as(sql, NULL, NULL);
-    return ok && sql_run(sql, "SET sql_log_bin = 1"); // after a failure replay_undo does that
-}
-
-// The write set is committed by now, and no row depends on these defaults.
-static bool drop_implied_defaults(struct replayer *replayer, struct sql *sql, const struct statement *creation) {
-    table_ddl_add_dropping_of_defaults(creation, &replayer->statement);
-    if (replayer->statement.length == 0) {
-        return true;
-    }
-    if (!sql_run(sql, "SET sql_log_bin = 0")) {
-        return false;
-    }
-    if (!run_statement(replayer, sql)) {
-        server_log(WSREP_LOG_WARN, "A column of another node's CREATE TABLE ... SELECT keeps DEFAULT NULL here: %s", sql->message);
-    }
-    return sql_run(sql, "SET sql_log_bin = 1");
-}
-
 // It changes no data, so this server is as good a node without it.
 static bool may_be_left_out(struct sql *sql, const struct query *query) {
-    const struct statement statement = statement_of(query);
+    const struct statement statement = definition_statement(query);
     const bool may = sql->session && sql->error != ER_SESSION_WAS_KILLED && statement_is_maintenance(&statement);
     if (may) {
         server_log(WSREP_LOG_WARN, "Another node's FLUSH, ANALYZE or OPTIMIZE has failed here, and is left out: %s", sql->message);
@@ -241,22 +135,21 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
         return fail(sql, "its statement is cut off");
     }
     replayer->has_defined = true;
-    if (!imitate_session(replayer, sql, &query)) {
+    if (!definition_imitate_session(sql, &query) || !imitate_annotation(replayer, sql)) {
         return false;
     }
-    if (!run_definition(replayer, sql, &query, seqno) &&
-        (!exemption_exists(sql->error, &replayer->annotation) || !run_exempted(replayer, sql, &query, seqno))) {
+    if (!definition_run(sql, &query, &replayer->annotation, seqno)) {
         if (!may_be_left_out(sql, &query)) {
             return false;
         }
         replay_undo(replayer, sql);
         return replay(replayer, sql, (struct bytes){0}, seqno);
     }
-    const struct statement statement = statement_of(&query);
+    const struct statement statement = definition_statement(&query);
     const bool is_open = statement_is_about(&statement, "TABLE ") && table_ddl_read(&statement).opens_transaction;
     return run_rows(replayer, sql, rows) && (!is_open || sql_run(sql, "COMMIT")) && sql_run(sql, "SET gtid_next = AUTOMATIC") &&
-           (!is_open || drop_implied_defaults(replayer, sql, &statement)) && sql_reset(sql) && forget_annotation(replayer, sql) &&
-           grant_to_creator(replayer, sql);
+           (!is_open || definition_drop_implied_defaults(sql, &query)) && sql_reset(sql) &&
+           forget_annotation(replayer, sql) && definition_grant_to_creator(sql, &replayer->annotation);
 }
 
 bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int64_t seqno) {
@@ -283,7 +176,7 @@ void replay_undo(struct replayer *replayer, struct sql *sql) {
     text_clear(&replayer->maps);
     text_clear(&replayer->statement);
     if (sql->session && !(sql_run(sql, "ROLLBACK") && sql_run(sql, "SET gtid_next = AUTOMATIC") && sql_run(sql, "SET sql_log_bin = 1") &&
-                          sql_reset(sql) && forget_annotation(replayer, sql))) {
+                          (!replayer->has_defined || sql_run(sql, "UNLOCK TABLES")) && sql_reset(sql) && forget_annotation(replayer, sql))) {
         sql_close(sql); // which rolls back, too; the next statement opens another
     }
 }

@@ -10,6 +10,7 @@
 #include "mysql/node/node.h"
 #include "mysql/server/errand.h"
 #include "mysql/statements/names.h"
+#include "mysql/statements/table_ddl.h"
 
 #include <stdio.h>
 
@@ -92,11 +93,15 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
         refuse(changes, ER_NOT_SUPPORTED_YET, MIXED_NO_DEFINITIONS);
         return;
     }
+    if (kind == STATEMENT_TABLE && table_ddl_read(statement).opens_transaction && !table_ddl_has_visible_column(statement)) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, "The other nodes could not create a table whose columns are all INVISIBLE. Make one visible");
+        return;
+    }
     struct text names = {0};
     struct text fields = {0};
     struct text annotation = {0};
     names_of_ddl(kind, statement, database, &names);
-    ddl_session_annotate(server.current_thread(), changes->thread_id, kind, statement, database, &fields);
+    ddl_session_annotate(server.current_thread(), changes->thread_id, kind, statement, event, database, &fields);
     if (fields.length > 0) {
         annotation_add_event(&fields, &annotation);
     }

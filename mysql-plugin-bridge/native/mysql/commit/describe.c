@@ -3,6 +3,7 @@
 
 #include "describe.h"
 
+#include "dependence.h"
 #include "mysql/statements/statement.h"
 
 #include <stdio.h>
@@ -10,17 +11,11 @@
 #include <string.h>
 #include <strings.h>
 
-// The variables that any expression may depend on.
-enum { ANY_EXPRESSION = 1U << VARIABLE_SQL_MODE };
-
 struct named_column {
     char name[NAME_BYTES];
     struct key_part part;
     bool has_countable_characters;
     bool is_virtual;
-    bool is_stored;
-    char *definition;   // its type, a blank, and its expression if it has one
-    unsigned variables; // a bit for each that its value may depend on
 };
 
 struct describing {
@@ -28,6 +23,7 @@ struct describing {
     struct table *table;
     struct named_column *columns;
     size_t column_count;
+    struct dependence dependence;
     struct key key; // each new key begins as this one
     bool failed;
 };
@@ -60,33 +56,6 @@ static void select_by_table(struct describing *d, const char *database, const ch
     select_of(d, database, table, row, d, select, (const char *[]){"table_schema", "table_name"}, more);
 }
 
-static unsigned variables_in(const char *text) {
-    const bool has_zone = strncmp(text, "timestamp", strlen("timestamp")) == 0 || strstr(text, "unixtime(");
-    return ANY_EXPRESSION | (unsigned)has_zone << VARIABLE_TIME_ZONE | (unsigned)!!strstr(text, "_format(") << VARIABLE_LOCALE |
-           (unsigned)!!strstr(text, "(week ") << VARIABLE_WEEK_FORMAT | (unsigned)!!strstr(text, "aes_") << VARIABLE_ENCRYPTION_MODE;
-}
-
-// The dictionary writes each column of an expression in backticks. A name that has a backtick itself counts as used.
-static unsigned variables_of_expression(const struct describing *d, const char *text) {
-    unsigned variables = variables_in(text);
-    for (size_t i = 0; i < d->column_count; i++) {
-        char quoted[NAME_BYTES + 2];
-        snprintf(quoted, sizeof quoted, "`%s`", d->columns[i].name);
-        variables |= strchr(d->columns[i].name, '`') || strcasestr(text, quoted) ? d->columns[i].variables : 0;
-    }
-    return variables;
-}
-
-// An expression may use any ordinary column, but only the generated ones before it.
-static void follow_variables(struct describing *d) {
-    for (size_t i = 0; !d->failed && i < d->column_count; i++) {
-        struct named_column *column = &d->columns[i];
-        if (column->is_virtual || column->is_stored) {
-            column->variables = variables_of_expression(d, column->definition);
-        }
-    }
-}
-
 static void on_column(void *context, const char *const *fields) {
     struct describing *d = context;
     const size_t number = d->column_count++;
@@ -104,12 +73,8 @@ static void on_column(void *context, const char *const *fields) {
                                      .ignores_no_blanks = is_text && strcmp(fields[4], "NO PAD") == 0};
     column->has_countable_characters = !is_text || column->part.is_utf8 || strcmp(fields[5], "1") == 0;
     column->is_virtual = strncmp(fields[6], "VIRTUAL GENERATED", strlen("VIRTUAL GENERATED")) == 0;
-    column->is_stored = strncmp(fields[6], "STORED GENERATED", strlen("STORED GENERATED")) == 0;
-    d->table->has_expressions |= column->is_virtual || column->is_stored;
-    column->definition = strdup(fields[7]);
-    column->variables = variables_in(fields[7]);
     d->table->has_document_ids |= strcmp(column->name, "FTS_DOC_ID") == 0;
-    d->failed |= (is_text && !column->part.collation) || !column->definition;
+    d->failed |= is_text && !column->part.collation;
 }
 
 static struct key *add_key(struct describing *d) {
@@ -145,8 +110,8 @@ static void on_key_part(void *context, const char *const *fields) {
             key->parts[key->part_count] = d->columns[i].part;
             key->parts[key->part_count++].prefix = prefix;
             // An event need not have the old value that the index has: the server may overwrite a string, or compute another value.
-            table->is_opaque |=
-                d->columns[i].is_virtual && (table->columns[i].kind >= COLUMN_STRING || d->columns[i].variables != ANY_EXPRESSION);
+            table->is_opaque |= d->columns[i].is_virtual &&
+                                (table->columns[i].kind >= COLUMN_STRING || d->dependence.of_indexes & ~(1U << VARIABLE_SQL_MODE));
             return;
         }
     }
@@ -194,7 +159,10 @@ static void follow_cascade(struct describing *d, const struct child *child) {
         }
     }
     names_add(&table->cascaded, child->database, child->table);
-    d->failed |= table->cascaded.failed;
+    struct dependence dependence = {0};
+    d->failed |= table->cascaded.failed || !dependence_read(d->sql, child->database, child->table, NULL, &dependence);
+    table->finds_rows_by |= dependence.of_indexes;
+    table->has_expressions |= dependence.of_indexes != 0;
     struct text children = {0};
     const size_t count = find_children(d, child->database, child->table, &children);
     if (count > 0) {
@@ -251,38 +219,13 @@ static void on_check(void *context, const char *const *fields) {
     ((struct describing *)context)->table->has_expressions |= *fields[0] != 0;
 }
 
-// Fields: the column of an index, or else its expression. InnoDB computes a virtual value anew to find the old entry of a row.
-static void on_indexed(void *context, const char *const *fields) {
-    struct describing *d = context;
-    d->table->has_expressions |= !*fields[0];
-    d->table->finds_rows_by |= *fields[0] ? 0 : variables_of_expression(d, fields[1]);
-    for (size_t i = 0; i < d->column_count; i++) {
-        d->table->finds_rows_by |= d->columns[i].is_virtual && strcasecmp(d->columns[i].name, fields[0]) == 0 ? d->columns[i].variables : 0;
-    }
-}
-
 static void read_expressions(struct describing *d) {
-    const struct table *table = d->table;
+    struct table *table = d->table;
+    d->failed = d->failed || !dependence_read(d->sql, table->database, table->name, NULL, &d->dependence);
+    table->has_expressions = d->dependence.has_expressions;
+    table->finds_rows_by = d->dependence.of_indexes | d->dependence.of_identity;
     select_by_table(d, table->database, table->name, on_check, "SELECT constraint_name FROM information_schema.table_constraints",
                     "AND constraint_type = 'CHECK'");
-    select_by_table(d, table->database, table->name, on_indexed,
-                    "SELECT column_name, CONVERT(expression USING utf8mb4) FROM information_schema.statistics", "ORDER BY column_name");
-}
-
-// Appliers compute stored columns anew also for the old row, and look for that row by its identity, or else by all its columns.
-static unsigned variables_of_identity(const struct describing *d) {
-    const struct table *table = d->table;
-    unsigned variables = 0;
-    for (size_t i = 0; !table->has_identity && i < table->column_count; i++) {
-        variables |= d->columns[i].is_stored ? d->columns[i].variables : 0;
-    }
-    for (size_t i = 0; i < table->key_count; i++) {
-        for (size_t j = 0; table->keys[i].role == KEY_IDENTITY && j < table->keys[i].part_count; j++) {
-            const struct named_column *column = &d->columns[table->keys[i].parts[j].column];
-            variables |= column->is_stored ? column->variables : 0;
-        }
-    }
-    return variables;
 }
 
 // NULL, or what is wrong.
@@ -299,18 +242,15 @@ static const char *fill(struct describing *d, const struct table_map *map) {
         return "a column has a type that Carillon does not know";
     }
     select_by_table(d, table->database, table->name, on_column,
-                    "SELECT column_name, is_nullable, id, character_set_name, pad_attribute, maxlen, extra, "
-                    "CONCAT(data_type, ' ', CONVERT(generation_expression USING utf8mb4)) FROM information_schema.columns "
+                    "SELECT column_name, is_nullable, id, character_set_name, pad_attribute, maxlen, extra FROM information_schema.columns "
                     "LEFT JOIN information_schema.collations USING (collation_name, character_set_name) "
                     "LEFT JOIN information_schema.character_sets USING (character_set_name)", "ORDER BY ordinal_position");
     if (!d->failed && d->column_count != table->column_count) {
         return "its rows have other columns than the information schema";
     }
-    follow_variables(d);
-    read_keys(d);
     read_expressions(d);
+    read_keys(d);
     table->is_opaque |= table->has_document_ids;
-    table->finds_rows_by |= variables_of_identity(d);
     if (d->failed || table->cascaded_parents.failed) {
         return d->sql->error ? d->sql->message : "memory ran out";
     }
@@ -320,9 +260,6 @@ static const char *fill(struct describing *d, const struct table_map *map) {
 struct table *describe(struct sql *sql, const struct table_map *map, char *reason, size_t size) {
     struct describing d = {.sql = sql, .table = malloc(sizeof *d.table), .columns = calloc(map->column_count, sizeof *d.columns)};
     const char *wrong = d.table ? fill(&d, map) : "memory ran out";
-    for (size_t i = 0; d.columns && i < map->column_count; i++) {
-        free(d.columns[i].definition);
-    }
     free(d.columns);
     if (!wrong) {
         return d.table;

@@ -52,9 +52,7 @@ struct table {
     bool has_identity;
     bool is_opaque;           // its rows do not show all that must be unique
     bool has_expressions;     // generated columns, checks or functional indexes, which an applier computes anew
-    // A bit for each enum server_variable on which an expression may depend by which a server finds a row or its entry in an index. The
-    // server misses what was stored under other values.
-    unsigned finds_rows_by;
+    unsigned finds_rows_by;   // the variables of its identity and indexes, and of the indexes that its cascades reach: see dependence.h
     bool has_document_ids;    // InnoDB takes a value of FTS_DOC_ID only if it is above all that were committed
     struct text cascaded;     // names, as in statement.h, of the tables that cascades from here may change
     struct text cascaded_parents; // those of them that have children

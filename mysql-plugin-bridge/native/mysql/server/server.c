@@ -51,6 +51,7 @@ static const struct {
     {"_Z10my_convertPcmPK12CHARSET_INFOPKcmS2_Pj", &server.convert},
     {"sql_statement_names", &server.command_names},
     {"sql_command_flags", &server.command_flags},
+    {"_Z16thd_query_unsafeP3THD", &server.query},
     {"thd_sql_command", &server.command_of},
     {"_Z12push_warningP3THDN13Sql_condition19enum_severity_levelEjPKc", &server.warn},
     {"_Z20find_temporary_tableP3THDPKcS2_", &server.find_temporary},
@@ -86,6 +87,7 @@ static const char *const variable_names[SERVER_VARIABLES] = {
     [VARIABLE_PARTIAL_REVOKES] = "partial_revokes",
     [VARIABLE_GENERATES_KEYS] = "sql_generate_invisible_primary_key",
     [VARIABLE_ERROR_COUNT] = "error_count",
+    [VARIABLE_INSERT_ID] = "insert_id",
 };
 
 static _Atomic ptrdiff_t cache_offset = -1; // within what the binary log keeps for a session
@@ -207,10 +209,9 @@ uint64_t server_collation_hash(const CHARSET *charset, const uint8_t *text, size
 
 const char *server_variable_name(enum server_variable variable) { return variable_names[variable]; }
 
-uint64_t server_error_count(THD *thread) {
+uint64_t server_computed_number(THD *thread, enum server_variable variable) {
     enum { OF_SESSION = 1 };
-    void *variable = server.variables[VARIABLE_ERROR_COUNT];
-    return server.computed_value ? *(const uint64_t *)server.computed_value(variable, thread, OF_SESSION, 0, NULL) : 0;
+    return server.computed_value ? *(const uint64_t *)server.computed_value(server.variables[variable], thread, OF_SESSION, 0, NULL) : 0;
 }
 
 const struct server_text *server_time_zone_name(const void *zone) {

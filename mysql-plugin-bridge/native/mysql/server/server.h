@@ -17,7 +17,7 @@ struct series {
 };
 
 // The server's own system variables that the plugin reads in place. The first ones take 64 bits each, the next two are bools, and the
-// last is computed.
+// rest is computed.
 enum server_variable {
     VARIABLE_TIME_ZONE,
     VARIABLE_SQL_MODE,
@@ -29,6 +29,7 @@ enum server_variable {
     VARIABLE_PARTIAL_REVOKES = EVALUATION_VARIABLES,
     VARIABLE_GENERATES_KEYS, // from 8.0.30 on
     VARIABLE_ERROR_COUNT,
+    VARIABLE_INSERT_ID,
     SERVER_VARIABLES
 };
 
@@ -77,6 +78,7 @@ struct server {
     const char *(*engine_name)(const void *engine);
     const void *(*engine_of_type)(THD *, int type);
     char *(*engine_data)(const THD *, const void *engine);
+    struct server_text (*query)(THD *); // as the client has sent it
     int (*command_of)(const THD *);
     // Where it is NULL, routines can be created only with automatic_sp_privileges=OFF.
     bool (*lacks_routine_access)(THD *, unsigned long access, const char *database, const char *name, bool is_procedure, bool is_quiet);
@@ -84,7 +86,7 @@ struct server {
     void *(*find_variable)(const char *name, size_t length);
     const void *(*session_place)(void *variable, THD *);
     const void *(*global_place)(void *variable);
-    // The last two arguments are the name of a key cache, which is none. Where it is NULL, no statement seems to have errors.
+    // The last two arguments are the name of a key cache, which is none. Where it is NULL, all such values seem to be 0.
     const void *(*computed_value)(void *variable, THD *, int scope, size_t, const char *);
     void *const *system_zone_functions;
     void *system_zone_name;
@@ -114,8 +116,8 @@ void server_raise(enum server_error error, const char *format, ...) __attribute_
 // The same for all texts that the collation takes for equal.
 uint64_t server_collation_hash(const CHARSET *charset, const uint8_t *text, size_t length);
 const char *server_variable_name(enum server_variable variable);
-// The number of errors among the conditions of the session's statement.
-uint64_t server_error_count(THD *thread);
+// The session's value of a variable that the server computes.
+uint64_t server_computed_number(THD *thread, enum server_variable variable);
 // `zone` is a value of the variable time_zone.
 const struct server_text *server_time_zone_name(const void *zone);
 // Any commit shows where a session has its cache; appliers commit before the first client may write.

@@ -110,7 +110,7 @@ static void add_in_each_database(struct lexer parent, struct text *names) {
 
 void statement_add_tables(const struct statement *statement, const char *database, struct text *names) {
     struct lexer lexer = lexer_begin(statement);
-    const bool has_list = token_is(lexer.token, "DROP RENAME ");
+    const bool has_list = token_is(lexer.token, "DROP RENAME OPTIMIZE ");
     while (lexer_advance(&lexer)) {
         if (!token_is_name(lexer.token) || token_is(lexer.token, "IF TABLE TO AS UPDATE DELETE ")) {
             continue;

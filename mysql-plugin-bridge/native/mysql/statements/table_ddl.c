@@ -3,6 +3,8 @@
 
 #include "table_ddl.h"
 
+#include <string.h>
+
 // The server lets these into generated columns, although their values differ between servers.
 #define VARYING_ANYWHERE "PS_CURRENT_THREAD_ID PS_THREAD_ID VALIDATE_PASSWORD_STRENGTH WAIT_FOR_EXECUTED_GTID_SET "
 #define VARYING_IN_DEFAULTS                                                                                                                \
@@ -83,6 +85,23 @@ static void read_option(const struct lexer *lexer, struct table_ddl *ddl) {
     }
 }
 
+// Acts at the parenthesis that opens an expression, unless that is within the one that was read last.
+static void read_expression(const struct lexer *lexer, int depth, const char **read_to, struct table_ddl *ddl) {
+    if (!token_is(lexer->token, "( ") || !token_is(lexer->before, "AS CHECK ( , ") ||
+        token_is(lexer_peek(*lexer), "SELECT WITH TABLE VALUES ") || lexer->token.at < *read_to) {
+        return;
+    }
+    struct lexer end = *lexer;
+    for (int open = depth; open >= depth && lexer_advance(&end);) {
+        open += depth_change(end.token);
+    }
+    *read_to = end.token.at;
+    ddl->has_expressions = true;
+    ddl->has_virtual_values |= !token_is(lexer->before, "CHECK ") && !token_is(lexer_peek(end), "STORED ");
+}
+
+static bool has_comma(const struct statement *statement) { return memchr(statement->text, ',', statement->length) != NULL; }
+
 static bool begins_query(const struct lexer *lexer) {
     return !token_is(lexer->before, "CREATE . ") &&
            (token_is(lexer->token, "SELECT TABLE ") || (token_is(lexer->token, "VALUES ") && token_is(lexer_peek(*lexer), "ROW ")));
@@ -92,11 +111,13 @@ struct table_ddl table_ddl_read(const struct statement *statement) {
     struct lexer lexer = lexer_begin(statement);
     const bool alters = token_is(lexer.token, "ALTER ");
     struct table_ddl ddl = {.creates = token_is(lexer.token, "CREATE ") && token_is(lexer_peek(lexer), "TABLE ")};
+    ddl.computes_rows = token_is(lexer.token, "ALTER OPTIMIZE ") || (token_is(lexer.token, "CREATE ") && !ddl.creates);
     if (!alters && !token_is(lexer.token, "CREATE ")) {
         return ddl;
     }
     int depth = 0;
     int default_depth = 0; // not 0: within the parentheses of a default, which begin at this depth
+    const char *expression_end = statement->text;
     bool follows_constraint = false; // the token before is the name of a constraint
     while (lexer_advance(&lexer) && !(ddl.selects = ddl.creates && begins_query(&lexer))) {
         ddl.has_unnamed_check |= token_is(lexer.token, "CHECK ") && token_is(lexer_peek(lexer), "( ") && !follows_constraint;
@@ -111,8 +132,9 @@ struct table_ddl table_ddl_read(const struct statement *statement) {
         ddl.copies |= ddl.creates && token_is(lexer.token, "LIKE ") && (depth == 0 || token_is(lexer.before, "( "));
         ddl.has_key |= token_is(lexer.token, "PRIMARY UNIQUE SERIAL ") ||
                        (token_is(lexer.token, "KEY ") && !token_is(lexer.before, ", ( FOREIGN FULLTEXT SPATIAL BY "));
-        ddl.has_expressions |= token_is(lexer.token, "( ") && token_is(lexer.before, "AS CHECK ( , ") &&
-                               !token_is(lexer_peek(lexer), "SELECT WITH TABLE VALUES ");
+        read_expression(&lexer, depth, &expression_end, &ddl);
+        ddl.changes_keys |= token_is(lexer.token, "INDEX KEY UNIQUE PRIMARY SERIAL DROP ");
+        ddl.computes_rows &= !token_is(lexer.token, "KEYS ") || has_comma(statement); // as a dump has it around each table's rows
         ddl.moves_files |= token_is(lexer.token, "DISCARD IMPORT ") && token_is(lexer_peek(lexer), "TABLESPACE PARTITION ");
         ddl.names_directory |= token_is(lexer.token, "DIRECTORY ") && token_is(lexer.before, "DATA ");
         if (!default_depth && calls(&lexer, VARYING_ANYWHERE)) {
@@ -122,6 +144,7 @@ struct table_ddl table_ddl_read(const struct statement *statement) {
             read_option(&lexer, &ddl);
         }
     }
+    ddl.computes_rows |= ddl.selects;
     if (alters) {
         read_alterations(statement, &ddl);
     }
@@ -140,13 +163,25 @@ bool table_ddl_drops_column(const struct statement *statement, const char *colum
 // The server prints no default for these types, whether they have one or not.
 #define TYPES_WITHOUT_DEFAULT "TINYBLOB BLOB MEDIUMBLOB LONGBLOB TINYTEXT TEXT MEDIUMTEXT LONGTEXT "
 
-// From a column's name to the comma or parenthesis that ends its definition.
-static bool lacks_default(struct lexer *lexer) {
-    bool lacks = !token_is(lexer->token, NO_COLUMNS) && !token_is(lexer_peek(*lexer), TYPES_WITHOUT_DEFAULT);
+// From a column's name to the comma or parenthesis that ends its definition. Tells whether it is a column without any of the words.
+static bool column_lacks(struct lexer *lexer, const char *words) {
+    bool lacks = !token_is(lexer->token, NO_COLUMNS);
     for (int depth = 0; lexer_advance(lexer) && (depth > 0 || !token_is(lexer->token, ", ) ")); depth += depth_change(lexer->token)) {
-        lacks &= depth > 0 || !token_is(lexer->token, "DEFAULT NOT GENERATED AUTO_INCREMENT ");
+        lacks &= depth > 0 || !token_is(lexer->token, words);
     }
     return lacks;
+}
+
+bool table_ddl_has_visible_column(const struct statement *statement) {
+    struct lexer lexer = lexer_begin(statement);
+    while (lexer_advance(&lexer) && !token_is(lexer.token, "( ")) {
+    }
+    while (!token_is(lexer.token, ") ") && lexer_advance(&lexer)) {
+        if (column_lacks(&lexer, "INVISIBLE ")) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void table_ddl_add_dropping_of_defaults(const struct statement *statement, struct text *to) {
@@ -158,7 +193,8 @@ void table_ddl_add_dropping_of_defaults(const struct statement *statement, struc
     const char *behind_table = lexer.token.at;
     while (table && !token_is(lexer.token, ") ") && lexer_advance(&lexer)) {
         const struct token column = lexer.token;
-        if (!lacks_default(&lexer)) {
+        const bool prints_default = !token_is(lexer_peek(lexer), TYPES_WITHOUT_DEFAULT);
+        if (!column_lacks(&lexer, "DEFAULT NOT GENERATED AUTO_INCREMENT ") || !prints_default) {
             continue;
         }
         if (to->length == 0) {

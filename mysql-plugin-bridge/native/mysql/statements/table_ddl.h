@@ -14,7 +14,10 @@ struct table_ddl {
     bool copies;            // CREATE TABLE ... LIKE
     bool has_key;           // a primary or unique one
     bool has_expressions;   // generated columns, checks or functional indexes
+    bool has_virtual_values; // virtual columns or functional indexes
     bool has_unnamed_check;
+    bool changes_keys;
+    bool computes_rows;     // it may build a table with rows, or an index
     bool selects;           // CREATE TABLE ... SELECT, TABLE or VALUES
     bool opens_transaction; // the form in which the server logs CREATE TABLE ... SELECT: its rows follow
     bool moves_files;       // DISCARD or IMPORT TABLESPACE
@@ -28,6 +31,7 @@ struct table_ddl {
 
 struct table_ddl table_ddl_read(const struct statement *statement);
 bool table_ddl_drops_column(const struct statement *statement, const char *column);
+bool table_ddl_has_visible_column(const struct statement *statement);
 // In the definition that the server logs for CREATE TABLE ... SELECT, a column that may be NULL and has no default reads as if that were
 // NULL. This adds the ALTER TABLE that takes those defaults away again, or nothing if there are none.
 void table_ddl_add_dropping_of_defaults(const struct statement *statement, struct text *to);

@@ -148,6 +148,16 @@ static uint64_t globals[SERVER_VARIABLES];
 
 static const void *session_place(void *variable, THD *thread) { return &thread->variables[(uint64_t *)variable - globals]; }
 
+static struct server_text query_of(THD *thread) {
+    (void)thread;
+    return (struct server_text){"", 0};
+}
+
+static const CHARSET *client_charset(THD *thread) {
+    (void)thread;
+    return NULL;
+}
+
 static const void *global_place(void *variable) { return variable; }
 
 static void set_globals(void) {
@@ -456,7 +466,8 @@ void fake_server_start(void) {
                              .new_instrumented = new_instrumented, .set_instrumented = set_instrumented, .end_instrumented = deinit_thread,
                              .command_names = command_names, .command_of = command_of, .session_place = session_place,
                              .global_place = global_place, .engine_of_type = engine_of_type, .engine_data = engine_data, .warn = warn,
-                             .lacks_routine_access = lacks_routine_access, .command_flags = command_flags};
+                             .lacks_routine_access = lacks_routine_access, .command_flags = command_flags, .query = query_of,
+                             .client_charset = client_charset};
     for (size_t i = 0; i < COUNT(COMMANDS); i++) {
         command_names[i] = (struct server_text){COMMANDS[i][0], i + 1 < COUNT(COMMANDS) ? strlen(COMMANDS[i][0]) : 0};
     }

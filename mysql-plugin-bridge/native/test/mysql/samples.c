@@ -113,6 +113,8 @@ void schema_script(void) {
                           : *type == 'g' ? "||||STORED GENERATED" : *type == 'u' ? "||||VIRTUAL GENERATED" : "");
         }
         script_view("columns", table->name, "*", columns[i]);
+        script_view("columns", table->name, "*ordinal_position, 1",
+                    strpbrk(table->types, "gu") ? "a|int|||PRI;b|int|STORED GENERATED|`a`" : "");
         script_view("statistics", table->name, "*", table->unique);
         script_view("statistics", table->name, "*ORDER BY column_name", strcmp(table->name, "functional") == 0 ? "|`a` + 1" : "");
         script_view("referential_constraints", table->name, "*", table->children);

@@ -1,0 +1,186 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "definition.h"
+
+#include "annotation.h"
+#include "exemptions.h"
+#include "mysql/node/position.h"
+#include "mysql/statements/account_ddl.h"
+#include "mysql/statements/names.h"
+#include "mysql/statements/table_ddl.h"
+
+#include <string.h>
+
+enum { OPTION_NO_FOREIGN_KEY_CHECKS = 1 << 26, OPTION_NO_UNIQUE_CHECKS = 1 << 27 };
+
+static bool run_and_free(struct sql *sql, struct text *statement) {
+    const bool ok = sql_run_built(sql, statement);
+    text_free(statement);
+    return ok;
+}
+
+struct statement definition_statement(const struct query *query) {
+    return (struct statement){(const char *)query->text.at, query->text.length, query->sql_mode, server.version};
+}
+
+static void add_setting(struct text *statement, const char *name, long long value, long long absent) {
+    if (value != absent) {
+        text_format(statement, ", %s = %lld", name, value);
+    }
+}
+
+// The database comes first: that may fail, and after gtid_next a failure would use up the GTID. Then the rest of the origin's session.
+bool definition_imitate_session(struct sql *sql, const struct query *query) {
+    if (!sql_run(sql, "SET gtid_next = AUTOMATIC")) {
+        return false;
+    }
+    struct text use = {0};
+    text_format(&use, "USE ");
+    text_quote(&use, '`', *query->database ? query->database : "mysql");
+    if (!run_and_free(sql, &use) && sql->error != ER_BAD_DB_ERROR) { // as for CREATE DATABASE, which names the new one
+        return false;
+    }
+    struct text set = {0};
+    text_format(&set, "SET timestamp = %u.%06u, sql_mode = %llu, foreign_key_checks = %d, unique_checks = %d, "
+                "auto_increment_increment = %u, auto_increment_offset = %u, lc_time_names = %u, time_zone = ", query->seconds,
+                query->microseconds, (unsigned long long)query->sql_mode, !(query->options & OPTION_NO_FOREIGN_KEY_CHECKS),
+                !(query->options & OPTION_NO_UNIQUE_CHECKS), query->auto_increment_increment, query->auto_increment_offset, query->locale);
+    text_quote(&set, '\'', *query->time_zone ? query->time_zone : "SYSTEM");
+    add_setting(&set, "collation_server", query->server_collation, 0);
+    add_setting(&set, "collation_database", query->database_collation, 0);
+    add_setting(&set, "default_collation_for_utf8mb4", query->utf8mb4_collation, 0);
+    add_setting(&set, "explicit_defaults_for_timestamp", query->explicit_timestamps, SETTING_ABSENT);
+    add_setting(&set, "sql_require_primary_key", query->requires_primary_key, SETTING_ABSENT);
+    add_setting(&set, "default_table_encryption", query->encrypts_tables, SETTING_ABSENT);
+    sql_act_as(sql, *query->user ? query->user : NULL, query->host);
+    return run_and_free(sql, &set);
+}
+
+// This comes last, because the applier's own strings would be converted, too, and the server reads no GTID in UTF-16.
+static bool imitate_character_sets(struct sql *sql, const struct query *query, const struct text *annotation) {
+    return !query->client_charset || annotation_value(annotation, "rewritten") ||
+           sql_run(sql, "SET character_set_client = %u, collation_connection = %u", query->client_charset, query->connection_collation);
+}
+
+static bool run_once(struct sql *sql, const struct query *query, const struct text *annotation, int64_t seqno) {
+    if (!position_take(sql, seqno) || !imitate_character_sets(sql, query, annotation)) {
+        return false;
+    }
+    const struct statement statement = definition_statement(query);
+    struct text text = {0};
+    if (statement_schedules_event(&statement)) {
+        statement_add_disabled_event(&statement, &text);
+    } else if (annotation_value(annotation, "empty_passwords")) {
+        account_ddl_add_with_empty_hashes(&statement, &text);
+    } else {
+        text_add(&text, statement.text, statement.length);
+    }
+    return run_and_free(sql, &text);
+}
+
+static bool undo_try(struct sql *sql) {
+    return sql_run(sql, "ROLLBACK") && sql_run(sql, "SET gtid_next = AUTOMATIC") && sql_run(sql, "SET NAMES utf8mb4");
+}
+
+static bool run_exempted(struct sql *sql, const struct query *query, const struct text *annotation, int64_t seqno) {
+    const unsigned error = sql->error;
+    struct text undo = {0};
+    const bool ok = undo_try(sql) && exemption_begin(sql, error, &undo) && run_once(sql, query, annotation, seqno);
+    exemption_end(sql, &undo);
+    return ok;
+}
+
+// Clients of this server can write to a table while it is altered. None of them will commit, but their rows can fail the statement: as
+// duplicates for a new unique index, as NULL for a column that allows none, or by their number.
+static bool may_have_met_writers(const struct sql *sql, const struct query *query) {
+    const struct statement statement = definition_statement(query);
+    return sql->session && sql->error != ER_LOCK_DEADLOCK && sql->error != ER_LOCK_WAIT_TIMEOUT && sql->error != ER_QUERY_INTERRUPTED &&
+           sql->error != ER_OPTION_PREVENTS_STATEMENT && statement_begins_with(&statement, "ALTER CREATE ") &&
+           statement_is_about(&statement, statement_begins_with(&statement, "ALTER ") ? "TABLE " : "INDEX UNIQUE ");
+}
+
+static void add_lock(const struct query *query, struct text *lock) {
+    struct text converted = {0};
+    struct text tables = {0};
+    const struct statement statement = names_readable(query->text, server.charset(query->client_charset, 0), query->sql_mode, &converted);
+    statement_add_tables(&statement, query->database, &tables);
+    const char *database = NULL;
+    const char *table = NULL;
+    lock->failed |= converted.failed || !names_next(&tables, &database, &table);
+    if (!lock->failed) {
+        text_format(lock, "LOCK TABLES ");
+        text_quote(lock, '`', database);
+        text_format(lock, ".");
+        text_quote(lock, '`', table);
+        text_format(lock, " WRITE");
+    }
+    text_free(&converted);
+    text_free(&tables);
+}
+
+// After a failure replay_undo unlocks the table.
+static bool run_without_writers(struct sql *sql, const struct query *query, const struct text *annotation, int64_t seqno) {
+    server_log(WSREP_LOG_INFO, "The DDL of write set %lld runs again with its table locked, after error %u: %s", (long long)seqno,
+               sql->error, sql->message);
+    if (!undo_try(sql)) {
+        return false;
+    }
+    struct text lock = {0};
+    add_lock(query, &lock);
+    return run_and_free(sql, &lock) && run_once(sql, query, annotation, seqno) && sql_run(sql, "SET gtid_next = AUTOMATIC") &&
+           sql_run(sql, "UNLOCK TABLES");
+}
+
+bool definition_run(struct sql *sql, const struct query *query, const struct text *annotation, int64_t seqno) {
+    if (run_once(sql, query, annotation, seqno)) {
+        return true;
+    }
+    if (exemption_exists(sql->error, annotation)) {
+        return run_exempted(sql, query, annotation, seqno);
+    }
+    return may_have_met_writers(sql, query) && run_without_writers(sql, query, annotation, seqno);
+}
+
+// The write set is committed by now, and no row depends on these defaults.
+bool definition_drop_implied_defaults(struct sql *sql, const struct query *query) {
+    const struct statement creation = definition_statement(query);
+    struct text alter = {0};
+    table_ddl_add_dropping_of_defaults(&creation, &alter);
+    if (alter.length == 0) {
+        return true;
+    }
+    const bool is_unlogged = sql_run(sql, "SET sql_log_bin = 0");
+    if (is_unlogged && !sql_run_built(sql, &alter)) {
+        server_log(WSREP_LOG_WARN, "A column of another node's CREATE TABLE ... SELECT keeps DEFAULT NULL here: %s", sql->message);
+    }
+    text_free(&alter);
+    return is_unlogged && sql_run(sql, "SET sql_log_bin = 1");
+}
+
+// As on the origin it is a transaction of its own that is not logged, and is left out if the account has been dropped.
+bool definition_grant_to_creator(struct sql *sql, const struct text *annotation) {
+    static const char *const names[] = {"routine_type", "routine_database", "routine", "creator", "creator_host"};
+    const char *values[sizeof names / sizeof *names];
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        if (!(values[i] = annotation_value(annotation, names[i]))) {
+            return true;
+        }
+    }
+    if (!sql_run(sql, "SET sql_log_bin = 0")) {
+        return false;
+    }
+    struct text grant = {0};
+    text_format(&grant, "GRANT EXECUTE, ALTER ROUTINE ON %s ", strcmp(values[0], "PROCEDURE") == 0 ? "PROCEDURE" : "FUNCTION");
+    text_quote(&grant, '`', values[1]);
+    text_format(&grant, ".");
+    text_quote(&grant, '`', values[2]);
+    text_format(&grant, " TO ");
+    text_quote(&grant, '`', values[3]);
+    text_format(&grant, "@");
+    text_quote(&grant, '`', values[4]);
+    sql_act_as(sql, values[3], values[4]);
+    const bool ok = run_and_free(sql, &grant) || sql->error == ER_CANT_CREATE_USER_WITH_GRANT;
+    sql_act_as(sql, NULL, NULL);
+    return ok && sql_run(sql, "SET sql_log_bin = 1"); // after a failure replay_undo does that
+}

@@ -1,0 +1,25 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// On which session variables the expressions of a table may depend. Each set has a bit for each enum server_variable.
+#ifndef CARILLON_MYSQL_DEPENDENCE_H
+#define CARILLON_MYSQL_DEPENDENCE_H
+
+#include "mysql/server/sql.h"
+#include "mysql/statements/lexer.h"
+
+struct dependence {
+    bool has_expressions; // generated columns or functional indexes
+    bool has_identity;
+    unsigned of_all;
+    // InnoDB computes an indexed virtual value anew to find the entry of a row, and misses one that was stored under other values.
+    unsigned of_indexes;
+    // An applier computes stored columns anew also for the old row, and looks for that by its identity, or else by all its columns.
+    unsigned of_identity;
+    unsigned of_statement; // of the expressions that the DDL may add
+};
+
+// `ddl` may be NULL. False: see sql->error, or else memory ran out.
+bool dependence_read(struct sql *sql, const char *database, const char *table, const struct statement *ddl, struct dependence *found);
+
+#endif
