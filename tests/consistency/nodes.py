@@ -204,6 +204,7 @@ class Nodes:
                         admin.execute(f'DROP TABLESPACE {quoted(name)}')
             if self.describe_player() != self.player:
                 self.create_player()
+            self.settle()
             return self.accounts() == self.first_accounts and self.system_state() == self.first_state
         except pymysql.MySQLError as error:
             print(f'New nodes are started, as the old ones cannot be cleaned: {error}', flush=True)

@@ -5,6 +5,7 @@ from contextlib import suppress
 
 import pymysql
 import pytest
+from pymysql.constants import CLIENT
 
 from rig import LogTail, until
 from rig.mysql_clients import DEADLOCK, error_of, fresh, run
@@ -87,6 +88,13 @@ PROGRAMS = {
     'generated key and functional index': (
         ('set sql_generate_invisible_primary_key = ON', 'create table t (v int, index ((v % 5)))', 'insert into t values (1), (2)',
          'update t set v = 3 where v = 1', 'delete from t where v = 2'), 'select v from t', [3]),
+    'trigger without checks of foreign keys': (
+        (*FAMILY, 'create table c (id int primary key, foreign key (id) references p (id))', 'create table t (id int primary key)',
+         'create trigger z after insert on t for each row begin set foreign_key_checks = 0; insert into c values (new.id); '
+         'set foreign_key_checks = 1; end', 'insert into t values (7), (8)'), 'select id from c order by id', [7, 8]),
+    'view without quotes': ((*FAMILY, 'set sql_quote_show_create = 0', 'create view v as select id from p'),
+                            "select view_definition from information_schema.views where table_schema = 'd'",
+                            ['select d.p.id AS id from d.p']),
     'numbers for an empty table': (('create table t (v int)', 'alter table t add id int auto_increment primary key',
                                     'insert into t (v) values (7)'), 'select v from t', [7]),
     'numbers in the order of a key': (
@@ -169,6 +177,30 @@ def test_names_of_accounts_keep_their_letters_from_a_latin1_client(shared_mysql_
     assert done.returncode == 0, done.stderr
     assert column_on_all(group, "select concat(db, user) from mysql.db where host = '%' and length(user) = 2") == [['äü']] * 3
     group.sql(1, "drop user 'ü'")
+
+
+def test_tables_keep_their_letters_from_a_latin1_client(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd')
+    script = ("create table d.`ä` select 'é' as `ö`; set sql_generate_invisible_primary_key = ON; create table d.`ü` (`ß` int); "
+              "create view d.v as select 'é' as e; create view d.`ç` as select 1;")
+    done = group.client('mysql', 1, '--default-character-set=latin1', given=script.encode('latin-1'))
+    assert b'SET NAMES utf8mb4' in done.stderr
+    query = "select concat(table_name, column_name) from information_schema.columns where table_schema = 'd' order by binary table_name, 1"
+    assert column_on_all(group, query) == [['ve', 'äö', 'ümy_row_id', 'üß']] * 3
+
+
+def test_routine_is_the_same_after_another_node_has_altered_its_database(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', 'alter database d charset latin1')
+    with group.connect(1, database='d', client_flag=CLIENT.MULTI_STATEMENTS) as connection:
+        group.drained(2)
+        group.sql(2, 'alter database d charset utf8mb4')
+        group.drained(1)
+        run(connection, 'create procedure p(c char(1)) do 1; do 2')
+    query = ("select concat(p.character_set_name, ' ', routine_definition) from information_schema.routines "
+             "join information_schema.parameters p using (specific_name) where routine_schema = 'd'")
+    assert column_on_all(group, query) == [['latin1 do 1;']] * 3
 
 
 def test_uncommitted_duplicate_does_not_fail_another_nodes_unique_index(shared_mysql_group):

@@ -131,8 +131,7 @@ static bool admit_ddl(THD *thread, const struct audit_query *query, enum stateme
 
 // The server cuts the marks of versioned comments out of a stored program's text before it logs that.
 static bool is_logged_whole(enum statement_kind kind, const struct statement *statement) {
-    const bool has_body = kind == STATEMENT_TRIGGER || kind == STATEMENT_NEW_ROUTINE || kind == STATEMENT_EVENT || kind == STATEMENT_VIEW;
-    return !has_body || !statement_has_words_that_touch(statement) ||
+    return !kind_has_body(kind) || !statement_has_words_that_touch(statement) ||
            strict_allows("The server would log two words of this statement as one, and the other nodes could not read it. Put a blank "
                          "before each versioned comment");
 }

@@ -76,6 +76,10 @@ static bool run_once(struct sql *sql, const struct query *query, const struct te
     } else {
         text_add(&text, statement.text, statement.length);
     }
+    // The body of a stored program keeps its semicolon if another statement has followed it. At the end of a text it would be cut off.
+    if (statement.length > 0 && statement.text[statement.length - 1] == ';') {
+        text_format(&text, "/**/");
+    }
     return run_and_free(sql, &text);
 }
 

@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { PIECE_BYTES = 1 << 20 };
+enum { PIECE_BYTES = 1 << 20, ROWS_WITHOUT_CHECKS = 2 | 4 }; // of foreign and of unique keys
 
 static bool fail(struct sql *sql, const char *message) {
     sql->error = ER_UNKNOWN_ERROR;
@@ -59,6 +59,12 @@ static bool add_rows(struct replayer *replayer, struct sql *sql, struct bytes ev
     struct text *piece = &replayer->piece;
     if (replayer->maps.length == 0) {
         return fail(sql, "it has rows of no table");
+    }
+    // The server reads these flags once for a statement, but a trigger may have changed them.
+    if (piece->length > 0 && !piece->failed && event.length > ROWS_FLAGS_OFFSET &&
+        (piece->at[replayer->last_rows + ROWS_FLAGS_OFFSET] ^ event.at[ROWS_FLAGS_OFFSET]) & ROWS_WITHOUT_CHECKS &&
+        !end_piece(replayer, sql)) {
+        return false;
     }
     if (piece->length == 0) {
         text_add(piece, replayer->maps.at, replayer->maps.length);

@@ -11,6 +11,7 @@
 #include "mysql/server/errand.h"
 #include "mysql/statements/names.h"
 #include "mysql/statements/table_ddl.h"
+#include "rewriting.h"
 
 #include <stdio.h>
 
@@ -101,7 +102,8 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
     struct text fields = {0};
     struct text annotation = {0};
     names_of_ddl(kind, statement, database, &names);
-    ddl_session_annotate(server.current_thread(), changes->thread_id, kind, statement, event, database, &fields);
+    ddl_session_annotate(server.current_thread(), changes->thread_id, kind, statement, database, &fields);
+    rewriting_annotate(server.current_thread(), kind, event, &fields);
     if (fields.length > 0) {
         annotation_add_event(&fields, &annotation);
     }

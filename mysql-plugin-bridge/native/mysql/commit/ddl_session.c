@@ -5,28 +5,26 @@
 
 #include "evaluation.h"
 #include "mysql/apply/annotation.h"
-#include "mysql/admission/strict.h"
 #include "mysql/server/errand.h"
-#include "mysql/statements/account_ddl.h"
 #include "mysql/statements/names.h"
 #include "mysql/statements/table_ddl.h"
 
 #include <stdio.h>
-#include <string.h>
 
 static void on_variable(void *fields, const char *const *row) { annotation_add(fields, row[0], row[1]); }
 
 static void on_truth(void *truth, const char *const *row) { *(bool *)truth = *row[0] == '1'; }
 
 // They go into the definition of a table or view, or into the values that ALTER TABLE computes.
-static bool add_variables(uint32_t thread_id, struct text *fields) {
+static bool add_variables(uint32_t thread_id, const char *also, struct text *fields) {
     char id[16];
     snprintf(id, sizeof id, "%u", thread_id);
     return errand_select(on_variable, fields,
                          "SELECT variable_name, variable_value FROM performance_schema.variables_by_thread WHERE thread_id = "
                          "(SELECT thread_id FROM performance_schema.threads WHERE processlist_id = CAST(? AS UNSIGNED)) AND "
                          "variable_name IN ('div_precision_increment', 'default_week_format', 'block_encryption_mode', 'old_alter_table', "
-                         "'group_concat_max_len', 'innodb_ft_enable_stopword', 'innodb_ft_user_stopword_table')", (const char *[]){id});
+                         "'group_concat_max_len', 'innodb_ft_enable_stopword', 'innodb_ft_user_stopword_table', "
+                         "'sql_quote_show_create', ?)", (const char *[]){id, also});
 }
 
 // The event names the time zone only if the statement has used it so far, and the rows of CREATE TABLE ... SELECT are computed later.
@@ -83,40 +81,19 @@ static bool add_creator(THD *thread, const struct statement *statement, const ch
     return ok;
 }
 
-// The server logs some account DDL in its own words. These are in UTF-8, although the event names the client's character set.
-static void add_rewriting(THD *thread, struct bytes event, struct text *fields) {
-    const struct server_text sent = server.query(thread);
-    struct query logged;
-    if (!binlog_read_query(event, &logged) || (logged.text.length == sent.length && memcmp(logged.text.at, sent.at, sent.length) == 0)) {
-        return;
-    }
-    annotation_add(fields, "rewritten", "ON");
-    struct text converted = {0};
-    const struct statement statement =
-        names_readable((struct bytes){(const uint8_t *)sent.at, sent.length}, server.client_charset(thread), logged.sql_mode, &converted);
-    if (account_ddl_empties_password(&statement)) {
-        annotation_add(fields, "empty_passwords", "ON");
-        fields->failed |= account_ddl_names_plugin_alone(&statement) &&
-                          !strict_allows("The server would log the account with the empty password like the one that only gets a plugin, "
-                                         "and the other nodes would treat them alike. Alter each account by a statement of its own");
-    }
-    fields->failed |= converted.failed;
-    text_free(&converted);
-}
-
 void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind kind, const struct statement *statement,
-                          struct bytes event, const char *database, struct text *fields) {
+                          const char *database, struct text *fields) {
     bool ok = true;
     if (kind == STATEMENT_NEW_ROUTINE) {
-        ok = add_creator(thread, statement, database, fields);
+        // A parameter gets the collation that the database had when the session chose it.
+        ok = add_creator(thread, statement, database, fields) && add_variables(thread_id, "collation_database", fields);
     } else if (kind == STATEMENT_ACCOUNT) {
         // No errand here: the statement holds the lock of the privileges' cache, for which an errand before it may be waiting.
         if (*(const bool *)server.global_place(server.variables[VARIABLE_PARTIAL_REVOKES])) {
             annotation_add(fields, "partial_revokes", "ON");
         }
-        add_rewriting(thread, event, fields);
     } else if (statement_begins_with(statement, "CREATE ALTER TRUNCATE ") && kind != STATEMENT_DATABASE && kind != STATEMENT_TRIGGER) {
-        ok = add_variables(thread_id, fields);
+        ok = add_variables(thread_id, "", fields);
         add_time_zone(thread, statement, fields);
     }
     fields->failed |= !ok;

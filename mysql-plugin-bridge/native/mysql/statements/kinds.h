@@ -44,5 +44,8 @@ void kinds_allow_to_appliers(void);
 // `command` is the server's number for a statement, which differs between versions.
 enum statement_kind kind_of_command(int command);
 static inline bool kind_is_ddl(enum statement_kind kind) { return kind >= STATEMENT_TABLE; }
+static inline bool kind_has_body(enum statement_kind kind) {
+    return kind == STATEMENT_TRIGGER || kind == STATEMENT_NEW_ROUTINE || kind == STATEMENT_EVENT || kind == STATEMENT_VIEW;
+}
 
 #endif

@@ -1,0 +1,15 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// The server logs some DDL in its own words, wholly or in part, and these do not always mean what the client has said.
+#ifndef CARILLON_MYSQL_REWRITING_H
+#define CARILLON_MYSQL_REWRITING_H
+
+#include "binlog.h"
+#include "mysql/server/server.h"
+#include "mysql/statements/kinds.h"
+
+// Adds the fields of an annotation, at the commit of that DDL. Where no field helps, `fields` has failed and the client has its error.
+void rewriting_annotate(THD *thread, enum statement_kind kind, struct bytes event, struct text *fields);
+
+#endif
