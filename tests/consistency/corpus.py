@@ -29,7 +29,7 @@ LEFT_OUT = {reason: re.compile(pattern, re.DOTALL) for reason, pattern in {
     'locks the judge out':
         r'^(drop\s+user|rename\s+user|alter\s+user|revoke|set\s+password|grant)\b.*\broot\b|^drop\s+(database|schema)\s+mysql\b'
         r'|^(delete\s+from|update|truncate|drop|rename|alter)\s+(table\s+)?(mysql\.)?user\b(?!.*\bwhere\s+user\s*(=|like)\s*.(?!root))'
-        r'|^(drop|rename|alter)\s+table\b.*\bmysql\.(plugin|proxies_priv)\b|\bmax_(user_)?connections\s*=',
+        r'|^drop\s+table\b.*\bmysql\.(plugin|user|db|\w+_priv)\b|\bmax_(user_)?connections\s*=',
     'only waits':
         r'\b(sleep|benchmark|master_pos_wait)\s*\(',
 }.items()}

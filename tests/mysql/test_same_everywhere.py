@@ -87,14 +87,19 @@ PROGRAMS = {
         'select u from t order by u', [2, 3, 4, 5]),
     'generated key and functional index': (
         ('set sql_generate_invisible_primary_key = ON', 'create table t (v int, index ((v % 5)))', 'insert into t values (1), (2)',
-         'update t set v = 3 where v = 1', 'delete from t where v = 2'), 'select v from t', [3]),
+         'update t set v = 3 where v = 1', 'delete from t where v = 2', 'create table u (index ((v + 1))) select v from t'),
+        'select v from u', [3]),
+    'account that only its origin has loaded': (
+        ('create user model', "create table c select * from mysql.user where user = 'model'", "update c set user = 'loaded'",
+         'insert into mysql.user select * from c', 'flush local privileges', 'drop user model, loaded'),
+        "select count(*) from mysql.user where user = 'loaded'", [0]),
     'trigger without checks of foreign keys': (
         (*FAMILY, 'create table c (id int primary key, foreign key (id) references p (id))', 'create table t (id int primary key)',
          'create trigger z after insert on t for each row begin set foreign_key_checks = 0; insert into c values (new.id); '
          'set foreign_key_checks = 1; end', 'insert into t values (7), (8)'), 'select id from c order by id', [7, 8]),
-    'view without quotes': ((*FAMILY, 'set sql_quote_show_create = 0', 'create view v as select id from p'),
+    'variables of a view': ((*FAMILY, 'set sql_quote_show_create = 0, sql_buffer_result = 1', 'create view v as select id from p'),
                             "select view_definition from information_schema.views where table_schema = 'd'",
-                            ['select d.p.id AS id from d.p']),
+                            ['select sql_buffer_result d.p.id AS id from d.p']),
     'numbers for an empty table': (('create table t (v int)', 'alter table t add id int auto_increment primary key',
                                     'insert into t (v) values (7)'), 'select v from t', [7]),
     'numbers in the order of a key': (

@@ -11,6 +11,7 @@
 #include "mysql/server/errors.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/names.h"
+#include "mysql/statements/varying.h"
 #include "opening.h"
 #include "prepared.h"
 #include "strict.h"
@@ -157,6 +158,10 @@ static bool admit_text(THD *thread, const struct audit_query *query, enum statem
     }
     if (!kind_is_ddl(kind) || !replicates(thread)) {
         return true;
+    }
+    if (kind == STATEMENT_EVENT && varying_is_in_schedule(statement) &&
+        !strict_allows("Each node would compute its own schedule for this event. Write the schedule with constants and NOW()")) {
+        return false;
     }
     return is_logged_whole(kind, statement) && (kind != STATEMENT_TABLE || prepared_allows(thread, query, statement)) &&
            admit_ddl(thread, query, kind, statement);

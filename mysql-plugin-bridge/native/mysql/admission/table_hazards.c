@@ -16,6 +16,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <strings.h>
 
 // What the dictionary says of a table. All is empty where there is none.
@@ -147,13 +148,25 @@ static bool allows_renaming(const struct text *tables) {
     return !has_innodb || !*foreign.engine;
 }
 
-// DDL on a table of another engine stays on its server, and every node has the log tables.
-static bool allows_system_tables(const struct statement *statement, const struct text *tables) {
+// The tables of database mysql that a server reads at its start. A dump drops and creates them, which is allowed.
+#define SYSTEM_TABLES                                                                                                                      \
+    "columns_priv component db default_roles engine_cost func global_grants gtid_executed password_history plugin procs_priv "             \
+    "proxies_priv role_edges server_cost servers tables_priv user "
+
+static bool allows_system_tables(const struct statement *statement, const struct table_ddl *ddl, const struct text *tables) {
+    const bool reshapes = statement_begins_with(statement, "RENAME ") || (statement_begins_with(statement, "ALTER ") && ddl->computes_rows);
     for (const char *database = NULL, *table = NULL; names_next(tables, &database, &table);) {
-        if (strcmp(database, "mysql") == 0 && (strcmp(table, "general_log") == 0 || strcmp(table, "slow_log") == 0) &&
-            statement_begins_with(statement, "ALTER DROP RENAME ")) {
+        const struct token name = {TOKEN_WORD, table, strlen(table)};
+        if (strcmp(database, "mysql") != 0) {
+            continue;
+        }
+        if (token_is(name, "general_log slow_log ") && (reshapes || statement_begins_with(statement, "DROP "))) {
             return strict_allows("Each server has its own mysql.%s, and this statement would not reach the others. Run SET sql_log_bin=0 "
                                  "and then this statement on every node", table);
+        }
+        if (token_is(name, SYSTEM_TABLES) && reshapes) {
+            return strict_allows("A server can crash if mysql.%s is not as it expects, and here all nodes would. Try the statement on "
+                                 "one node after SET sql_log_bin=0, and then run it in the same way on each other node", table);
         }
     }
     return true;
@@ -286,7 +299,7 @@ bool table_hazards_allow(THD *thread, const struct statement *statement, const c
                     (!ddl.copies || allows_model(thread, statement, database)) &&
                     (!statement_begins_with(statement, "RENAME ") || allows_renaming(&tables)) &&
                     (ddl.numbered.kind == TOKEN_END || (allows_insert_id(thread) && allows_numbering(thread, statement, &ddl, &tables))) &&
-                    allows_variables(thread, statement, &ddl, &tables) && allows_system_tables(statement, &tables);
+                    allows_variables(thread, statement, &ddl, &tables) && allows_system_tables(statement, &ddl, &tables);
     if (ok && ddl.creates && !ddl.copies && !ddl.has_key && !generates_keys(thread)) {
         strict_warn("The table has no primary key. In a cluster each UPDATE or DELETE of it conflicts with all its other writers, and the "
                     "other nodes scan it for the rows");

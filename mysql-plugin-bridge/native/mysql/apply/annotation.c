@@ -12,7 +12,7 @@ static const char MAGIC[] = "\0session";
 
 static const char *const VARIABLES[] = {"time_zone", "sql_mode", "lc_time_names", "div_precision_increment", "default_week_format",
                                         "block_encryption_mode", "rbr_exec_mode", "old_alter_table", "group_concat_max_len",
-                                        "innodb_ft_enable_stopword", "sql_quote_show_create", "collation_database"};
+                                        "innodb_ft_enable_stopword", "sql_quote_show_create", "sql_buffer_result", "collation_database"};
 static const char STOPWORD_TABLE[] = "innodb_ft_user_stopword_table";
 
 void annotation_add(struct text *fields, const char *name, const char *value) { names_add(fields, name, value); }

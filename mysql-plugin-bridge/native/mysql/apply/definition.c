@@ -79,6 +79,8 @@ static bool run_once(struct sql *sql, const struct query *query, const struct te
     // The body of a stored program keeps its semicolon if another statement has followed it. At the end of a text it would be cut off.
     if (statement.length > 0 && statement.text[statement.length - 1] == ';') {
         text_format(&text, "/**/");
+    } else if (annotation_value(annotation, "semicolon")) {
+        text_format(&text, ";/**/");
     }
     return run_and_free(sql, &text);
 }
@@ -95,13 +97,17 @@ static bool run_exempted(struct sql *sql, const struct query *query, const struc
     return ok;
 }
 
+// After the other errors the whole write set is tried again.
+static bool is_refused_by_data(const struct sql *sql) {
+    return sql->session && sql->error != ER_LOCK_DEADLOCK && sql->error != ER_LOCK_WAIT_TIMEOUT && sql->error != ER_QUERY_INTERRUPTED &&
+           sql->error != ER_OPTION_PREVENTS_STATEMENT;
+}
+
 // Clients of this server can write to a table while it is altered. None of them will commit, but their rows can fail the statement: as
 // duplicates for a new unique index, as NULL for a column that allows none, or by their number.
-static bool may_have_met_writers(const struct sql *sql, const struct query *query) {
-    const struct statement statement = definition_statement(query);
-    return sql->session && sql->error != ER_LOCK_DEADLOCK && sql->error != ER_LOCK_WAIT_TIMEOUT && sql->error != ER_QUERY_INTERRUPTED &&
-           sql->error != ER_OPTION_PREVENTS_STATEMENT && statement_begins_with(&statement, "ALTER CREATE ") &&
-           statement_is_about(&statement, statement_begins_with(&statement, "ALTER ") ? "TABLE " : "INDEX UNIQUE ");
+static bool may_have_met_writers(const struct statement *statement) {
+    return statement_begins_with(statement, "ALTER ") ? statement_is_about(statement, "TABLE ")
+                                                      : statement_is_about(statement, "INDEX UNIQUE ");
 }
 
 static void add_lock(const struct query *query, struct text *lock) {
@@ -127,13 +133,29 @@ static void add_lock(const struct query *query, struct text *lock) {
 static bool run_without_writers(struct sql *sql, const struct query *query, const struct text *annotation, int64_t seqno) {
     server_log(WSREP_LOG_INFO, "The DDL of write set %lld runs again with its table locked, after error %u: %s", (long long)seqno,
                sql->error, sql->message);
-    if (!undo_try(sql)) {
-        return false;
-    }
     struct text lock = {0};
     add_lock(query, &lock);
     return run_and_free(sql, &lock) && run_once(sql, query, annotation, seqno) && sql_run(sql, "SET gtid_next = AUTOMATIC") &&
            sql_run(sql, "UNLOCK TABLES");
+}
+
+// Rows that a client has written to the grant tables count only from a server's next start or FLUSH PRIVILEGES on.
+static bool run_with_fresh_grants(struct sql *sql, const struct query *query, const struct text *annotation, int64_t seqno) {
+    return sql_run(sql, "FLUSH LOCAL PRIVILEGES") && run_once(sql, query, annotation, seqno);
+}
+
+// Some DDL goes on after its commit, and can still fail: DROP FUNCTION then revokes the privileges. The error is kept.
+static bool has_committed(struct sql *sql, int64_t seqno) {
+    const unsigned error = sql->error;
+    char message[sizeof sql->message];
+    memcpy(message, sql->message, sizeof message);
+    const bool has = undo_try(sql) && position_has(sql, seqno);
+    if (has) {
+        server_log(WSREP_LOG_WARN, "The DDL of write set %lld is committed, but has failed after that: %s", (long long)seqno, message);
+    }
+    sql->error = error;
+    memcpy(sql->message, message, sizeof message);
+    return has;
 }
 
 bool definition_run(struct sql *sql, const struct query *query, const struct text *annotation, int64_t seqno) {
@@ -143,14 +165,26 @@ bool definition_run(struct sql *sql, const struct query *query, const struct tex
     if (exemption_exists(sql->error, annotation)) {
         return run_exempted(sql, query, annotation, seqno);
     }
-    return may_have_met_writers(sql, query) && run_without_writers(sql, query, annotation, seqno);
+    if (!is_refused_by_data(sql)) {
+        return false;
+    }
+    if (has_committed(sql, seqno)) {
+        return true;
+    }
+    const struct statement statement = definition_statement(query);
+    if (statement_begins_with(&statement, "GRANT REVOKE SET ") || statement_is_about(&statement, "USER ROLE ")) {
+        return run_with_fresh_grants(sql, query, annotation, seqno);
+    }
+    return may_have_met_writers(&statement) && run_without_writers(sql, query, annotation, seqno);
 }
 
 // The write set is committed by now, and no row depends on these defaults.
-bool definition_drop_implied_defaults(struct sql *sql, const struct query *query) {
+bool definition_drop_implied_defaults(struct sql *sql, const struct query *query, const struct text *annotation) {
     const struct statement creation = definition_statement(query);
     struct text alter = {0};
-    table_ddl_add_dropping_of_defaults(&creation, &alter);
+    if (annotation_value(annotation, "rewritten")) {
+        table_ddl_add_dropping_of_defaults(&creation, &alter);
+    }
     if (alter.length == 0) {
         return true;
     }

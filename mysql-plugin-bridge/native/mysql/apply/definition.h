@@ -15,7 +15,7 @@ struct statement definition_statement(const struct query *query);
 bool definition_imitate_session(struct sql *sql, const struct query *query);
 bool definition_run(struct sql *sql, const struct query *query, const struct text *annotation, int64_t seqno);
 // After the commit of CREATE TABLE ... SELECT, while the session is still like the origin's.
-bool definition_drop_implied_defaults(struct sql *sql, const struct query *query);
+bool definition_drop_implied_defaults(struct sql *sql, const struct query *query, const struct text *annotation);
 // When the session has its own settings again.
 bool definition_grant_to_creator(struct sql *sql, const struct text *annotation);
 

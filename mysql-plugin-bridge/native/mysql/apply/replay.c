@@ -92,21 +92,21 @@ static bool forget_annotation(struct replayer *replayer, struct sql *sql) {
 
 // Unless the server knows its source's version, it guesses from the number of columns whether the rows have a generated primary key, and
 // a functional index makes that guess wrong. Older servers flag no map, so they are left to the guess. The commit resets the variable.
-static bool tell_of_generated_key(struct sql *sql, struct bytes map, bool *is_told) {
+static bool tell_of_generated_keys(struct sql *sql, struct bytes events) {
     enum { MAP_HAS_GENERATED_KEY = 4 };
-    if (*is_told || map.length <= ROWS_FLAGS_OFFSET || !(map.at[ROWS_FLAGS_OFFSET] & MAP_HAS_GENERATED_KEY)) {
-        return true;
+    for (struct bytes event; binlog_next(&events, &event);) {
+        if (binlog_type(event) == BINLOG_TABLE_MAP && event.length > ROWS_FLAGS_OFFSET &&
+            event.at[ROWS_FLAGS_OFFSET] & MAP_HAS_GENERATED_KEY) {
+            return sql_run(sql, "SET immediate_server_version = %d", server.version);
+        }
     }
-    *is_told = true;
-    return sql_run(sql, "SET immediate_server_version = %d", server.version);
+    return true;
 }
 
 static bool run_rows(struct replayer *replayer, struct sql *sql, struct bytes events) {
     bool ok = true;
-    bool is_told = false;
     for (struct bytes event; ok && binlog_next(&events, &event);) {
         if (binlog_type(event) == BINLOG_TABLE_MAP) {
-            ok = tell_of_generated_key(sql, event, &is_told);
             text_add(&replayer->maps, event.at, event.length);
             if (replayer->piece.length > 0) {
                 text_add(&replayer->piece, event.at, event.length);
@@ -154,13 +154,13 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
     const struct statement statement = definition_statement(&query);
     const bool is_open = statement_is_about(&statement, "TABLE ") && table_ddl_read(&statement).opens_transaction;
     return run_rows(replayer, sql, rows) && (!is_open || sql_run(sql, "COMMIT")) && sql_run(sql, "SET gtid_next = AUTOMATIC") &&
-           (!is_open || definition_drop_implied_defaults(sql, &query)) && sql_reset(sql) &&
-           forget_annotation(replayer, sql) && definition_grant_to_creator(sql, &replayer->annotation);
+           (!is_open || definition_drop_implied_defaults(sql, &query, &replayer->annotation)) &&
+           sql_reset(sql) && forget_annotation(replayer, sql) && definition_grant_to_creator(sql, &replayer->annotation);
 }
 
 bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int64_t seqno) {
     replayer->has_defined = false;
-    if (!tell_format(replayer, sql)) {
+    if (!tell_format(replayer, sql) || !tell_of_generated_keys(sql, events)) {
         return false;
     }
     text_clear(&replayer->annotation);

@@ -7,6 +7,7 @@
 #include "mysql/apply/annotation.h"
 #include "mysql/statements/account_ddl.h"
 #include "mysql/statements/names.h"
+#include "mysql/statements/table_ddl.h"
 
 #include <string.h>
 
@@ -51,10 +52,24 @@ static bool add_empty_passwords(THD *thread, struct bytes sent, uint64_t sql_mod
     return ok;
 }
 
+// The server writes the definition as SHOW CREATE TABLE does under the session's sql_mode, but always escapes by backslashes.
+static bool is_definition_whole(const struct statement *logged, const struct statement *sent) {
+    if (logged->sql_mode & MODE_ANSI && table_ddl_read(sent).has_options) {
+        return strict_allows("Under sql_mode ANSI the server would log this table without its options, such as its character set. Take "
+                             "ANSI out of sql_mode for this statement; ANSI_QUOTES may stay");
+    }
+    return !(logged->sql_mode & MODE_NO_BACKSLASH_ESCAPES) || !memchr(logged->text, '\\', logged->length) ||
+           strict_allows("The server would log this table's strings with backslashes, which the other nodes would not read as escapes. "
+                         "Take NO_BACKSLASH_ESCAPES out of sql_mode for this statement");
+}
+
 // The server's words are in UTF-8, although the event names the client's character set.
 void rewriting_annotate(THD *thread, enum statement_kind kind, struct bytes event, struct text *fields) {
     const struct server_text text = server.query(thread);
     const struct bytes sent = {(const uint8_t *)text.at, text.length};
+    if (kind == STATEMENT_EVENT && text.at && text.at[text.length] == ';') { // the origin keeps it in the body, but does not log it
+        annotation_add(fields, "semicolon", "ON");
+    }
     struct query logged;
     if (!binlog_read_query(event, &logged) || are_equal(logged.text, sent)) {
         return;
@@ -63,8 +78,9 @@ void rewriting_annotate(THD *thread, enum statement_kind kind, struct bytes even
     if (kind == STATEMENT_ACCOUNT) {
         annotation_add(fields, "rewritten", "ON");
         fields->failed |= !add_empty_passwords(thread, sent, logged.sql_mode, fields);
-    } else if (kind == STATEMENT_TABLE && statement_begins_with(&statement, "CREATE ") && !is_read_as_utf8(&logged)) {
+    } else if (kind == STATEMENT_TABLE && statement_begins_with(&statement, "CREATE ")) {
         annotation_add(fields, "rewritten", "ON");
+        fields->failed |= !is_definition_whole(&statement, &(struct statement){text.at, text.length, logged.sql_mode, server.version});
     } else if (kind_has_body(kind) && !is_read_as_utf8(&logged) && has_new_letters(logged.text, sent)) {
         fields->failed |= !strict_allows("The server would log the definer or the name in UTF-8, and the rest of this statement in the "
                                          "client's character set, so the other nodes would read other names. Run SET NAMES utf8mb4");

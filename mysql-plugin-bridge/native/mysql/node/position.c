@@ -205,6 +205,14 @@ bool position_take(struct sql *sql, int64_t seqno) {
     return sql_run(sql, "SET gtid_next = '%s:%lld'", current(&is_member).history, (long long)seqno);
 }
 
+bool position_has(struct sql *sql, int64_t seqno) {
+    bool is_member;
+    char *has = sql_value(sql, "SELECT GTID_SUBSET('%s:%lld', @@global.gtid_executed)", current(&is_member).history, (long long)seqno);
+    const bool is_executed = has && *has == '1';
+    free(has);
+    return is_executed;
+}
+
 static void note_changes(const struct voucher *seen) {
     pthread_mutex_lock(&lock);
     struct voucher next = voucher;

@@ -29,6 +29,8 @@ void position_closed(void);
 bool position_add_foreign(struct sql *sql, struct text *foreign);
 // Has the session's next transaction take that seqno.
 bool position_take(struct sql *sql, int64_t seqno);
+// Whether the server has committed that seqno.
+bool position_has(struct sql *sql, int64_t seqno);
 
 // The number by which the server knows the history's uuid; 0 until one of the plugin's sessions has committed in it.
 int position_source(void);

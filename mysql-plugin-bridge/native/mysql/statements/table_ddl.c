@@ -3,19 +3,12 @@
 
 #include "table_ddl.h"
 
+#include "varying.h"
+
 #include <string.h>
 
-// The server lets these into generated columns, although their values differ between servers.
-#define VARYING_ANYWHERE "PS_CURRENT_THREAD_ID PS_THREAD_ID VALIDATE_PASSWORD_STRENGTH WAIT_FOR_EXECUTED_GTID_SET "
-#define VARYING_IN_DEFAULTS                                                                                                                \
-    VARYING_ANYWHERE "CONNECTION_ID CURRENT_ROLE CURRENT_USER DATABASE FOUND_ROWS ICU_VERSION RAND RANDOM_BYTES ROLES_GRAPHML ROW_COUNT "  \
-                     "SCHEMA SESSION_USER SYSDATE SYSTEM_USER USER UUID UUID_SHORT VERSION "
 // What else than a column's name may begin a part of a table's definition.
 #define NO_COLUMNS "INDEX KEY UNIQUE PRIMARY CONSTRAINT FOREIGN CHECK FULLTEXT SPATIAL PARTITION "
-
-static bool calls(const struct lexer *lexer, const char *functions) {
-    return token_is(token_unquoted(lexer->token), functions) && token_is(lexer_peek(*lexer), "( ");
-}
 
 static int depth_change(struct token token) { return token_is(token, "( ") - token_is(token, ") "); }
 
@@ -37,7 +30,7 @@ static void read_column(struct lexer *lexer, struct token present_name, bool is_
             !token_is(lexer->before, "AFTER REFERENCES CONSTRAINT . ")) {
             ddl->numbered = present_name;
         }
-        if (is_new && is_in_default && calls(lexer, VARYING_IN_DEFAULTS)) {
+        if (is_new && is_in_default && varying_is_called(lexer)) {
             ddl->varying_default = lexer->token;
         }
     }
@@ -76,6 +69,8 @@ static void read_alterations(const struct statement *statement, struct table_ddl
 
 static void read_option(const struct lexer *lexer, struct table_ddl *ddl) {
     ddl->sets_counter |= sets_counter(lexer);
+    ddl->has_options |= lexer->token.kind == TOKEN_WORD && !token_is(lexer->before, "CREATE TABLE EXISTS . ") &&
+                        !token_is(lexer->token, "NOT EXISTS ENGINE InnoDB AS IGNORE REPLACE ");
     ddl->opens_transaction |= ddl->creates && token_is(lexer->token, "START ") && token_is(lexer_peek(*lexer), "TRANSACTION ");
     if (token_is(lexer->token, "ENGINE ") &&
         !token_is(lexer->before, "TABLE EXISTS LIKE . ADD MODIFY CHANGE COLUMN DROP ALTER RENAME TO AS AFTER BY INDEX KEY ON ")) {
@@ -137,7 +132,7 @@ struct table_ddl table_ddl_read(const struct statement *statement) {
         ddl.computes_rows &= !token_is(lexer.token, "KEYS ") || has_comma(statement); // as a dump has it around each table's rows
         ddl.moves_files |= token_is(lexer.token, "DISCARD IMPORT ") && token_is(lexer_peek(lexer), "TABLESPACE PARTITION ");
         ddl.names_directory |= token_is(lexer.token, "DIRECTORY ") && token_is(lexer.before, "DATA ");
-        if (!default_depth && calls(&lexer, VARYING_ANYWHERE)) {
+        if (!default_depth && varying_is_called_in_generator(&lexer)) {
             ddl.varying_generator = lexer.token;
         }
         if (depth == 0) {

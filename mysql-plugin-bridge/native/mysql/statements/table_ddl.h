@@ -16,6 +16,7 @@ struct table_ddl {
     bool has_expressions;   // generated columns, checks or functional indexes
     bool has_virtual_values; // virtual columns or functional indexes
     bool has_unnamed_check;
+    bool has_options;       // of a new table, other than its engine
     bool changes_keys;
     bool computes_rows;     // it may build a table with rows, or an index
     bool selects;           // CREATE TABLE ... SELECT, TABLE or VALUES

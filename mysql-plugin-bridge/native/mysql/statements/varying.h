@@ -1,0 +1,17 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Functions whose values differ between servers. Each node runs DDL by itself, and would get its own.
+#ifndef CARILLON_MYSQL_VARYING_H
+#define CARILLON_MYSQL_VARYING_H
+
+#include "lexer.h"
+
+// Whether the lexer stands at the call of one.
+bool varying_is_called(const struct lexer *lexer);
+// The same for those that the server lets into generated columns.
+bool varying_is_called_in_generator(const struct lexer *lexer);
+// Whether the schedule of an event has such a call, or a variable.
+bool varying_is_in_schedule(const struct statement *statement);
+
+#endif
