@@ -163,8 +163,7 @@ static bool admit_text(THD *thread, const struct audit_query *query, enum statem
         !strict_allows("Each node would compute its own schedule for this event. Write the schedule with constants and NOW()")) {
         return false;
     }
-    return is_logged_whole(kind, statement) && (kind != STATEMENT_TABLE || prepared_allows(thread, query, statement)) &&
-           admit_ddl(thread, query, kind, statement);
+    return is_logged_whole(kind, statement) && prepared_allows(thread, query, statement) && admit_ddl(thread, query, kind, statement);
 }
 
 static bool admit(THD *thread, const struct audit_query *query, enum statement_kind kind) {

@@ -35,6 +35,8 @@ static const char TABLES[] =
     "SELECT table_schema, table_name FROM information_schema.columns WHERE extra LIKE '%GENERATED%' AND "
     "CONCAT_WS(' ', CONVERT(generation_expression USING utf8mb4), CONVERT(column_default USING utf8mb4)) REGEXP ? "
     "UNION SELECT table_schema, table_name FROM information_schema.statistics WHERE CONVERT(expression USING utf8mb4) REGEXP ? "
+    "UNION SELECT table_schema, table_name FROM information_schema.partitions "
+    "WHERE CONVERT(CONCAT_WS(' ', partition_expression, subpartition_expression) USING utf8mb4) REGEXP ? "
     "UNION SELECT table_schema, table_name FROM information_schema.table_constraints JOIN information_schema.check_constraints "
     "USING (constraint_schema, constraint_name) WHERE constraint_type = 'CHECK' AND CONVERT(check_clause USING utf8mb4) REGEXP ?";
 
@@ -78,7 +80,7 @@ static void on_user(void *names, const char *const *fields) {
 }
 
 static bool find_names(const char *pattern, struct text *names) {
-    bool ok = errand_select(on_table, names, TABLES, (const char *[]){pattern, pattern, pattern});
+    bool ok = errand_select(on_table, names, TABLES, (const char *[]){pattern, pattern, pattern, pattern});
     for (size_t known = 0; ok && names->length > known;) {
         known = names->length;
         ok = errand_select(on_user, names, USERS, NULL);

@@ -4,6 +4,7 @@
 #include "prepared.h"
 
 #include "mysql/server/settings.h"
+#include "mysql/statements/statement.h"
 #include "mysql/statements/table_ddl.h"
 #include "strict.h"
 
@@ -14,27 +15,34 @@
 
 enum { REMEMBERED_MAX = 4096 };
 
-// Hashes of session and text of the latest kept statements that have run with an unnamed check.
+// The latest DDL that the server keeps for a session.
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static uint64_t have_run[REMEMBERED_MAX];
-static _Atomic size_t run_count;
+static struct kept {
+    uint64_t hash;      // of the session and the text
+    uint64_t parsed_by; // see parser_settings; 0: it is a statement of a procedure, which brings its own
+    bool has_run;
+} kept[REMEMBERED_MAX];
+static size_t kept_count;
 
-// Tells whether the statement had run before.
-static bool mark(uint64_t thread_id, struct server_text text, bool has_run) {
-    const uint64_t hash = XXH3_64bits_withSeed(text.at, text.length, thread_id);
-    bool had_run = false;
-    pthread_mutex_lock(&lock);
-    for (size_t i = 0; i < run_count && i < REMEMBERED_MAX; i++) {
-        if (have_run[i] == hash) {
-            had_run = true;
-            have_run[i] = has_run ? hash : 0;
+// Under the lock.
+static struct kept *find_or_add(uint64_t thread_id, const char *text, size_t length) {
+    const uint64_t hash = XXH3_64bits_withSeed(text, length, thread_id);
+    for (size_t i = 0; i < kept_count && i < REMEMBERED_MAX; i++) {
+        if (kept[i].hash == hash) {
+            return &kept[i];
         }
     }
-    if (has_run && !had_run) {
-        have_run[run_count++ % REMEMBERED_MAX] = hash;
-    }
-    pthread_mutex_unlock(&lock);
-    return had_run;
+    struct kept *added = &kept[kept_count++ % REMEMBERED_MAX];
+    *added = (struct kept){.hash = hash};
+    return added;
+}
+
+// A hash of the variables by which the server parses DDL. It logs the values that they have when the statement runs.
+static uint64_t parser_settings(THD *thread) {
+    const uint64_t values[] = {server_sql_mode(thread), (uintptr_t)server.client_charset(thread),
+                               *(const uintptr_t *)server.session_place(server.variables[VARIABLE_CONNECTION_COLLATION], thread),
+                               server_flag(thread, VARIABLE_EXPLICIT_TIMESTAMPS)};
+    return XXH3_64bits(values, sizeof values) | 1;
 }
 
 void prepared_command_begins(THD *thread, const struct audit_command *command) {
@@ -53,18 +61,33 @@ void prepared_follow(THD *thread, const struct audit_query *query, enum statemen
 
 bool prepared_parse_begins(THD *thread, struct server_text text) {
     const uint64_t thread_id = *session_value(thread, SESSION_PREPARES_AS);
-    if (thread_id && run_count > 0) {
-        mark(thread_id, text, false);
+    if (thread_id && statement_begins_with(&(struct statement){text.at, text.length, 0, server.version},
+                                           "CREATE ALTER DROP RENAME TRUNCATE GRANT REVOKE ")) {
+        pthread_mutex_lock(&lock);
+        struct kept *statement = find_or_add(thread_id, text.at, text.length);
+        statement->parsed_by = parser_settings(thread);
+        statement->has_run = false;
+        pthread_mutex_unlock(&lock);
     }
     return thread_id != 0;
 }
 
-// The server keeps the name that it has generated for a check in memory that it frees after the first run. The second run fails, or
-// gives the check whatever is there by then, while the other nodes generate a proper name.
 bool prepared_allows(THD *thread, const struct audit_query *query, const struct statement *statement) {
-    const bool is_kept = query->subclass != AUDIT_OUTERMOST_START || *session_value(thread, SESSION_RUNS_PREPARED);
-    return !is_kept || !table_ddl_read(statement).has_unnamed_check ||
-           !mark(query->thread_id, (struct server_text){query->text, query->length}, true) ||
+    if (query->subclass == AUDIT_OUTERMOST_START && !*session_value(thread, SESSION_RUNS_PREPARED)) {
+        return true;
+    }
+    pthread_mutex_lock(&lock);
+    struct kept *now = find_or_add(query->thread_id, query->text, query->length);
+    const struct kept before = *now;
+    now->has_run = true;
+    pthread_mutex_unlock(&lock);
+    if (before.parsed_by && before.parsed_by != parser_settings(thread)) {
+        return strict_allows("This DDL was prepared under another sql_mode, character set or explicit_defaults_for_timestamp, and the "
+                             "other nodes would read it by the present values. Prepare it again");
+    }
+    // The server keeps the name that it has generated for a check in memory that it frees after the first run. The second run fails, or
+    // gives the check whatever is there by then, while the other nodes generate a proper name.
+    return !before.has_run || !table_ddl_read(statement).has_unnamed_check ||
            strict_allows("When a procedure or a prepared statement runs this DDL again, MySQL gives its check a random name, which the "
                          "other nodes would not have. Name the check: CONSTRAINT name CHECK (...)");
 }

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // The server keeps the parse trees of prepared statements and of stored procedures, and runs them again. This follows which statements of
-// a session are such, and refuses those that the server would run wrongly for a second time.
+// a session are such, and refuses DDL among them that the other nodes would parse to something else.
 #ifndef CARILLON_MYSQL_PREPARED_H
 #define CARILLON_MYSQL_PREPARED_H
 
@@ -15,7 +15,7 @@ void prepared_command_begins(THD *thread, const struct audit_command *command);
 void prepared_follow(THD *thread, const struct audit_query *query, enum statement_kind kind);
 // Before the server parses a text. Tells whether the server is going to prepare it.
 bool prepared_parse_begins(THD *thread, struct server_text text);
-// For DDL on tables. False: the client has its error.
+// For DDL. False: the client has its error.
 bool prepared_allows(THD *thread, const struct audit_query *query, const struct statement *statement);
 
 #endif

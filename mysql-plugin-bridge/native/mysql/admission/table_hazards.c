@@ -286,11 +286,6 @@ static bool allows_text(THD *thread, const struct table_ddl *ddl) {
                           (int)in_generator.length, in_generator.at));
 }
 
-static bool generates_keys(THD *thread) {
-    void *variable = server.variables[VARIABLE_GENERATES_KEYS];
-    return variable && *(const bool *)server.session_place(variable, thread);
-}
-
 bool table_hazards_allow(THD *thread, const struct statement *statement, const char *database) {
     const struct table_ddl ddl = table_ddl_read(statement);
     struct text tables = {0};
@@ -300,7 +295,7 @@ bool table_hazards_allow(THD *thread, const struct statement *statement, const c
                     (!statement_begins_with(statement, "RENAME ") || allows_renaming(&tables)) &&
                     (ddl.numbered.kind == TOKEN_END || (allows_insert_id(thread) && allows_numbering(thread, statement, &ddl, &tables))) &&
                     allows_variables(thread, statement, &ddl, &tables) && allows_system_tables(statement, &ddl, &tables);
-    if (ok && ddl.creates && !ddl.copies && !ddl.has_key && !generates_keys(thread)) {
+    if (ok && ddl.creates && !ddl.copies && !ddl.has_key && !server_flag(thread, VARIABLE_GENERATES_KEYS)) {
         strict_warn("The table has no primary key. In a cluster each UPDATE or DELETE of it conflicts with all its other writers, and the "
                     "other nodes scan it for the rows");
     }

@@ -53,7 +53,11 @@ static bool add_empty_passwords(THD *thread, struct bytes sent, uint64_t sql_mod
 }
 
 // The server writes the definition as SHOW CREATE TABLE does under the session's sql_mode, but always escapes by backslashes.
-static bool is_definition_whole(const struct statement *logged, const struct statement *sent) {
+static bool is_definition_whole(THD *thread, const struct statement *logged, const struct statement *sent) {
+    if (server_flag(thread, VARIABLE_VERBOSE_DEFINITIONS)) {
+        return strict_allows("The server would log this table with a ROW_FORMAT that it does not have here. Run SET "
+                             "show_create_table_verbosity = OFF");
+    }
     if (logged->sql_mode & MODE_ANSI && table_ddl_read(sent).has_options) {
         return strict_allows("Under sql_mode ANSI the server would log this table without its options, such as its character set. Take "
                              "ANSI out of sql_mode for this statement; ANSI_QUOTES may stay");
@@ -80,7 +84,8 @@ void rewriting_annotate(THD *thread, enum statement_kind kind, struct bytes even
         fields->failed |= !add_empty_passwords(thread, sent, logged.sql_mode, fields);
     } else if (kind == STATEMENT_TABLE && statement_begins_with(&statement, "CREATE ")) {
         annotation_add(fields, "rewritten", "ON");
-        fields->failed |= !is_definition_whole(&statement, &(struct statement){text.at, text.length, logged.sql_mode, server.version});
+        const struct statement original = {text.at, text.length, logged.sql_mode, server.version};
+        fields->failed |= !is_definition_whole(thread, &statement, &original);
     } else if (kind_has_body(kind) && !is_read_as_utf8(&logged) && has_new_letters(logged.text, sent)) {
         fields->failed |= !strict_allows("The server would log the definer or the name in UTF-8, and the rest of this statement in the "
                                          "client's character set, so the other nodes would read other names. Run SET NAMES utf8mb4");

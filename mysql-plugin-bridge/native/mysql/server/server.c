@@ -86,6 +86,9 @@ static const char *const variable_names[SERVER_VARIABLES] = {
     [VARIABLE_ENCRYPTION_MODE] = "block_encryption_mode",
     [VARIABLE_PARTIAL_REVOKES] = "partial_revokes",
     [VARIABLE_GENERATES_KEYS] = "sql_generate_invisible_primary_key",
+    [VARIABLE_CONNECTION_COLLATION] = "collation_connection",
+    [VARIABLE_EXPLICIT_TIMESTAMPS] = "explicit_defaults_for_timestamp",
+    [VARIABLE_VERBOSE_DEFINITIONS] = "show_create_table_verbosity",
     [VARIABLE_ERROR_COUNT] = "error_count",
     [VARIABLE_INSERT_ID] = "insert_id",
 };

@@ -16,8 +16,7 @@ struct series {
     size_t caches;
 };
 
-// The server's own system variables that the plugin reads in place. The first ones take 64 bits each, the next two are bools, and the
-// rest is computed.
+// The server's own system variables that the plugin reads in place. Those of an evaluation take 64 bits each.
 enum server_variable {
     VARIABLE_TIME_ZONE,
     VARIABLE_SQL_MODE,
@@ -26,9 +25,12 @@ enum server_variable {
     VARIABLE_WEEK_FORMAT,
     VARIABLE_ENCRYPTION_MODE,
     EVALUATION_VARIABLES,
-    VARIABLE_PARTIAL_REVOKES = EVALUATION_VARIABLES,
-    VARIABLE_GENERATES_KEYS, // from 8.0.30 on
-    VARIABLE_ERROR_COUNT,
+    VARIABLE_CONNECTION_COLLATION = EVALUATION_VARIABLES, // a pointer
+    VARIABLE_PARTIAL_REVOKES,                             // these are flags
+    VARIABLE_GENERATES_KEYS,                              // from 8.0.30 on
+    VARIABLE_EXPLICIT_TIMESTAMPS,
+    VARIABLE_VERBOSE_DEFINITIONS,
+    VARIABLE_ERROR_COUNT, // these are computed
     VARIABLE_INSERT_ID,
     SERVER_VARIABLES
 };
@@ -127,6 +129,11 @@ uint64_t server_cache_position(THD *thread);
 
 static inline uint64_t server_sql_mode(THD *thread) {
     return *(const uint64_t *)server.session_place(server.variables[VARIABLE_SQL_MODE], thread);
+}
+
+// The session's value; false where the server lacks the variable.
+static inline bool server_flag(THD *thread, enum server_variable variable) {
+    return server.variables[variable] && *(const bool *)server.session_place(server.variables[variable], thread);
 }
 
 static inline const struct observed_gtid *observed_gtid(const struct observed *observed) {
