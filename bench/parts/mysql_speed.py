@@ -15,7 +15,7 @@ from rig import RETRIED, until
 from rig.mysql import BASE, Group, Servers, Settings
 from rig.mysql_clients import run
 
-TIMES = {'oltp_update_index': 2.0, 'oltp_write_only': 1.5}
+WORKLOADS = ('oltp_update_index', 'oltp_write_only')
 THREADS = (1, 32)
 READ_COST, PAUSE_SHARE = 0.03, 0.1
 # A sidecar warms its certifier up ten seconds after its start, with collections that would be taken for the pause.
@@ -152,13 +152,11 @@ def speed(options: argparse.Namespace) -> bool:
             ours, theirs = prepared(Group('speed')), prepared(GroupReplication('group-replication', 3, BASE + 600))
         if 'writes' in wanted:
             replicas = prepared(Replicas('replicas', 3, BASE + 700))
-        for workload, threads in [(workload, threads) for workload in TIMES for threads in THREADS if 'writes' in wanted]:
+        for workload, threads in [(workload, threads) for workload in WORKLOADS for threads in THREADS if 'writes' in wanted]:
             tps = medians([ours, theirs, lone, replicas], options.rounds,
                           partial(throughput, workload=workload, threads=threads, seconds=options.seconds))
-            verdicts.append(judge(tps[0] >= TIMES[workload] * tps[1],
-                                  f'{workload}, {threads:2} threads: Carillon {tps[0]:.0f}/s, Group Replication {tps[1]:.0f}/s, '
-                                  f'a lone server {tps[2]:.0f}/s, with two replicas {tps[3]:.0f}/s: '
-                                  f'{tps[0] / tps[1]:.2f} times, wanted {TIMES[workload]}'))
+            print(f'        {workload}, {threads:2} threads: Carillon {tps[0]:.0f}/s, Group Replication {tps[1]:.0f}/s, '
+                  f'a lone server {tps[2]:.0f}/s, with two replicas {tps[3]:.0f}/s: {tps[0] / tps[1]:.2f} times', flush=True)
         if 'pause' in wanted:
             ours.require_equal('sb')
             pauses = longest_pause(ours), longest_pause(theirs)

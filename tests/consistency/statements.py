@@ -37,6 +37,7 @@ SETTINGS = (
     'mysql: SET default_collation_for_utf8mb4 = utf8mb4_general_ci',
     'mysql: SET <sql_require_primary_key|sql_generate_invisible_primary_key|old_alter_table|binlog_rows_query_log_events> = 1',
     "mysql: SET <binlog_format = 'STATEMENT'|binlog_row_value_options = 'PARTIAL_JSON'|binlog_row_metadata = 'FULL'>",
+    'mysql: SET <sql_quote_show_create = 0|sql_buffer_result = 1>',
     'mariadb: SET wsrep_trx_fragment_size = <0|1>',
 )
 
@@ -67,6 +68,8 @@ DEFINITIONS = (
     'DROP <TEMPORARY TABLE IF EXISTS scratch|TABLE IF EXISTS copy, scratch|TABLE copy, missing>',
     "PREPARE ddl FROM 'ALTER TABLE {t} <ADD INDEX (n)|COMMENT \"x\"|ADD extra INT|DROP extra>'; EXECUTE ddl",
     '/* a tool */ /*!50001 ALTER TABLE {t} <ADD extra INT FIRST|DROP extra> */',
+    "mysql: CREATE TABLE IF NOT EXISTS `é` <|CHARSET = latin1 |COMMENT 'a\\\\b' >SELECT MAX(id) FROM {t} GROUP BY n ORDER BY MAX(id)",
+    "mysql: <PREPARE later FROM 'ALTER TABLE {t} ADD <since TIMESTAMP COMMENT \"é\"|CHECK (id != 99)>'|EXECUTE later|EXECUTE later>",
     'mariadb: <CREATE SEQUENCE IF NOT EXISTS s NOCACHE INCREMENT BY 0|DROP SEQUENCE IF EXISTS s>',
 )
 
@@ -88,6 +91,8 @@ ACCOUNTS = (
     f"mysql: ALTER USER {USER} <IDENTIFIED BY <RANDOM PASSWORD|'one'><| RETAIN CURRENT PASSWORD>|DISCARD OLD PASSWORD|PASSWORD HISTORY 2"
     "|COMMENT 'é'|FAILED_LOGIN_ATTEMPTS 3>",
     f"mysql: SET PASSWORD <FOR {USER} = 'three'|FOR {USER} TO RANDOM>",
+    f"mysql: ALTER USER {USER} IDENTIFIED <BY ''|WITH sha256_password<| BY ''>>",
+    "mysql: <CREATE USER IF NOT EXISTS 'é'|GRANT SELECT ON `ö`.* TO 'é'|DROP USER IF EXISTS 'é'>",
     f"mariadb: SET PASSWORD FOR {USER} = PASSWORD('three')",
     f'DROP USER <|IF EXISTS >{USER}<|, missing>',
     f'RENAME USER {USER} TO <bob|cat>',

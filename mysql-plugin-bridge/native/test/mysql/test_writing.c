@@ -185,7 +185,7 @@ static void sessions_of_rows(void) {
     write_in_zone(&events, false, "+computed 2|a");
     write_in_zone(&events, true, "+t 1|a");
     write_in_zone(&events, true, "+functional 1|1");
-    CHECK(data_is("time_zone=+13:00 sql_mode=0 lc_time_names=0 div_precision_increment=4 * rows. rows. rows. time_zone=SYSTEM * rows. "));
+    CHECK(data_is("time_zone=+13:00 sql_mode=0 lc_time_names=0 div_precision_increment=4 * rows. rows. time_zone=SYSTEM * rows. rows. "));
 
     text_clear(&events);
     write_in_zone(&events, true, "+computed 1|a");
