@@ -182,7 +182,8 @@ void replay_undo(struct replayer *replayer, struct sql *sql) {
     text_clear(&replayer->maps);
     text_clear(&replayer->statement);
     if (sql->session && !(sql_run(sql, "ROLLBACK") && sql_run(sql, "SET gtid_next = AUTOMATIC") && sql_run(sql, "SET sql_log_bin = 1") &&
-                          (!replayer->has_defined || sql_run(sql, "UNLOCK TABLES")) && sql_reset(sql) && forget_annotation(replayer, sql))) {
+                          (!replayer->has_defined || sql_run(sql, "UNLOCK TABLES")) && sql_reset(sql) &&
+                          forget_annotation(replayer, sql))) {
         sql_close(sql); // which rolls back, too; the next statement opens another
     }
 }
