@@ -27,7 +27,7 @@ HAZARDS = {
     'index on a virtual hour': ('STORED', 'create table t (id int primary key, h int as (hour(at)), g int as (h) unique, at timestamp)',
                                 "set time_zone = '-11:00'", 'insert into t (id, at) values (1, now())'),
     'functional index on the hour': ('STORED', 'create table t (id int primary key, at timestamp, index ((hour(at))))',
-                                     "set time_zone = '-11:00'", 'insert into t values (1, now())'),
+                                     "set time_zone = '-11:00'", 'begin', 'insert into t values (1, now())'),
     'cascade to an index on the hour': (
         'or of a child', *KEYED, 'create table c (id int primary key, at timestamp, index ((hour(at))), '
         'foreign key (id) references t (id) on delete cascade)', "set time_zone = '-11:00'", 'delete from t'),

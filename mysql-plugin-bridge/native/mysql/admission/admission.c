@@ -17,6 +17,7 @@
 #include "strict.h"
 #include "table_hazards.h"
 #include "turns.h"
+#include "virtual_indexes.h"
 
 #include <stdio.h>
 
@@ -82,7 +83,7 @@ static bool may_write(THD *thread, const struct observed *observed) {
         server.roll_back_all(thread, 1);
         return false;
     }
-    return true;
+    return virtual_indexes_allow(thread, caches);
 }
 
 int admission_write(struct observed *observed, int *refusals) {

@@ -159,10 +159,7 @@ static void follow_cascade(struct describing *d, const struct child *child) {
         }
     }
     names_add(&table->cascaded, child->database, child->table);
-    struct dependence dependence = {0};
-    d->failed |= table->cascaded.failed || !dependence_read(d->sql, child->database, child->table, NULL, &dependence);
-    table->finds_rows_by |= dependence.of_indexes;
-    table->has_expressions |= dependence.of_indexes != 0;
+    d->failed |= table->cascaded.failed;
     struct text children = {0};
     const size_t count = find_children(d, child->database, child->table, &children);
     if (count > 0) {
