@@ -19,7 +19,7 @@ write_config() {
     options="base_port=$group;gmcast.listen_addr=tcp://127.0.0.1:$group;carillon.http=127.0.0.1:$(health_port "$1")"
     options+=";socket.ssl=yes;socket.ssl_cert=$tls/n$1/cert.pem;socket.ssl_key=$tls/n$1/key.pem;socket.ssl_ca=$tls/ca.pem"
     cat >"$d/my.cnf" <<END
-# Node $1 of ./quickstart --mysql.
+# Node $1 of ./quickstart --mysql, which writes this file anew at each start.
 [mysqld]
 user                      = mysql
 datadir                   = $d/data
@@ -33,6 +33,8 @@ bind_address              = 127.0.0.1
 port                      = $(sql_port "$1")
 skip_name_resolve         = ON
 mysqlx                    = OFF
+character_set_server      = utf8mb4
+collation_server          = utf8mb4_0900_ai_ci
 
 # These five lines, with your own addresses, make a cluster of your own servers.
 plugin_load_add           = "libcarillon_mysql.so;mysql_clone.so"

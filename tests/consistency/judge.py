@@ -7,6 +7,7 @@ import re
 import subprocess
 
 import pymysql
+from pymysql.constants import ER
 
 from rig import Failure, check, until
 
@@ -68,7 +69,7 @@ def answer(admin: Connection, sql: str, ignored: re.Pattern[str] = AUTO_INCREMEN
     except pymysql.MySQLError as error:
         if isinstance(error, pymysql.InterfaceError) or error.args[0] in CLIENT_ERRORS:
             raise
-        return error.args[0]
+        return ER.NO_SUCH_TABLE if error.args[0] == ER.UNKNOWN_TABLE else error.args[0]  # the information schema gives either
 
 
 def require_same(nodes: Nodes, sql: str, ignored: re.Pattern[str] = AUTO_INCREMENT) -> None:

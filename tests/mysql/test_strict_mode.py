@@ -29,7 +29,7 @@ HAZARDS = {
     'functional index on the hour': ('STORED', 'create table t (id int primary key, at timestamp, index ((hour(at))))',
                                      "set time_zone = '-11:00'", 'begin', 'insert into t values (1, now())'),
     'cascade to an index on the hour': (
-        'or of a child', *KEYED, 'create table c (id int primary key, at timestamp, index ((hour(at))), '
+        'write to d.c,', *KEYED, 'create table c (id int primary key, at timestamp, index ((hour(at))), '
         'foreign key (id) references t (id) on delete cascade)', "set time_zone = '-11:00'", 'delete from t'),
     'hour for rows without a key': ('time_zone', 'create table t (at timestamp)', "set time_zone = '-11:00'",
                                     'alter table t add h int as (hour(at)) stored'),
@@ -151,6 +151,12 @@ def test_table_without_a_key_gets_a_warning(shared_mysql_group):
     fresh(shared_mysql_group, 'd')
     assert 'no primary key' in warnings(shared_mysql_group, 'create table t (v int)')[0]
     assert warnings(shared_mysql_group, 'create table u (v int primary key)') == []
+
+
+def test_event_that_runs_nowhere_gets_a_warning(shared_mysql_group):
+    fresh(shared_mysql_group, 'd')
+    said = warnings(shared_mysql_group, 'create event e on schedule every 1 day disable on slave do do 1')
+    assert any('no node' in warning for warning in said)
 
 
 def test_way_round_numbers_all_nodes_alike(shared_mysql_group):

@@ -37,10 +37,14 @@ def await_departure(group, node, *others):
         until(lambda other=other: group.status(other, 'wsrep_cluster_size') == str(len(others)), f'n{other} goes on without n{node}')
 
 
-def losses(group, node):
+def status(group, node):
     done = subprocess.run([f'{ROOT}/dist/bin/carillon', 'status', '--json', '--dir', group.directory(node) / 'data.carillon'],
                           capture_output=True, text=True, check=False)
-    return [loss['text'] for loss in json.loads(done.stdout)['losses']]
+    return {**json.loads(done.stdout), 'exit': done.returncode}
+
+
+def losses(group, node):
+    return [loss['text'] for loss in status(group, node)['losses']]
 
 
 def saved_sql(report):
@@ -66,10 +70,14 @@ def test_node_that_fails_alone_leaves_and_then_the_origin_of_what_fails_on_the_o
     group.sql(1, "update d.t set v = 'kept' where id = 1")
     await_departure(group, 3, 1, 2)
     assert losses(group, 1) == []
+    left = status(group, 3)
+    assert (left['state'], left['primary'], left['exit']) == ('Inconsistent', False, 1) and 'restart its server' in left['obstacle']
     restart(group, 3)
     group.await_healthy()
 
     # The errors differ, and the data is the same afterwards: both nodes lack the whole transaction.
+    group.sql(1, 'alter table d.t add check (id > 0)')  # so the write set has an annotation, which the saved file must hide
+    drain(group, 2, 3)
     locally(group, 2, 'delete from d.t where id = 2')
     locally(group, 3, "insert into d.t values (4, 'in the way')")
     group.sql(1, 'begin', "update d.t set v = 'lost' where id in (2, 3)", "insert into d.t values (4, 'lost')", 'commit')

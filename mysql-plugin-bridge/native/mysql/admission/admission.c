@@ -164,6 +164,9 @@ static bool admit_text(THD *thread, const struct audit_query *query, enum statem
         !strict_allows("Each node would compute its own schedule for this event. Write the schedule with constants and NOW()")) {
         return false;
     }
+    if (kind == STATEMENT_EVENT && statement_disables_on_replicas(statement)) {
+        strict_warn("This event runs on no node. Run ALTER EVENT ... ENABLE on the node that shall run it");
+    }
     return is_logged_whole(kind, statement) && prepared_allows(thread, query, statement) && admit_ddl(thread, query, kind, statement);
 }
 

@@ -19,6 +19,7 @@ struct indexed {
     char database[NAME_BYTES];
     char table[NAME_BYTES];
     unsigned variables;
+    size_t owner; // the number of the table that has the index
 };
 
 static const char CANDIDATES[] = "SELECT table_schema, table_name FROM information_schema.columns WHERE extra LIKE 'VIRTUAL GENERATED%' "
@@ -45,8 +46,8 @@ static struct indexed *find(const char *database, const char *table) {
     return NULL;
 }
 
-static void add(const char *database, const char *table, unsigned variables) {
-    struct indexed added = {.variables = variables};
+static void add(const char *database, const char *table, unsigned variables, size_t owner) {
+    struct indexed added = {.variables = variables, .owner = owner};
     snprintf(added.database, sizeof added.database, "%s", database);
     snprintf(added.table, sizeof added.table, "%s", table);
     text_add(&tables, &added, sizeof added);
@@ -54,17 +55,18 @@ static void add(const char *database, const char *table, unsigned variables) {
 
 static void on_candidate(void *context, const char *const *fields) {
     (void)context;
-    add(fields[0], fields[1], 0);
+    add(fields[0], fields[1], 0, table_count());
 }
 
 static void on_cascade(void *has_grown, const char *const *fields) {
     const struct indexed *child = find(fields[2], fields[3]);
     struct indexed *parent = child ? find(fields[0], fields[1]) : NULL;
     const unsigned missing = child ? child->variables & ~(parent ? parent->variables : 0) : 0;
-    if (parent) {
+    if (parent && missing) {
         parent->variables |= missing;
+        parent->owner = child->owner;
     } else if (missing) {
-        add(fields[0], fields[1], missing);
+        add(fields[0], fields[1], missing, child->owner);
     }
     *(bool *)has_grown |= missing != 0;
 }
@@ -93,9 +95,9 @@ static bool allows(const struct evaluation *evaluation, const char *table) {
         const struct indexed *indexed = table_at(i);
         const char *own = strcasecmp(indexed->table, table) == 0 ? evaluation_unlike_server(evaluation, indexed->variables) : NULL;
         if (own) {
-            return strict_allows("An index of %s.%s, or of a child, has a virtual value that may depend on %s. A write with another value "
-                                 "than the global one would damage the index. Set that value, or index a STORED column",
-                                 indexed->database, indexed->table, own);
+            return strict_allows("This statement may write to %s.%s, whose index has a virtual value that may depend on %s. Another value "
+                                 "than the global one would damage the index. Set that value, or index a STORED column. Make dumps with "
+                                 "--skip-tz-utc", table_at(indexed->owner)->database, table_at(indexed->owner)->table, own);
         }
     }
     return true;

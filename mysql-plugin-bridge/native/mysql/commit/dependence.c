@@ -47,7 +47,8 @@ static unsigned variables_of(const struct reading *reading, const struct stateme
         for (size_t i = 0; i < sizeof READERS / sizeof *READERS; i++) {
             variables |= token_spells(lexer.token, READERS[i].word) ? 1U << READERS[i].variable : 0;
         }
-        for (size_t i = 0; token_is_name(lexer.token) && i < column_count(reading); i++) {
+        const bool uses_value = token_is_name(lexer.token) && !token_is(lexer_peek(lexer), "IS "); // as in deleted_at IS NULL
+        for (size_t i = 0; uses_value && i < column_count(reading); i++) {
             variables |= token_spells(lexer.token, column_at(reading, i)->name) ? column_at(reading, i)->variables : 0;
         }
     } while (lexer_advance(&lexer));

@@ -117,8 +117,8 @@ bool guidance_add_rows(struct guidance *guidance, const struct table *table, str
     }
     const char *own = table->finds_rows_by ? evaluation_unlike_server(&evaluation, table->finds_rows_by) : NULL;
     if (own && !strict_allows("The other nodes find the rows of %s.%s by a generated column that may depend on %s, so all its writers need "
-                              "the global value of that. Set it, or give the table a primary key of ordinary columns", table->database,
-                              table->name, own)) {
+                              "the global value of that. Set it, or give the table a primary key of ordinary columns. Make dumps with "
+                              "--skip-tz-utc", table->database, table->name, own)) {
         return false;
     }
     const bool is_gone = may_be_gone(guidance, table, event);

@@ -56,6 +56,15 @@ bool statement_schedules_event(const struct statement *statement) {
     return statement_begins_with(statement, "CREATE ALTER ") && token_is(at_object(statement).token, "EVENT ");
 }
 
+bool statement_disables_on_replicas(const struct statement *statement) {
+    for (struct lexer lexer = lexer_begin(statement); lexer_advance(&lexer);) {
+        if (token_is(lexer.before, "DISABLE ") && token_is(lexer.token, "ON ")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool statement_creates_procedure(const struct statement *statement) { return token_is(at_object(statement).token, "PROCEDURE "); }
 
 bool statement_has_words_that_touch(const struct statement *statement) {

@@ -71,6 +71,12 @@ final class NodeDiscovery {
         first.reset();
         final List<String> inView = addressesInView(first);
         final ResultRow settings = first.query("SELECT @@port AS port, @@wsrep_cluster_address AS members").getFirst();
+        final long listed = Arrays.stream(settings.text("members").replaceFirst("\\?.*", "").split(",")).distinct().count();
+        final String size = first.status().getOrDefault("wsrep_cluster_size", "0");
+        if (listed > Long.parseLong(size)) {
+            findings.note("wsrep_cluster_address names " + listed + " nodes, and the cluster has " + size + " now. A node that is down or "
+                + "has left is not compared.");
+        }
         final List<Server> candidates = new ArrayList<>(List.of(first));
         try {
             candidates(inView, settings.text("members"), (int) settings.number("port")).stream()

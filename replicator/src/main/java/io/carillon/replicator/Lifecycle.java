@@ -19,6 +19,8 @@ final class Lifecycle {
     boolean primary;
     /** Index of the VIEW with which the node was last not primary, or not here, before. */
     long primarySince;
+    /** Why the application may do nothing more before it connects anew; empty if it may. */
+    String stoppedBecause = "";
 
     /** Binds the group, whose black box notes each phase. */
     void group(final Group newGroup) {
@@ -47,5 +49,8 @@ final class Lifecycle {
         LOG.info("Node {} -> {}: {}", phase, next, why);
         blackBox.accept(phase, next);
         phase = next;
+        if (next == NodePhase.CONNECTING) {
+            stoppedBecause = "";
+        }
     }
 }

@@ -323,6 +323,11 @@ public final class Replicator implements ReplicationEngine {
         return node.local.state();
     }
 
+    /** Why the node has left as inconsistent; empty if it has not. */
+    public String stoppedBecause() {
+        return node.lifecycle.stoppedBecause;
+    }
+
     @Override
     public void disconnect(final long call) {
         membership.disconnect(call);

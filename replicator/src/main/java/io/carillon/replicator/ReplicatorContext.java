@@ -107,6 +107,7 @@ public final class ReplicatorContext {
     /** The application may do nothing more before it is started anew, and the node leaves. */
     void stop(final String why) {
         final boolean leaves = !lifecycle.isDeparting();
+        lifecycle.stoppedBecause = why;
         local.show(NodeState.ERROR, NodeState.ERROR.comment());
         if (leaves) {
             lifecycle.enter(NodePhase.LEAVING, why);

@@ -91,7 +91,7 @@ final class BinlogFile implements Closeable {
 
     /** Where the events of the open transaction go. */
     OutputStream events() {
-        return out;
+        return new AnnotationMask(out);
     }
 
     /** Ends the open transaction. A DDL statement brings a format description of its own, which must not hold for what follows. */

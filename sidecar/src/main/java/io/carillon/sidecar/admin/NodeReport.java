@@ -32,7 +32,12 @@ public final class NodeReport extends Report {
 
     @Override
     protected String state(final ClusterMember self) {
-        return self == null ? NodeState.UNDEFINED.comment() : self.comment();
+        return self != null ? self.comment() : (hasStopped() ? NodeState.ERROR : NodeState.UNDEFINED).comment();
+    }
+
+    @Override
+    protected String stoppedBecause() {
+        return node.replicator().stoppedBecause();
     }
 
     @Override

@@ -59,7 +59,7 @@ public abstract class Report {
     /** The answer to {@code carillon status}. */
     final NodeStatus status() {
         final RingView view = member.group().view();
-        final boolean primary = view != null && view.primary();
+        final boolean primary = isPrimary(view);
         final Map<String, Long> positions = new LinkedHashMap<>();
         positions.put("logged", member.log().endSeqno());
         positions(positions);
@@ -73,11 +73,28 @@ public abstract class Report {
             primary,
             view == null ? "" : view.group().toString(), view == null ? -1 : view.number(),
             view == null ? 0 : view.protocol(), view == null ? List.of() : view.protocolHeldBy(),
-            primary ? List.of() : member.group().missingVoters(), obstacle(), member.losses().reports().all(), writer(), members(),
-            positions, queues, member.memory(), member.group().describe(), metrics.values());
+            primary || hasStopped() ? List.of() : member.group().missingVoters(), obstacle(), member.losses().reports().all(), writer(),
+            members(), positions, queues, member.memory(), member.group().describe(), metrics.values());
+    }
+
+    /** The view is the last one that the node has seen, also after it has left. */
+    private boolean isPrimary(final @Nullable RingView view) {
+        return view != null && view.primary() && !hasStopped();
+    }
+
+    final boolean hasStopped() {
+        return !stoppedBecause().isEmpty();
+    }
+
+    /** Why the node has left as inconsistent; empty if it has not. */
+    protected String stoppedBecause() {
+        return "";
     }
 
     private String obstacle() {
+        if (hasStopped()) {
+            return stoppedBecause() + ". This node has left the cluster: restart its server";
+        }
         final Obstacle obstacle = member.group().obstacle();
         return obstacle == null ? "" : obstacle.text();
     }
@@ -104,7 +121,7 @@ public abstract class Report {
         for (final ClusterMember one : cluster.members()) {
             states.put(one.id(), one.comment());
         }
-        return new RingStatus(Version.text(), System.currentTimeMillis(), view != null && view.primary(),
+        return new RingStatus(Version.text(), System.currentTimeMillis(), isPrimary(view),
             view == null ? "" : view.group().toString(), states, member.group().report());
     }
 
