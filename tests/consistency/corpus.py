@@ -30,13 +30,14 @@ LEFT_OUT = {reason: re.compile(pattern, re.DOTALL) for reason, pattern in {
         r'^(drop\s+user|rename\s+user|alter\s+user|revoke|set\s+password|grant)\b.*\broot\b|^drop\s+(database|schema)\s+mysql\b'
         r'|^(delete\s+from|update|truncate|drop|rename|alter)\s+(table\s+)?(mysql\.)?user\b(?!.*\bwhere\s+user\s*(=|like)\s*.(?!root))'
         r'|^drop\s+table\b.*\bmysql\.(plugin|user|db|\w+_priv)\b|\bmax_(user_)?connections\s*=',
+    'can hang any MySQL that has GTIDs':
+        r'^flush\s+tables?\s+.+\s(for\s+export|with\s+read\s+lock)',
     'only waits':
         r'\b(sleep|benchmark|master_pos_wait)\s*\(',
 }.items()}
 READS = re.compile(r'[(\s]*(select|with|values|explain|desc|describe|show|help|checksum|analyze\s+(?!(no_write\w+\s+|local\s+)?table))\b',
                    re.IGNORECASE)
 CHANGES_SOMETHING = re.compile(r'\b(into|update|delete)\b|:=', re.IGNORECASE)
-LOCKS_FOR_A_COPY = re.compile(r'flush\s+tables?\s+.+\s(for export|with read lock)')
 CONSTANT_ROWS = re.compile(r"insert\s+into\s+\w+\s+values(?:[-\d\s(),.]|null|'[^'\\]*')*")
 CREATES_FUNCTION = re.compile(r'create\b[^(]*\bfunction\s+(?:if\s+not\s+exists\s+)?(?:\w+\.)?`?(\w+)', re.IGNORECASE)
 CREATES_TABLE = re.compile(r'create\s+(?:or\s+replace\s+)?table\s+`?(\w+)', re.IGNORECASE)
@@ -59,11 +60,9 @@ def with_innodb(sql: str) -> str:
     return OTHER_ENGINE.sub(r'\1InnoDB', sql)
 
 
-def reason_to_leave_out(sql: str, functions: set[str], before: str = '') -> str | None:
-    """`functions` are the stored functions of the file. A query that calls one of them may write. `before` is the previous statement."""
+def reason_to_leave_out(sql: str, functions: set[str]) -> str | None:
+    """`functions` are the stored functions of the file. A query that calls one of them may write."""
     text = sql.lower()
-    if LOCKS_FOR_A_COPY.fullmatch(text) and before.lower() == 'flush tables with read lock':
-        return "hangs every MySQL with GTIDs, as it waits for a thread that the session's read lock stops"
     if READS.match(text) and not CHANGES_SOMETHING.search(text) and not (functions and functions & set(re.findall(r'\w+', text))):
         return 'only reads'
     if CONSTANT_ROWS.fullmatch(text):  # half of the corpus by its size, and no pattern needs to search it
@@ -87,14 +86,13 @@ class Corpus:
         self.cases: set[int] = set()
 
     def allowed_statements(self, file: Path) -> Iterator[str]:
-        functions, latest = set(), ''
+        functions = set()
         for sql in Reader(SUITES).statements(file):
             if function := CREATES_FUNCTION.match(sql):
                 functions.add(function[1].lower())
-            if reason := reason_to_leave_out(sql, functions, latest):
+            if reason := reason_to_leave_out(sql, functions):
                 self.left_out[reason] += 1
             else:
-                latest = sql
                 yield DROPS_SEVERAL.sub(r'\1IF EXISTS ', with_innodb(sql))
 
     def program(self, file: Path) -> Program:

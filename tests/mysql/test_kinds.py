@@ -7,6 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
+from pymysql.constants import CR
 
 from rig import ROOT, until
 from rig.mysql_clients import DEADLOCK, Writers, error_of, fresh, run
@@ -59,6 +60,22 @@ def test_ddl_on_accounts_does_not_hang_beside_writers_of_its_node(shared_mysql_g
         writers.await_commits((1,), 5)
         run(connection, *['create user passing', 'drop user passing'] * 20)
     writers.judge()
+
+
+def test_client_with_an_open_table_holds_up_no_applier_after_a_flush(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', *TABLES, 'insert into t values (1)')
+    group.drained(2)
+    with group.connect(2, database='d') as reader, ThreadPoolExecutor() as pool:
+        reading = pool.submit(error_of, lambda: run(reader, 'select sleep(50) from t'))
+        sleeps = f"select 1 from performance_schema.processlist where id = {reader.thread_id()} and state = 'User sleep'"
+        until(lambda: group.sql(2, sleeps), 'the reader has the table open')
+        group.sql(1, 'flush tables', 'insert into d.copy values (1)')
+        until(lambda: group.sql(2, 'select 1 from d.copy'), 'the applier has left out the flush', 20)
+        assert not reading.done()
+        group.sql(1, 'insert into d.t values (2)')
+        assert reading.result(20)[0] == CR.CR_SERVER_LOST
+    group.require_equal('d')
 
 
 @pytest.mark.long

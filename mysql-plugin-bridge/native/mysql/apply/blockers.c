@@ -46,6 +46,17 @@ static const char METADATA_LOCKS[] =
     "AND (h.lock_type IN " STRONG " OR h.lock_type = 'SHARED' AND h.object_name IS NULL OR h.lock_status = 'GRANTED' AND "
     "(w.lock_type IN " STRONG " OR w.lock_type = 'SHARED_UPGRADABLE' AND h.lock_type = w.lock_type)) AND a.processlist_id IN";
 
+// After FLUSH TABLES nobody can open a table until all have closed it, and the server shows no lock for that. An idle session has a table
+// open only by LOCK TABLES.
+static const char OPEN_TABLES[] =
+    "SELECT b.processlist_id FROM performance_schema.threads a "
+    "JOIN performance_schema.metadata_locks w ON w.owner_thread_id = a.thread_id AND w.object_type = 'TABLE' "
+    "JOIN performance_schema.metadata_locks h ON h.object_type = 'TABLE' AND h.object_schema = w.object_schema "
+    "AND h.object_name = w.object_name AND h.lock_status = 'GRANTED' "
+    "JOIN performance_schema.threads b ON b.thread_id = h.owner_thread_id WHERE a.processlist_state = 'Waiting for table flush' "
+    "AND NOT b.processlist_state <=> a.processlist_state AND (b.processlist_command <> 'Sleep' OR h.lock_type IN " STRONG ") "
+    "AND a.processlist_id IN";
+
 // A backup stops the whole node on purpose, and may.
 static const char NO_BACKUP[] = "AND w.object_type NOT IN ('GLOBAL', 'COMMIT', 'BACKUP LOCK')";
 
@@ -125,7 +136,8 @@ static void watch(struct sql *sql, void *context) {
         text_clear(&slow);
         const bool looks = appliers_add_slow(now_ns() - SLOW, &slow);
         if (looks && !(sql_select(sql, on_blocker, &found, "%s (%s)", ROW_LOCKS, slow.at) &&
-                       sql_select(sql, on_blocker, &found, "%s (%s) %s", METADATA_LOCKS, slow.at, NO_BACKUP)) &&
+                       sql_select(sql, on_blocker, &found, "%s (%s) %s", METADATA_LOCKS, slow.at, NO_BACKUP) &&
+                       sql_select(sql, on_blocker, &found, "%s (%s)", OPEN_TABLES, slow.at)) &&
             said != sql->error && !node_is_stopping()) {
             said = sql->error;
             server_log(WSREP_LOG_WARN, "Cannot see who is in the way of a write set: %s", sql->message);

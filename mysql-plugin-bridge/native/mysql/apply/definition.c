@@ -53,6 +53,11 @@ bool definition_imitate_session(struct sql *sql, const struct query *query) {
     add_setting(&set, "explicit_defaults_for_timestamp", query->explicit_timestamps, SETTING_ABSENT);
     add_setting(&set, "sql_require_primary_key", query->requires_primary_key, SETTING_ABSENT);
     add_setting(&set, "default_table_encryption", query->encrypts_tables, SETTING_ABSENT);
+    // FLUSH TABLES waits for all clients that have a table open, and one of them may wait for a later write set. It can be left out.
+    const struct statement statement = definition_statement(query);
+    if (statement_begins_with(&statement, "FLUSH ") && token_is(lexer_peek(lexer_begin(&statement)), "TABLE TABLES ")) {
+        text_format(&set, ", lock_wait_timeout = 1");
+    }
     sql_act_as(sql, *query->user ? query->user : NULL, query->host);
     return run_and_free(sql, &set);
 }
