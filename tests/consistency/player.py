@@ -19,7 +19,7 @@ PATIENCE_SECONDS = 0.25
 # A lone session waits for nobody, so its statement is merely slow, or is an endless loop. It gets KILL QUERY after this time.
 SLOW_SECONDS = 3
 # A handler of a stored program can swallow the error of KILL QUERY, and the program then goes on.
-INTERRUPTIONS_MAX = 10
+INTERRUPTIONS = ('QUERY', 'QUERY', 'QUERY', 'CONNECTION')
 SESSION_SETTINGS = 'SET lock_wait_timeout = 1, innodb_lock_wait_timeout = 1'
 OK = 0
 
@@ -59,10 +59,10 @@ class Session:
         elif locking := re.match(r'(un)?lock\s+table|flush\b.*\b(lock|export)\b', sql, re.IGNORECASE):
             self.locks_tables = not locking[1]
 
-    def interrupt(self) -> None:
+    def interrupt(self, what: str) -> None:
         if self.connection:
             try:
-                self.player.nodes.admins[self.node].execute(f'KILL QUERY {self.connection.link.thread_id()}')
+                self.player.nodes.admins[self.node].execute(f'KILL {what} {self.connection.link.thread_id()}')
             except pymysql.MySQLError as error:
                 if error.args[0] != ER.NO_SUCH_THREAD:
                     raise
@@ -115,10 +115,10 @@ class Player:
         if not session.locks_tables:
             judge.compare_before_drop(self.nodes, session.database, step.sql)
         answer = self.submit(index, step)
-        for _ in range(INTERRUPTIONS_MAX):
+        for what in INTERRUPTIONS:
             if wait([answer], SLOW_SECONDS).done:
                 break
-            session.interrupt()
+            session.interrupt(what)
         self.await_answers()
 
     def send_beside_others(self, index: int, step: Step) -> None:

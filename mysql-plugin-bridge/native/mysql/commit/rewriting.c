@@ -71,7 +71,10 @@ static bool is_definition_whole(THD *thread, const struct statement *logged, con
 void rewriting_annotate(THD *thread, enum statement_kind kind, struct bytes event, struct text *fields) {
     const struct server_text text = server.query(thread);
     const struct bytes sent = {(const uint8_t *)text.at, text.length};
-    if (kind == STATEMENT_EVENT && text.at && text.at[text.length] == ';') { // the origin keeps it in the body, but does not log it
+    if (!text.at) { // the commit is not that of a client's statement
+        return;
+    }
+    if (kind == STATEMENT_EVENT && text.at[text.length] == ';') { // the origin keeps it in the body, but does not log it
         annotation_add(fields, "semicolon", "ON");
     }
     struct query logged;
