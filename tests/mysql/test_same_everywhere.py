@@ -85,6 +85,9 @@ PROGRAMS = {
     'unique values move without a primary key': (
         ('create table t (u int unique)', 'insert into t values (1), (2), (3), (4)', 'update t set u = u + 1 order by u desc'),
         'select u from t order by u', [2, 3, 4, 5]),
+    'row without a key changes twice': (
+        ('create table t (id int, n int, index (n))', 'insert into t values (10, 6), (2, 11), (8, 2), (6, 2), (11, 7), (7, 300)',
+         'update t x join t y on x.id = y.n set x.n = y.id, y.n = x.id'), 'select count(*) from t', [6]),
     'generated key and functional index': (
         ('set sql_generate_invisible_primary_key = ON', 'create table t (v int, index ((v % 5)))', 'insert into t values (1), (2)',
          'update t set v = 3 where v = 1', 'delete from t where v = 2', 'create table u (index ((v + 1))) select v from t'),

@@ -3,11 +3,11 @@
 
 #include "guidance.h"
 
+#include "keyless.h"
 #include "mysql/admission/strict.h"
 #include "mysql/apply/annotation.h"
 #include "mysql/statements/statement.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 // Each server fills these tables of database mysql for itself, so a row that a client writes may be there already, or be missing.
@@ -74,37 +74,6 @@ static void annotate(struct guidance *guidance, const struct evaluation *evaluat
     text_free(&fields);
 }
 
-// Without a primary key an applier changes the rows of one event in the order in which it finds them. That order may break a unique or
-// foreign key which the origin's order has kept, so each row gets an event of its own.
-static void add_row_by_row(const struct table *table, struct bytes event, struct text *to) {
-    struct rows rows;
-    struct value *row = malloc(table->column_count * sizeof *row);
-    to->failed |= !row || !binlog_read_rows(event, &rows);
-    const size_t head = to->failed ? 0 : (size_t)(rows.images.at - event.at);
-    while (!to->failed && rows.images.length > 0) {
-        const uint8_t *images = rows.images.at;
-        to->failed |= !binlog_read_row(&rows, 0, table->columns, row) ||
-                      (binlog_type(event) == BINLOG_UPDATE && !binlog_read_row(&rows, 1, table->columns, row));
-        const size_t begins = to->length;
-        text_add(to, event.at, head);
-        text_add(to, images, (size_t)(rows.images.at - images));
-        if (!to->failed) {
-            memcpy(to->at + begins + EVENT_LENGTH_OFFSET, &(uint32_t){(uint32_t)(to->length - begins)}, sizeof(uint32_t));
-            to->at[begins + ROWS_FLAGS_OFFSET] &= rows.images.length > 0 ? ~ROWS_END_STATEMENT : ~0;
-        }
-    }
-    free(row);
-}
-
-static bool depends_on_order(const struct table *table, struct bytes event) {
-    bool has_constraint = false;
-    for (size_t i = 0; i < table->key_count; i++) {
-        const enum key_role role = table->keys[i].role;
-        has_constraint |= role == KEY_REFERENCED || (role == KEY_UNIQUE && binlog_type(event) == BINLOG_UPDATE);
-    }
-    return has_constraint && !table->has_identity && binlog_type(event) != BINLOG_INSERT;
-}
-
 bool guidance_add_rows(struct guidance *guidance, const struct table *table, struct bytes event, uint64_t position) {
     text_clear(&guidance->events);
     struct evaluation evaluation = {0};
@@ -132,8 +101,8 @@ bool guidance_add_rows(struct guidance *guidance, const struct table *table, str
     } else if (!allows_in_mixed_group(table, &evaluation)) {
         return false;
     }
-    if (depends_on_order(table, event)) {
-        add_row_by_row(table, event, &guidance->events);
+    if (keyless_depends_on_order(table, event)) {
+        keyless_add_row_by_row(table, event, &guidance->events);
     } else if (guidance->events.length > 0) {
         text_add(&guidance->events, event.at, event.length);
     }
