@@ -20,7 +20,7 @@ DROP = re.compile(r'drop\s+(table|view|procedure|function|trigger|user|database|
 # Each node has its own next value.
 AUTO_INCREMENT = re.compile(r' AUTO_INCREMENT=\d+')
 COLLATIONS = re.compile(r' AUTO_INCREMENT=\d+| CHARACTER SET \w+| COLLATE \w+')
-OF_EACH_SERVER = re.compile(r'mysql`?\.`?(innodb_\w+_stats|general_log|slow_log)\b')
+OF_EACH_SERVER = re.compile(r'mysql`?\.`?(innodb_\w+_stats|general_log|slow_log|servers)\b')
 CLIENT_ERRORS = range(2000, 3000)
 
 

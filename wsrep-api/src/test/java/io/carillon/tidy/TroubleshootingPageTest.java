@@ -32,7 +32,8 @@ class TroubleshootingPageTest {
     private final String page = page();
     private final List<String> rows = ROW.matcher(page).results().map(match -> match.group(1)).toList();
     private final List<SourceFile> sources = SourceFile.all().stream()
-        .filter(file -> file.path().contains("/src/main/java/") || file.path().matches("mysql-plugin-bridge/native/(mysql/)?\\w+\\.c"))
+        .filter(file -> file.path().contains("/src/main/java/")
+            || file.path().matches("mysql-plugin-bridge/native/(mysql/(\\w+/)?)?\\w+\\.c"))
         .toList();
 
     private static String page() {
