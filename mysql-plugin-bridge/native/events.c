@@ -73,7 +73,8 @@ bool on_view(struct incoming *f) {
         if (f->flags & FRAME_VIEW_CONNECTED) {
             event->starts = ++f->p->feed.orders;
             incoming_received(f, event->seqno - 1); // another group may be at a lower one
-        } else if (!incoming_is_new(f, event->seqno)) {
+        } else if (!incoming_is_new(f, event->seqno) || (atomic_load(&f->p->inconsistent) && !incoming_follows(f, event->seqno))) {
+            // A node that leaves as inconsistent may still get a view, but gets none of the write sets before it.
             feed_consumed(f->p, event->bytes, event->epoch);
             event_free(event);
             return true;

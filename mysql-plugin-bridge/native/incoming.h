@@ -53,10 +53,9 @@ static inline bool incoming_is_new(struct incoming *f, int64_t seqno) {
 }
 
 // False: something that comes before it in the order is missing. The connection must end: the next one begins behind what was received.
-// A node that leaves as inconsistent gets views, but no more write sets.
 static inline bool incoming_follows(struct incoming *f, int64_t seqno) {
     const int64_t received = atomic_load_explicit(&f->p->session.received, memory_order_relaxed);
-    f->missing = received >= 0 && seqno > received + 1 && !atomic_load(&f->p->inconsistent) ? received + 1 : WSREP_SEQNO_UNDEFINED;
+    f->missing = received >= 0 && seqno > received + 1 ? received + 1 : WSREP_SEQNO_UNDEFINED;
     return f->missing < 0;
 }
 

@@ -136,6 +136,7 @@ static void an_inconsistent_node_shows_that(void) {
     frame_out_free(&reason);
     server_join_receivers(&n->s);
     CHECK(n->s.receiver_result[0] == WSREP_FATAL);
+    fake_view(&n->f, WSREP_VIEW_PRIMARY, 0, 200); // it lacks the write sets before this view, and keeps its connection
     struct frame_out state;
     frame_begin(&state, 0, 0);
     frame_put(&state, (uint8_t[4]){WSREP_MEMBER_UNDEFINED}, 4);
@@ -144,7 +145,7 @@ static void an_inconsistent_node_shows_that(void) {
     frame_out_free(&state);
     CHECK(n->s.w.desync(&n->s.w) == WSREP_OK); // its answer comes behind
     const struct provider *p = n->s.w.ctx;
-    CHECK(strcmp(p->status.node_comment, "Inconsistent") == 0);
+    CHECK(strcmp(p->status.node_comment, "Inconsistent") == 0 && n->f.sessions == 1);
     server_connect(&n->s);
     server_receive(&n->s, 1);
     server_await_synced(&n->s, 2);

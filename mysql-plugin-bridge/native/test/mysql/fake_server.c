@@ -150,7 +150,7 @@ static const void *session_place(void *variable, THD *thread) { return &thread->
 
 static struct server_text query_of(THD *thread) {
     (void)thread;
-    return (struct server_text){"", 0};
+    return (struct server_text){NULL, 0};
 }
 
 static const CHARSET *client_charset(THD *thread) {
