@@ -33,7 +33,6 @@ static bool awaits_another_try(struct sql *sql, int64_t seqno, bool *is_said) {
     }
     if (sql->error == ER_MUST_CHANGE_PASSWORD) { // the DDL has expired the password of the account as which the applier ran it
         sql_close(sql);
-        return true;
     }
     if (sql->session && sql->error != ER_OPTION_PREVENTS_STATEMENT && sql->error != ER_QUERY_INTERRUPTED) {
         return false;
