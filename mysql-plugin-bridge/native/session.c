@@ -194,7 +194,10 @@ void session_progress(struct provider *p, bool always) {
     pthread_mutex_unlock(&p->feed.lock);
     const int64_t released = feed_released(p); // may be less than before: another group, with lower numbers
     const bool queue_changed = length > length_told + QUEUE_STEP || length + QUEUE_STEP < length_told;
-    const bool worth = queue_changed || consumed - s->consumed_sent >= PROGRESS_BYTES || released - s->released_sent >= PROGRESS_SEQNOS;
+    int64_t wanted = atomic_load(&s->wanted);
+    const bool awaited = wanted > s->released_sent && released >= wanted;
+    const bool much = consumed - s->consumed_sent >= PROGRESS_BYTES || released - s->released_sent >= PROGRESS_SEQNOS;
+    const bool worth = queue_changed || awaited || much;
     const int fd = atomic_load_explicit(&s->fd, memory_order_relaxed);
     // With write sets in the queue it is also a sign of life: for a server that gives none, nobody is asked to wait.
     const bool alive = length > 0 && now_ns() - s->progress_at >= ALIVE_PERIOD;
@@ -215,7 +218,6 @@ void session_progress(struct provider *p, bool always) {
             pthread_mutex_unlock(&p->feed.lock);
         }
     }
-    int64_t wanted = atomic_load(&s->wanted);
     if (wanted >= 0 && s->released_sent >= wanted) {
         atomic_compare_exchange_strong(&s->wanted, &wanted, -1);
     }

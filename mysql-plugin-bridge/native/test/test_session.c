@@ -54,8 +54,10 @@ static int64_t told_released(struct fake *f) {
 }
 
 // One write set is not worth a frame, and the reader is never idle here: it tells all the same, since somebody waits.
-static void what_is_wanted_is_told_at_once(void) {
+// While another thread sends, the applier cannot tell, and the reader must do it in its place.
+static void what_is_wanted_is_told_at_once(bool another_thread_sends) {
     struct node *n = node_begin("", 1);
+    struct provider *p = n->s.w.ctx;
     server_await_synced(&n->s, 1);
     server_hold(&n->s, 102);
     fake_write_set(&n->f, -1, WHOLE, true, 7, "x", 1);
@@ -63,7 +65,15 @@ static void what_is_wanted_is_told_at_once(void) {
     uint8_t wanted[8];
     put_u64(wanted, 102);
     fake_event(&n->f, FRAME_RELEASED_WANTED, wanted, sizeof wanted);
+    if (another_thread_sends) {
+        pthread_mutex_lock(&p->session.write_lock);
+    }
     server_hold(&n->s, -2);
+    if (another_thread_sends) {
+        fake_event(&n->f, FRAME_SYNCED, NULL, 0);
+        server_await_synced(&n->s, 2); // the applier has released the write set, and has tried to tell
+        pthread_mutex_unlock(&p->session.write_lock);
+    }
     while (told_released(&n->f) < 102) {
         const uint8_t number[4] = {0};
         fake_event(&n->f, FRAME_FRAGMENT_DONE, number, sizeof number);
@@ -370,7 +380,8 @@ static void a_pause_without_a_place_in_the_order_is_none(void) {
 int main(void) {
     a_pause_without_a_place_in_the_order_is_none();
     sync_wait_and_options();
-    what_is_wanted_is_told_at_once();
+    what_is_wanted_is_told_at_once(false);
+    what_is_wanted_is_told_at_once(true);
     statistics();
     a_refused_resync_is_no_success();
     numbers_of_calls_are_not_used_again();
