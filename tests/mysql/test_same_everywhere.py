@@ -234,6 +234,22 @@ def test_uncommitted_duplicate_does_not_fail_another_nodes_unique_index(shared_m
     group.require_equal('d')
 
 
+@pytest.mark.parametrize('limit, length', [(16 << 10, None), (128 << 20, 80_000_000)])
+def test_expressions_have_the_packet_limit_of_their_origin(shared_mysql_group, limit, length):
+    group = shared_mysql_group
+    column = "int as (length(repeat('x', n))) stored"
+    fresh(group, 'd', f'create table t (id int primary key, n int, a text, b text, written {column})')
+    group.sql(1, f'set global max_allowed_packet = {limit}')
+    try:
+        group.sql(1, "set sql_mode = ''", "insert into d.t (id, n, a, b) values (1, 20000, repeat('a', 16000), repeat('b', 16000))",
+                  f'update d.t set n = {length or 30000}')
+        assert column_on_all(group, 'select written from t') == [[length]] * 3
+        group.sql(1, "set sql_mode = ''", f'alter table d.t add altered {column}')
+        assert column_on_all(group, 'select altered from t') == [[length]] * 3
+    finally:
+        group.sql(1, 'set global max_allowed_packet = default')
+
+
 def test_password_policy_of_one_node_does_not_stop_its_applier(shared_mysql_group):
     group = shared_mysql_group
     fresh(group, 'd')

@@ -82,6 +82,10 @@ HAZARDS = {
     'time zone of a trigger': ('before the statement', 'create table t (id int primary key, at timestamp, day date as (date(at)) stored)',
                                "create trigger z before insert on t for each row set time_zone = '+13:00'",
                                'insert into t (id, at) values (1, now())'),
+    'ignored zero date beside a trigger': (
+        'before the statement', "set sql_mode = ''", 'create table t (id int primary key, c char(10), day date as (date(c)) stored)',
+        'create table log (id int primary key)', 'create trigger z after insert on t for each row insert into log values (new.id)',
+        'set sql_mode = default', "insert ignore into t (id, c) values (1, '0000-00-00')"),
     'parent and keyless child': ('child first', *KEYED, 'create table c (p int, foreign key (p) references t (id) on delete cascade)',
                                  'insert into c values (1)', 'delete t, c from t straight_join c on c.p = t.id where t.id = 1'),
 }

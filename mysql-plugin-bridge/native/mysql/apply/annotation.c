@@ -5,6 +5,7 @@
 
 #include "mysql/statements/statement.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 // MariaDB's own annotations hold a client's statement, which cannot begin with a zero.
@@ -72,11 +73,16 @@ bool annotation_imitate(const struct text *fields, struct sql *sql) {
         // The table may have been dropped since the client named it. Then the origin has done without it, too.
         ok = sql_run_built(sql, &statement) || sql->error == ER_WRONG_VALUE_FOR_VAR;
     }
+    const char *packet_limit = annotation_value(fields, "max_allowed_packet");
+    if (packet_limit) {
+        sql_limit_packets(sql, strtoull(packet_limit, NULL, 10));
+    }
     text_free(&statement);
     return ok;
 }
 
 bool annotation_forget(struct sql *sql) {
+    sql_limit_packets(sql, 0);
     struct text statement = {0};
     text_format(&statement, "SET %s = DEFAULT", STOPWORD_TABLE);
     for (size_t i = 0; i < sizeof VARIABLES / sizeof *VARIABLES; i++) {

@@ -24,7 +24,7 @@ static bool add_variables(uint32_t thread_id, const char *also, struct text *fie
                          "(SELECT thread_id FROM performance_schema.threads WHERE processlist_id = CAST(? AS UNSIGNED)) AND "
                          "variable_name IN ('div_precision_increment', 'default_week_format', 'block_encryption_mode', 'old_alter_table', "
                          "'group_concat_max_len', 'innodb_ft_enable_stopword', 'innodb_ft_user_stopword_table', "
-                         "'sql_quote_show_create', 'sql_buffer_result', ?)", (const char *[]){id, also});
+                         "'sql_quote_show_create', 'sql_buffer_result', 'max_allowed_packet', ?)", (const char *[]){id, also});
 }
 
 // The event names the time zone only if the statement has used it so far, and the rows of CREATE TABLE ... SELECT are computed later.

@@ -43,6 +43,7 @@ static bool is_utc(uint64_t zone) {
 
 const char *evaluation_unlike_server(const struct evaluation *evaluation, unsigned variables) {
     const struct evaluation common = read_values(NULL);
+    variables &= ~(1U << VARIABLE_PACKET_LIMIT); // no session can choose it: each has the global value of the time when it began
     for (size_t i = 0; i < EVALUATION_VARIABLES; i++) {
         const uint64_t difference = (evaluation->values[i] ^ common.values[i]) & (i == VARIABLE_SQL_MODE ? MODES_OF_VALUES : UINT64_MAX);
         if (variables >> i & 1 && difference && !(i == VARIABLE_TIME_ZONE && is_utc(evaluation->values[i]) && is_utc(common.values[i]))) {
@@ -76,7 +77,28 @@ static void end_period(THD *thread, struct period period) {
     *session_value(thread, SESSION_EVALUATION_IS_UNKNOWN) |= !periods || periods->failed;
 }
 
+// IGNORE is among a statement's first three words, unless common table expressions come first. LOAD DATA LOCAL implies it.
+static bool may_ignore_errors(THD *thread, uint64_t sql_mode) {
+    const struct server_text query = server.query(thread);
+    const struct statement statement = {query.at ? query.at : "", query.length, sql_mode, server.version};
+    struct lexer lexer = lexer_begin(&statement);
+    for (size_t words = token_is(lexer.token, "WITH ") ? SIZE_MAX : 3; words > 0 && !token_is(lexer.token, "IGNORE LOAD "); words--) {
+        if (words == 1 || !lexer_advance(&lexer)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+// Under these modes an expression that meets a zero date is NULL, and the running statement goes on.
+static uint64_t modes_that_only_warn(THD *thread) {
+    const uint64_t mode = *(const uint64_t *)server.session_place(server.variables[VARIABLE_SQL_MODE], thread);
+    const bool is_strict = mode & (MODE_STRICT_TRANS_TABLES | MODE_STRICT_ALL_TABLES);
+    return is_strict && !may_ignore_errors(thread, mode) ? 0 : mode & MODES_OF_ZERO_DATES;
+}
+
 static void note(THD *thread) {
+    *session_value(thread, SESSION_MODES_THAT_ONLY_WARN) = modes_that_only_warn(thread);
     const struct evaluation now = read_values(thread);
     const struct evaluation before = latest(thread);
     const bool has_changed = memcmp(&now, &before, sizeof now) != 0;
@@ -103,10 +125,14 @@ static void note(THD *thread) {
 // The rows of a trigger or function lie between those of the statement that runs it, and nothing tells them apart. A stored program has the
 // sql_mode of its creation, which often differs from a session's in what it lets into a column; that alone is no reason to refuse.
 // Appliers get the mode that allows zero dates, since under the other one an expression that meets such a date fails its statement.
+// Where it does not fail the statement, no one mode fits all rows.
 static void compare(THD *thread) {
     struct evaluation now = read_values(thread);
     *session_value(thread, SESSION_EVALUATION + VARIABLE_SQL_MODE) &= now.values[VARIABLE_SQL_MODE] | ~MODES_OF_ZERO_DATES;
     struct evaluation noted = latest(thread);
+    uint64_t *only_warn = session_value(thread, SESSION_MODES_THAT_ONLY_WARN);
+    *only_warn |= modes_that_only_warn(thread);
+    *session_value(thread, SESSION_EVALUATION_IS_UNKNOWN) |= (*only_warn & ~noted.values[VARIABLE_SQL_MODE]) != 0;
     now.values[VARIABLE_SQL_MODE] &= MODES_OF_VALUES;
     noted.values[VARIABLE_SQL_MODE] &= MODES_OF_VALUES;
     *session_value(thread, SESSION_EVALUATION_IS_UNKNOWN) |= memcmp(&now, &noted, sizeof now) != 0;
@@ -176,4 +202,5 @@ void evaluation_annotate(const struct evaluation *evaluation, struct text *field
     annotation_add_number(fields, "div_precision_increment", values[VARIABLE_DIVISION_DIGITS]);
     annotation_add_number(fields, "default_week_format", values[VARIABLE_WEEK_FORMAT]);
     annotation_add_number(fields, "block_encryption_mode", values[VARIABLE_ENCRYPTION_MODE]);
+    annotation_add_number(fields, "max_allowed_packet", values[VARIABLE_PACKET_LIMIT]);
 }

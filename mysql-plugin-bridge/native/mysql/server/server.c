@@ -84,6 +84,7 @@ static const char *const variable_names[SERVER_VARIABLES] = {
     [VARIABLE_DIVISION_DIGITS] = "div_precision_increment",
     [VARIABLE_WEEK_FORMAT] = "default_week_format",
     [VARIABLE_ENCRYPTION_MODE] = "block_encryption_mode",
+    [VARIABLE_PACKET_LIMIT] = "max_allowed_packet",
     [VARIABLE_PARTIAL_REVOKES] = "partial_revokes",
     [VARIABLE_GENERATES_KEYS] = "sql_generate_invisible_primary_key",
     [VARIABLE_CONNECTION_COLLATION] = "collation_connection",

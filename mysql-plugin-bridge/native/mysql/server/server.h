@@ -24,6 +24,7 @@ enum server_variable {
     VARIABLE_DIVISION_DIGITS,
     VARIABLE_WEEK_FORMAT,
     VARIABLE_ENCRYPTION_MODE,
+    VARIABLE_PACKET_LIMIT, // a function whose result would be longer returns NULL
     EVALUATION_VARIABLES,
     VARIABLE_CONNECTION_COLLATION = EVALUATION_VARIABLES, // a pointer
     VARIABLE_PARTIAL_REVOKES,                             // these are flags

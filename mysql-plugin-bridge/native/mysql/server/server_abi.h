@@ -312,6 +312,8 @@ enum { SEVERITY_WARNING = 1, ACCESS_EXECUTE = 1 << 18, ACCESS_ALTER_ROUTINE = 1 
 // Bits of sql_mode, beside those of lexer.h.
 #define MODE_NO_UNSIGNED_SUBTRACTION (1ULL << 6)
 #define MODE_ANSI (1ULL << 18)
+#define MODE_STRICT_TRANS_TABLES (1ULL << 21)
+#define MODE_STRICT_ALL_TABLES (1ULL << 22)
 #define MODE_NO_ZERO_IN_DATE (1ULL << 23)
 #define MODE_NO_ZERO_DATE (1ULL << 24)
 #define MODE_ALLOW_INVALID_DATES (1ULL << 25)

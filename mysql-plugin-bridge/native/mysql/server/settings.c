@@ -120,6 +120,7 @@ static struct session_variable of_session[SESSION_VALUES] = {
     [SESSION_RUNS_PREPARED] = REMEMBERED("runs_prepared"),
     [SESSION_RUNNING_STATEMENTS] = REMEMBERED("running_statements"),
     [SESSION_STATEMENT_WRITES] = REMEMBERED("statement_writes"),
+    [SESSION_MODES_THAT_ONLY_WARN] = REMEMBERED("modes_that_only_warn"),
     [SESSION_EVALUATION_IS_UNKNOWN] = REMEMBERED("evaluation_is_unknown"),
     [SESSION_EARLIER_EVALUATIONS] = REMEMBERED("earlier_evaluations"),
     [SESSION_EVALUATION + VARIABLE_TIME_ZONE] = REMEMBERED("latest_time_zone"),
@@ -128,6 +129,7 @@ static struct session_variable of_session[SESSION_VALUES] = {
     [SESSION_EVALUATION + VARIABLE_DIVISION_DIGITS] = REMEMBERED("latest_division_digits"),
     [SESSION_EVALUATION + VARIABLE_WEEK_FORMAT] = REMEMBERED("latest_week_format"),
     [SESSION_EVALUATION + VARIABLE_ENCRYPTION_MODE] = REMEMBERED("latest_encryption_mode"),
+    [SESSION_EVALUATION + VARIABLE_PACKET_LIMIT] = REMEMBERED("latest_packet_limit"),
 };
 
 uint64_t *session_value(THD *thread, enum session_value which) { return of_session[which].resolve(thread, of_session[which].offset); }
@@ -167,6 +169,7 @@ void *settings_variables[] = {
     &of_session[SESSION_RUNS_PREPARED],
     &of_session[SESSION_RUNNING_STATEMENTS],
     &of_session[SESSION_STATEMENT_WRITES],
+    &of_session[SESSION_MODES_THAT_ONLY_WARN],
     &of_session[SESSION_EVALUATION_IS_UNKNOWN],
     &of_session[SESSION_EARLIER_EVALUATIONS],
     &of_session[SESSION_EVALUATION + VARIABLE_TIME_ZONE],
@@ -175,4 +178,5 @@ void *settings_variables[] = {
     &of_session[SESSION_EVALUATION + VARIABLE_DIVISION_DIGITS],
     &of_session[SESSION_EVALUATION + VARIABLE_WEEK_FORMAT],
     &of_session[SESSION_EVALUATION + VARIABLE_ENCRYPTION_MODE],
+    &of_session[SESSION_EVALUATION + VARIABLE_PACKET_LIMIT],
     NULL};

@@ -120,6 +120,14 @@ void sql_act_as(struct sql *sql, const char *user, const char *host) {
     }
 }
 
+void sql_limit_packets(struct sql *sql, uint64_t bytes) {
+    void *variable = server.variables[VARIABLE_PACKET_LIMIT];
+    if (sql->session) {
+        uint64_t *limit = (uint64_t *)server.session_place(variable, server.session_info->thread(sql->session));
+        *limit = bytes ? bytes : *(const uint64_t *)server.global_place(variable);
+    }
+}
+
 // A table that such a session has opened is lent to clients, so it must be opened as they would: see opening.h.
 unsigned long long sql_own_mode(void) {
     return *(const uint64_t *)server.global_place(server.variables[VARIABLE_SQL_MODE]) &

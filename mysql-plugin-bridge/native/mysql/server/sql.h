@@ -48,6 +48,8 @@ bool sql_select(struct sql *sql, sql_row *row, void *context, const char *format
 char *sql_value(struct sql *sql, const char *format, ...) __attribute__((format(printf, 2, 3)));
 // Has CURRENT_USER() be that account; the rights stay. NULL: the plugin's own name.
 void sql_act_as(struct sql *sql, const char *user, const char *host);
+// Sets the session's max_allowed_packet, which no statement can do. 0: the global value.
+void sql_limit_packets(struct sql *sql, uint64_t bytes);
 // The sql_mode of these sessions.
 unsigned long long sql_own_mode(void);
 // Gives the variables by which statements are read the values of a new session again.
