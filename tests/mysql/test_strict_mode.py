@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What would make nodes differ or leave is refused with the way round; wsrep_strict_mode can make a warning of that."""
 import pytest
+from pymysql.constants import COMMAND
 
 from rig.mysql_clients import REFUSED, error_of, fresh, run
 
@@ -172,3 +173,14 @@ def test_way_round_numbers_all_nodes_alike(shared_mysql_group):
 def test_odd_session_may_use_other_tables(shared_mysql_group):
     fresh(shared_mysql_group, 'd', 'create table days (d date primary key, n char(20) as (dayname(d)) stored)', *KEYED)
     assert shared_mysql_group.sql(1, "set lc_time_names = 'de_DE'", "select dayname('2024-01-07') from d.t") == (('Sonntag',),)
+
+
+# The server opens a table for these commands of the protocol, too, and no query begins.
+@pytest.mark.parametrize('command, text', [(COMMAND.COM_STMT_PREPARE, b'select q from thirds'), (COMMAND.COM_FIELD_LIST, b'thirds\0')])
+def test_odd_session_may_not_open_a_table_by_a_command(shared_mysql_group, command, text):
+    fresh(shared_mysql_group, 'd', THIRDS[0])
+    with shared_mysql_group.connect(1, database='d') as connection:
+        run(connection, THIRDS[1])
+        connection._execute_command(command, text)
+        number, message = error_of(connection._read_packet)
+    assert number == REFUSED and 'div_precision_increment' in message
