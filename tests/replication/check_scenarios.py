@@ -192,6 +192,12 @@ class CheckScenarios:
             sql('drop user checker@localhost')
 
     @pytest.mark.long
+    def test_an_unknown_user_is_told_so(self, nodes):
+        for number in range(8):  # MySQL answers with an authentication plugin that it draws for each name
+            reason = check.run(nodes, '--user', f'nobody{number}')['unchecked'][0]['reason']
+            assert 'Access denied' in reason or 'may not exist' in reason
+
+    @pytest.mark.long
     def test_a_check_that_hangs_keeps_neither_commits_nor_a_snapshot(self, nodes, sql, hot_table):
         sql('create table big (id int primary key)', f'insert into big select n from {check.numbers(100000)}')
         process = check.start(nodes, '--chunk-rows', '100')

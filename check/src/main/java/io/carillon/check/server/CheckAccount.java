@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Properties;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.mariadb.jdbc.Driver;
 
@@ -22,6 +23,9 @@ public final class CheckAccount {
             this.ofDriver = ofDriver;
         }
     }
+
+    /** The driver lacks the authentication plugin, or the server has not loaded it. */
+    private static final Set<Integer> PLUGIN_ERRORS = Set.of(1251, 1524);
 
     private final String user;
     private final String password;
@@ -49,6 +53,11 @@ public final class CheckAccount {
         } catch (final SQLException failure) {
             if (sslMode == SslMode.PREFERRED && String.valueOf(failure.getMessage()).contains("ssl not enabled in the server")) {
                 return connect(address, SslMode.DISABLED);
+            }
+            if (PLUGIN_ERRORS.contains(failure.getErrorCode())) {
+                // MySQL hides that a user is unknown behind an authentication plugin that it picks by the name.
+                throw new SQLException("the user " + user + " may not exist. If it does, give it the default authentication plugin: "
+                    + failure.getMessage(), failure);
             }
             throw failure;
         }
