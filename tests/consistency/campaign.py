@@ -60,8 +60,8 @@ def run(nodes: Nodes, program: Program) -> Verdict:
         evidence = nodes.logged_errors() + (nodes.busy_threads() if finding.kind == 'hang' else [])
         verdict = Verdict(program._replace(steps=program.steps[:player.steps_begun]), finding, evidence, dict(player.answers),
                           time.monotonic() - began)
-        # Differences vanish with the databases and accounts that have them. After anything else, new nodes are quicker than a repair.
-        if finding.kind not in ('nodes differ', 'trigger skipped', 'row lost', 'rejected row kept') or not nodes.clean():
+        # Wrong rows vanish with their databases. An object that only one node has would stay, and fail every later program.
+        if finding.kind not in ('trigger skipped', 'row lost', 'rejected row kept') or not nodes.clean():
             nodes.discard()
         return verdict
     return Verdict(program, None, [], player.answers, time.monotonic() - began)

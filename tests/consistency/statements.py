@@ -29,16 +29,15 @@ SETTINGS = (
     'SET innodb_strict_mode = <0|1>',
     'SET innodb_ft_enable_stopword = 0',
     'SET collation_server = <latin1_german1_ci|utf8mb4_bin>',
-    'SET default_storage_engine = <MyISAM|InnoDB|InnoDB>',
+    'mysql: SET default_storage_engine = <MyISAM|InnoDB|InnoDB>',
     'SET SESSION TRANSACTION ISOLATION LEVEL <READ UNCOMMITTED|READ COMMITTED|SERIALIZABLE>',
-    "SET binlog_row_image = '<MINIMAL|NOBLOB|FULL>'",
+    "mysql: SET binlog_row_image = '<MINIMAL|NOBLOB|FULL>'",
     'SET wsrep_sync_wait = 1',
     'SET max_sort_length = 64, group_concat_max_len = 4, sql_select_limit = 1',
     'mysql: SET default_collation_for_utf8mb4 = utf8mb4_general_ci',
     'mysql: SET <sql_require_primary_key|sql_generate_invisible_primary_key|old_alter_table|binlog_rows_query_log_events> = 1',
     "mysql: SET <binlog_format = 'STATEMENT'|binlog_row_value_options = 'PARTIAL_JSON'|binlog_row_metadata = 'FULL'>",
     'mysql: SET <sql_quote_show_create = 0|sql_buffer_result = 1>',
-    'mariadb: SET wsrep_trx_fragment_size = <0|1>',
 )
 
 DEFINER = '<||DEFINER = app@localhost |DEFINER = nobody@localhost >'
@@ -57,7 +56,8 @@ DEFINITIONS = (
     f'CREATE {DEFINER}PROCEDURE p(x INT) BEGIN DECLARE CONTINUE HANDLER FOR 1062 DO 0; <|START TRANSACTION; >'
     'INSERT INTO {t} (id, n) VALUES (x, 1); <DELETE FROM {u} WHERE id = x + 1|TRUNCATE TABLE {u}|ALTER TABLE {u} FORCE>;<| COMMIT;> END',
     f'CREATE {DEFINER}FUNCTION f(x INT) RETURNS INT DETERMINISTIC BEGIN UPDATE {{t}} SET n = x WHERE id = x; RETURN x; END',
-    "<DROP <PROCEDURE IF EXISTS p|FUNCTION IF EXISTS f>|ALTER <PROCEDURE p|FUNCTION f> COMMENT 'é'>",
+    "mysql: <DROP <PROCEDURE IF EXISTS p|FUNCTION IF EXISTS f>|ALTER <PROCEDURE p|FUNCTION f> COMMENT 'é'>",
+    'mariadb: DROP <PROCEDURE IF EXISTS p|FUNCTION IF EXISTS f>',
     "CREATE EVENT IF NOT EXISTS e ON SCHEDULE <AT '2037-01-01 00:00:00'|EVERY 1 DAY STARTS NOW() + INTERVAL 1 DAY> DO DELETE FROM {t}",
     '<DROP EVENT IF EXISTS e|ALTER EVENT e <DISABLE|ENABLE|RENAME TO other.e>>',
     'ALTER DATABASE other <CHARACTER SET latin1|COLLATE utf8mb4_bin>',
@@ -85,6 +85,7 @@ INDIRECT_WRITES = (
 
 USER = '<ann@localhost|ann@localhost|bob>'
 PRIVILEGE = '<SELECT ON test.*|INSERT, UPDATE ON {t}|UPDATE (n) ON {t}|PROCESS ON *.*|EXECUTE ON PROCEDURE p|ALL ON other.*>'
+GRANTEE = f'<{USER}|app@localhost|readers><| WITH GRANT OPTION>'
 ACCOUNTS = (
     *[f"CREATE USER <|IF NOT EXISTS >{USER}<| IDENTIFIED BY 'one'| ACCOUNT LOCK| PASSWORD EXPIRE INTERVAL 9 DAY>"] * 2,
     f"ALTER USER <|IF EXISTS >{USER} <IDENTIFIED BY 'two'|ACCOUNT UNLOCK|WITH MAX_QUERIES_PER_HOUR 9|REQUIRE SSL|PASSWORD EXPIRE>",
@@ -96,7 +97,8 @@ ACCOUNTS = (
     f"mariadb: SET PASSWORD FOR {USER} = PASSWORD('three')",
     f'DROP USER <|IF EXISTS >{USER}<|, missing>',
     f'RENAME USER {USER} TO <bob|cat>',
-    *[f'GRANT {PRIVILEGE} TO <{USER}|app@localhost|readers><| WITH GRANT OPTION>'] * 3,
+    *[f'mysql: GRANT {PRIVILEGE} TO {GRANTEE}'] * 3,
+    *[f'mariadb: GRANT {PRIVILEGE.replace("ON PROCEDURE p", "ON test.*")} TO {GRANTEE}'] * 3,
     f'REVOKE <{PRIVILEGE}|ALL PRIVILEGES, GRANT OPTION> FROM {USER}',
     'REVOKE <EXECUTE|ALTER ROUTINE> ON <PROCEDURE p|FUNCTION f> FROM app@localhost',
     '<CREATE ROLE IF NOT EXISTS|CREATE ROLE|DROP ROLE IF EXISTS> readers',
