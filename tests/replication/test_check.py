@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """`carillon check` on MariaDB nodes."""
 import signal
+import subprocess
 
 import pytest
 
@@ -32,6 +33,11 @@ class TestCheck(CheckScenarios):
                           'update shop.typed set b = 1 where a is null')
         report = check.run(nodes, '--chunk-rows', '1')
         assert (found(report), report['unchecked']) == ({('table', 'changed', 'n2'), ('rows', 'typed', 'n2'), ('rows', 'local', 'n1')}, [])
+
+    def test_no_note_misses_a_node_of_a_whole_cluster(self, nodes, sql):
+        command = [word for word in check.command(nodes, '--json') if word not in (nodes.socket(2), nodes.socket(3))]
+        report = check.finish(subprocess.Popen(command, stdout=subprocess.PIPE, text=True))
+        assert report['nodes'] and report['notes'] == []
 
     @pytest.mark.long
     def test_the_check_continues_without_a_server_that_hangs(self, nodes, sql):
