@@ -39,7 +39,8 @@ def require_refused(group: Group, reason: str, *options: str) -> None:
     position = group.log_position(3)
     group.launch(3, *options)
     status = group.await_end(3, 120)
-    errors = [line for line in group.log_since(3, position).splitlines() if '[ERROR] [MY-000000] [WSREP]' in line]
+    errors = [line for line in group.log_since(3, position).splitlines()
+              if '[ERROR] [MY-000000] [WSREP]' in line and 'for the reason above' not in line]
     require(status == 1 and len(errors) == 1 and reason in errors[0], f'{options or reason}: status {status}, errors {errors}')
     until(lambda: [group.status(node, 'wsrep_cluster_size') for node in (1, 2)] == ['2', '2'], 'the others are two')
     until(lambda: not any(group.sql(node, "select 1 from mysql.user where user like 'carillon%'") for node in (1, 2)),
