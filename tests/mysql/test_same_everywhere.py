@@ -88,6 +88,10 @@ PROGRAMS = {
     'row without a key changes twice': (
         ('create table t (id int, n int, index (n))', 'insert into t values (10, 6), (2, 11), (8, 2), (6, 2), (11, 7), (7, 300)',
          'update t x join t y on x.id = y.n set x.n = y.id, y.n = x.id'), 'select count(*) from t', [6]),
+    'functional index as a dump has it': (
+        ("set sql_mode = 'NO_AUTO_VALUE_ON_ZERO'", 'create table t (n int(11), c varchar(9), index ((n % 5))) charset utf8mb3',
+         'alter table t disable keys', "insert into t values (1, 'a'), (1, 'a'), (1, NULL), (1, '')", 'alter table t enable keys',
+         "update t set c = NULL where c = 'a'"), 'select count(*) from t where c is null', [3]),
     'generated key and functional index': (
         ('set sql_generate_invisible_primary_key = ON', 'create table t (v int, index ((v % 5)))', 'insert into t values (1), (2)',
          'update t set v = 3 where v = 1', 'delete from t where v = 2', 'create table u (index ((v + 1))) select v from t'),

@@ -9,6 +9,8 @@ from rig.mysql_clients import REFUSED, error_of, fresh, run
 HEAP = ('create table t (v int)', 'insert into t values (1)')
 KEYED = ('create table t (id int primary key)', 'insert into t values (1)')
 THIRDS = ('create table thirds (id int primary key, q double as (id / 3) stored)', 'set div_precision_increment = 12')
+FUNCTIONAL = ('create table t (n int, c varchar(9), index ((n % 5)))',)
+LONG_KEY = 'create table t (id int primary key, c varchar(300), index ((lower(c))))'
 OWN_MYISAM = ('set sql_log_bin = 0', 'create table own (id int) engine = MyISAM', 'set sql_log_bin = 1')
 # The words of the message, and the statements; the last one is refused.
 HAZARDS = {
@@ -87,6 +89,17 @@ HAZARDS = {
         'before the statement', "set sql_mode = ''", 'create table t (id int primary key, c char(10), day date as (date(c)) stored)',
         'create table log (id int primary key)', 'create trigger z after insert on t for each row insert into log values (new.id)',
         'set sql_mode = default', "insert ignore into t (id, c) values (1, '0000-00-00')"),
+    'NULL beside a functional index': ('Add a primary key', *FUNCTIONAL, 'insert into t values (1, NULL)', "update t set c = ''"),
+    'empty string beside a functional index': ('Add a primary key', *FUNCTIONAL, "insert into t values (1, '')", 'delete from t'),
+    'long functional key': ('STRICT_TRANS_TABLES', "set sql_mode = ''", f'{LONG_KEY} row_format = compact'),
+    'long functional key of a copy': ('STRICT_TRANS_TABLES', "set sql_mode = ''",
+                                      f"{LONG_KEY} row_format = compact select 1 as id, 'a' as c"),
+    'functional key that becomes too long': ('STRICT_TRANS_TABLES', LONG_KEY, "insert into t values (1, 'a')",
+                                             "set sql_mode = '', max_error_count = 0", 'alter table t row_format = compact'),
+    'long functional key of a copying ALTER': ('STRICT_TRANS_TABLES', LONG_KEY, "insert into t values (1, 'a')", "set sql_mode = ''",
+                                               'alter table t row_format = compact, algorithm = copy'),
+    'long functional key that is added': ('STRICT_TRANS_TABLES', 'create table t (id int primary key, c varchar(300)) row_format = compact',
+                                          "insert into t values (1, 'a')", "set sql_mode = ''", 'create index i on t (id, (lower(c)))'),
     'parent and keyless child': ('child first', *KEYED, 'create table c (p int, foreign key (p) references t (id) on delete cascade)',
                                  'insert into c values (1)', 'delete t, c from t straight_join c on c.p = t.id where t.id = 1'),
 }

@@ -3,6 +3,7 @@
 
 #include "table_hazards.h"
 
+#include "long_keys.h"
 #include "mysql/commit/dependence.h"
 #include "mysql/commit/evaluation.h"
 #include "mysql/node/node.h"
@@ -290,15 +291,16 @@ bool table_hazards_allow(THD *thread, const struct statement *statement, const c
     const struct table_ddl ddl = table_ddl_read(statement);
     struct text tables = {0};
     names_of_ddl(STATEMENT_TABLE, statement, database, &tables);
-    const bool ok = allows_engine(thread, &ddl, &tables) && allows_text(thread, &ddl) &&
-                    (!ddl.copies || allows_model(thread, statement, database)) &&
-                    (!statement_begins_with(statement, "RENAME ") || allows_renaming(&tables)) &&
-                    (ddl.numbered.kind == TOKEN_END || (allows_insert_id(thread) && allows_numbering(thread, statement, &ddl, &tables))) &&
-                    allows_variables(thread, statement, &ddl, &tables) && allows_system_tables(statement, &ddl, &tables);
+    bool ok = allows_engine(thread, &ddl, &tables) && allows_text(thread, &ddl) &&
+              (!ddl.copies || allows_model(thread, statement, database)) &&
+              (!statement_begins_with(statement, "RENAME ") || allows_renaming(&tables)) &&
+              (ddl.numbered.kind == TOKEN_END || (allows_insert_id(thread) && allows_numbering(thread, statement, &ddl, &tables))) &&
+              allows_variables(thread, statement, &ddl, &tables) && allows_system_tables(statement, &ddl, &tables);
     if (ok && ddl.creates && !ddl.copies && !ddl.has_key && !server_flag(thread, VARIABLE_GENERATES_KEYS)) {
         strict_warn("The table has no primary key. In a cluster each UPDATE or DELETE of it conflicts with all its other writers, and the "
                     "other nodes scan it for the rows");
     }
+    ok = ok && long_keys_watch(thread, &ddl, &tables);
     text_free(&tables);
     return ok;
 }

@@ -5,6 +5,7 @@
 
 #include "catalog.h"
 #include "ddl_session.h"
+#include "mysql/admission/long_keys.h"
 #include "mysql/admission/turns.h"
 #include "mysql/apply/annotation.h"
 #include "mysql/node/node.h"
@@ -96,6 +97,10 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
     }
     if (kind == STATEMENT_TABLE && table_ddl_read(statement).opens_transaction && !table_ddl_has_visible_column(statement)) {
         refuse(changes, ER_NOT_SUPPORTED_YET, "The other nodes could not create a table whose columns are all INVISIBLE. Make one visible");
+        return;
+    }
+    if (kind == STATEMENT_TABLE && !long_keys_allow(server.current_thread())) {
+        changes->error = ER_NOT_SUPPORTED_YET;
         return;
     }
     struct text names = {0};

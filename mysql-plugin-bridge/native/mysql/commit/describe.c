@@ -216,11 +216,20 @@ static void on_check(void *context, const char *const *fields) {
     ((struct describing *)context)->table->has_expressions |= *fields[0] != 0;
 }
 
+static void on_functional_key(void *context, const char *const *fields) {
+    (void)fields;
+    ((struct describing *)context)->table->has_functional_index = true;
+}
+
 static void read_expressions(struct describing *d) {
     struct table *table = d->table;
     d->failed = d->failed || !dependence_read(d->sql, table->database, table->name, NULL, &d->dependence);
     table->has_expressions = d->dependence.has_expressions;
     table->finds_rows_by = d->dependence.of_indexes | d->dependence.of_identity;
+    if (table->has_expressions) {
+        select_by_table(d, table->database, table->name, on_functional_key, "SELECT 1 FROM information_schema.statistics",
+                        "AND column_name IS NULL");
+    }
     select_by_table(d, table->database, table->name, on_check, "SELECT constraint_name FROM information_schema.table_constraints",
                     "AND constraint_type = 'CHECK'");
 }

@@ -90,6 +90,11 @@ bool guidance_add_rows(struct guidance *guidance, const struct table *table, str
                               "--skip-tz-utc", table->database, table->name, own)) {
         return false;
     }
+    if (keyless_may_be_mistaken(table, event) &&
+        !strict_allows("Table %s.%s has a functional index and no primary key, so the other nodes could mistake a row with NULL or an "
+                       "empty string for another row. Add a primary key, or index a generated column", table->database, table->name)) {
+        return false;
+    }
     const bool is_gone = may_be_gone(guidance, table, event);
     if (is_gone && (!table->has_identity || guidance->is_mixed) &&
         !strict_allows("One statement deletes rows of %s.%s and of a parent that cascades to them, so the other nodes may not find the "

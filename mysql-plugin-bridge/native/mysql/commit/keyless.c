@@ -82,3 +82,21 @@ bool keyless_depends_on_order(const struct table *table, struct bytes event) {
     }
     return updates && may_change_a_row_twice(table, event);
 }
+
+bool keyless_may_be_mistaken(const struct table *table, struct bytes event) {
+    if (table->has_identity || !table->has_functional_index || binlog_type(event) == BINLOG_INSERT) {
+        return false;
+    }
+    struct rows rows;
+    struct value *row = malloc(table->column_count * sizeof *row);
+    bool may = !row || !binlog_read_rows(event, &rows);
+    while (!may && rows.images.length > 0) {
+        may = !binlog_read_row(&rows, 0, table->columns, row);
+        for (size_t i = 0; !may && i < table->column_count; i++) {
+            may = row[i].state != VALUE_GIVEN || row[i].bytes.length == 0;
+        }
+        may = may || (binlog_type(event) == BINLOG_UPDATE && !binlog_read_row(&rows, 1, table->columns, row));
+    }
+    free(row);
+    return may;
+}

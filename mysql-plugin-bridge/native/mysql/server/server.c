@@ -91,6 +91,7 @@ static const char *const variable_names[SERVER_VARIABLES] = {
     [VARIABLE_EXPLICIT_TIMESTAMPS] = "explicit_defaults_for_timestamp",
     [VARIABLE_VERBOSE_DEFINITIONS] = "show_create_table_verbosity",
     [VARIABLE_ERROR_COUNT] = "error_count",
+    [VARIABLE_WARNING_COUNT] = "warning_count",
     [VARIABLE_INSERT_ID] = "insert_id",
 };
 

@@ -92,6 +92,7 @@ static void read_expression(const struct lexer *lexer, int depth, const char **r
     }
     *read_to = end.token.at;
     ddl->has_expressions = true;
+    ddl->has_functional_key |= token_is(lexer->before, "( , ");
     ddl->has_virtual_values |= !token_is(lexer->before, "CHECK ") && !token_is(lexer_peek(end), "STORED ");
 }
 

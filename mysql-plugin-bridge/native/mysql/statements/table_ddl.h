@@ -15,6 +15,7 @@ struct table_ddl {
     bool has_key;           // a primary or unique one
     bool has_expressions;   // generated columns, checks or functional indexes
     bool has_virtual_values; // virtual columns or functional indexes
+    bool has_functional_key;
     bool has_unnamed_check;
     bool has_options;       // of a new table, other than its engine
     bool changes_keys;
