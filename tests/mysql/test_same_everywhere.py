@@ -35,7 +35,8 @@ PROGRAMS = {
         'select cast(day as char) from t', ['2024-01-02']),
     'time zone that no column depends on': (
         ('create table t (v int, at timestamp, twice int as (2 * v) stored, index ((v + 1), (at is null)))',
-         "set time_zone = '+13:00'", 'insert into t (v) values (1), (2)', 'delete from t where v = 1'), 'select twice from t', [4]),
+         "set time_zone = '+13:00'", f'insert into t (v, at) values (1, {MIDNIGHT}), (2, NULL)', 'delete from t where v = 1'),
+        'select twice from t', [4]),
     'locale, padding and cipher': (
         ("create table t (id int primary key, d date, c char(5), w varchar(20) as (date_format(d, '%W')) stored, "
          "n int as (length(c)) stored, e varbinary(64) as (aes_encrypt(c, 'k')) stored)",
