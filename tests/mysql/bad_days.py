@@ -35,13 +35,14 @@ def wipe(group: Group) -> None:
         shutil.rmtree(group.directory(3) / name, ignore_errors=True)
 
 
-def require_refused(group: Group, reason: str, *options: str) -> None:
+def require_refused(group: Group, reason: str, *options: str, errors_max: int = 1) -> None:
     position = group.log_position(3)
     group.launch(3, *options)
     status = group.await_end(3, 120)
     errors = [line for line in group.log_since(3, position).splitlines()
               if '[ERROR] [MY-000000] [WSREP]' in line and 'for the reason above' not in line]
-    require(status == 1 and len(errors) == 1 and reason in errors[0], f'{options or reason}: status {status}, errors {errors}')
+    require(status == 1 and 1 <= len(errors) <= errors_max and all(reason in error for error in errors),
+            f'{options or reason}: status {status}, errors {errors}')
     until(lambda: [group.status(node, 'wsrep_cluster_size') for node in (1, 2)] == ['2', '2'], 'the others are two')
     until(lambda: not any(group.sql(node, "select 1 from mysql.user where user like 'carillon%'") for node in (1, 2)),
           'the donor has removed its account')
@@ -93,7 +94,8 @@ def bad_joiners(group: Group) -> str:
         data.mkdir()
         subprocess.run(['mount', '-t', 'tmpfs', '-o', 'size=130M', 'small', data], check=True)
         try:
-            require_refused(group, 'space', *SMALLEST_REDO_LOG)
+            # The sidecar's log is on the same disk. If the log fills it first, the server also says that it could not join.
+            require_refused(group, 'space', *SMALLEST_REDO_LOG, errors_max=2)
         finally:
             group.kill(3)
             subprocess.run(['umount', '--lazy', data], check=True)
