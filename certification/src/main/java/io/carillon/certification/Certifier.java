@@ -25,6 +25,12 @@ import io.carillon.wsrep.WriteSetLayout;
  * <p><b>Threading:</b> engine's thread only; it uses a helper thread within a call.
  */
 public final class Certifier implements AutoCloseable {
+    /**
+     * Such a write set waits for all before it, and all after it wait for it. That holds for DDL, too, because a server takes metadata
+     * locks that no key names: an insert into a parent table locks its children.
+     */
+    private static final int APPLIED_ALONE = WriteSetFlags.ISOLATION | WriteSetFlags.PA_UNSAFE;
+
     private final CertifierConfig config;
     private final KeyIndex index;
     private final OriginIds origins = new OriginIds();
@@ -235,7 +241,7 @@ public final class Certifier implements AutoCloseable {
         schemes.put(flags, reference);
         verdict.reason = Verdict.Reason.PASSED;
         verdict.dependsOn = dependsOn(seqno, flags, writeSet);
-        if ((flags & WriteSetFlags.PA_UNSAFE) != 0) {
+        if ((flags & APPLIED_ALONE) != 0) {
             lastUnsafe = seqno;
         }
         verdicts.add(seqno, true);
@@ -250,7 +256,7 @@ public final class Certifier implements AutoCloseable {
     }
 
     private long dependsOn(final long seqno, final int flags, final WriteSetFlyweight writeSet) {
-        if ((flags & (WriteSetFlags.ISOLATION | WriteSetFlags.PA_UNSAFE)) != 0) {
+        if ((flags & APPLIED_ALONE) != 0) {
             return seqno - 1;
         }
         long highest = Math.max(Math.max(probe.dependsOn, lastUnsafe), Math.max(writeSet.previousSeqno(), index.floor()));

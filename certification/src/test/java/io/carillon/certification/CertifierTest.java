@@ -116,6 +116,14 @@ final class CertifierTest {
     }
 
     @Test
+    void aWriteSetOfOtherKeysWaitsForAnIsolatedOne() {
+        certify(1, A, WriteSetFlags.ISOLATION, 0, EXCLUSIVE);
+        final Verdict later = TestWriteSet.of(B, 0, 0, Map.of(99L, UPDATE)).certify(certifier, 2);
+        assertTrue(later.commits());
+        assertEquals(1, later.dependsOn);
+    }
+
+    @Test
     void aFailedWriteSetLeavesNothing() {
         certify(1, A, 0, 0, UPDATE);
         assertFalse(certify(2, B, 0, 0, EXCLUSIVE).commits());

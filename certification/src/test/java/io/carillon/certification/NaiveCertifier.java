@@ -120,7 +120,7 @@ public final class NaiveCertifier {
         }
         history.add(new Committed(seqno, writeSet, hashes, types));
         historyKeys += keys.size();
-        if ((writeSet.flags & WriteSetFlags.PA_UNSAFE) != 0) {
+        if ((writeSet.flags & (WriteSetFlags.ISOLATION | WriteSetFlags.PA_UNSAFE)) != 0) {
             lastUnsafe = seqno;
         }
     }
