@@ -22,7 +22,8 @@ static void brute_force(void) {
     // Still executing: nothing is sent.
     trx_keys(&n->s, &handle, 1, "a");
     CHECK(w->abort_certification(w, 102, 1, &victim) == WSREP_OK && victim == -1);
-    CHECK(w->abort_certification(w, 102, 1, &victim) == WSREP_NOT_ALLOWED);
+    // The applier of another node's streaming transaction may have the same number.
+    CHECK(w->abort_certification(w, 102, 1, &victim) == WSREP_OK);
     CHECK(trx_certify(&n->s, &handle, &meta) == WSREP_TRX_FAIL && meta.gtid.seqno == -1);
     CHECK(w->release(w, &handle) == WSREP_OK && n->f.counts[FRAME_CERTIFY] == 0);
     fake_await_count(&n->f, FRAME_LOST, 2);
@@ -38,7 +39,9 @@ static void brute_force(void) {
     CHECK(w->abort_certification(w, 102, 2, &victim) == WSREP_OK && victim == -1);
     CHECK(fake_verdict(&n->f, n->f.held[0], false) == 103);
     CHECK(certify_end(&c) == WSREP_BF_ABORT && c.meta.gtid.seqno == 103);
-    CHECK(w->abort_certification(w, 102, 2, &victim) == WSREP_NOT_ALLOWED && victim == 103);
+    CHECK(w->abort_certification(w, 102, 2, &victim) == WSREP_OK && victim == 103);
+    CHECK(w->abort_certification(w, 104, 2, &victim) == WSREP_NOT_ALLOWED);
+    CHECK(w->abort_certification(w, -1, 2, &victim) == WSREP_NOT_ALLOWED);
     // It has no locks any more: whoever takes its row now has not seen what the group committed, and must not pass.
     struct certify_call next = {0};
     certify_begin(&next, &n->s, 20, "b");
@@ -49,6 +52,7 @@ static void brute_force(void) {
     server_hold(&n->s, -2);
     CHECK(w->replay_trx(w, &c.handle, &n->s) == WSREP_OK);
     CHECK(n->s.applied_count == 2 && n->s.applied[1] == 103 && n->s.applied_length[1] == 1);
+    CHECK(w->abort_certification(w, 104, 2, &victim) == WSREP_OK); // it is over, so the server means another one
     CHECK(w->release(w, &c.handle) == WSREP_OK);
 
     // Sent, and the verdict is negative: failed with its place.
@@ -59,6 +63,7 @@ static void brute_force(void) {
     CHECK(w->abort_certification(w, 104, 3, &victim) == WSREP_OK);
     fake_verdict(&n->f, n->f.held[2], true);
     CHECK(certify_end(&c) == WSREP_TRX_FAIL && c.meta.gtid.seqno == 104);
+    CHECK(w->abort_certification(w, 103, 3, &victim) == WSREP_OK && victim == 104);
     trx_commit(&n->s, &c.handle, &c.meta);
 
     // Waiting for its turn to commit; who comes later in the order may not abort it, who comes earlier may.
