@@ -51,6 +51,8 @@ class Session:
             number, message = (*error.args, '')[:2]
             self.player.answers[index] = number if isinstance(number, int) and number else CR.CR_UNKNOWN_ERROR, message
             ledger.failed(self, sql, self.player.answers[index][0])
+            if sql.endswith('; UNLOCK TABLES'):  # the server skips the rest of a step after an error, and the lock would stop its appliers
+                self.release('UNLOCK TABLES')
             return
         self.player.answers[index] = OK, ''
         ledger.succeeded(self, sql, bool(connection.link.server_status & SERVER_STATUS.SERVER_STATUS_IN_TRANS))
@@ -67,11 +69,15 @@ class Session:
                 if error.args[0] != ER.NO_SUCH_THREAD:
                     raise
 
+    def release(self, sql: str) -> None:
+        if self.connection:
+            with suppress(pymysql.MySQLError):  # the connection has ended already
+                self.connection.execute(sql)
+
     def close(self) -> None:
         if self.connection:
             # The server ends a closed session in its own time. This releases the locks before the judge needs them.
-            with suppress(pymysql.MySQLError):  # the connection has ended already
-                self.connection.execute('ROLLBACK; UNLOCK TABLES')
+            self.release('ROLLBACK; UNLOCK TABLES')
             self.connection.close()
 
 
