@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // A write set on its way to the group, and what becomes of it.
+#include "binlog.h"
 #include "provider.h"
 
 #include <stdlib.h>
@@ -245,6 +246,22 @@ static wsrep_status_t send_once(struct provider *p, struct trx *trx, uint32_t fl
     return window == WINDOW_ABORTED ? WSREP_TRX_FAIL : WSREP_CONN_FAIL;
 }
 
+// MariaDB maps every table that a statement has locked for writing, but adds keys only for rows that change. An applier compares each map
+// with its table, so the write set must conflict with DDL on all of them. False: memory ran out.
+static bool add_keys_of_mapped_tables(struct write_set *ws) {
+    struct bytes events = {ws->data.at, ws->data.length};
+    struct table_map map;
+    for (struct bytes event; binlog_next(&events, &event);) {
+        if (binlog_type(event) == BINLOG_TABLE_MAP && binlog_read_table_map(event, &map)) {
+            const wsrep_buf_t table[] = {{map.database, strlen(map.database)}, {map.name, strlen(map.name)}};
+            if (!ws_append_key(ws, table, 2, WSREP_KEY_SHARED)) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
 wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags) {
     const uint64_t counted = ws_counted_length(&trx->ws);
     if (counted > (uint64_t)atomic_load_explicit(&p->options.max_ws_size, memory_order_relaxed) ||
@@ -252,7 +269,8 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
         provider_log(p, WSREP_LOG_INFO, "Write set of %llu bytes exceeds repl.max_ws_size", (unsigned long long)counted);
         return WSREP_SIZE_EXCEEDED;
     }
-    if (!spill_map(&p->spills, &trx->ws.data)) {
+    const bool lacks_keys = !has_plugin() && !trx->has_mixed_keys && !(flags & WSREP_FLAG_ISOLATION); // a mixed group has no DDL
+    if (!spill_map(&p->spills, &trx->ws.data) || (lacks_keys && !add_keys_of_mapped_tables(&trx->ws))) {
         provider_log(p, WSREP_LOG_ERROR, "No memory for a write set of %zu bytes", trx->ws.data.length);
         return WSREP_NODE_FAIL;
     }
