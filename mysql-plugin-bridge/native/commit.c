@@ -71,6 +71,7 @@ wsrep_status_t provider_commit_order_leave(wsrep_t *w, const wsrep_ws_handle_t *
         pthread_mutex_lock(&trx->lock);
         seqno = trx->seqno;
         trx->commit_left = true;
+        trx->has_failed_replay = trx->state == TRX_REPLAYING && error_given(error);
         if (trx->state == TRX_COMMITTING) {
             trx->state = TRX_ORDERED_COMMIT;
         }

@@ -283,3 +283,13 @@ void server_release_locks(uint64_t connection) {
         server.release(server.locks_of(thread), thread);
     }
 }
+
+void server_end_replayed(uint64_t connection) {
+    void *thread = known() ? server.find((long long)connection, false) : NULL;
+    if (thread) {
+        server.lock_data(thread);
+        server.end(thread, KILL_CONNECTION);
+        server.unlock_data(thread);
+        server.unlock_kill(thread); // which the search took
+    }
+}

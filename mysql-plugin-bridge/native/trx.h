@@ -37,6 +37,7 @@ struct trx {
     bool commit_left; // this write set's place in the commit order is given back
     bool apply_left;
     bool ticketed;
+    bool has_failed_replay;
     uint32_t flags;
     int64_t seqno;
     int64_t depends_on;
