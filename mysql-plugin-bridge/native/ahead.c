@@ -3,7 +3,10 @@
 
 #include "ahead.h"
 
+#include "event.h"
+#include "frames.h"
 #include "incoming.h"
+#include "provider.h"
 
 // Verdicts come the same way: 32 MiB that first grow on the heap, and then go into a file all at once, would keep them waiting.
 enum { ON_HEAP = 1 << 20 };
@@ -29,7 +32,7 @@ void ahead_clear(struct ahead *ahead) {
 }
 
 bool on_ahead(struct incoming *f) {
-    struct ahead *ahead = &f->p->session.ahead;
+    struct ahead *ahead = f->p->ahead;
     const size_t length = (size_t)(f->in.end - f->in.at);
     if (!f->id || !length) {
         return false;
@@ -42,25 +45,25 @@ bool on_ahead(struct incoming *f) {
         return false;
     }
     ahead->open[at].stream = f->id;
-    struct spill_place place = f->p->spills;
+    struct spill_place place = *f->p->spills;
     place.limit = place.limit < ON_HEAP ? place.limit : ON_HEAP;
     return spill_append(&place, &ahead->open[at].spill, f->in.at, length) && incoming_consumed(f);
 }
 
 bool on_ahead_dropped(struct incoming *f) {
-    const int at = f->id ? find(&f->p->session.ahead, f->id) : -1;
+    const int at = f->id ? find(f->p->ahead, f->id) : -1;
     if (at < 0 || !frame_read(&f->in)) {
         return false;
     }
-    release(&f->p->session.ahead, at);
+    release(f->p->ahead, at);
     return incoming_consumed(f);
 }
 
 bool ahead_take(struct incoming *f, struct event *event, uint64_t stream, uint64_t position, uint64_t length) {
-    struct ahead *ahead = &f->p->session.ahead;
+    struct ahead *ahead = f->p->ahead;
     const int at = stream ? find(ahead, stream) : -1;
     if (at < 0 || position > ahead->open[at].spill.length || length > ahead->open[at].spill.length - position ||
-        !spill_map(&f->p->spills, &ahead->open[at].spill)) {
+        !spill_map(f->p->spills, &ahead->open[at].spill)) {
         return false;
     }
     event_take(event, &ahead->open[at].spill);

@@ -2,7 +2,12 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // The server looks into a table to answer, and may take its time for it. So a thread of its own asks, never the feed's reader.
+#include "allowlist.h"
+
+#include "frames.h"
 #include "provider.h"
+#include "services.h"
+#include "session.h"
 
 #include <stdlib.h>
 
@@ -39,7 +44,7 @@ static void answer(struct provider *p, const struct question *question) {
 
 static void *allowlist_main(void *argument) {
     struct provider *p = argument;
-    struct allowlist *peers = &p->peers;
+    struct allowlist *peers = p->peers;
     pthread_mutex_lock(&peers->lock);
     for (;;) {
         while (!peers->first && !peers->stop) {
@@ -67,7 +72,7 @@ static void *allowlist_main(void *argument) {
 
 // Most servers are never asked: the thread begins with the first question.
 static bool start(struct provider *p) {
-    const int failed = thread_start(&p->peers.thread, allowlist_main, p);
+    const int failed = thread_start(&p->peers->thread, allowlist_main, p);
     if (failed) {
         provider_log(p, WSREP_LOG_ERROR, "No thread to ask the server's allow list: no new node can connect (%s)", strerror(failed));
     }
@@ -75,7 +80,7 @@ static bool start(struct provider *p) {
 }
 
 void allowlist_ask(struct provider *p, uint64_t id, char *ip) {
-    struct allowlist *peers = &p->peers;
+    struct allowlist *peers = p->peers;
     struct question *question = calloc(1, sizeof *question);
     pthread_mutex_lock(&peers->lock);
     peers->started = peers->started || start(p);
@@ -94,7 +99,7 @@ void allowlist_ask(struct provider *p, uint64_t id, char *ip) {
 }
 
 void allowlist_settle(struct provider *p) {
-    struct allowlist *peers = &p->peers;
+    struct allowlist *peers = p->peers;
     pthread_mutex_lock(&peers->lock);
     while (peers->first) {
         struct question *question = peers->first;
@@ -109,7 +114,7 @@ void allowlist_settle(struct provider *p) {
 }
 
 void allowlist_stop(struct provider *p) {
-    struct allowlist *peers = &p->peers;
+    struct allowlist *peers = p->peers;
     allowlist_settle(p);
     pthread_mutex_lock(&peers->lock);
     peers->stop = true;

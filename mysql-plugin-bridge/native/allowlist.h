@@ -5,9 +5,9 @@
 #ifndef CARILLON_PEERS_H
 #define CARILLON_PEERS_H
 
-#include "wsrep_abi.h"
-
 #include <pthread.h>
+#include <stdbool.h>
+#include <stdint.h>
 
 struct provider;
 struct question;
@@ -33,10 +33,5 @@ void allowlist_ask(struct provider *p, uint64_t id, char *ip);
 void allowlist_settle(struct provider *p);
 // The same, for good.
 void allowlist_stop(struct provider *p);
-
-// ---- services.c
-
-// What the server's allow list says; true if it has none.
-bool allowlist_admits(const struct provider *p, const char *ip);
 
 #endif

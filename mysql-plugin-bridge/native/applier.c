@@ -1,16 +1,25 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// What the threads do that the server lends to recv().
+#include "applier.h"
+
+#include "event.h"
+#include "feed.h"
+#include "hold.h"
+#include "park.h"
+#include "progress.h"
 #include "provider.h"
+#include "skip_vote.h"
+#include "status.h"
+#include "trx.h"
+#include "votes.h"
+#include "watch.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 // From this size on the log says how long a write set took: whoever waits for it wants to know.
 #define LARGE_WRITE_SET (16u << 20)
-// A larger one is not kept for the text in it.
-#define ANNOTATED_MAX (32u << 20)
 
 // What a server is given to pass the order without effect (a "dummy").
 static uint32_t dummy_flags(uint32_t flags) {
@@ -41,12 +50,14 @@ static _Thread_local struct remote remote;
 
 static _Thread_local struct applier applier;
 
+struct applier *applier_of_thread(void) { return &applier; }
+
 // An applier waits for a hold before it takes any lock. Meanwhile it applies what clients have handed over, or the server might never
 // reach the hold's seqno.
 static void await_hold(struct provider *p, int64_t seqno, void *recv_ctx) {
-    for (int64_t limit; seqno > (limit = hold_limit(&p->hold));) {
+    for (int64_t limit; seqno > (limit = hold_limit(p->hold));) {
         applier_await(p, limit, recv_ctx);
-        hold_await_change(&p->hold, limit, PARK_FOREVER);
+        hold_await_change(p->hold, limit, PARK_FOREVER);
     }
 }
 
@@ -64,7 +75,7 @@ static bool hand_to_server(struct provider *p, const struct event *event, uint32
 }
 
 // The plugin's server lacks an earlier write set, and its node is leaving. Both write sets come again after the next start.
-static bool follows_a_hole(struct provider *p, const struct event *event) { return atomic_load(&p->feed.lost) < event->seqno; }
+static bool follows_a_hole(struct provider *p, const struct event *event) { return atomic_load(&p->lost) < event->seqno; }
 
 static bool is_whole_transaction(uint32_t flags) {
     const uint32_t whole = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
@@ -94,7 +105,7 @@ static bool hand_to_plugin(struct provider *p, const struct event *event, uint32
     if (outcome == SKIP_AGREED && hand_to_server(p, event, dummy_flags(flags), recv_ctx, exit_loop)) {
         return true;
     }
-    feed_lose(p, event->seqno); // a released seqno would count as this node's vote for success
+    provider_lose(p, event->seqno); // a released seqno would count as this node's vote for success
     return outcome == SKIP_UNDECIDED;
 }
 
@@ -122,8 +133,8 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx, wsrep
     monitor_leave(&p->apply, event->seqno);
     session_released(p);
     if (event->certified) {
-        atomic_fetch_add_explicit(&p->counters.certified, 1, memory_order_relaxed);
-        atomic_fetch_add_explicit(&p->counters.deps_distance, event->seqno - event->depends_on, memory_order_relaxed);
+        atomic_fetch_add_explicit(&p->counters->certified, 1, memory_order_relaxed);
+        atomic_fetch_add_explicit(&p->counters->deps_distance, event->seqno - event->depends_on, memory_order_relaxed);
     }
     if (debug_sync_is_on(&p->debug_sync, DEBUG_SYNC_AFTER_MISSED_APPLIED) && status_catches_up(p)) {
         debug_sync_wait(&p->debug_sync, DEBUG_SYNC_AFTER_MISSED_APPLIED);
@@ -131,41 +142,7 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx, wsrep
     return is_done;
 }
 
-// Other threads of the feed may go on; one thread must stay.
-static bool may_exit(struct provider *p) {
-    struct feed *feed = &p->feed;
-    pthread_mutex_lock(&feed->lock);
-    const bool ok = feed->receivers > 1;
-    if (ok) {
-        feed->receivers--;
-    }
-    pthread_mutex_unlock(&feed->lock);
-    if (!ok) {
-        provider_log(p, WSREP_LOG_INFO, "The server asked the last applier thread to exit: the thread stays");
-    }
-    return ok;
-}
-
-void recv_give_up(struct provider *p, const char *reason, bool sound) {
-    if (sound) {
-        provider_log(p, WSREP_LOG_ERROR, "This node leaves the group, and keeps its data: %s. Restart its server", reason);
-        status_set_state(p, WSREP_MEMBER_ERROR, "Error", 5);
-    } else {
-        provider_log(p, WSREP_LOG_ERROR,
-            "Inconsistency detected: %s. This node leaves the group and needs a state transfer from another node: "
-            "restart its server", reason);
-        status_set_state(p, WSREP_MEMBER_ERROR, "Inconsistent", 12);
-    }
-    struct frame_out out;
-    frame_begin(&out, FRAME_DISCONNECT, UINT64_MAX - 1); // nobody waits for the answer
-    if (!out.failed) {
-        put_u16(out.bytes + 6, FRAME_DISCONNECT_GIVES_UP);
-    }
-    session_send_frame(p, &out);
-    frame_out_free(&out);
-}
-
-static void apply_or_fail(struct provider *p, struct event *event, void *recv_ctx, wsrep_bool_t *exit_loop) {
+void apply_or_fail(struct provider *p, struct event *event, void *recv_ctx, wsrep_bool_t *exit_loop) {
     if (!apply(p, event, recv_ctx, exit_loop)) {
         char reason[128];
         snprintf(reason, sizeof reason, "applying write set %lld failed", (long long)event->seqno);
@@ -178,108 +155,11 @@ void applier_await(struct provider *p, int64_t need, void *recv_ctx) {
     while (monitor_wait(&p->apply, &applier.waiter, need, PARK_FOREVER) == MONITOR_INTERRUPTED) {
         atomic_store(&applier.waiter.state, WAITER_IDLE); // before the look: who comes later interrupts again
         struct event *event;
-        while ((event = feed_pop_early(&p->feed, need))) {
+        while ((event = feed_pop_early(p->feed, need))) {
             wsrep_bool_t exit_loop = false;
             apply_or_fail(p, event, recv_ctx, &exit_loop);
             applier.is_to_exit |= exit_loop;
             event_free(event);
         }
     }
-}
-
-static wsrep_status_t handle(struct provider *p, struct event *event, void *recv_ctx, wsrep_bool_t *exit_loop) {
-    switch (event->type) {
-    case EVENT_WRITE_SET:
-        apply_or_fail(p, event, recv_ctx, exit_loop);
-        return WSREP_OK;
-    case EVENT_VIEW:
-        return views_handle(p, event, recv_ctx);
-    case EVENT_STATE_REQUEST:
-        return sst_request(p, event);
-    case EVENT_DONATE:
-        sst_donate(p, event, recv_ctx);
-        return WSREP_OK;
-    case EVENT_SYNCED:
-        if (p->args.synced_cb(p->args.app_ctx) != WSREP_CB_SUCCESS) {
-            provider_log(p, WSREP_LOG_WARN, "The server did not accept that this node is synced");
-        }
-        return WSREP_OK;
-    case EVENT_SKIP:
-        monitor_leave(&p->commit, event->seqno);
-        monitor_leave(&p->apply, event->seqno);
-        session_released(p);
-        return WSREP_OK;
-    case EVENT_FINAL:
-    case EVENT_INCONSISTENT:
-        break;
-    }
-    const bool inconsistent = event->type == EVENT_INCONSISTENT;
-    if (event->evicted) {
-        services_report_eviction();
-    }
-    if (inconsistent) {
-        recv_give_up(p, event->text ? event->text : "no reason given", event->sound);
-    } else {
-        applier_await(p, event->after, recv_ctx);
-    }
-    feed_close(p);
-    views_final(p, recv_ctx, inconsistent ? WSREP_SEQNO_UNDEFINED : monitor_reached(&p->apply));
-    return inconsistent ? WSREP_FATAL : WSREP_CONN_FAIL;
-}
-
-// With binlog_annotate_row_events a write set has the text of its statement. The server lets its thread point there and forgets to take
-// that back: its binary log and its process list read it later. Galera's ring buffer has it still. Returns what is to be kept instead of
-// `former`.
-static struct event *keep_statement(struct event *former, struct event *event) {
-    const bool keep = event->type == EVENT_WRITE_SET && event->data_length <= ANNOTATED_MAX && event_is_annotated(event);
-    struct event *needless = keep ? former : event;
-    if (needless) {
-        event_free(needless);
-    }
-    return keep ? event : former;
-}
-
-static wsrep_status_t receive(struct provider *p, void *recv_ctx) {
-    struct feed *feed = &p->feed;
-    wsrep_status_t result = WSREP_OK;
-    wsrep_bool_t exit_loop = false;
-    struct event *annotated = NULL;
-    while (result == WSREP_OK) {
-        struct event *event = feed_pop(p);
-        if (!event) {
-            result = WSREP_CONN_FAIL;
-            break;
-        }
-        exit_loop = applier.is_to_exit = false;
-        result = handle(p, event, recv_ctx, &exit_loop);
-        feed_done(p, event);
-        annotated = keep_statement(annotated, event);
-        if (result == WSREP_OK && (exit_loop || applier.is_to_exit) && may_exit(p)) {
-            feed_retire(feed, annotated);
-            return WSREP_OK;
-        }
-    }
-    pthread_mutex_lock(&feed->lock);
-    feed->receivers--;
-    pthread_mutex_unlock(&feed->lock);
-    feed_retire(feed, annotated);
-    return result;
-}
-
-wsrep_status_t provider_recv(wsrep_t *w, void *recv_ctx) {
-    struct provider *p = provider_of(w);
-    struct feed *feed = &p->feed;
-    pthread_mutex_lock(&feed->lock);
-    const bool closed = feed->closed && !feed->head;
-    if (!closed) {
-        feed->receivers++;
-    }
-    pthread_mutex_unlock(&feed->lock);
-    if (closed) {
-        return WSREP_FATAL;
-    }
-    watch_enter(p, &applier);
-    const wsrep_status_t result = receive(p, recv_ctx);
-    watch_leave(p, &applier);
-    return result;
 }

@@ -3,6 +3,8 @@
 
 #include "binlog.h"
 
+#include "text.h"
+
 #include <string.h>
 
 enum { TABLE_ID_BYTES = 6, EVENT_MAY_BE_IGNORED = 0x80, DATABASES_NOT_LISTED = 254 };

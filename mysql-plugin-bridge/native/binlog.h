@@ -5,9 +5,11 @@
 #ifndef CARILLON_BINLOG_H
 #define CARILLON_BINLOG_H
 
-#include "text.h"
-
+#include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
+
+struct text;
 
 enum { EVENT_TYPE_OFFSET = 4, EVENT_LENGTH_OFFSET = 9, EVENT_HEADER = 19, ROWS_FLAGS_OFFSET = 25, ROWS_END_STATEMENT = 1 };
 enum { NAME_BYTES = 256, COLUMNS_MAX = 4096 };

@@ -5,6 +5,8 @@
 // the transaction. So a rollback of a statement, or to a savepoint from before the connection's first write, leaves rows in the cache. The
 // other nodes would apply those, and skip the rows of the next statement. The provider therefore registers the participant, as the server
 // does with log_bin (docs/internals/replication.md, "Partial rollbacks").
+#include "binlog_cache.h"
+
 #include "provider.h"
 
 #include <dlfcn.h>

@@ -1,6 +1,10 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
+#include "calls.h"
+
+#include "frames.h"
+#include "park.h"
 #include "provider.h"
 
 #include <stdlib.h>
@@ -185,7 +189,7 @@ bool call_await(struct provider *p, struct call *call, int64_t deadline) {
             continue;
         }
         if (deadline != PARK_FOREVER && now_ns() >= deadline) {
-            if (calls_withdraw(&p->calls, call)) {
+            if (calls_withdraw(p->calls, call)) {
                 return false;
             }
             deadline = PARK_FOREVER;

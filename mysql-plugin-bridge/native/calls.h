@@ -5,10 +5,11 @@
 #ifndef CARILLON_CALLS_H
 #define CARILLON_CALLS_H
 
-#include "frames.h"
-#include "park.h"
 #include "write_set.h"
 
+#include <pthread.h>
+
+struct frame_out;
 struct provider;
 struct trx;
 

@@ -2,7 +2,16 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // certify() as the server sees it.
+#include "api.h"
+#include "commit.h"
+#include "identity.h"
+#include "park.h"
+#include "pause.h"
 #include "provider.h"
+#include "sending.h"
+#include "shield.h"
+#include "status.h"
+#include "trx.h"
 
 // Server and group agree on who goes first: the call-backs run one after the other in the order of the verdicts.
 static void pass_ticket(struct provider *p, struct trx *trx, const wsrep_seq_cb_t *sequence, bool call_back) {
@@ -20,7 +29,7 @@ static wsrep_status_t ordered_result(struct provider *p, struct trx *trx, const 
     const bool end = trx->flags & WSREP_FLAG_TRX_END;
     const bool aborted = trx->must_abort;
     if (!negative && aborted) {
-        shield_lost(&p->shield, trx->seqno);
+        shield_lost(p->shield, trx->seqno);
         trx->state = end ? TRX_MUST_REPLAY : TRX_FAILED;
     }
     pthread_mutex_unlock(&trx->lock);
@@ -29,10 +38,10 @@ static wsrep_status_t ordered_result(struct provider *p, struct trx *trx, const 
     }
     if (negative) {
         order_await_turn(p, trx->seqno); // a paused server tells its client nothing of what comes behind the pause
-        atomic_fetch_add_explicit(&p->counters.local_cert_failures, 1, memory_order_relaxed);
+        atomic_fetch_add_explicit(&p->counters->local_cert_failures, 1, memory_order_relaxed);
     } else {
-        atomic_fetch_add_explicit(&p->counters.certified, 1, memory_order_relaxed);
-        atomic_fetch_add_explicit(&p->counters.deps_distance, trx->seqno - trx->depends_on, memory_order_relaxed);
+        atomic_fetch_add_explicit(&p->counters->certified, 1, memory_order_relaxed);
+        atomic_fetch_add_explicit(&p->counters->deps_distance, trx->seqno - trx->depends_on, memory_order_relaxed);
     }
     if (!negative && !aborted) {
         return WSREP_OK;
@@ -64,7 +73,7 @@ static wsrep_status_t submit(struct provider *p, wsrep_conn_id_t connection, wsr
     }
     handle->opaque = trx;
     if (meta) {
-        meta->stid.node = session_id(&p->session);
+        meta->stid.node = session_id(p->session);
         meta->stid.trx = trx->id;
         meta->stid.conn = connection;
     }

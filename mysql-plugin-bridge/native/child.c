@@ -1,8 +1,15 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// The sidecar as a child of the server. With carillon.sidecar=unix:/path somebody else runs it, and there is only the path.
+#include "child.h"
+
+#include "confined.h"
+#include "descriptors.h"
+#include "detach.h"
+#include "park.h"
 #include "provider.h"
+#include "session.h"
+#include "state_dir.h"
 
 #include <dlfcn.h>
 #include <errno.h>
@@ -11,7 +18,6 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/un.h>
 #include <sys/wait.h>
@@ -77,7 +83,7 @@ static bool find_launcher(struct session *s, char *reason, size_t size) {
 }
 
 bool child_prepare(struct provider *p, char *reason, size_t size) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     s->child = -1;
     if (!p->options.sidecar) {
         return state_dir_choose(p, reason, size) && find_launcher(s, reason, size) && choose_socket(s, reason, size);
@@ -93,27 +99,6 @@ bool child_prepare(struct provider *p, char *reason, size_t size) {
     s->socket_path = strdup(path);
     s->socket_address = strdup(path);
     return s->socket_path && s->socket_address;
-}
-
-void child_detach(pid_t parent, sighandler_t on_term) {
-    sigset_t none;
-    sigemptyset(&none);
-    for (int signal_number = 1; signal_number < NSIG; signal_number++) {
-        struct sigaction standard = {.sa_handler = signal_number == SIGTERM ? on_term : SIG_DFL};
-        sigaction(signal_number, &standard, NULL);
-    }
-    sigprocmask(SIG_SETMASK, &none, NULL);
-    prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (getppid() != parent) {
-        _exit(126); // the server ended in between
-    }
-    // A session of its own: the terminal's signals are the server's, and where the kernel shares the processors by session (autogroup), it
-    // has more of them than one of hundreds of clients has. Elsewhere its group can be given priority.
-    setsid();
-    const int null = open("/dev/null", O_RDONLY);
-    if (null >= 0) {
-        dup2(null, 0);
-    }
 }
 
 // `refused` is the parent's.
@@ -134,22 +119,8 @@ static void run_child(const char *launcher, char *const *argv, char *const *envi
     _exit(127);
 }
 
-char **environment_without(const char *start) {
-    size_t count = 0;
-    while (environ[count]) {
-        count++;
-    }
-    char **kept = calloc(count + 1, sizeof *kept);
-    for (size_t i = 0, to = 0; kept && i < count; i++) {
-        if (strncmp(environ[i], start, strlen(start)) != 0) {
-            kept[to++] = environ[i];
-        }
-    }
-    return kept;
-}
-
 bool child_spawn(struct provider *p, char *reason, size_t size) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     char parent_text[16];
     const pid_t parent = getpid();
     snprintf(parent_text, sizeof parent_text, "%d", (int)parent);
@@ -196,7 +167,7 @@ bool child_spawn(struct provider *p, char *reason, size_t size) {
 }
 
 bool child_ended(struct provider *p, int *status) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     *status = 0;
     const pid_t ended = waitpid(s->child, status, WNOHANG);
     if (ended == 0 || (ended < 0 && errno == EINTR)) {
@@ -212,10 +183,10 @@ bool child_ended(struct provider *p, int *status) {
 // What it said to have is in its log, so that its end is that of any process. Not with a log in memory: then it may have the only copy of
 // what the group acknowledged, where the others hang with it.
 void child_end_hanging(struct provider *p, int64_t since) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     s->child_served = false;
     pthread_mutex_lock(&p->options.lock);
-    char *durability = options_find(p->options_text, "carillon.log.durability");
+    char *durability = options_find(p->options.for_sidecar, "carillon.log.durability");
     pthread_mutex_unlock(&p->options.lock);
     const bool kept = !durability || strcmp(durability, "memory") != 0;
     free(durability);
@@ -228,7 +199,7 @@ void child_end_hanging(struct provider *p, int64_t since) {
 }
 
 void child_stop(struct provider *p) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     int status;
     // Its socket is closed: it leaves by itself, unless it hangs.
     for (int ms = 0; s->child > 0 && !child_ended(p, &status); ms += 10) {
@@ -243,7 +214,7 @@ void child_stop(struct provider *p) {
 }
 
 void child_cleanup(struct provider *p) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     if (!s->external && s->socket_path) {
         unlink(s->socket_path);
     }

@@ -1,8 +1,24 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// The commit order, and the end of a transaction.
+#include "commit.h"
+
+#include "api.h"
+#include "calls.h"
+#include "conflicts.h"
+#include "event.h"
+#include "feed.h"
+#include "hold.h"
+#include "orphans.h"
+#include "park.h"
+#include "progress.h"
 #include "provider.h"
+#include "shield.h"
+#include "status.h"
+#include "trx.h"
+#include "votes.h"
+#include "watch.h"
+#include "write_set.h"
 
 #include <stdlib.h>
 
@@ -29,7 +45,7 @@ static wsrep_status_t enter_local(struct provider *p, struct trx *trx) {
     pthread_mutex_lock(&trx->lock);
     aborted = interruptible && trx->must_abort;
     if (aborted) {
-        shield_lost(&p->shield, trx->seqno);
+        shield_lost(p->shield, trx->seqno);
         // A fragment is not replayed: its transaction rolls back as a whole.
         trx->state = trx->flags & WSREP_FLAG_TRX_END ? TRX_MUST_REPLAY : TRX_FAILED;
     } else if (interruptible) {
@@ -37,7 +53,7 @@ static wsrep_status_t enter_local(struct provider *p, struct trx *trx) {
     }
     pthread_mutex_unlock(&trx->lock);
     if (!aborted) {
-        hold_await(&p->hold, trx->seqno);
+        hold_await(p->hold, trx->seqno);
         monitor_entered(&p->commit, trx->seqno);
     }
     return aborted ? WSREP_BF_ABORT : WSREP_OK;
@@ -139,7 +155,7 @@ wsrep_status_t provider_release(wsrep_t *w, wsrep_ws_handle_t *handle) {
         return next_fragment(p, trx);
     }
     if (through) {
-        atomic_fetch_add_explicit(&p->counters.local_commits, 1, memory_order_relaxed);
+        atomic_fetch_add_explicit(&p->counters->local_commits, 1, memory_order_relaxed);
     } else if (trx->seqno >= 0 && !trx->commit_left && (trx->state == TRX_CERTIFIED || trx->state == TRX_MUST_REPLAY)) {
         provider_log(p, WSREP_LOG_ERROR,
             "The server gave up transaction %llu, which the group committed as %lld: this node's data may differ",
@@ -153,7 +169,7 @@ wsrep_status_t provider_release(wsrep_t *w, wsrep_ws_handle_t *handle) {
 }
 
 void provider_committed(struct provider *p, struct trx *trx) {
-    atomic_fetch_add_explicit(&p->counters.local_commits, 1, memory_order_relaxed);
+    atomic_fetch_add_explicit(&p->counters->local_commits, 1, memory_order_relaxed);
     trx_leave_order(p, trx);
     trx_release(p, trx);
 }
@@ -168,5 +184,6 @@ void provider_hand_over(struct provider *p, struct trx *trx) {
     }
     monitor_leave(&p->commit, trx->seqno); // it changes no data, and all appliers may be waiting behind it
     feed_push_early(p, event);
+    watch_call_appliers(p);
     trx_release(p, trx);
 }

@@ -1,12 +1,12 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// Rules beside those of files' modes: what they refuse looks like a wrong owner, and no chown mends it.
-#include "provider.h"
+#include "confined.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 static const char LABEL_FILE[] = "/proc/self/attr/current";

@@ -1,8 +1,13 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// Tells the sidecar, for people, what a transaction had written that lost to another one: docs/internals/formats.md, LOST.
+#include "conflicts.h"
+
+#include "frames.h"
+#include "post.h"
 #include "provider.h"
+#include "trx.h"
+#include "write_set.h"
 
 enum {
     KEYS_FIRST = 256, // in the frame that says who lost

@@ -1,11 +1,24 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// One thread keeps the connection to the sidecar: starts the sidecar, connects, greets, reads; and again when it is lost.
-#include "connection.h"
+#include "connect.h"
+
+#include "ahead.h"
+#include "calls.h"
+#include "child.h"
+#include "confined.h"
+#include "disk_space.h"
+#include "event.h"
+#include "grace.h"
+#include "greet.h"
+#include "isolation.h"
+#include "park.h"
+#include "provider.h"
+#include "reader.h"
+#include "reconnect.h"
+#include "session.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
@@ -20,19 +33,6 @@ enum { RETRY_MS = 10, EXTERNAL_RETRY_MS = 100 };
 #define STABLE_AFTER (2 * SECOND)
 #define ROOM_PAUSE (1 * SECOND)
 #define WELCOME_PATIENCE (2 * SECOND)
-
-int session_sleep(struct session *s, int fd, int ms) {
-    struct pollfd fds[2] = {{.fd = s->wake[0], .events = POLLIN}, {.fd = fd, .events = POLLIN}};
-    const int n = poll(fds, fd < 0 ? 1 : 2, ms);
-    if (atomic_load(&s->stop)) {
-        return -1;
-    }
-    if (n > 0 && fds[0].revents) {
-        char drop[64];
-        (void)!read(s->wake[0], drop, sizeof drop);
-    }
-    return fd >= 0 && n > 0 && fds[1].revents ? 1 : 0;
-}
 
 static int open_socket(const char *path) {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
@@ -56,29 +56,6 @@ static int open_socket(const char *path) {
     return fd;
 }
 
-void session_report_lost(struct provider *p) {
-    struct session *s = &p->session;
-    pthread_mutex_lock(&s->lock);
-    const bool lost = s->ever_up && now_ns() >= s->down_since + p->options.sidecar_grace;
-    pthread_mutex_unlock(&s->lock);
-    if (!lost || s->lost_reported) {
-        return;
-    }
-    s->lost_reported = true;
-    atomic_store(&p->primary, false);
-    status_forget(p);
-    if (atomic_load(&p->closing)) {
-        feed_push_final(p);
-    } else {
-        provider_log(p, WSREP_LOG_WARN,
-            "The sidecar did not come back within carillon.sidecar_grace (%lld ms): this node is not in the primary "
-                     "component until it does", (long long)(p->options.sidecar_grace / MS));
-        views_lost(p);
-    }
-    session_fail_calls(p);
-    calls_kick_all(&p->calls);
-}
-
 // What ends soon after every start, a full disk for example, is started less and less often.
 static void note_end(struct session *s) {
     const bool stable = now_ns() - s->child_started >= STABLE_AFTER;
@@ -87,7 +64,7 @@ static void note_end(struct session *s) {
 }
 
 void session_went_down(struct provider *p, int fd) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     isolation_fd(s->isolation_slot, -1);
     shutdown(fd, SHUT_RDWR); // a writer asleep on a full socket must give back the lock
     pthread_mutex_lock(&s->write_lock);
@@ -98,14 +75,14 @@ void session_went_down(struct provider *p, int fd) {
         event_free(s->partial);
         s->partial = NULL;
     }
-    ahead_clear(&s->ahead);
+    ahead_clear(p->ahead);
     session_set_state(s, SESSION_DOWN, NULL);
     s->unanswered = 0;
-    calls_kick_all(&p->calls); // fragments on their way have to begin again
+    calls_kick_all(p->calls); // fragments on their way have to begin again
 }
 
 static void report_ended(struct provider *p, wsrep_log_level_t level, const char *what, const char *reason) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     const uint64_t ends = reconnect_ended(&s->reconnect, now_ns());
     if (!ends || atomic_load(&s->stop)) {
         return;
@@ -118,12 +95,12 @@ static void report_ended(struct provider *p, wsrep_log_level_t level, const char
 }
 
 // One that starts beside the server may take as long as one that is replaced under it.
-static int64_t start_limit(const struct provider *p) { return p->session.external ? p->options.sidecar_grace : START_TIMEOUT; }
+static int64_t start_limit(const struct provider *p) { return p->session->external ? p->options.sidecar_grace : START_TIMEOUT; }
 
 // Once until there is a connection again, however often it is tried. The sidecar of a server that was killed is there for a moment when the
 // next one starts: that is no news.
 static void report_no_welcome(struct provider *p, const char *reason) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     s->no_welcome_since = s->no_welcome_since ? s->no_welcome_since : now_ns();
     if (!s->no_welcome_said && now_ns() - s->no_welcome_since >= WELCOME_PATIENCE && !atomic_load(&s->stop)) {
         s->no_welcome_said = true;
@@ -133,7 +110,7 @@ static void report_no_welcome(struct provider *p, const char *reason) {
 
 // Looked at again in a while; said once until there is a connection again.
 static void await_room(struct provider *p, const char *reason) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     s->child_started = now_ns();
     s->respawn_pause = ROOM_PAUSE;
     if (s->ever_up && !s->no_room_said) {
@@ -144,7 +121,7 @@ static void await_room(struct provider *p, const char *reason) {
 
 // One attempt to have a connected socket. -1: not yet; `fatal` is set where trying again is of no use.
 static int attempt(struct provider *p, int64_t since, bool *fatal, char *reason, size_t reason_size) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     if (!s->external) {
         int status;
         if (s->child > 0 && child_ended(p, &status)) {
@@ -187,7 +164,7 @@ static int attempt(struct provider *p, int64_t since, bool *fatal, char *reason,
 }
 
 static void keep_connected(struct provider *p) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     const int64_t since = now_ns();
     char reason[512] = "";
     while (!atomic_load(&s->stop)) {
@@ -242,4 +219,3 @@ void *session_main(void *arg) {
     child_stop(p); // here: the child's death signal comes with the end of the thread that started it
     return NULL;
 }
-

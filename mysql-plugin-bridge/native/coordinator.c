@@ -3,11 +3,15 @@
 
 // tc.log of the server, its coordinator of transactions that several engines take part in. It is there after every crash. A server whose
 // first page of it is not what it wrote does not start, also where a snapshot has replaced all other data: that keeps files of this name.
+#include "coordinator.h"
+
 #include "provider.h"
 
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
 
 static const uint8_t MAGIC[] = {254, 0x23, 0x05, 0x74};
 enum { ENDED = 'A' }; // in the place of its first byte, just before the server that ends in order removes the file

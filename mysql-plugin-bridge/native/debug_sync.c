@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 #include "debug_sync.h"
+
 #include "options.h"
 
 #include <stdlib.h>

@@ -1,10 +1,10 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// A child that keeps the server's descriptors keeps its clients' connections half open, and the room of deleted files.
-#include "provider.h"
+#include "descriptors.h"
 
 #include <fcntl.h>
+#include <stdint.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 

@@ -3,13 +3,15 @@
 
 // Whether a sidecar can keep its state. It is asked before one is started: on a full disk it would enter the group, and leave it with the
 // first thing that it is given, again and again.
-#include "provider.h"
+#include "disk_space.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/statvfs.h>
+#include <unistd.h>
 
 enum { ROOM_MIN_MB = 16 }; // as in NodeDirectory.java
 

@@ -3,6 +3,8 @@
 
 // Durations as people write them: Galera's periods of ISO 8601, seconds, or a number with a unit. The sidecar reads the same ones
 // (DurationText); test/durations.h holds both to it.
+#include "options.h"
+
 #include "provider.h"
 
 #include <ctype.h>

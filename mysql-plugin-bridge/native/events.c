@@ -2,7 +2,20 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Views, snapshots and the state of the node, as the sidecar tells of them.
+#include "calls.h"
+#include "event.h"
+#include "feed.h"
+#include "frames.h"
+#include "gtid_domain.h"
 #include "incoming.h"
+#include "mixed.h"
+#include "park.h"
+#include "provider.h"
+#include "session.h"
+#include "shell.h"
+#include "status.h"
+#include "transfers.h"
+#include "votes.h"
 
 #include <stdlib.h>
 
@@ -29,6 +42,30 @@ static bool is_view(struct incoming *f, uint32_t status, int64_t seqno, int32_t 
     const bool placed = seqno >= (primary ? 0 : WSREP_SEQNO_UNDEFINED) && seqno < INT64_MAX;
     return use && placed && !f->in.failed && status <= WSREP_VIEW_NON_PRIMARY &&
            count > 0 && count <= (size_t)(f->in.end - f->in.at) / MEMBER_LENGTH_MIN && own >= (present ? 0 : -1) && own < (int32_t)count;
+}
+
+// The reader has it: clients learn at once whether there is a primary component, the server when everything before it is done.
+static void views_read(struct provider *p, const struct event *event) {
+    const wsrep_view_info_t *view = event->view;
+    const size_t size = sizeof *view + (size_t)view->memb_num * sizeof(wsrep_member_info_t);
+    wsrep_view_info_t *copy = malloc(size);
+    pthread_mutex_lock(&p->lock);
+    if (copy) {
+        memcpy(copy, view, size);
+        free(p->view);
+        p->view = copy;
+    }
+    if (view->status == WSREP_VIEW_PRIMARY) {
+        p->group = view->state_id.uuid;
+    }
+    pthread_mutex_unlock(&p->lock);
+    const bool primary = view->status == WSREP_VIEW_PRIMARY && !atomic_load(&p->inconsistent);
+    atomic_store(&p->primary, primary);
+    if (primary) {
+        votes_again(p);
+    } else {
+        calls_kick_all(p->calls);
+    }
 }
 
 bool on_view(struct incoming *f) {
@@ -71,20 +108,20 @@ bool on_view(struct incoming *f) {
     if (primary && !(f->flags & (FRAME_VIEW_NOT_CHANGED | FRAME_VIEW_SYNTHETIC))) {
         event->ordered = true;
         if (f->flags & FRAME_VIEW_CONNECTED) {
-            event->starts = ++f->p->feed.orders;
+            event->starts = ++f->p->feed->orders;
             incoming_received(f, event->seqno - 1); // another group may be at a lower one
         } else if (!incoming_is_new(f, event->seqno) || (atomic_load(&f->p->inconsistent) && !incoming_follows(f, event->seqno))) {
             // A node that leaves as inconsistent may still get a view, but gets none of the write sets before it.
             feed_consumed(f->p, event->bytes, event->epoch);
             event_free(event);
             return true;
-        } else if (atomic_load(&f->p->session.received) < 0 || !incoming_follows(f, event->seqno)) {
+        } else if (atomic_load(&f->p->session->received) < 0 || !incoming_follows(f, event->seqno)) {
             event_free(event);
             return false;
         }
     }
     if (primary && (f->flags & FRAME_VIEW_SYNTHETIC)) {
-        event->starts = ++f->p->feed.orders;
+        event->starts = ++f->p->feed->orders;
         incoming_received(f, event->seqno);
     }
     incoming_counted(f, f->length);
@@ -149,7 +186,7 @@ bool on_inconsistent(struct incoming *f) {
     atomic_store(&f->p->inconsistent, true);
     atomic_store(&f->p->primary, false);
     const bool pushed = incoming_push(f, event);
-    calls_kick_all(&f->p->calls);
+    calls_kick_all(f->p->calls);
     return pushed;
 }
 
@@ -172,5 +209,29 @@ bool on_final(struct incoming *f) {
     }
     incoming_consumed(f);
     feed_push_final(f->p);
+    return true;
+}
+
+bool on_gtid_domain(struct incoming *f) {
+    const uint32_t group = frame_get_u32(&f->in);
+    if (!frame_read(&f->in)) {
+        return false;
+    }
+    gtid_domain_adopt(f->p, group);
+    return true;
+}
+
+bool on_skip_agreed(struct incoming *f) {
+    const int64_t seqno = (int64_t)frame_get_u64(&f->in);
+    if (!frame_read(&f->in)) {
+        return false;
+    }
+    struct provider *p = f->p;
+    pthread_mutex_lock(&p->vote_lock);
+    if (seqno == p->skip_awaited) {
+        p->is_skip_agreed = true;
+    }
+    pthread_mutex_unlock(&p->vote_lock);
+    unpark(&p->is_skip_agreed);
     return true;
 }

@@ -1,13 +1,18 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
+#include "feed.h"
+
+#include "calls.h"
+#include "event.h"
+#include "progress.h"
 #include "provider.h"
+#include "session.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 enum { QUEUE_LONG = 12, QUEUE_SHORT = 4, PLACES_MAX = 1 << 26 };
-enum { BINLOG_TYPE_OFFSET = 4, BINLOG_LENGTH_OFFSET = 9, BINLOG_HEADER = 19, BINLOG_ANNOTATE_ROWS = 160 };
 
 bool feed_init(struct feed *feed) {
     memset(feed, 0, sizeof *feed);
@@ -17,7 +22,6 @@ bool feed_init(struct feed *feed) {
     feed->closed = true;
     feed->popped = -1;
     feed->isolated = -1;
-    atomic_store(&feed->lost, INT64_MAX);
     return true;
 }
 
@@ -47,31 +51,6 @@ void feed_destroy(struct feed *feed) {
     pthread_mutex_destroy(&feed->lock);
 }
 
-struct event *event_new(enum event_type type, size_t inline_data) {
-    struct event *event = malloc(sizeof *event + inline_data);
-    if (event) {
-        memset(event, 0, sizeof *event);
-        event->type = type;
-        event->data = (uint8_t *)(event + 1);
-        event->seqno = WSREP_SEQNO_UNDEFINED;
-    }
-    return event;
-}
-
-void event_take(struct event *event, struct spill *spill) {
-    event->spill = *spill;
-    *spill = (struct spill){0};
-    event->data = event->spill.at;
-    event->data_length = event->spill.length;
-}
-
-void event_free(struct event *event) {
-    spill_free(&event->spill);
-    free(event->view);
-    free(event->text);
-    free(event);
-}
-
 // Under feed.lock. A connection's bytes count for that connection only.
 static void count_consumed(struct feed *feed, uint64_t bytes, uint64_t epoch) {
     if (epoch == feed->epoch) {
@@ -88,22 +67,10 @@ static void leave(struct provider *p, int64_t seqno) {
     }
 }
 
-void feed_lose(struct provider *p, int64_t seqno) {
-    int64_t lost = atomic_load(&p->feed.lost);
-    while (seqno < lost && !atomic_compare_exchange_weak(&p->feed.lost, &lost, seqno)) {
-    }
-}
-
-int64_t feed_released(struct provider *p) {
-    const int64_t reached = monitor_reached(&p->apply);
-    const int64_t lost = atomic_load(&p->feed.lost); // after it
-    return reached < lost ? reached : lost - 1;
-}
-
 // Nobody will work on it: its place in the order must not hold up what is behind it.
 static void drop(struct provider *p, struct event *event) {
     if (event->ordered) {
-        feed_lose(p, event->seqno);
+        provider_lose(p, event->seqno);
     }
     if (event->ordered || event->type == EVENT_SKIP) {
         leave(p, event->seqno);
@@ -120,7 +87,7 @@ static void drop_all(struct provider *p, struct event *first) {
 }
 
 void feed_push(struct provider *p, struct event *event) {
-    struct feed *feed = &p->feed;
+    struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
     if (feed->closed) {
         count_consumed(feed, event->bytes, event->epoch);
@@ -136,7 +103,7 @@ void feed_push(struct provider *p, struct event *event) {
     }
     feed->tail = event;
     if (event->ordered) {
-        atomic_store(&p->session.received, event->seqno);
+        atomic_store(&p->session->received, event->seqno);
     }
     feed->starts += event->starts > 0;
     feed->fed |= event->type == EVENT_VIEW;
@@ -157,7 +124,7 @@ void feed_push(struct provider *p, struct event *event) {
 }
 
 void feed_push_early(struct provider *p, struct event *event) {
-    struct feed *feed = &p->feed;
+    struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
     if (feed->closed) {
         pthread_mutex_unlock(&feed->lock);
@@ -172,7 +139,6 @@ void feed_push_early(struct provider *p, struct event *event) {
     *link = event;
     pthread_mutex_unlock(&feed->lock);
     pthread_cond_broadcast(&feed->wake);
-    watch_call_appliers(p);
 }
 
 struct event *feed_pop_early(struct feed *feed, int64_t until) {
@@ -202,7 +168,7 @@ static bool insert_in_turn(struct feed *feed, struct event *event, uint64_t orde
 }
 
 void feed_leave(struct provider *p, int64_t seqno, uint64_t order) {
-    struct feed *feed = &p->feed;
+    struct feed *feed = p->feed;
     // Whoever has a place behind such a view has it from the reader, which counted the view before.
     if (atomic_load_explicit(&feed->starts, memory_order_acquire) == 0) {
         leave(p, seqno);
@@ -222,7 +188,7 @@ void feed_leave(struct provider *p, int64_t seqno, uint64_t order) {
 }
 
 void feed_push_final(struct provider *p) {
-    struct feed *feed = &p->feed;
+    struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
     const bool queued = feed->final_queued || feed->closed;
     feed->final_queued = true;
@@ -235,20 +201,20 @@ void feed_push_final(struct provider *p) {
     if (!event) {
         abort(); // the server would wait for ever
     }
-    event->after = atomic_load(&p->session.received);
+    event->after = atomic_load(&p->session->received);
     feed_push(p, event);
-    calls_kick_all(&p->calls);
+    calls_kick_all(p->calls);
 }
 
 void feed_consumed(struct provider *p, uint64_t bytes, uint64_t epoch) {
-    pthread_mutex_lock(&p->feed.lock);
-    count_consumed(&p->feed, bytes, epoch);
-    pthread_mutex_unlock(&p->feed.lock);
+    pthread_mutex_lock(&p->feed->lock);
+    count_consumed(p->feed, bytes, epoch);
+    pthread_mutex_unlock(&p->feed->lock);
 }
 
 // What is queued is dropped, the next event ends the connection.
 static void end(struct provider *p, const char *reason, bool sound) {
-    struct feed *feed = &p->feed;
+    struct feed *feed = p->feed;
     struct event *event = event_new(EVENT_INCONSISTENT, 0);
     if (!event) {
         abort();
@@ -266,7 +232,7 @@ static void end(struct provider *p, const char *reason, bool sound) {
     feed->length++;
     pthread_mutex_unlock(&feed->lock);
     pthread_cond_broadcast(&feed->wake);
-    calls_kick_all(&p->calls);
+    calls_kick_all(p->calls);
 }
 
 void feed_fail(struct provider *p, const char *reason) { end(p, reason, false); }
@@ -274,7 +240,7 @@ void feed_fail(struct provider *p, const char *reason) { end(p, reason, false); 
 void feed_give_up(struct provider *p, const char *reason) { end(p, reason, true); }
 
 struct event *feed_pop(struct provider *p) {
-    struct feed *feed = &p->feed;
+    struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
     for (;;) {
         struct event *event = feed->head;
@@ -316,7 +282,7 @@ struct event *feed_pop(struct provider *p) {
 }
 
 void feed_done(struct provider *p, struct event *event) {
-    struct feed *feed = &p->feed;
+    struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
     count_consumed(feed, event->bytes, event->epoch);
     if (event->starts) {
@@ -331,21 +297,6 @@ void feed_done(struct provider *p, struct event *event) {
     if (wake) {
         pthread_cond_broadcast(&feed->wake);
     }
-}
-
-// Events of the binary log one after the other: type and length are at fixed places of their headers.
-bool event_is_annotated(const struct event *event) {
-    for (uint64_t at = 0; event->data && at + BINLOG_HEADER <= event->data_length;) {
-        if (event->data[at + BINLOG_TYPE_OFFSET] == BINLOG_ANNOTATE_ROWS) {
-            return true;
-        }
-        const uint32_t length = get_u32(event->data + at + BINLOG_LENGTH_OFFSET);
-        if (length < BINLOG_HEADER) {
-            return false;
-        }
-        at += length;
-    }
-    return false;
 }
 
 void feed_retire(struct feed *feed, struct event *event) {
@@ -369,7 +320,7 @@ void feed_forget_transfers(struct feed *feed) {
 }
 
 void feed_close(struct provider *p) {
-    struct feed *feed = &p->feed;
+    struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
     struct event *rest = feed->head;
     struct event *early = feed->early;

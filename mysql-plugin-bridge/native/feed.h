@@ -6,51 +6,12 @@
 #define CARILLON_FEED_H
 
 #include "frames.h"
-#include "spill.h"
-#include "wsrep_abi.h"
 
 #include <pthread.h>
 #include <stdatomic.h>
 
+struct event;
 struct provider;
-
-enum event_type {
-    EVENT_WRITE_SET,
-    EVENT_VIEW,
-    EVENT_STATE_REQUEST,
-    EVENT_DONATE,
-    EVENT_SYNCED,
-    EVENT_SKIP,
-    EVENT_FINAL,
-    EVENT_INCONSISTENT
-};
-
-struct event {
-    struct event *next;
-    enum event_type type;
-    uint64_t bytes; // of the feed, of connection `epoch`
-    uint64_t epoch;
-    int64_t after; // everything up to it came before this event
-    int64_t seqno;
-    bool ordered; // takes the place `seqno`
-    uint64_t starts; // a view with which the order begins anew: the how manieth; else 0
-    int64_t depends_on;
-    int64_t isolated; // the last statement of an own client before it that is executed alone; -1: none
-    uint32_t flags;
-    bool certified;
-    wsrep_stid_t stid;
-    uint64_t data_length;
-    uint8_t *data;
-    struct spill spill; // where `data` is, if it is not behind the event itself
-    wsrep_view_info_t *view;
-    uint32_t view_flags;
-    wsrep_gtid_t gtid;
-    bool bypass;
-    char *text;
-    size_t text_length;
-    bool evicted;
-    bool sound; // the node cannot go on, but its data are the group's
-};
 
 enum { RETIRED_MAX = 16 };
 
@@ -77,7 +38,6 @@ struct feed {
     bool fed; // since connect(): a new sidecar goes on from there
     bool inconsistent;
     int64_t popped; // last seqno handed to a thread
-    _Atomic int64_t lost; // the first seqno that the server will not get, or INT64_MAX
     uint64_t consumed;
     uint64_t epoch;
     struct event *retired[RETIRED_MAX]; // what threads that have ended may still name as their statement
@@ -100,12 +60,8 @@ struct feed {
 
 bool feed_init(struct feed *feed);
 void feed_destroy(struct feed *feed);
-struct event *event_new(enum event_type type, size_t inline_data);
-// `data` is what is in `spill` from now on, which is empty.
-void event_take(struct event *event, struct spill *spill);
-void event_free(struct event *event);
 void feed_push(struct provider *p, struct event *event);
-// A write set whose place is before some of what is queued, or being worked on.
+// A write set whose place is before some of what is queued, or being worked on. The caller then wakes the appliers that wait for it.
 void feed_push_early(struct provider *p, struct event *event);
 // The first of these, if its seqno is at most `until`; else NULL.
 struct event *feed_pop_early(struct feed *feed, int64_t until);
@@ -116,16 +72,10 @@ void feed_push_final(struct provider *p);
 struct event *feed_pop(struct provider *p);
 // The event is worked off; it is the caller's from now on.
 void feed_done(struct provider *p, struct event *event);
-// Tells whether the data of a write set has the text of a statement.
-bool event_is_annotated(const struct event *event);
 // Keeps what a thread has kept that ends now for a while longer; NULL: nothing.
 void feed_retire(struct feed *feed, struct event *event);
 // Drops what is left; until the next connect() nothing is taken.
 void feed_close(struct provider *p);
-// The server will not have what stands at `seqno`, nor what is behind it. To be said before its place in the order is left.
-void feed_lose(struct provider *p, int64_t seqno);
-// Up to where the server has everything: what the sidecar may write down as its position.
-int64_t feed_released(struct provider *p);
 void feed_consumed(struct provider *p, uint64_t bytes, uint64_t epoch);
 // This node cannot go on: its data differ from the group's.
 void feed_fail(struct provider *p, const char *reason);
@@ -133,13 +83,5 @@ void feed_fail(struct provider *p, const char *reason);
 void feed_give_up(struct provider *p, const char *reason);
 // Under feed.lock: nobody asks the server for anything any more.
 void feed_forget_transfers(struct feed *feed);
-
-// ---- applier.c
-
-wsrep_status_t provider_recv(wsrep_t *w, void *recv_ctx);
-// Leaves the group, and says why. `sound`: the server's data are the group's.
-void recv_give_up(struct provider *p, const char *reason, bool sound);
-// Of a recv thread: waits until everything up to `need` is applied, and applies what clients gave up of it.
-void applier_await(struct provider *p, int64_t need, void *recv_ctx);
 
 #endif

@@ -1,9 +1,24 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// What is said when a connection begins: docs/internals/formats.md, HELLO and WELCOME.
-#include "connection.h"
+#include "greet.h"
+
+#include "calls.h"
+#include "child.h"
+#include "feed.h"
+#include "frames.h"
+#include "grace.h"
+#include "health.h"
+#include "identity.h"
+#include "isolation.h"
 #include "log_encryption.h"
+#include "park.h"
+#include "provider.h"
+#include "reconnect.h"
+#include "server_frame.h"
+#include "session.h"
+#include "silence.h"
+#include "write_set.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -16,9 +31,9 @@
 // Calls that can be repeated go to a new sidecar; the id of each is in its frame.
 static bool repeat_calls(struct provider *p, int fd) {
     struct ws_bytes all = {0};
-    pthread_mutex_lock(&p->calls.lock);
-    for (uint32_t i = 0; i < p->calls.capacity; i++) {
-        struct call *call = p->calls.slots[i];
+    pthread_mutex_lock(&p->calls->lock);
+    for (uint32_t i = 0; i < p->calls->capacity; i++) {
+        struct call *call = p->calls->slots[i];
         if (call && call->frame) {
             uint8_t *at = realloc(all.at, all.length + call->frame->length);
             if (at) {
@@ -29,25 +44,25 @@ static bool repeat_calls(struct provider *p, int fd) {
             }
         }
     }
-    pthread_mutex_unlock(&p->calls.lock);
+    pthread_mutex_unlock(&p->calls->lock);
     struct iovec iov = {.iov_base = all.at, .iov_len = all.length};
-    const bool ok = all.length == 0 || session_write(&p->session, fd, &iov, 1);
+    const bool ok = all.length == 0 || session_write(p->session, fd, &iov, 1);
     free(all.at);
     return ok;
 }
 
 static bool build_hello(struct provider *p, struct frame_out *out, int64_t *released) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     wsrep_uuid_t group;
     provider_group(p, &group);
-    *released = feed_released(p);
+    *released = provider_released(p);
     const bool known = *released >= 0;
     const bool settled = !atomic_load(&p->inconsistent); // or what it was given may still be committed, or not
-    pthread_mutex_lock(&p->feed.lock);
-    const int64_t received = p->feed.fed ? atomic_load(&s->received) : WSREP_SEQNO_UNDEFINED;
-    const uint32_t gives = FRAME_HELLO_GIVES_SNAPSHOT | p->feed.donation_mark << FRAME_HELLO_MARK_SHIFT;
-    const uint32_t flags = (p->feed.sst_asked ? FRAME_HELLO_AWAITS_SNAPSHOT : 0) | (p->feed.donates ? gives : 0);
-    pthread_mutex_unlock(&p->feed.lock);
+    pthread_mutex_lock(&p->feed->lock);
+    const int64_t received = p->feed->fed ? atomic_load(&s->received) : WSREP_SEQNO_UNDEFINED;
+    const uint32_t gives = FRAME_HELLO_GIVES_SNAPSHOT | p->feed->donation_mark << FRAME_HELLO_MARK_SHIFT;
+    const uint32_t flags = (p->feed->sst_asked ? FRAME_HELLO_AWAITS_SNAPSHOT : 0) | (p->feed->donates ? gives : 0);
+    pthread_mutex_unlock(&p->feed->lock);
     frame_begin(out, FRAME_HELLO, 0);
     frame_put_u32(out, FRAME_PROTOCOL);
     const wsrep_uuid_t id = session_id(s);
@@ -58,7 +73,7 @@ static bool build_hello(struct provider *p, struct frame_out *out, int64_t *rele
     frame_put_text(out, p->args.node_incoming);
     frame_put_text(out, p->args.data_dir);
     pthread_mutex_lock(&p->options.lock);
-    frame_put_text(out, p->options_text);
+    frame_put_text(out, p->options.for_sidecar);
     pthread_mutex_unlock(&p->options.lock);
     frame_put(out, known ? group.data : p->start.uuid.data, sizeof group.data);
     frame_put_u64(out, (uint64_t)(!settled ? WSREP_SEQNO_UNDEFINED : known ? *released : p->start.seqno));
@@ -67,15 +82,15 @@ static bool build_hello(struct provider *p, struct frame_out *out, int64_t *rele
     const size_t count_at = out->length;
     frame_put_u32(out, 0);
     uint32_t count = 0;
-    pthread_mutex_lock(&p->calls.lock);
-    for (uint32_t i = 0; i < p->calls.capacity; i++) {
-        const struct call *call = p->calls.slots[i];
+    pthread_mutex_lock(&p->calls->lock);
+    for (uint32_t i = 0; i < p->calls->capacity; i++) {
+        const struct call *call = p->calls->slots[i];
         if (call && call->sent && !call->frame) {
             frame_put_u64(out, call->id);
             count++;
         }
     }
-    pthread_mutex_unlock(&p->calls.lock);
+    pthread_mutex_unlock(&p->calls->lock);
     log_keys_put(out);
     if (!out->failed) {
         put_u32(out->bytes + count_at, count);
@@ -100,11 +115,11 @@ static bool send_connect_again(struct provider *p, int fd) {
     bool ok = true;
     if (wanted) {
         ok = frame_end(&out);
-        if (ok && !p->session.lost_reported) {
+        if (ok && !p->session->lost_reported) {
             put_u16(out.bytes + 6, FRAME_CONNECT_AGAIN); // one that still serves this server goes on, and the server knows of nothing
         }
         struct iovec iov = {.iov_base = out.bytes, .iov_len = out.length};
-        ok = ok && session_write(&p->session, fd, &iov, 1);
+        ok = ok && session_write(p->session, fd, &iov, 1);
         frame_out_free(&out);
     }
     return ok;
@@ -112,7 +127,7 @@ static bool send_connect_again(struct provider *p, int fd) {
 
 // Reads one whole frame into the buffer (only WELCOME may be expected); what follows it stays there. Length, or 0.
 static size_t read_first_frame(struct provider *p, int fd, size_t *filled, char *reason, size_t reason_size) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     const int64_t timeout = s->child_served ? END_TIMEOUT : WELCOME_TIMEOUT;
     silence_heard(&s->silence, now_ns());
     *filled = 0;
@@ -155,7 +170,7 @@ static size_t read_first_frame(struct provider *p, int fd, size_t *filled, char 
 }
 
 enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char *reason, size_t reason_size) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     struct frame_out hello = {0};
     int64_t released = -1;
     if (!build_hello(p, &hello, &released)) {
@@ -164,7 +179,7 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
         return GREET_REFUSED;
     }
     struct iovec iov = {.iov_base = hello.bytes, .iov_len = hello.length};
-    const bool sent = session_write(&p->session, fd, &iov, 1);
+    const bool sent = session_write(p->session, fd, &iov, 1);
     snprintf(reason, reason_size, "the sidecar at %s closed the connection before its welcome", s->socket_path);
     frame_out_free(&hello);
     const size_t length = sent ? read_first_frame(p, fd, filled, reason, reason_size) : 0;
@@ -193,10 +208,10 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     *filled -= length;
     memmove(s->buffer, s->buffer + length, *filled);
 
-    pthread_mutex_lock(&p->feed.lock);
-    p->feed.epoch++;
-    p->feed.consumed = 0;
-    pthread_mutex_unlock(&p->feed.lock);
+    pthread_mutex_lock(&p->feed->lock);
+    p->feed->epoch++;
+    p->feed->consumed = 0;
+    pthread_mutex_unlock(&p->feed->lock);
     pthread_mutex_lock(&s->write_lock);
     s->released_sent = released;
     s->consumed_sent = 0;

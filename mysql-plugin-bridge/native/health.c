@@ -4,8 +4,12 @@
 // Tells the sidecar regularly how the server is, so that a load balancer's question never reaches the server. A server that is stopped, or
 // whose memory cannot be read, falls silent. A thread of its own: the session's reader must not wait for locks of the server.
 #include "health.h"
+
+#include "frames.h"
 #include "log_encryption.h"
+#include "park.h"
 #include "provider.h"
+#include "session.h"
 
 #include <dlfcn.h>
 #include <link.h>
@@ -96,7 +100,7 @@ uint32_t health_read(uint32_t *known) {
 }
 
 static void tell(struct provider *p) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     uint8_t frame[FRAME_HEADER_LENGTH + 8];
     uint32_t known;
     const uint32_t set = health_read(&known);
@@ -117,7 +121,7 @@ static void tell(struct provider *p) {
 
 static void *health_main(void *argument) {
     struct provider *p = argument;
-    struct health *health = &p->health;
+    struct health *health = p->health;
     while (!atomic_load(&health->stop)) {
         const uint32_t seen = atomic_load(&health->wake);
         tell(p);
@@ -132,7 +136,7 @@ static void wake(struct health *health) {
 }
 
 void health_begin(struct provider *p) {
-    struct health *health = &p->health;
+    struct health *health = p->health;
     if (health->started) {
         wake(health);
         return;
@@ -146,7 +150,7 @@ void health_begin(struct provider *p) {
 }
 
 void health_stop(struct provider *p) {
-    struct health *health = &p->health;
+    struct health *health = p->health;
     if (health->started) {
         atomic_store(&health->stop, true);
         wake(health);

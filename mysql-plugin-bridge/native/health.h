@@ -5,10 +5,9 @@
 #ifndef CARILLON_HEALTH_H
 #define CARILLON_HEALTH_H
 
-#include "park.h"
-
 #include <pthread.h>
 #include <stdbool.h>
+#include <stdint.h>
 
 struct provider;
 

@@ -3,7 +3,9 @@
 
 #include "hold.h"
 
+#include "park.h"
 #include "provider.h"
+#include "session.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -35,13 +37,13 @@ static void enter(struct hold *hold, enum hold_state state) {
 }
 
 static void begin(struct provider *p, int64_t id, int64_t milliseconds) {
-    struct hold *hold = &p->hold;
+    struct hold *hold = p->hold;
     if (hold->state == HOLD_HELD && now_ns() < hold->deadline) {
         return; // the client sees the other id in the status, and retries
     }
     // Nothing passes while the seqno is read. Whatever has passed before was received before, and so is not beyond that seqno.
     atomic_store(&hold->limit, WSREP_SEQNO_UNDEFINED);
-    hold->seqno = atomic_load(&p->session.received);
+    hold->seqno = atomic_load(&p->session->received);
     hold->id = id;
     hold->deadline = now_ns() + milliseconds * MS;
     enter(hold, HOLD_HELD);
@@ -69,7 +71,7 @@ static bool matches(const char *request, const char *verb, int64_t *numbers, int
 }
 
 bool hold_request(struct provider *p, const char *request) {
-    struct hold *hold = &p->hold;
+    struct hold *hold = p->hold;
     int64_t numbers[2];
     bool is_valid = true;
     pthread_mutex_lock(&hold->lock);

@@ -12,10 +12,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+struct provider;
+
 #define HOLD_OPTION "carillon.hold"
 #define HOLD_NO_LIMIT INT64_MAX
-
-struct provider;
 
 enum hold_state { HOLD_NONE, HOLD_HELD, HOLD_ENDED, HOLD_BROKEN };
 

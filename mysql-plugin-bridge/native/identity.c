@@ -1,8 +1,11 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// What the group calls this server.
-#include "connection.h"
+#include "identity.h"
+
+#include "frames.h"
+#include "park.h"
+#include "session.h"
 
 #include <string.h>
 #include <sys/random.h>

@@ -5,7 +5,12 @@
 #ifndef CARILLON_INCOMING_H
 #define CARILLON_INCOMING_H
 
+#include "event.h"
+#include "feed.h"
+#include "frames.h"
 #include "provider.h"
+#include "session.h"
+#include "status.h"
 
 struct incoming {
     struct provider *p;
@@ -21,8 +26,8 @@ static inline struct event *incoming_event(struct incoming *f, enum event_type t
     struct event *event = event_new(type, 0);
     if (event) {
         event->bytes = f->length;
-        event->epoch = f->p->feed.epoch; // only this thread writes it
-        event->after = atomic_load_explicit(&f->p->session.received, memory_order_relaxed);
+        event->epoch = f->p->feed->epoch; // only this thread writes it
+        event->after = atomic_load_explicit(&f->p->session->received, memory_order_relaxed);
     }
     return event;
 }
@@ -36,30 +41,30 @@ static inline bool incoming_push(struct incoming *f, struct event *event) {
 
 // Feed bytes that no recv thread will see are consumed at once.
 static inline bool incoming_consumed(struct incoming *f) {
-    feed_consumed(f->p, f->length, f->p->feed.epoch);
+    feed_consumed(f->p, f->length, f->p->feed->epoch);
     return true;
 }
 
 // As Galera counts what it received: what others wrote, and changes of the group and of this node's state.
 static inline void incoming_counted(const struct incoming *f, uint64_t bytes) {
-    atomic_fetch_add_explicit(&f->p->counters.received, 1, memory_order_relaxed);
-    atomic_fetch_add_explicit(&f->p->counters.received_bytes, (int64_t)bytes, memory_order_relaxed);
+    atomic_fetch_add_explicit(&f->p->counters->received, 1, memory_order_relaxed);
+    atomic_fetch_add_explicit(&f->p->counters->received_bytes, (int64_t)bytes, memory_order_relaxed);
 }
 
 // False: this place in the order was seen on an earlier connection. What becomes an event counts as received when it is in the queue
 // (feed_push), so that a pause never waits for one that it keeps from being taken.
 static inline bool incoming_is_new(struct incoming *f, int64_t seqno) {
-    return seqno > atomic_load_explicit(&f->p->session.received, memory_order_relaxed);
+    return seqno > atomic_load_explicit(&f->p->session->received, memory_order_relaxed);
 }
 
 // False: something that comes before it in the order is missing. The connection must end: the next one begins behind what was received.
 static inline bool incoming_follows(struct incoming *f, int64_t seqno) {
-    const int64_t received = atomic_load_explicit(&f->p->session.received, memory_order_relaxed);
+    const int64_t received = atomic_load_explicit(&f->p->session->received, memory_order_relaxed);
     f->missing = received >= 0 && seqno > received + 1 ? received + 1 : WSREP_SEQNO_UNDEFINED;
     return f->missing < 0;
 }
 
-static inline void incoming_received(struct incoming *f, int64_t seqno) { atomic_store(&f->p->session.received, seqno); }
+static inline void incoming_received(struct incoming *f, int64_t seqno) { atomic_store(&f->p->session->received, seqno); }
 
 // All return false if the frame is malformed or memory ran out.
 // ---- order_frames.c: what takes a place in the order
@@ -80,9 +85,7 @@ bool on_donate(struct incoming *f);
 bool on_inconsistent(struct incoming *f);
 bool on_state(struct incoming *f);
 bool on_final(struct incoming *f);
-// ---- skip_vote.c
 bool on_skip_agreed(struct incoming *f);
-// ---- gtid_domain.c
 bool on_gtid_domain(struct incoming *f);
 // ---- option_display.c
 bool on_options_changed(struct incoming *f);

@@ -1,7 +1,8 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// The server's crash handler cuts the node off from its group: only atomics and shutdown(2) here.
+#include "isolation.h"
+
 #include "provider.h"
 
 #include <errno.h>

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // The table of functions that the server calls, and those of them that answer without the sidecar or do nothing.
+#include "api.h"
 #include "provider.h"
 
 #include <dlfcn.h>

@@ -3,6 +3,8 @@
 
 #include "local_query.h"
 
+#include "text.h"
+
 #include <dlfcn.h>
 #include <pthread.h>
 #include <string.h>

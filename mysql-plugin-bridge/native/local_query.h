@@ -5,7 +5,9 @@
 #ifndef CARILLON_LOCAL_QUERY_H
 #define CARILLON_LOCAL_QUERY_H
 
-#include "text.h"
+#include <stdbool.h>
+
+struct text;
 
 // The service came with MariaDB 10.7.
 bool local_query_is_possible(void);

@@ -4,7 +4,16 @@
 // Whoever has the turn in the total order, an applier mostly, may wait for a metadata lock of a client. The server aborts that client,
 // unless it locked by name (LOCK TABLES, BACKUP LOCK), or waits for a turn of its own already: that one comes later, so nothing moves any
 // more. Who has the turn and waits for no such lock works, however long it takes.
+#include "lockup.h"
+
+#include "feed.h"
+#include "leave.h"
+#include "park.h"
 #include "provider.h"
+#include "server_locks.h"
+#include "status.h"
+#include "trx.h"
+#include "watch.h"
 
 #include <stdio.h>
 
@@ -34,7 +43,7 @@ static void *who_has(const struct watch *watch, int64_t turn) {
 }
 
 static bool statement_gives_way(struct provider *p, uint64_t connection, int64_t turn) {
-    struct toi *toi = p->watch.tois;
+    struct toi *toi = p->watch->tois;
     while (toi && (toi->connection_id != connection || toi->trx->seqno <= turn)) {
         toi = toi->next;
     }
@@ -49,7 +58,7 @@ static bool statement_gives_way(struct provider *p, uint64_t connection, int64_t
 static enum trx_state transaction_behind(struct provider *p, uint64_t connection, int64_t turn) {
     enum trx_state state = TRX_EXECUTING;
     for (int i = 0; i < TRX_SHARDS; i++) {
-        struct trx_shard *shard = &p->trxs.shards[i];
+        struct trx_shard *shard = &p->trxs->shards[i];
         pthread_mutex_lock(&shard->lock);
         for (int j = 0; j < TRX_BUCKETS; j++) {
             for (struct trx *trx = shard->buckets[j]; trx; trx = trx->next) {
@@ -105,7 +114,7 @@ static bool gives_way(struct provider *p, const struct blocked *blocked, const s
 }
 
 static void end(struct provider *p, const struct blocked *blocked, const struct lock_holder *holder, struct dealt *dealt) {
-    struct lockup *lockup = &p->watch.lockup;
+    struct lockup *lockup = &p->watch->lockup;
     const int64_t now = now_ns();
     if (!dealt->ended_at) {
         dealt->ended_at = now;
@@ -113,7 +122,7 @@ static void end(struct provider *p, const struct blocked *blocked, const struct 
                      (unsigned long long)holder->connection, (long long)blocked->turn, blocked->statement,
                      (long long)((now - lockup->since) / SECOND));
         server_end_holder(blocked->thread, holder->connection);
-    } else if (now - dealt->ended_at >= p->watch.end_patience && !lockup->given_up) {
+    } else if (now - dealt->ended_at >= p->watch->end_patience && !lockup->given_up) {
         snprintf(lockup->reason, sizeof lockup->reason,
                  "write set %lld (%s) waits for a metadata lock of connection %llu, which does not end",
                  (long long)blocked->turn, blocked->statement, (unsigned long long)holder->connection);
@@ -122,13 +131,13 @@ static void end(struct provider *p, const struct blocked *blocked, const struct 
 }
 
 void lockup_leave(struct provider *p) {
-    const char *reason = p->watch.lockup.reason;
+    const char *reason = p->watch->lockup.reason;
     feed_give_up(p, reason); // for whoever comes back from the server
     recv_give_up(p, reason, true);
 }
 
 static void solve(struct provider *p, const struct blocked *blocked, const struct lock_holder *holder) {
-    struct lockup *lockup = &p->watch.lockup;
+    struct lockup *lockup = &p->watch->lockup;
     struct dealt *dealt = dealt_with(lockup, holder->connection);
     const int64_t now = now_ns();
     const bool told = dealt->told_at != 0;
@@ -157,7 +166,7 @@ struct look {
 static void look_at(void *thread, void *argument) {
     struct look *look = argument;
     struct blocked *blocked = &look->blocked;
-    struct lockup *lockup = &look->p->watch.lockup;
+    struct lockup *lockup = &look->p->watch->lockup;
     struct lock_holder holders[LOCK_HOLDERS_MAX];
     const int count = server_lock_holders(thread, holders, LOCK_HOLDERS_MAX);
     look->found = count > 0;
@@ -173,7 +182,7 @@ static void look_at(void *thread, void *argument) {
 }
 
 bool lockup_look(struct provider *p) {
-    struct lockup *lockup = &p->watch.lockup;
+    struct lockup *lockup = &p->watch->lockup;
     struct look look = {.p = p, .blocked.turn = monitor_reached(&p->apply) + 1};
     const int64_t turn = look.blocked.turn;
     const bool stands = turn == lockup->turn;
@@ -181,7 +190,7 @@ bool lockup_look(struct provider *p) {
         *lockup = (struct lockup){.turn = turn};
     }
     const bool given_up = lockup->given_up;
-    void *thread = who_has(&p->watch, turn);
+    void *thread = who_has(p->watch, turn);
     if (thread) {
         look_at(thread, &look);
     }

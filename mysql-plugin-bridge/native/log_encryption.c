@@ -3,6 +3,7 @@
 
 #include "log_encryption.h"
 
+#include "frames.h"
 #include "provider.h"
 
 #include <dlfcn.h>

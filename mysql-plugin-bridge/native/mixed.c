@@ -1,7 +1,12 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
+#include "mixed.h"
+
+#include "binlog.h"
 #include "provider.h"
+#include "text.h"
+#include "write_set.h"
 
 #include <stdio.h>
 
@@ -29,7 +34,7 @@ static const char LIKENESS[] =
     "WHERE # AND check_clause LIKE 'json_valid(%' */ ORDER BY 1 LIMIT 1";
 
 void mixed_set(struct provider *p, bool is_on) {
-    if (atomic_exchange(&p->mixed.is_on, is_on) != is_on) {
+    if (atomic_exchange(&p->mixed->is_on, is_on) != is_on) {
         provider_log(p, WSREP_LOG_INFO, is_on ? "The group has both MySQL and MariaDB: it replicates rows, and no definitions"
                                               : "The group has one kind of server");
     }
@@ -71,7 +76,7 @@ static bool allows(const struct provider *p, enum likeness likeness) {
 }
 
 bool mixed_may_write(struct provider *p, const struct table_map *map, mixed_ask *ask, char reason[MIXED_REASON_BYTES]) {
-    _Atomic uint64_t *place = &p->mixed.tables[map->id % MIXED_TABLES_KEPT];
+    _Atomic uint64_t *place = &p->mixed->tables[map->id % MIXED_TABLES_KEPT];
     const uint64_t kept = *place;
     if (kept / LIKENESS_COUNT == map->id && allows(p, kept % LIKENESS_COUNT)) {
         return true;

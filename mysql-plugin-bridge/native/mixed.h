@@ -5,12 +5,14 @@
 #ifndef CARILLON_MIXED_H
 #define CARILLON_MIXED_H
 
-#include "binlog.h"
-#include "write_set.h"
+#include "wsrep_abi.h"
 
 #include <stdatomic.h>
 
 struct provider;
+struct table_map;
+struct text;
+struct write_set;
 
 // The first byte of a row's key, as MariaDB has the first two.
 enum { KEY_OF_PRIMARY = 0, KEY_OF_UNIQUE = 1, KEY_OF_LANE = 0xFD };
@@ -26,18 +28,11 @@ struct mixed {
 // Adds the first field of the query's row, if it has one, to `answer`. False: `answer` says why the server gave none.
 typedef bool mixed_ask(const char *query, struct text *answer);
 
-// ---- mixed.c
 // From a primary view on.
 void mixed_set(struct provider *p, bool is_on);
 // MySQL takes one lane of a table, and MariaDB refers to all: so they conflict, and servers of one kind do not.
 bool mixed_append_lane(struct write_set *ws, wsrep_buf_t database, wsrep_buf_t table, uint8_t lane, wsrep_key_type_t type);
 // Whether this node may write to the table; else `reason` is for the client.
 bool mixed_may_write(struct provider *p, const struct table_map *map, mixed_ask *ask, char reason[MIXED_REASON_BYTES]);
-
-// ---- mixed_mariadb.c
-// In place of ws_append_key.
-bool mixed_append_key(struct write_set *ws, const wsrep_buf_t *parts, size_t count, wsrep_key_type_t type);
-// Whether MySQL can apply the write set, whose data are mapped. Else the client has its error.
-bool mixed_admit(struct provider *p, const struct write_set *ws, uint32_t flags);
 
 #endif

@@ -1,13 +1,18 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// What the provider does for a MariaDB in a mixed group; MySQL's plugin sees to the same by itself.
+#include "mixed_mariadb.h"
+
+#include "binlog.h"
 #include "local_query.h"
+#include "mixed.h"
 #include "provider.h"
+#include "write_set.h"
 
 #include <dlfcn.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 enum { ER_ERROR_DURING_COMMIT = 1180 }; // the one that the server does not replace by its own
 

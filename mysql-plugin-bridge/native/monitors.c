@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 #include "monitors.h"
+
 #include "park.h"
 
 #include <stdlib.h>

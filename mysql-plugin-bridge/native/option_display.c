@@ -3,8 +3,16 @@
 
 // The server updates its variables only in SET GLOBAL, so a thread of the provider runs that statement. The reader cannot do so: a client's
 // SET GLOBAL holds the lock of the variables while it waits for the reader.
+#include "option_display.h"
+
+#include "frames.h"
+#include "health.h"
 #include "incoming.h"
 #include "local_query.h"
+#include "parameters.h"
+#include "provider.h"
+#include "session.h"
+#include "text.h"
 
 #include <dlfcn.h>
 #include <stdlib.h>
@@ -62,7 +70,7 @@ static void answer(struct provider *p, uint64_t id, const char *error) {
 
 // Called with the lock, and returns with it.
 static void serve(struct provider *p, bool can_show) {
-    struct option_display *display = &p->display;
+    struct option_display *display = p->display;
     const uint64_t id = display->latest;
     const bool is_awaited = !display->is_answered;
     char *changes = NULL;
@@ -87,7 +95,7 @@ static void serve(struct provider *p, bool can_show) {
 
 static void *display_main(void *argument) {
     struct provider *p = argument;
-    struct option_display *display = &p->display;
+    struct option_display *display = p->display;
     pthread_mutex_lock(&display->lock);
     while (!display->stop) {
         const bool can_show = display->changes && server_runs_statements();
@@ -108,7 +116,7 @@ static void *display_main(void *argument) {
 
 // Most servers never need the thread, so it starts with the first change.
 static bool enqueue(struct provider *p, uint64_t id, const char *changes) {
-    struct option_display *display = &p->display;
+    struct option_display *display = p->display;
     pthread_mutex_lock(&display->lock);
     char *all = options_changed(display->changes ? display->changes : "", changes);
     if (all) {
@@ -130,7 +138,7 @@ bool on_options_changed(struct incoming *f) {
     bool ok = frame_read(&f->in);
     if (ok) {
         debug_sync_set(&f->p->debug_sync, changes);
-        options_accepted(f->p, changes, all);
+        options_accepted(&f->p->options, changes, all);
         ok = enqueue(f->p, f->id, changes);
     }
     free(changes);
@@ -139,7 +147,7 @@ bool on_options_changed(struct incoming *f) {
 }
 
 void option_display_settle(struct provider *p) {
-    struct option_display *display = &p->display;
+    struct option_display *display = p->display;
     pthread_mutex_lock(&display->lock);
     // A running server disconnects within a SET GLOBAL, whose locks the statement may wait for.
     while (display->is_busy && !server_runs_statements()) {
@@ -149,7 +157,7 @@ void option_display_settle(struct provider *p) {
 }
 
 void option_display_stop(struct provider *p) {
-    struct option_display *display = &p->display;
+    struct option_display *display = p->display;
     pthread_mutex_lock(&display->lock);
     display->stop = true;
     pthread_cond_broadcast(&display->changed);

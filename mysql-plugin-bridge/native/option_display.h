@@ -5,9 +5,8 @@
 #ifndef CARILLON_OPTION_DISPLAY_H
 #define CARILLON_OPTION_DISPLAY_H
 
-#include "text.h"
-
 #include <pthread.h>
+#include <stdbool.h>
 #include <stdint.h>
 
 struct provider;
@@ -30,10 +29,5 @@ void option_display_destroy(struct option_display *display);
 // Waits for a statement that runs in the server, which may shut down next.
 void option_display_settle(struct provider *p);
 void option_display_stop(struct provider *p);
-
-// ---- parameters.c
-
-// The statement that gives the variables of a server of series 11 the values in `changes`.
-void parameters_statement(struct text *statement, const char *changes);
 
 #endif

@@ -2,16 +2,17 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Options are the sidecar's; the provider keeps their text, and reads the few that it needs itself.
-#include "local_query.h"
+#include "options.h"
+
 #include "provider.h"
 
 #include <ctype.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define CAUSAL_READ_TIMEOUT (30 * SECOND)
 #define SIDECAR_GRACE (3 * SECOND)
 #define FATE_TIMEOUT (10 * SECOND)
-#define REFRESH_TIMEOUT (200 * MS)
 
 struct piece {
     const char *from;
@@ -81,6 +82,11 @@ char *options_find(const char *text, const char *name) {
         at = *end ? end + 1 : end;
     }
     return found.from ? copy_value(found) : NULL;
+}
+
+bool options_has_one(const char *text) {
+    const char *end = end_of_option(text);
+    return !*end || !end[1];
 }
 
 // Something to do once, and no value that a later sidecar is to have.
@@ -158,16 +164,18 @@ bool options_bool(const char *text, const char *name, bool standard) {
 bool options_init(struct options *options, const char *text) {
     memset(options, 0, sizeof *options);
     pthread_mutex_init(&options->lock, NULL);
+    options->for_sidecar = strdup(text);
     options->sidecar = options_find(text, "carillon.sidecar");
     options->dir = options_find(text, "carillon.dir");
     atomic_store(&options->sidecar_grace, SIDECAR_GRACE);
     atomic_store(&options->fate_timeout, FATE_TIMEOUT);
     options_keep(options, text, strlen(text));
-    return options->text != NULL;
+    return options->text && options->for_sidecar;
 }
 
 void options_destroy(struct options *options) {
     free(options->text);
+    free(options->for_sidecar);
     free(options->sidecar);
     free(options->dir);
     pthread_mutex_destroy(&options->lock);
@@ -189,76 +197,13 @@ void options_keep(struct options *options, const char *text, size_t length) {
     pthread_mutex_unlock(&options->lock);
 }
 
-// What has no value of its own gets one when the node connects, so the sidecar is asked. Without one: the text of last time.
-static void refresh(struct provider *p) {
-    if (atomic_load(&p->session.fd) < 0) {
-        return;
-    }
-    struct frame_out out;
-    frame_begin(&out, FRAME_OPTION_SET, 0);
-    frame_put_text(&out, "");
-    struct call call = {0};
-    if (session_call(p, &out, &call, now_ns() + REFRESH_TIMEOUT) == WSREP_OK && call.text && *call.text) {
-        options_keep(&p->options, call.text, strlen(call.text));
-    }
-    call_clear(&call);
-    frame_out_free(&out);
-}
-
-char *provider_options_get(wsrep_t *w) {
-    struct options *options = &provider_of(w)->options;
-    refresh(provider_of(w));
+void options_accepted(struct options *options, const char *changes, const char *all) {
+    options_keep(options, all, strlen(all));
     pthread_mutex_lock(&options->lock);
-    char *copy = strdup(options->text);
-    pthread_mutex_unlock(&options->lock);
-    return copy;
-}
-
-void options_accepted(struct provider *p, const char *changes, const char *all) {
-    options_keep(&p->options, all, strlen(all));
-    pthread_mutex_lock(&p->options.lock);
-    char *text = options_changed(p->options_text, changes); // for the next sidecar
+    char *text = options_changed(options->for_sidecar, changes);
     if (text) {
-        free(p->options_text);
-        p->options_text = text;
+        free(options->for_sidecar);
+        options->for_sidecar = text;
     }
-    pthread_mutex_unlock(&p->options.lock);
-}
-
-// A request for a hold is no option, and the sidecar never sees it. It only comes the same way, and must come alone.
-static wsrep_status_t request_hold(struct provider *p, const char *text, const char *request) {
-    const char *end = end_of_option(text);
-    if ((*end && end[1]) || !hold_request(p, request)) {
-        provider_log(p, WSREP_LOG_INFO, "No option was set: only carillon check sets " HOLD_OPTION);
-        return WSREP_NODE_FAIL;
-    }
-    return WSREP_OK;
-}
-
-wsrep_status_t provider_options_set(wsrep_t *w, const char *text) {
-    struct provider *p = provider_of(w);
-    if (local_query_runs_here()) {
-        return WSREP_OK; // option_display.c tells the server of a value that is in force already, or was replaced since
-    }
-    char *request = options_find(text, HOLD_OPTION);
-    if (request) {
-        const wsrep_status_t result = request_hold(p, text, request);
-        free(request);
-        return result;
-    }
-    debug_sync_set(&p->debug_sync, text);
-    struct frame_out out;
-    frame_begin(&out, FRAME_OPTION_SET, 0);
-    frame_put_text(&out, text);
-    struct call call = {0};
-    wsrep_status_t status = session_call(p, &out, &call, PARK_FOREVER);
-    if (status == WSREP_OK && call.text) {
-        options_accepted(p, text, call.text);
-    } else if (status != WSREP_OK) {
-        provider_log(p, WSREP_LOG_WARN, "%s", call.text ? call.text : "No option was set: there is no sidecar");
-        status = WSREP_NODE_FAIL; // as Galera has it for every refusal; the server only tells its client
-    }
-    call_clear(&call);
-    frame_out_free(&out);
-    return status;
+    pthread_mutex_unlock(&options->lock);
 }

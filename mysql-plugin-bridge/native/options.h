@@ -5,16 +5,16 @@
 #ifndef CARILLON_OPTIONS_H
 #define CARILLON_OPTIONS_H
 
-#include "wsrep_abi.h"
-
 #include <pthread.h>
 #include <stdatomic.h>
-
-struct provider;
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
 
 struct options {
     pthread_mutex_t lock;
     char *text;
+    char *for_sidecar; // the server's own options, as the next sidecar is told them
     _Atomic int64_t causal_read_timeout; // nanoseconds
     _Atomic int64_t max_ws_size;
     _Atomic int64_t sidecar_grace;
@@ -30,6 +30,8 @@ void options_destroy(struct options *options);
 void options_keep(struct options *options, const char *text, size_t length);
 // The value of `name` in "a=b; c=d" text, from malloc, or NULL.
 char *options_find(const char *text, const char *name);
+// Whether such a text has no more than one option.
+bool options_has_one(const char *text);
 // The value of a yes-or-no option in such a text; `standard` where it has none.
 bool options_bool(const char *text, const char *name, bool standard);
 // `before` with the values that `changes` has, from malloc, or NULL. What is done once, such as pc.bootstrap, is left out.
@@ -37,8 +39,6 @@ char *options_changed(const char *before, const char *changes);
 // Nanoseconds of a duration as test/durations.h has them; -1 if it is none.
 int64_t options_duration(const char *text);
 // The sidecar has accepted `changes`, and `all` is the text of all options since. Does not wait for the server.
-void options_accepted(struct provider *p, const char *changes, const char *all);
-char *provider_options_get(wsrep_t *w);
-wsrep_status_t provider_options_set(wsrep_t *w, const char *text);
+void options_accepted(struct options *options, const char *changes, const char *all);
 
 #endif

@@ -2,7 +2,18 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Frames that take a place in the total order.
+#include "calls.h"
+#include "event.h"
+#include "feed.h"
+#include "frames.h"
 #include "incoming.h"
+#include "orphans.h"
+#include "provider.h"
+#include "session.h"
+#include "shield.h"
+#include "spill.h"
+#include "trx.h"
+#include "votes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,7 +21,7 @@
 // Places are counted from a view, or a snapshot: before it there are none.
 static bool read_place(struct incoming *f, int64_t *seqno) {
     *seqno = (int64_t)frame_get_u64(&f->in);
-    return !f->in.failed && *seqno >= 0 && *seqno < INT64_MAX && atomic_load(&f->p->session.received) >= 0;
+    return !f->in.failed && *seqno >= 0 && *seqno < INT64_MAX && atomic_load(&f->p->session->received) >= 0;
 }
 
 static bool read_dependency(struct incoming *f, int64_t seqno, int64_t *depends_on) {
@@ -44,13 +55,13 @@ bool on_verdict(struct incoming *f) {
         return incoming_consumed(f);
     }
     struct call *call;
-    if (!calls_answer(&p->calls, f->id, FRAME_VERDICT, &call)) {
+    if (!calls_answer(p->calls, f->id, FRAME_VERDICT, &call)) {
         return false;
     }
     incoming_consumed(f);
-    shield_verdict(&p->shield, f->id, seqno);
+    shield_verdict(p->shield, f->id, seqno);
     if (call && call->abandoned) {
-        shield_lost(&p->shield, seqno);
+        shield_lost(p->shield, seqno);
         orphan_verdict(p, (struct orphan *)call, seqno, depends_on, result != 0);
         return true;
     }
@@ -59,13 +70,13 @@ bool on_verdict(struct incoming *f) {
         if (result == 0) {
             commit_is_missing(p, f->id, seqno);
         }
-        feed_leave(p, seqno, p->feed.orders);
+        feed_leave(p, seqno, p->feed->orders);
         return true;
     }
     monitor_entered(&p->apply, seqno);
     if (call->trx && call->trx->flags & WSREP_FLAG_ISOLATION) {
-        p->feed.isolated = seqno;
-        p->feed.isolated_order = p->feed.orders;
+        p->feed->isolated = seqno;
+        p->feed->isolated_order = p->feed->orders;
     }
     call->status = WSREP_OK;
     call->seqno = seqno;
@@ -91,7 +102,7 @@ static void finish_write_set(struct incoming *f, struct event *event) {
 }
 
 bool on_write_set(struct incoming *f) {
-    struct session *s = &f->p->session;
+    struct session *s = f->p->session;
     int64_t seqno;
     int64_t depends_on;
     if (!read_place(f, &seqno) || !read_dependency(f, seqno, &depends_on)) {
@@ -123,19 +134,19 @@ bool on_write_set(struct incoming *f) {
         return false;
     }
     if (!whole) {
-        spill_expect(&f->p->spills, &event->spill, data_length);
-        if (!spill_append(&f->p->spills, &event->spill, f->in.at, present)) {
+        spill_expect(f->p->spills, &event->spill, data_length);
+        if (!spill_append(f->p->spills, &event->spill, f->in.at, present)) {
             event_free(event);
             return false;
         }
     }
     event->bytes = f->length;
-    event->epoch = f->p->feed.epoch;
+    event->epoch = f->p->feed->epoch;
     event->after = atomic_load_explicit(&s->received, memory_order_relaxed);
     event->ordered = true;
     event->seqno = seqno;
     event->depends_on = depends_on;
-    event->isolated = f->p->feed.isolated_order == f->p->feed.orders ? f->p->feed.isolated : WSREP_SEQNO_UNDEFINED;
+    event->isolated = f->p->feed->isolated_order == f->p->feed->orders ? f->p->feed->isolated : WSREP_SEQNO_UNDEFINED;
     event->flags = flags & WSREP_FLAGS_MASK;
     event->certified = certified != 0;
     event->stid = stid;
@@ -152,10 +163,10 @@ bool on_write_set(struct incoming *f) {
 }
 
 bool on_write_set_part(struct incoming *f) {
-    struct session *s = &f->p->session;
+    struct session *s = f->p->session;
     struct event *event = s->partial;
     const size_t present = (size_t)(f->in.end - f->in.at);
-    const struct spill_place *place = &f->p->spills;
+    const struct spill_place *place = f->p->spills;
     if (!event || present > event->data_length - event->spill.length || !spill_append(place, &event->spill, f->in.at, present)) {
         return false;
     }
@@ -180,7 +191,7 @@ bool on_skip(struct incoming *f) {
     incoming_consumed(f);
     if (incoming_is_new(f, seqno)) {
         incoming_received(f, seqno);
-        feed_leave(f->p, seqno, f->p->feed.orders);
+        feed_leave(f->p, seqno, f->p->feed->orders);
     }
     return true;
 }

@@ -3,7 +3,11 @@
 
 // Options as a server of series 11 asks for them, which makes a system variable of each: with Galera's names and types, so that what sets
 // them there sets them here.
+#include "parameters.h"
+
+#include "hold.h"
 #include "provider.h"
+#include "text.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -189,11 +193,7 @@ void parameters_statement(struct text *statement, const char *changes) {
     }
 }
 
-static wsrep_status_t get_parameters(wsrep_t *w, wsrep_status_t (*cb)(const wsrep_parameter *, void *), void *ctx) {
-    char *text = provider_of(w) ? provider_options_get(w) : NULL;
-    if (!text) {
-        return WSREP_NODE_FAIL;
-    }
+wsrep_status_t parameters_list(const char *text, wsrep_status_t (*cb)(const wsrep_parameter *, void *), void *ctx) {
     wsrep_status_t status = WSREP_OK;
     for (int i = 0; i < GALERAS && status == WSREP_OK; i++) {
         char *value = options_find(text, galeras[i].name);
@@ -202,15 +202,5 @@ static wsrep_status_t get_parameters(wsrep_t *w, wsrep_status_t (*cb)(const wsre
         status = cb(&it, ctx);
         free(value);
     }
-    free(text);
     return status;
 }
-
-EXPORT int wsrep_init_config_service_v1(wsrep_config_service_v1_t *service);
-EXPORT int wsrep_init_config_service_v1(wsrep_config_service_v1_t *service) {
-    service->get_parameters = get_parameters;
-    return 0;
-}
-
-EXPORT void wsrep_deinit_config_service_v1(void);
-EXPORT void wsrep_deinit_config_service_v1(void) {}

@@ -1,7 +1,18 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
+#include "pause.h"
+
+#include "api.h"
+#include "calls.h"
+#include "event.h"
+#include "feed.h"
+#include "frames.h"
+#include "park.h"
 #include "provider.h"
+#include "session.h"
+#include "status.h"
+#include "uuid.h"
 
 #define PAUSE_PATIENCE SECOND
 
@@ -39,7 +50,7 @@ wsrep_status_t provider_sync_wait(wsrep_t *w, wsrep_gtid_t *upto, int timeout, w
     provider_group(p, &group);
     int64_t seqno = upto ? upto->seqno : WSREP_SEQNO_UNDEFINED;
     if (!upto) {
-        atomic_fetch_add_explicit(&p->counters.causal_reads, 1, memory_order_relaxed);
+        atomic_fetch_add_explicit(&p->counters->causal_reads, 1, memory_order_relaxed);
         const wsrep_status_t status = sync_point(p, deadline, &seqno);
         if (status != WSREP_OK) {
             return status;
@@ -48,14 +59,14 @@ wsrep_status_t provider_sync_wait(wsrep_t *w, wsrep_gtid_t *upto, int timeout, w
         return WSREP_TRX_MISSING;
     }
     struct waiter waiter = {0};
-    if (monitor_wait(&p->apply, &waiter, seqno, deadline) != MONITOR_ENTERED || (has_plugin() && seqno >= atomic_load(&p->feed.lost))) {
+    if (monitor_wait(&p->apply, &waiter, seqno, deadline) != MONITOR_ENTERED || (has_plugin() && seqno >= atomic_load(&p->lost))) {
         return WSREP_TRX_FAIL;
     }
     return out ? provider_last_committed_id(w, out) : WSREP_OK;
 }
 
 int64_t order_hold(struct provider *p) {
-    struct feed *feed = &p->feed;
+    struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
     // One at a time, as with Galera: the end of the first one would let everything go on under the second.
     while (feed->paused) {
@@ -66,7 +77,7 @@ int64_t order_hold(struct provider *p) {
     // Nobody enters while the place is looked for: a verdict that the reader gets meanwhile would let its client in behind it.
     monitor_limit(&p->commit, 0);
     // Everything before the first event that nobody has taken yet is being worked on, local transactions included, and will end.
-    int64_t seqno = atomic_load(&p->session.received);
+    int64_t seqno = atomic_load(&p->session->received);
     for (const struct event *event = feed->head; event; event = event->next) {
         if (event->type == EVENT_WRITE_SET || event->type == EVENT_VIEW) {
             seqno = event->after;
@@ -81,15 +92,15 @@ int64_t order_hold(struct provider *p) {
 
 void order_go_on(struct provider *p) {
     monitor_limit(&p->commit, INT64_MAX);
-    pthread_mutex_lock(&p->feed.lock);
-    p->feed.paused = false;
-    pthread_mutex_unlock(&p->feed.lock);
-    pthread_cond_broadcast(&p->feed.wake);
-    pthread_cond_broadcast(&p->feed.resumed);
+    pthread_mutex_lock(&p->feed->lock);
+    p->feed->paused = false;
+    pthread_mutex_unlock(&p->feed->lock);
+    pthread_cond_broadcast(&p->feed->wake);
+    pthread_cond_broadcast(&p->feed->resumed);
 }
 
 void order_await_turn(struct provider *p, int64_t seqno) {
-    struct feed *feed = &p->feed;
+    struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
     // Before the pause stands, whoever it waits for may need this client's locks.
     while (feed->paused && seqno > feed->paused_after && monitor_reached(&p->apply) >= feed->paused_after) {

@@ -3,10 +3,15 @@
 
 // Frames of threads that hold locks of the server, and of the session's reader, which alone finds that a sidecar hangs: they wait neither
 // for the socket nor for whoever waits for it.
+#include "post.h"
+
+#include "frames.h"
 #include "provider.h"
+#include "session.h"
 
 #include <stdlib.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 enum { POSTS_MAX = 1 << 20, POSTS_STEP = 4096 };
 
@@ -52,7 +57,7 @@ static void flush(struct session *s) {
 }
 
 void session_flush_posts(struct provider *p) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     if (atomic_load(&s->posts.present) && pthread_mutex_trylock(&s->write_lock) == 0) {
         flush(s);
         pthread_mutex_unlock(&s->write_lock);
@@ -60,7 +65,7 @@ void session_flush_posts(struct provider *p) {
 }
 
 bool session_post(struct provider *p, const uint8_t *frame, size_t length) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     if (atomic_load(&s->fd) < 0) {
         return false;
     }
@@ -79,7 +84,7 @@ bool session_post_frame(struct provider *p, struct frame_out *frame) {
 }
 
 void session_drop_posts(struct provider *p) {
-    struct posts *posts = &p->session.posts;
+    struct posts *posts = &p->session->posts;
     pthread_mutex_lock(&posts->lock);
     posts->length = 0;
     atomic_store(&posts->present, false);

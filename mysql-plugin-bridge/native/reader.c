@@ -3,8 +3,24 @@
 
 // Reads the sidecar's frames, and hands each to what acts upon it (docs/internals/formats.md).
 // Here, too: answers to calls, and lines for the log.
-#include "connection.h"
+#include "reader.h"
+
+#include "allowlist.h"
+#include "calls.h"
+#include "feed.h"
+#include "frames.h"
 #include "incoming.h"
+#include "park.h"
+#include "post.h"
+#include "progress.h"
+#include "provider.h"
+#include "reconnect.h"
+#include "session.h"
+#include "shield.h"
+#include "silence.h"
+#include "status.h"
+#include "transfers.h"
+#include "write_set.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -29,11 +45,11 @@ static bool on_rejected(struct incoming *f) {
     size_t length;
     const char *reason = frame_get_str(&f->in, &length);
     struct call *call;
-    if (!frame_read(&f->in) || !is_status(status) || !calls_answer(&p->calls, f->id, FRAME_VERDICT, &call)) {
+    if (!frame_read(&f->in) || !is_status(status) || !calls_answer(p->calls, f->id, FRAME_VERDICT, &call)) {
         return false;
     }
     if (status == WSREP_WARNING) {
-        shield_doubt(&p->shield, calls_latest(&p->calls));
+        shield_doubt(p->shield, calls_latest(p->calls));
     }
     if (!call) {
         return true;
@@ -56,7 +72,7 @@ static bool on_result(struct incoming *f) {
     const int64_t value = (int64_t)frame_get_u64(&f->in);
     char *text = frame_get_text(&f->in);
     struct call *call;
-    if (!frame_read(&f->in) || !is_status(status) || !calls_answer(&f->p->calls, f->id, FRAME_RESULT, &call)) {
+    if (!frame_read(&f->in) || !is_status(status) || !calls_answer(f->p->calls, f->id, FRAME_RESULT, &call)) {
         free(text);
         return false;
     }
@@ -79,7 +95,7 @@ static bool on_status_reply(struct incoming *f) {
     const uint8_t *body = f->in.at;
     const size_t length = (size_t)(f->in.end - body);
     struct call *call;
-    if (!status_read(&f->in, NULL) || !frame_read(&f->in) || !calls_answer(&f->p->calls, f->id, FRAME_STATUS_REPLY, &call)) {
+    if (!status_read(&f->in, NULL) || !frame_read(&f->in) || !calls_answer(f->p->calls, f->id, FRAME_STATUS_REPLY, &call)) {
         return false;
     }
     status_keep_reply(f->p, body, length);
@@ -119,7 +135,7 @@ static bool on_released_wanted(struct incoming *f) {
     if (!frame_read(&f->in)) {
         return false;
     }
-    atomic_store(&f->p->session.wanted, seqno);
+    atomic_store(&f->p->session->wanted, seqno);
     session_released(f->p);
     return true;
 }
@@ -129,13 +145,13 @@ static bool on_fragment_done(struct incoming *f) {
     if (!frame_read(&f->in)) {
         return false;
     }
-    calls_fragment_done(&f->p->calls, f->id);
+    calls_fragment_done(f->p->calls, f->id);
     return true;
 }
 
 static bool act(struct incoming *f) {
     const bool fed = f->type >= FRAME_VERDICT && f->type <= FRAME_AHEAD_DROPPED;
-    if (fed && f->p->session.partial && f->type != FRAME_WRITE_SET_PART) {
+    if (fed && f->p->session->partial && f->type != FRAME_WRITE_SET_PART) {
         return false; // nothing of the feed comes between the parts of a write set
     }
     switch (f->type) {
@@ -186,22 +202,22 @@ bool dispatch(struct provider *p, const uint8_t *frame, size_t length, char *rea
 }
 
 static bool progress_due(struct provider *p) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     if (pthread_mutex_trylock(&s->write_lock) != 0) {
         return true; // whoever sends may wait for a sidecar that hangs, which only this thread can find
     }
     const int64_t released_sent = s->released_sent;
     const uint64_t consumed_sent = s->consumed_sent;
     pthread_mutex_unlock(&s->write_lock);
-    pthread_mutex_lock(&p->feed.lock);
-    const bool feed_due = p->feed.consumed != consumed_sent || p->feed.length > 0;
-    pthread_mutex_unlock(&p->feed.lock);
+    pthread_mutex_lock(&p->feed->lock);
+    const bool feed_due = p->feed->consumed != consumed_sent || p->feed->length > 0;
+    pthread_mutex_unlock(&p->feed->lock);
     return feed_due || atomic_load(&s->posts.present) || released_sent < atomic_load(&s->received);
 }
 
 // Nothing came. Asks for the status where that lasts, which every sidecar answers at once. False: this one did not.
 static bool still_answers(struct provider *p, char *reason, size_t reason_size) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     const int64_t grace = p->options.sidecar_grace < ANSWER_TIMEOUT_MIN ? ANSWER_TIMEOUT_MIN : p->options.sidecar_grace;
     const int64_t timeout = atomic_load(&p->primary) || grace > ENTRY_TIMEOUT ? grace : ENTRY_TIMEOUT;
     const enum silence_result result = silence_look(&s->silence, now_ns(), timeout);
@@ -219,7 +235,7 @@ static bool still_answers(struct provider *p, char *reason, size_t reason_size) 
 }
 
 void session_read(struct provider *p, int fd, size_t filled, char *reason, size_t reason_size) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     silence_heard(&s->silence, now_ns());
     for (;;) {
         size_t at = 0;

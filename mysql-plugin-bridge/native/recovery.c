@@ -5,12 +5,17 @@
 // others the provider asks the engines itself, but only if the last end left the question open.
 #include "recovery.h"
 
+#include "frames.h"
+#include "gtid_domain.h"
+#include "provider.h"
+#include "recovery_server.h"
 #include "uuid.h"
 
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 // An XID as the server and its engines have it, and the one in which engines keep a position: 7 letters, a version, uuid, seqno and, in
 // version 'f', domain, server id and number of a GTID.
@@ -23,24 +28,6 @@ struct xid {
 
 enum { XID_VERSION = 7, XID_UUID = 8, XID_SEQNO = 24, XID_DOMAIN = 32 };
 static const char XID_LETTERS[] = "WSREPXi";
-
-static bool uuid_defined(const wsrep_uuid_t *uuid) {
-    static const wsrep_uuid_t none;
-    return !uuid_equal(uuid, &none);
-}
-
-bool recovery_parse(const char *text, struct position *position) {
-    *position = (struct position){.gtid.seqno = WSREP_SEQNO_UNDEFINED};
-    char *end = NULL;
-    if (!uuid_from_text(text, &position->gtid.uuid) || text[36] != ':') {
-        return false;
-    }
-    position->gtid.seqno = strtoll(text + 37, &end, 10);
-    if (*end == ',') {
-        position->domain = (uint32_t)strtoul(end + 1, NULL, 10);
-    }
-    return end != text + 37 && uuid_defined(&position->gtid.uuid) && position->gtid.seqno >= 0;
-}
 
 // What grastate.dat says. Its seqno is written when the server leaves the group, and its engines close after that: killed in between, a
 // server can have less. So the end of the process is noted there as well, in a comment, which goes when the file is written anew.

@@ -5,20 +5,9 @@
 #ifndef CARILLON_RECOVERY_H
 #define CARILLON_RECOVERY_H
 
-#include "provider.h"
+struct provider;
 
-// So long a server that recovers may say nothing. Its engines report every few seconds what they do, however much there is.
-#define RECOVERY_PATIENCE (300 * SECOND)
-
-struct position {
-    wsrep_gtid_t gtid;
-    uint32_t domain; // of the server's own GTIDs; 0: none
-};
-
-// "uuid:seqno", also with ",domain-server-number" behind. False: none, or an undefined one.
-bool recovery_parse(const char *text, struct position *position);
-// Has another server open the data of this one, whose engines are still closed, and close it again, for `closing` at most after its answer.
-// Without a position `reason` says why.
-void recovery_ask(struct position *position, int64_t patience, int64_t closing, char *reason, size_t size);
+// Finds where the data of this server is, if nobody has told it and the last end left it open.
+void recovery_find(struct provider *p);
 
 #endif

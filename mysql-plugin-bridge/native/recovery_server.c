@@ -3,7 +3,13 @@
 
 // This server's program as a child, with --wsrep-recover: it opens the engines with the options of this server, says how far they are, and
 // ends. It loads no provider, and nobody can connect to it.
-#include "recovery.h"
+#include "recovery_server.h"
+
+#include "confined.h"
+#include "descriptors.h"
+#include "detach.h"
+#include "park.h"
+#include "uuid.h"
 
 #include <dlfcn.h>
 #include <errno.h>
@@ -23,6 +29,19 @@ struct answer {
     char line[2048];
     size_t length;
 };
+
+bool recovery_parse(const char *text, struct position *position) {
+    *position = (struct position){.gtid.seqno = WSREP_SEQNO_UNDEFINED};
+    char *end = NULL;
+    if (!uuid_from_text(text, &position->gtid.uuid) || text[36] != ':') {
+        return false;
+    }
+    position->gtid.seqno = strtoll(text + 37, &end, 10);
+    if (*end == ',') {
+        position->domain = (uint32_t)strtoul(end + 1, NULL, 10);
+    }
+    return end != text + 37 && uuid_defined(&position->gtid.uuid) && position->gtid.seqno >= 0;
+}
 
 // What it is told beside the options of this server. It must not touch what belongs to this one; its log comes through a pipe.
 static const char *const additions[] = {

@@ -2,7 +2,20 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // What happens to write sets whose client does not simply commit: replay, rollback of a streaming transaction, write sets without a client.
+#include "api.h"
+#include "calls.h"
+#include "commit.h"
+#include "frames.h"
+#include "orphans.h"
+#include "park.h"
 #include "provider.h"
+#include "server_locks.h"
+#include "session.h"
+#include "spill.h"
+#include "status.h"
+#include "trx.h"
+#include "watch.h"
+#include "write_set.h"
 
 #include <stdlib.h>
 
@@ -49,24 +62,9 @@ wsrep_status_t provider_replay_trx(wsrep_t *w, const wsrep_ws_handle_t *handle, 
         server_end_replayed(trx->connection_id);
     }
     trx_leave_order(p, trx);
-    atomic_fetch_add_explicit(&p->counters.local_replays, 1, memory_order_relaxed);
-    atomic_fetch_add_explicit(&p->counters.local_commits, 1, memory_order_relaxed);
+    atomic_fetch_add_explicit(&p->counters->local_replays, 1, memory_order_relaxed);
+    atomic_fetch_add_explicit(&p->counters->local_commits, 1, memory_order_relaxed);
     return WSREP_OK;
-}
-
-void post_rollback(struct provider *p, uint64_t trx_id, int64_t previous_seqno, wsrep_status_t *status) {
-    uint8_t frame[FRAME_HEADER_LENGTH + WS_HEADER_LENGTH];
-    const struct write_set empty = {0};
-    const struct ws_header header = {.flags = WSREP_FLAG_ROLLBACK | WSREP_FLAG_PA_UNSAFE,
-                                     .trx_id = trx_id,
-                                     .last_seen = monitor_reached(&p->apply),
-                                     .previous_seqno = previous_seqno};
-    frame_header(frame, sizeof frame, FRAME_POST, 0);
-    ws_write_header(&empty, &header, frame + FRAME_HEADER_LENGTH);
-    const bool posted = session_post(p, frame, sizeof frame);
-    if (status) {
-        *status = posted ? WSREP_OK : WSREP_TRX_FAIL;
-    }
 }
 
 // Called under the victim's locks: sends, and waits for nothing.
@@ -81,42 +79,6 @@ wsrep_status_t provider_rollback(wsrep_t *w, wsrep_trx_id_t id, const wsrep_buf_
     return status;
 }
 
-struct event *own_event(struct write_set *ws, const wsrep_trx_meta_t *meta, uint32_t flags, bool conflict) {
-    struct event *event = event_new(EVENT_WRITE_SET, 0);
-    if (event) {
-        event->after = meta->gtid.seqno - 1;
-        event->ordered = true;
-        event->seqno = meta->gtid.seqno;
-        event->depends_on = meta->depends_on;
-        event->isolated = WSREP_SEQNO_UNDEFINED;
-        event->flags = flags;
-        event->certified = !conflict;
-        event->stid = meta->stid;
-        event_take(event, &ws->data); // mapped before it was sent
-    }
-    return event;
-}
-
-void orphan_verdict(struct provider *p, struct orphan *orphan, int64_t seqno, int64_t depends_on, bool conflict) {
-    const bool whole = orphan->flags & WSREP_FLAG_TRX_END;
-    const wsrep_trx_meta_t meta = {.gtid.seqno = seqno,
-                                   .stid = {.node = session_id(&p->session), .trx = orphan->trx_id, .conn = orphan->connection_id},
-                                   .depends_on = depends_on};
-    struct event *event = whole ? own_event(&orphan->ws, &meta, orphan->flags, conflict) : NULL;
-    if (event) {
-        feed_push(p, event);
-    } else {
-        // The client of a fragment was told that it failed: the other nodes roll back what they have of it.
-        atomic_store(&p->session.received, seqno);
-        feed_leave(p, seqno, p->feed.orders);
-        if (!conflict) {
-            post_rollback(p, orphan->trx_id, seqno, NULL);
-        }
-    }
-    ws_free(&orphan->ws);
-    free(orphan);
-}
-
 wsrep_status_t provider_preordered_collect(wsrep_t *w, wsrep_po_handle_t *handle, const wsrep_buf_t *data, size_t count,
     wsrep_bool_t copy) {
     (void)copy;
@@ -124,7 +86,7 @@ wsrep_status_t provider_preordered_collect(wsrep_t *w, wsrep_po_handle_t *handle
     struct orphan *orphan = handle->opaque ? handle->opaque : calloc(1, sizeof *orphan);
     handle->opaque = orphan;
     for (size_t i = 0; orphan && i < count; i++) {
-        if (!ws_append_data(&orphan->ws, &p->spills, data[i].ptr, data[i].len)) {
+        if (!ws_append_data(&orphan->ws, p->spills, data[i].ptr, data[i].len)) {
             return WSREP_NODE_FAIL;
         }
     }
@@ -140,11 +102,11 @@ static wsrep_status_t send_orphan(struct provider *p, struct orphan *orphan) {
     if (orphan->ws.data.length > WS_INLINE_MAX) {
         return WSREP_SIZE_EXCEEDED;
     }
-    if (!spill_map(&p->spills, &orphan->ws.data)) {
+    if (!spill_map(p->spills, &orphan->ws.data)) {
         return WSREP_NODE_FAIL;
     }
     uint8_t *frame = atomic_load(&p->primary) ? malloc(length) : NULL;
-    if (!frame || !calls_register(&p->calls, &orphan->call)) {
+    if (!frame || !calls_register(p->calls, &orphan->call)) {
         free(frame);
         return WSREP_CONN_FAIL;
     }
@@ -154,7 +116,7 @@ static wsrep_status_t send_orphan(struct provider *p, struct orphan *orphan) {
     struct iovec iov = {.iov_base = frame, .iov_len = length};
     const bool sent = session_send(p, &iov, 1, &orphan->call) != SEND_DOWN;
     free(frame);
-    return sent || !calls_withdraw(&p->calls, &orphan->call) ? WSREP_OK : WSREP_CONN_FAIL;
+    return sent || !calls_withdraw(p->calls, &orphan->call) ? WSREP_OK : WSREP_CONN_FAIL;
 }
 
 wsrep_status_t provider_preordered_commit(wsrep_t *w, wsrep_po_handle_t *handle, const wsrep_uuid_t *source, uint32_t flags, int pa_range,

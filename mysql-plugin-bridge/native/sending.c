@@ -1,11 +1,26 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// A write set on its way to the group, and what becomes of it.
+#include "sending.h"
+
 #include "binlog.h"
+#include "calls.h"
+#include "feed.h"
+#include "frames.h"
+#include "mixed.h"
+#include "mixed_mariadb.h"
+#include "park.h"
 #include "provider.h"
+#include "session.h"
+#include "shield.h"
+#include "spill.h"
+#include "status.h"
+#include "trx.h"
+#include "unknown_outcome.h"
+#include "write_set.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 enum { CERTIFY_HEAD = FRAME_HEADER_LENGTH + 8 + WS_HEADER_LENGTH, FRAGMENT_HEAD = FRAME_HEADER_LENGTH + 8 };
 
@@ -17,7 +32,7 @@ static bool must_abort(struct trx *trx) {
 }
 
 static void count_sent(struct provider *p, const struct write_set *ws) {
-    struct counters *c = &p->counters;
+    struct counters *c = p->counters;
     atomic_fetch_add_explicit(&c->replicated, 1, memory_order_relaxed);
     atomic_fetch_add_explicit(&c->replicated_bytes, (int64_t)ws_sections_length(ws) + WS_HEADER_LENGTH, memory_order_relaxed);
     atomic_fetch_add_explicit(&c->repl_keys, ws->key_count, memory_order_relaxed);
@@ -72,10 +87,10 @@ static enum window_result await_window(struct provider *p, struct trx *trx, uint
         if (must_abort(trx)) {
             return WINDOW_ABORTED;
         }
-        pthread_mutex_lock(&p->feed.lock);
-        const bool lost = p->feed.epoch != epoch;
-        pthread_mutex_unlock(&p->feed.lock);
-        if (lost || !atomic_load(&p->primary) || atomic_load(&p->session.fd) < 0) {
+        pthread_mutex_lock(&p->feed->lock);
+        const bool lost = p->feed->epoch != epoch;
+        pthread_mutex_unlock(&p->feed->lock);
+        if (lost || !atomic_load(&p->primary) || atomic_load(&p->session->fd) < 0) {
             return WINDOW_LOST;
         }
         if (sent - atomic_load(&call->fragments_done) < FRAME_FRAGMENTS_OPEN_MAX) {
@@ -96,9 +111,9 @@ static void send_empty(struct provider *p, uint16_t type, uint64_t id) {
 static enum window_result send_fragments(struct provider *p, struct trx *trx, uint64_t length, uint32_t *number) {
     struct iovec sections[4];
     const int section_count = sections_iov(&trx->ws, sections);
-    pthread_mutex_lock(&p->feed.lock);
-    const uint64_t epoch = p->feed.epoch;
-    pthread_mutex_unlock(&p->feed.lock);
+    pthread_mutex_lock(&p->feed->lock);
+    const uint64_t epoch = p->feed->epoch;
+    pthread_mutex_unlock(&p->feed->lock);
     *number = 0;
     for (uint64_t offset = 0; offset < length;) {
         const enum window_result window = await_window(p, trx, *number, epoch);
@@ -138,7 +153,7 @@ static enum send_result send_certify(struct provider *p, struct trx *trx, uint32
     if (last_seen < trx->previous_seqno) {
         last_seen = trx->previous_seqno;
     }
-    const bool is_shielded = !trx->is_unshielded && shield_holds(&p->shield, last_seen);
+    const bool is_shielded = !trx->is_unshielded && shield_holds(p->shield, last_seen);
     const uint32_t scheme = trx->has_mixed_keys ? WS_FLAG_MIXED_KEYS : has_plugin() ? WS_FLAG_PLUGIN_KEYS : 0;
     const struct ws_header header = {.flags = flags | scheme | (is_shielded ? 0 : WS_FLAG_UNSHIELDED),
                                      .trx_id = trx->id,
@@ -147,7 +162,7 @@ static enum send_result send_certify(struct provider *p, struct trx *trx, uint32
                                      .previous_seqno = trx->previous_seqno,
                                      .fragment_count = fragments};
     frame_header(head, (uint32_t)length, FRAME_CERTIFY, trx->call.id);
-    put_u64(head + FRAME_HEADER_LENGTH, (uint64_t)feed_released(p));
+    put_u64(head + FRAME_HEADER_LENGTH, (uint64_t)provider_released(p));
     ws_write_header(&trx->ws, &header, head + FRAME_HEADER_LENGTH + 8);
     return session_send(p, iov, count, &trx->call);
 }
@@ -162,8 +177,8 @@ static bool abandon(struct provider *p, struct trx *trx, uint32_t flags) {
     orphan->flags = flags;
     orphan->trx_id = trx->id;
     orphan->connection_id = trx->connection_id;
-    shield_doubt(&p->shield, calls_latest(&p->calls));
-    if (!calls_abandon(&p->calls, &trx->call, orphan)) {
+    shield_doubt(p->shield, calls_latest(p->calls));
+    if (!calls_abandon(p->calls, &trx->call, orphan)) {
         free(orphan);
         return false;
     }
@@ -220,7 +235,7 @@ static bool await_fate(struct provider *p, struct trx *trx, uint32_t flags) {
 }
 
 static wsrep_status_t send_once(struct provider *p, struct trx *trx, uint32_t flags, bool *again) {
-    if (!calls_register(&p->calls, &trx->call)) {
+    if (!calls_register(p->calls, &trx->call)) {
         provider_log(p, WSREP_LOG_ERROR, "More write sets are waiting for their verdict than the provider can count (65,536)");
         return WSREP_CONN_FAIL;
     }
@@ -235,7 +250,7 @@ static wsrep_status_t send_once(struct provider *p, struct trx *trx, uint32_t fl
         return WSREP_OK; // also when the connection broke: the sidecar may have it
     }
     // Never sent whole: it was not and will not be ordered.
-    if (!calls_withdraw(&p->calls, &trx->call)) {
+    if (!calls_withdraw(p->calls, &trx->call)) {
         call_await(p, &trx->call, PARK_FOREVER);
         return WSREP_OK;
     }
@@ -270,11 +285,11 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
         return WSREP_SIZE_EXCEEDED;
     }
     const bool lacks_keys = !has_plugin() && !trx->has_mixed_keys && !(flags & WSREP_FLAG_ISOLATION); // a mixed group has no DDL
-    if (!spill_map(&p->spills, &trx->ws.data) || (lacks_keys && !add_keys_of_mapped_tables(&trx->ws))) {
+    if (!spill_map(p->spills, &trx->ws.data) || (lacks_keys && !add_keys_of_mapped_tables(&trx->ws))) {
         provider_log(p, WSREP_LOG_ERROR, "No memory for a write set of %zu bytes", trx->ws.data.length);
         return WSREP_NODE_FAIL;
     }
-    if (p->mixed.is_on && !has_plugin() && !mixed_admit(p, &trx->ws, flags)) {
+    if (p->mixed->is_on && !has_plugin() && !mixed_admit(p, &trx->ws, flags)) {
         return WSREP_SIZE_EXCEEDED; // the server takes that for final, and leaves the client the reason
     }
     trx->call.frame = NULL;

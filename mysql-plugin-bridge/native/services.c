@@ -1,7 +1,8 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// Services that the server offers to its provider, or asks of it, before init().
+#include "services.h"
+
 #include "provider.h"
 
 #include <string.h>

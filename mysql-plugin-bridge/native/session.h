@@ -1,20 +1,23 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// The connection to the sidecar, and the process of the sidecar where it is a child.
+// The connection to the sidecar, and the process of the sidecar where it is a child: their state, and how frames are sent.
 #ifndef CARILLON_SESSION_H
 #define CARILLON_SESSION_H
 
-#include "ahead.h"
-#include "calls.h"
+#include "frames.h"
 #include "reconnect.h"
 #include "silence.h"
 
+#include <pthread.h>
 #include <sys/types.h>
 #include <sys/uio.h>
 
-struct provider;
+struct call;
 struct event;
+struct provider;
+
+enum { SESSION_BUFFER_LENGTH = FRAME_LENGTH_MAX + (256 << 10) };
 
 // Frames that nobody waits for, made by threads that may not wait for the socket either.
 struct posts {
@@ -54,7 +57,6 @@ struct session {
     struct posts posts;
     int64_t progress_at;      // under write_lock: when PROGRESS was sent
     struct event *partial;    // reader: a write set whose parts are still coming
-    struct ahead ahead;       // reader
     bool waiting_said;  // external, before the first connection
     int64_t no_welcome_since; // 0: there is a connection, or none was tried
     bool no_welcome_said;
@@ -79,77 +81,24 @@ struct session {
     int isolation_slot;
 };
 
-// What the group calls this server: another one each time that it connects, as with Galera. A server takes a view of the same members
-// as the last one for the end of a time without any, and gives up what it has of open streaming transactions.
-wsrep_uuid_t session_id(const struct session *session);
-void session_new_id(struct session *session);
-
-// All that a connection needs, but nobody who makes it.
-bool session_prepare(struct provider *p, char *reason, size_t reason_size);
-wsrep_status_t session_start(struct provider *p);
 // Closes the connection, and waits until a sidecar that is a child has ended.
 void session_end_reader(struct provider *p);
-void session_stop(struct provider *p);
 // Waits until the session is up, as long as calls are held. False: it is not.
 bool session_await(struct provider *p);
 enum send_result { SEND_OK, SEND_DOWN, SEND_BROKEN };
 // `call`, if given, counts as sent from the first byte on.
 enum send_result session_send(struct provider *p, struct iovec *iov, int count, struct call *call);
-// Sends now if the socket takes it, else as soon as it does, also on the next connection. Never blocks. The frame is a short one. False:
-// there is no connection, or too much waits.
-bool session_post(struct provider *p, const uint8_t *frame, size_t length);
-bool session_post_frame(struct provider *p, struct frame_out *frame);
-void session_flush_posts(struct provider *p);
-void session_drop_posts(struct provider *p);
 enum send_result session_send_frame(struct provider *p, struct frame_out *frame);
 // Builds nothing new: sends the frame, waits for its RESULT, sends it again to a new sidecar. Status of the answer, or CONN_FAIL.
 wsrep_status_t session_call(struct provider *p, struct frame_out *frame, struct call *call, int64_t deadline);
 // Has the sidecar leave the group. At the deadline the connection ends (the reader makes another one), and whoever waits for room in its
 // socket gives up.
 wsrep_status_t session_leave(struct provider *p, struct call *call, int64_t deadline);
-// Tells how far this node is where that is worth a frame. Never blocks.
-void session_progress(struct provider *p, bool always);
-// Acts upon a whole frame; false: the session must end, `reason` says why.
-bool dispatch(struct provider *p, const uint8_t *frame, size_t length, char *reason, size_t reason_size);
-// Something was released, or somebody begins to wait for that: tells it at once where it is enough. Never blocks.
-void session_released(struct provider *p);
-
-// ---- child.c
-
-bool child_prepare(struct provider *p, char *reason, size_t size);
-bool child_spawn(struct provider *p, char *reason, size_t size);
-void descriptors_close_from(int first);
-void descriptors_close_listed(int first); // where the kernel does not do it
-
-// What to add to a message: that AppArmor or SELinux may be why `error` came. Empty with others; valid until the next call of this thread.
-enum { CONFINEMENT_LENGTH = 256 };
-const char *confinement(int error);
-const char *confinement_by(const char *label_file, int error, char *text, size_t size);
-// True if it ended (and is reaped now); `status` as of waitpid.
-bool child_ended(struct provider *p, int *status);
-void child_stop(struct provider *p);
-// It hung, so its connection was given up `since` ago, by which it would have ended. It is killed, so that another can be started.
-void child_end_hanging(struct provider *p, int64_t since);
-void child_cleanup(struct provider *p);
-// In a new process, in the memory of its parent after vfork: only system calls, and nothing is written but on its stack. It has nothing of
-// the server's signals and terminal, and ends with it.
-void child_detach(pid_t parent, void (*on_term)(int));
-// The variables of this process but those that begin so, to be freed; NULL: memory ran out.
-char **environment_without(const char *start);
-
-// ---- state_dir.c
-
-bool state_dir_choose(struct provider *p, char *reason, size_t size);
-// Once the sidecar has taken the state: makes the link, and keeps the server from listing it as a database.
-void state_link_begin(struct provider *p);
-// Snapshot scripts follow the link, so it is removed while one runs, and made again afterwards.
-void state_link_hide(struct provider *p);
-void state_link_hide_from(struct provider *p, const char *method);
-void state_link_make(struct provider *p);
-
-// ---- disk_space.c
-
-// False: the state directory takes nothing, and `reason` says why.
-bool room_for_state(const char *dir, char *reason, size_t size);
+void session_set_state(struct session *s, enum session_state state, const char *failure);
+// Waits until all of it is in the socket. False: the connection broke, or a leave has taken too long.
+bool session_write(struct session *s, int fd, struct iovec *iov, int count);
+void session_fail_calls(struct provider *p);
+// Sleeps until `fd` can be read, the session shall stop, or the time is over. 1: readable, 0: time, -1: stop.
+int session_sleep(struct session *s, int fd, int ms);
 
 #endif

@@ -3,10 +3,11 @@
 
 // What other nodes say goes from here into command lines of the server's: of wsrep_notify_cmd and of the snapshot scripts. Not all servers
 // quote it as they should.
-#include "provider.h"
+#include "shell.h"
 
 #include <dlfcn.h>
 #include <stdio.h>
+#include <string.h>
 
 // Also within quotes.
 static bool is_live(char c) { return (unsigned char)c < ' ' || c == 0x7f || strchr("\"'`$\\", c) != NULL; }

@@ -5,8 +5,14 @@
 //
 // That server rolls back all of a write set that fails, so the error does not matter: the data either has the write set or lacks it. The
 // seqno stays a hole in the server's GTIDs until the group has decided. After a crash the write set comes again, and so does the vote.
-#include "incoming.h"
+#include "skip_vote.h"
+
+#include "feed.h"
+#include "frames.h"
 #include "park.h"
+#include "provider.h"
+#include "session.h"
+#include "transfers.h"
 
 #define LOOK_PERIOD (20 * MS)
 // A vote or its answer is lost with a connection, a sidecar or a primary view. The sidecar counts a repeated vote once.
@@ -25,9 +31,9 @@ static void send_vote(struct provider *p, int64_t seqno) {
 }
 
 static bool is_leaving(struct provider *p) {
-    pthread_mutex_lock(&p->feed.lock);
-    const bool has_left = p->feed.final_queued || p->feed.closed;
-    pthread_mutex_unlock(&p->feed.lock);
+    pthread_mutex_lock(&p->feed->lock);
+    const bool has_left = p->feed->final_queued || p->feed->closed;
+    pthread_mutex_unlock(&p->feed->lock);
     return has_left || p->closing || p->inconsistent;
 }
 
@@ -41,7 +47,7 @@ enum skip_outcome skip_vote(struct provider *p, int64_t seqno) {
         if (is_leaving(p)) {
             return SKIP_UNDECIDED;
         }
-        if (!p->session.takes_skip_votes || sst_is_asked(p)) {
+        if (!p->session->takes_skip_votes || sst_is_asked(p)) {
             return SKIP_IMPOSSIBLE;
         }
         if (p->primary && now_ns() >= repeat_at) {
@@ -50,19 +56,4 @@ enum skip_outcome skip_vote(struct provider *p, int64_t seqno) {
         }
     }
     return SKIP_AGREED;
-}
-
-bool on_skip_agreed(struct incoming *f) {
-    const int64_t seqno = (int64_t)frame_get_u64(&f->in);
-    if (!frame_read(&f->in)) {
-        return false;
-    }
-    struct provider *p = f->p;
-    pthread_mutex_lock(&p->vote_lock);
-    if (seqno == p->skip_awaited) {
-        p->is_skip_agreed = true;
-    }
-    pthread_mutex_unlock(&p->vote_lock);
-    unpark(&p->is_skip_agreed);
-    return true;
 }

@@ -3,6 +3,8 @@
 
 // Files are written with system calls, which report a full disk, and mapped only to be read: a store into a mapping beyond what the disk
 // can hold would kill the server with SIGBUS.
+#include "spill.h"
+
 #include "log_encryption.h"
 #include "provider.h"
 
@@ -10,16 +12,11 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
+#include <unistd.h>
 
 enum { HEAP_FIRST = 512 };
-
-void spill_place_choose(struct provider *p) {
-    const char *data_dir = p->args.data_dir && *p->args.data_dir ? p->args.data_dir : ".";
-    // Who runs his sidecar himself may have given no directory for state. What has no name disturbs no snapshot of the data directory.
-    const char *dir = p->session.state_dir ? p->session.state_dir : p->options.dir;
-    p->spills.dir = dir && !p->session.state_link ? dir : data_dir;
-}
 
 static int open_nameless(const char *dir) {
     const int file = open(dir, O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);

@@ -30,8 +30,6 @@ struct spill {
     bool refused; // the file could not be had, so it stays on the heap
 };
 
-// The directory of a provider whose session is prepared.
-void spill_place_choose(struct provider *p);
 // So many bytes will come: where that is beyond the limit, it is a file from the start.
 void spill_expect(const struct spill_place *place, struct spill *spill, uint64_t length);
 // A disk that is full, or fails, is said in the log, and the bytes are kept on the heap. False: memory ran out.

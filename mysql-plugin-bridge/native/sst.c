@@ -1,96 +1,45 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-#include "provider.h"
+#include "sst.h"
 
-#define XXH_INLINE_ALL
-#include <xxhash.h>
+#include "api.h"
+#include "applier.h"
+#include "calls.h"
+#include "event.h"
+#include "feed.h"
+#include "frames.h"
+#include "park.h"
+#include "pause.h"
+#include "provider.h"
+#include "session.h"
+#include "shell.h"
+#include "shield.h"
+#include "startup.h"
+#include "state_dir.h"
+#include "transfers.h"
 
 #include <errno.h>
 #include <stdlib.h>
 
 static const char DUMP[] = "mysqldump";
 
-bool sst_is_asked(struct provider *p) {
-    pthread_mutex_lock(&p->feed.lock);
-    const bool asked = p->feed.sst_asked;
-    pthread_mutex_unlock(&p->feed.lock);
-    return asked;
-}
-
-// The server's request as a frame. False: it has not answered yet.
-static bool make_request(struct provider *p, struct frame_out *out) {
-    struct feed *feed = &p->feed;
-    frame_begin(out, FRAME_SST_REQUEST, 0);
-    pthread_mutex_lock(&feed->lock);
-    const bool known = feed->sst_request.length > 0;
-    if (known) {
-        frame_put(out, feed->sst_request.bytes + FRAME_HEADER_LENGTH, feed->sst_request.length - FRAME_HEADER_LENGTH);
-    }
-    pthread_mutex_unlock(&feed->lock);
-    return known;
-}
-
-// Runs on the reader's thread, which must not wait for the socket. A sidecar that took another's place gets the same request.
-bool sst_ask(struct provider *p) {
-    struct feed *feed = &p->feed;
-    pthread_mutex_lock(&feed->lock);
-    const bool first = !feed->sst_asked;
-    if (first) {
-        frame_out_free(&feed->sst_request);
-        feed->sst_asked = !feed->closed;
-    }
-    pthread_mutex_unlock(&feed->lock);
-    struct frame_out out = {0};
-    if (!first && make_request(p, &out)) {
-        session_post_frame(p, &out);
-    }
-    frame_out_free(&out);
-    return first;
-}
-
-// A new sidecar knows by it whose request is being served: docs/internals/formats.md, HELLO.
-static uint32_t request_mark(const void *request, size_t length) {
-    const uint32_t mark = (uint32_t)XXH3_64bits(request, length) & ((1u << FRAME_HELLO_MARK_BITS) - 1);
-    return mark ? mark : 1;
-}
-
-void sst_donation_asked(struct provider *p, const void *request, size_t length) {
-    pthread_mutex_lock(&p->feed.lock);
-    p->feed.donation_mark = request_mark(request, length);
-    p->feed.donations++;
-    p->feed.donates = !p->feed.closed;
-    pthread_mutex_unlock(&p->feed.lock);
-}
-
-void sst_answered(struct provider *p, uint16_t type, int32_t status) {
-    const bool received = type == FRAME_SST_RECEIVED && status == WSREP_OK;
-    if (!received && type != FRAME_SST_SENT) {
-        return; // causal reads get their answers here, too
-    }
-    struct feed *feed = &p->feed;
-    pthread_mutex_lock(&feed->lock);
-    feed->sst_asked &= !received;
-    feed->donates &= received;
-    pthread_mutex_unlock(&feed->lock);
-}
-
 static void answer_request(struct provider *p, int32_t status, const void *request, size_t length) {
     wsrep_uuid_t group;
     provider_group(p, &group);
-    const int64_t reached = feed_released(p);
+    const int64_t reached = provider_released(p);
     struct frame_out out;
     frame_begin(&out, FRAME_SST_REQUEST, 0);
     frame_put_u32(&out, (uint32_t)status);
     frame_put_str(&out, request, length);
     frame_put(&out, reached >= 0 ? group.data : p->start.uuid.data, sizeof group.data);
     frame_put_u64(&out, (uint64_t)(reached >= 0 ? reached : p->start.seqno));
-    pthread_mutex_lock(&p->feed.lock);
-    frame_out_free(&p->feed.sst_request);
-    p->feed.sst_request = out; // before it is sent: whoever asks for it meanwhile must not be the one who gets none
-    pthread_mutex_unlock(&p->feed.lock);
+    pthread_mutex_lock(&p->feed->lock);
+    frame_out_free(&p->feed->sst_request);
+    p->feed->sst_request = out; // before it is sent: whoever asks for it meanwhile must not be the one who gets none
+    pthread_mutex_unlock(&p->feed->lock);
     struct frame_out request_frame;
-    if (make_request(p, &request_frame)) {
+    if (sst_make_request(p, &request_frame)) {
         session_send_frame(p, &request_frame);
     }
     frame_out_free(&request_frame);
@@ -105,7 +54,7 @@ static void await_wake(struct feed *feed) {
 
 // The feed stands until the server has the snapshot, or failed to take it. False: it is not to come any more.
 static bool await_snapshot(struct provider *p, int *code) {
-    struct feed *feed = &p->feed;
+    struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
     while (!feed->sst_done && !feed->final_queued && !atomic_load(&p->inconsistent)) {
         await_wake(feed);
@@ -132,11 +81,11 @@ wsrep_status_t sst_request(struct provider *p, struct event *event) {
     (void)event;
     void *request = NULL;
     size_t length = 0;
-    pthread_mutex_lock(&p->feed.lock);
-    p->feed.sst_waiting = true;
-    p->feed.sst_done = false;
-    p->feed.sst_code = 0;
-    pthread_mutex_unlock(&p->feed.lock);
+    pthread_mutex_lock(&p->feed->lock);
+    p->feed->sst_waiting = true;
+    p->feed->sst_done = false;
+    p->feed->sst_code = 0;
+    pthread_mutex_unlock(&p->feed->lock);
     debug_sync(&p->debug_sync, DEBUG_SYNC_AFTER_SHIFT_TO_JOINING);
     state_link_hide(p);
     const wsrep_cb_status_t result = p->args.sst_request_cb(p->args.app_ctx, &request, &length);
@@ -188,7 +137,7 @@ static wsrep_status_t send_outcome(struct provider *p, uint16_t type, const wsre
 wsrep_status_t provider_sst_received(wsrep_t *w, const wsrep_gtid_t *gtid, const wsrep_buf_t *state, int rcode) {
     (void)state;
     struct provider *p = provider_of(w);
-    struct feed *feed = &p->feed;
+    struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
     const bool waiting = feed->sst_waiting && !feed->sst_done;
     pthread_mutex_unlock(&feed->lock);
@@ -201,11 +150,11 @@ wsrep_status_t provider_sst_received(wsrep_t *w, const wsrep_gtid_t *gtid, const
         pthread_mutex_lock(&p->lock);
         p->group = gtid->uuid;
         pthread_mutex_unlock(&p->lock);
-        atomic_store(&p->session.received, gtid->seqno);
-        atomic_store(&feed->lost, INT64_MAX);
+        atomic_store(&p->session->received, gtid->seqno);
+        atomic_store(&p->lost, INT64_MAX);
         monitor_reset(&p->commit, gtid->seqno);
         monitor_reset(&p->apply, gtid->seqno);
-        shield_reset(&p->shield, gtid->seqno);
+        shield_reset(p->shield, gtid->seqno);
     }
     const wsrep_status_t status = send_outcome(p, FRAME_SST_RECEIVED, gtid, rcode);
     pthread_mutex_lock(&feed->lock);
@@ -217,45 +166,45 @@ wsrep_status_t provider_sst_received(wsrep_t *w, const wsrep_gtid_t *gtid, const
 }
 
 static wsrep_status_t end_donation(struct provider *p, const wsrep_gtid_t *gtid, int rcode) {
-    pthread_mutex_lock(&p->feed.lock);
-    const uint64_t donation = p->feed.donations;
-    pthread_mutex_unlock(&p->feed.lock);
+    pthread_mutex_lock(&p->feed->lock);
+    const uint64_t donation = p->feed->donations;
+    pthread_mutex_unlock(&p->feed->lock);
     const wsrep_status_t status = send_outcome(p, FRAME_SST_SENT, gtid, rcode);
-    pthread_mutex_lock(&p->feed.lock);
-    p->feed.donates &= p->feed.donations != donation; // also where there was nobody to hear it
-    pthread_mutex_unlock(&p->feed.lock);
+    pthread_mutex_lock(&p->feed->lock);
+    p->feed->donates &= p->feed->donations != donation; // also where there was nobody to hear it
+    pthread_mutex_unlock(&p->feed->lock);
     return status;
 }
 
 // False while the script of an earlier donation runs.
 static bool begin_sending(struct provider *p) {
-    pthread_mutex_lock(&p->feed.lock);
-    const bool free = p->feed.sending == 0;
+    pthread_mutex_lock(&p->feed->lock);
+    const bool free = p->feed->sending == 0;
     if (free) {
-        p->feed.sending = p->feed.donations;
+        p->feed->sending = p->feed->donations;
     }
-    pthread_mutex_unlock(&p->feed.lock);
+    pthread_mutex_unlock(&p->feed->lock);
     return free;
 }
 
 // Tells whether it was for the latest donation, and a sidecar is to hear of that.
 static bool end_sending(struct provider *p) {
     state_link_make(p);
-    pthread_mutex_lock(&p->feed.lock);
-    const bool awaited = p->feed.donates && p->feed.sending == p->feed.donations;
-    p->feed.sending = 0;
-    pthread_mutex_unlock(&p->feed.lock);
-    pthread_cond_broadcast(&p->feed.resumed);
+    pthread_mutex_lock(&p->feed->lock);
+    const bool awaited = p->feed->donates && p->feed->sending == p->feed->donations;
+    p->feed->sending = 0;
+    pthread_mutex_unlock(&p->feed->lock);
+    pthread_cond_broadcast(&p->feed->resumed);
     return awaited;
 }
 
 // Servers before 11.6 make a dump within the call, later ones after it.
 static void await_sent(struct provider *p) {
-    pthread_mutex_lock(&p->feed.lock);
-    while (p->feed.sending) {
-        pthread_cond_wait(&p->feed.resumed, &p->feed.lock);
+    pthread_mutex_lock(&p->feed->lock);
+    while (p->feed->sending) {
+        pthread_cond_wait(&p->feed->resumed, &p->feed->lock);
     }
-    pthread_mutex_unlock(&p->feed.lock);
+    pthread_mutex_unlock(&p->feed->lock);
 }
 
 // A dump is made without a lock: its data is that of the position only if nothing moves meanwhile.

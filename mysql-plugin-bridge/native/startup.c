@@ -1,7 +1,14 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
+#include "startup.h"
+
+#include "calls.h"
+#include "health.h"
+#include "park.h"
 #include "provider.h"
+#include "session.h"
+#include "transfers.h"
 
 #include <dlfcn.h>
 #include <signal.h>
@@ -11,7 +18,7 @@
 #define LEAVE_TIMEOUT (2 * SECOND)
 
 static void leave(struct provider *p) {
-    if (atomic_load(&p->session.reader_started) && atomic_load(&p->session.fd) >= 0) {
+    if (atomic_load(&p->session->reader_started) && atomic_load(&p->session->fd) >= 0) {
         struct call call = {0};
         session_leave(p, &call, now_ns() + LEAVE_TIMEOUT);
         call_clear(&call);
@@ -26,7 +33,7 @@ static _Noreturn void exit_locked(struct provider *p, int status) {
 }
 
 void startup_exit(struct provider *p, int status) {
-    pthread_mutex_lock(&p->startup.lock);
+    pthread_mutex_lock(&p->startup->lock);
     exit_locked(p, status);
 }
 
@@ -45,7 +52,7 @@ static bool engines_are_open(void) {
 
 static void look(struct provider *p) {
     if (engines_are_open()) {
-        if (atomic_load(&p->startup.is_connecting) && health_shuts_down()) {
+        if (atomic_load(&p->startup->is_connecting) && health_shuts_down()) {
             provider_log(p, WSREP_LOG_INFO, "The server shuts down while it waits for its group");
             leave(p); // the connect fails, and the server closes its engines
         }
@@ -58,7 +65,7 @@ static void look(struct provider *p) {
 
 static void *startup_main(void *argument) {
     struct provider *p = argument;
-    struct startup *startup = &p->startup;
+    struct startup *startup = p->startup;
     while (!atomic_load(&startup->is_over)) {
         pthread_mutex_lock(&startup->lock);
         if (!atomic_load(&startup->is_over)) {
@@ -76,8 +83,8 @@ void startup_watch(struct provider *p) {
     if (has_plugin() || sigismember(&blocked, SIGTERM) != 1) {
         return; // the plugin joins after its server has started, and hears of a shutdown
     }
-    const int failed = thread_start(&p->startup.thread, startup_main, p);
-    p->startup.started = !failed;
+    const int failed = thread_start(&p->startup->thread, startup_main, p);
+    p->startup->started = !failed;
     if (failed) {
         provider_log(p, WSREP_LOG_ERROR, "No thread to look for SIGTERM: the server ignores it until it has started (%s)",
                      strerror(failed));
@@ -85,23 +92,23 @@ void startup_watch(struct provider *p) {
 }
 
 void startup_hold(struct provider *p) {
-    pthread_mutex_lock(&p->startup.lock);
-    pthread_mutex_unlock(&p->startup.lock);
+    pthread_mutex_lock(&p->startup->lock);
+    pthread_mutex_unlock(&p->startup->lock);
 }
 
 void startup_over(struct provider *p) {
-    pthread_mutex_lock(&p->startup.lock);
-    const bool was_over = atomic_exchange(&p->startup.is_over, true);
-    pthread_mutex_unlock(&p->startup.lock);
+    pthread_mutex_lock(&p->startup->lock);
+    const bool was_over = atomic_exchange(&p->startup->is_over, true);
+    pthread_mutex_unlock(&p->startup->lock);
     if (!was_over) {
-        unpark(&p->startup.is_over);
+        unpark(&p->startup->is_over);
     }
 }
 
 void startup_stop(struct provider *p) {
     startup_over(p);
-    if (p->startup.started) {
-        pthread_join(p->startup.thread, NULL);
-        p->startup.started = false;
+    if (p->startup->started) {
+        pthread_join(p->startup->thread, NULL);
+        p->startup->started = false;
     }
 }

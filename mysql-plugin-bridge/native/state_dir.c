@@ -4,7 +4,11 @@
 // Chooses the state directory of a sidecar that the server starts. It is never inside the data directory, whose directories snapshots copy
 // and delete. A carillon.dir in there is a symbolic link to it, and the sidecar keeps the durable files in the data directory itself
 // (docs/internals/log.md, "The state and the data directory").
+#include "state_dir.h"
+
+#include "confined.h"
 #include "provider.h"
+#include "session.h"
 
 #include <dlfcn.h>
 #include <errno.h>
@@ -13,6 +17,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
@@ -134,7 +139,7 @@ static char *state_behind_link(const char *link) {
 }
 
 static bool choose_named(struct provider *p, const char *data_dir, char *reason, size_t size) {
-    struct session *s = &p->session;
+    struct session *s = p->session;
     char *named = resolve_parent(p->options.dir);
     if (named && is_directly_in(named, data_dir)) {
         s->state_link = named;
@@ -163,7 +168,7 @@ bool state_dir_choose(struct provider *p, char *reason, size_t size) {
         snprintf(reason, size, "memory ran out");
         return false;
     }
-    const bool ok = p->options.dir ? choose_named(p, data_dir, reason, size) : choose_default(&p->session, data_dir, reason, size);
+    const bool ok = p->options.dir ? choose_named(p, data_dir, reason, size) : choose_default(p->session, data_dir, reason, size);
     free(data_dir);
     return ok;
 }
@@ -176,7 +181,7 @@ static void remove_link(const char *link) {
 }
 
 void state_link_make(struct provider *p) {
-    const struct session *s = &p->session;
+    const struct session *s = p->session;
     if (!s->state_link) {
         return;
     }
@@ -190,15 +195,15 @@ void state_link_make(struct provider *p) {
 void state_link_begin(struct provider *p) {
     void (*ignore)(const char *name);
     *(void **)&ignore = dlsym(RTLD_DEFAULT, "_Z21ignore_db_dirs_appendPKc");
-    if (p->session.state_link && ignore) {
-        ignore(strrchr(p->session.state_link, '/') + 1); // MariaDB lists a link to a directory as a database
+    if (p->session->state_link && ignore) {
+        ignore(strrchr(p->session->state_link, '/') + 1); // MariaDB lists a link to a directory as a database
     }
     state_link_make(p);
 }
 
 void state_link_hide(struct provider *p) {
-    if (p->session.state_link) {
-        remove_link(p->session.state_link);
+    if (p->session->state_link) {
+        remove_link(p->session->state_link);
     }
 }
 

@@ -1,16 +1,19 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// Status variables.
+// The state of this node, its counters, and the latest status of its sidecar.
 #ifndef CARILLON_STATUS_H
 #define CARILLON_STATUS_H
 
-#include "wsrep_abi.h"
-
 #include <pthread.h>
 #include <stdatomic.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
 
+struct frame_in;
 struct provider;
+struct variables;
 
 struct counters {
     _Atomic int64_t replicated;
@@ -39,9 +42,6 @@ struct status {
 
 bool status_init(struct status *status);
 void status_destroy(struct status *status);
-struct variables;
-struct frame_in;
-
 // Reads the body of a STATUS_REPLY, into `s` if it is given; false: malformed.
 bool status_read(struct frame_in *in, struct variables *s);
 void status_keep_reply(struct provider *p, const uint8_t *body, size_t length);
@@ -52,8 +52,5 @@ void status_set_state(struct provider *p, int state, const char *comment, size_t
 bool status_desynced(struct provider *p);
 // The node has data, and still lacks what the others have.
 bool status_catches_up(struct provider *p);
-struct wsrep_stats_var *provider_stats_get(wsrep_t *w);
-void provider_stats_free(wsrep_t *w, struct wsrep_stats_var *vars);
-void provider_stats_reset(wsrep_t *w);
 
 #endif

@@ -2,7 +2,21 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Statements that every node executes alone, at the same place in the order.
+#include "api.h"
+#include "commit.h"
+#include "event.h"
+#include "feed.h"
+#include "hold.h"
+#include "orphans.h"
+#include "park.h"
 #include "provider.h"
+#include "sending.h"
+#include "shield.h"
+#include "status.h"
+#include "trx.h"
+#include "votes.h"
+#include "watch.h"
+#include "write_set.h"
 
 #include <stdlib.h>
 
@@ -13,7 +27,7 @@ static bool collect(const struct provider *p, struct trx *trx, const wsrep_key_t
         ok = ws_append_key(&trx->ws, keys[i].key_parts, keys[i].key_parts_num, WSREP_KEY_EXCLUSIVE);
     }
     for (size_t i = 0; ok && i < count; i++) {
-        ok = ws_append_data(&trx->ws, &p->spills, action[i].ptr, action[i].len);
+        ok = ws_append_data(&trx->ws, p->spills, action[i].ptr, action[i].len);
     }
     return ok;
 }
@@ -33,8 +47,9 @@ static void hand_over(struct provider *p, struct trx *trx) {
     if (!event) {
         abort(); // a hole in the order would stop the node for ever, silently
     }
-    shield_lost(&p->shield, trx->seqno);
+    shield_lost(p->shield, trx->seqno);
     feed_push_early(p, event);
+    watch_call_appliers(p);
 }
 
 wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection, const wsrep_key_t *keys, size_t keys_num,
@@ -69,11 +84,11 @@ wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection,
         free(toi);
         return WSREP_TRX_FAIL; // and without a place in the order, which the client would give back
     }
-    hold_await(&p->hold, trx->seqno);
+    hold_await(p->hold, trx->seqno);
     trx_meta(p, trx, meta);
     const bool failed = trx->state == TRX_FAILED;
     if (failed) {
-        atomic_fetch_add_explicit(&p->counters.local_cert_failures, 1, memory_order_relaxed);
+        atomic_fetch_add_explicit(&p->counters->local_cert_failures, 1, memory_order_relaxed);
     }
     return failed ? WSREP_TRX_FAIL : WSREP_OK;
 }

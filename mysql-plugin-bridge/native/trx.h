@@ -7,6 +7,7 @@
 
 #include "calls.h"
 #include "monitors.h"
+#include "write_set.h"
 
 struct provider;
 
@@ -82,52 +83,12 @@ struct trx *trx_new(struct provider *p, uint64_t id, bool listed);
 void trx_begin_again(struct trx *trx);
 void trx_release(struct provider *p, struct trx *trx);
 struct trx *trx_of(struct provider *p, const wsrep_ws_handle_t *handle);
-void trx_leave_order(struct provider *p, struct trx *trx);
+// For another thread than its owner: the transaction of that number, which is not released until trx_unpin. NULL: there is none.
+struct trx *trx_pin(struct provider *p, uint64_t id);
+void trx_unpin(struct provider *p, const struct trx *trx);
 // The verdict was read: the transaction is ordered from now on. Called with calls.lock given back, before anything later is read.
 void trx_verdict(struct provider *p, struct trx *trx, int64_t seqno, int64_t depends_on, bool conflict);
-// What an applier makes of an own write set that has no client any more; its data are the event's then. NULL: memory ran out.
-struct event *own_event(struct write_set *ws, const wsrep_trx_meta_t *meta, uint32_t flags, bool conflict);
-void orphan_verdict(struct provider *p, struct orphan *orphan, int64_t seqno, int64_t depends_on, bool conflict);
 void trx_meta(struct provider *p, const struct trx *trx, wsrep_trx_meta_t *meta);
 void meta_undefined(wsrep_trx_meta_t *meta);
-
-wsrep_status_t provider_append_key(wsrep_t *w, wsrep_ws_handle_t *handle, const wsrep_key_t *keys, size_t count, wsrep_key_type_t type,
-                                   wsrep_bool_t copy);
-wsrep_status_t provider_append_data(wsrep_t *w, wsrep_ws_handle_t *handle, const wsrep_buf_t *data, size_t count, wsrep_data_type_t type,
-                                    wsrep_bool_t copy);
-wsrep_status_t provider_certify(wsrep_t *w, wsrep_conn_id_t connection, wsrep_ws_handle_t *handle, uint32_t flags, wsrep_trx_meta_t *meta);
-wsrep_status_t provider_commit_order_enter(wsrep_t *w, const wsrep_ws_handle_t *handle, const wsrep_trx_meta_t *meta);
-wsrep_status_t provider_commit_order_leave(wsrep_t *w, const wsrep_ws_handle_t *handle, const wsrep_trx_meta_t *meta,
-                                           const wsrep_buf_t *error);
-wsrep_status_t provider_release(wsrep_t *w, wsrep_ws_handle_t *handle);
-// For a server that does not enter the commit order. Both end the transaction, which has its verdict. The first one says that the server
-// has committed it. The second leaves its place in the order to an applier, who gets it like another node's write set.
-void provider_committed(struct provider *p, struct trx *trx);
-void provider_hand_over(struct provider *p, struct trx *trx);
-wsrep_status_t provider_replay_trx(wsrep_t *w, const wsrep_ws_handle_t *handle, void *trx_ctx);
-wsrep_status_t provider_abort_certification(wsrep_t *w, wsrep_seqno_t bf_seqno, wsrep_trx_id_t victim, wsrep_seqno_t *victim_seqno);
-wsrep_status_t provider_rollback(wsrep_t *w, wsrep_trx_id_t id, const wsrep_buf_t *data);
-wsrep_status_t provider_preordered_collect(wsrep_t *w, wsrep_po_handle_t *handle, const wsrep_buf_t *data, size_t count, wsrep_bool_t copy);
-wsrep_status_t provider_preordered_commit(wsrep_t *w, wsrep_po_handle_t *handle, const wsrep_uuid_t *source, uint32_t flags, int pa_range,
-                                          wsrep_bool_t commit);
-
-// Sends the write set of `trx` and waits for its fate. OK: trx->call holds a verdict; else what certify returns, not ordered.
-wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags);
-void post_rollback(struct provider *p, uint64_t trx_id, int64_t previous_seqno, wsrep_status_t *status);
-
-// ---- toi.c
-
-struct toi {
-    struct toi *next;
-    uint64_t connection_id;
-    struct trx *trx;
-    void *thread; // of the server
-    struct waiter commit_waiter;
-    struct waiter apply_waiter;
-};
-
-wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection, const wsrep_key_t *keys, size_t keys_num,
-                                         const wsrep_buf_t *action, size_t count, uint32_t flags, wsrep_trx_meta_t *meta);
-wsrep_status_t provider_to_execute_end(wsrep_t *w, wsrep_conn_id_t connection, const wsrep_buf_t *error);
 
 #endif

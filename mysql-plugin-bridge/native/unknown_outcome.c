@@ -3,7 +3,10 @@
 
 // A client whose write may be committed or not. Any error that the server has for it reads as "failed, try again", and who does that writes
 // twice; so its connection ends, which every client takes for an unknown outcome.
+#include "unknown_outcome.h"
+
 #include "provider.h"
+#include "trx.h"
 
 #include <dlfcn.h>
 

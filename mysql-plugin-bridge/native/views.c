@@ -1,7 +1,16 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
+#include "views.h"
+
+#include "applier.h"
+#include "event.h"
+#include "feed.h"
+#include "frames.h"
 #include "provider.h"
+#include "shield.h"
+#include "startup.h"
+#include "votes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,36 +19,12 @@ static bool changes_order(const struct event *event) {
     return event->view->status == WSREP_VIEW_PRIMARY && !(event->view_flags & (FRAME_VIEW_NOT_CHANGED | FRAME_VIEW_SYNTHETIC));
 }
 
-// The reader has it: clients learn at once whether there is a primary component, the server when everything before it is done.
-void views_read(struct provider *p, const struct event *event) {
-    const wsrep_view_info_t *view = event->view;
-    const size_t size = sizeof *view + (size_t)view->memb_num * sizeof(wsrep_member_info_t);
-    wsrep_view_info_t *copy = malloc(size);
-    pthread_mutex_lock(&p->lock);
-    if (copy) {
-        memcpy(copy, view, size);
-        free(p->view);
-        p->view = copy;
-    }
-    if (view->status == WSREP_VIEW_PRIMARY) {
-        p->group = view->state_id.uuid;
-    }
-    pthread_mutex_unlock(&p->lock);
-    const bool primary = view->status == WSREP_VIEW_PRIMARY && !atomic_load(&p->inconsistent);
-    atomic_store(&p->primary, primary);
-    if (primary) {
-        votes_again(p);
-    } else {
-        calls_kick_all(&p->calls);
-    }
-}
-
 static void start_order_at(struct provider *p, int64_t seqno) {
-    atomic_store(&p->feed.lost, INT64_MAX);
+    atomic_store(&p->lost, INT64_MAX);
     if (monitor_reached(&p->apply) != seqno || monitor_reached(&p->commit) != seqno) {
         monitor_reset(&p->commit, seqno);
         monitor_reset(&p->apply, seqno);
-        shield_reset(&p->shield, seqno);
+        shield_reset(p->shield, seqno);
     }
 }
 
@@ -49,7 +34,7 @@ static wsrep_status_t give_to_server(struct provider *p, const struct event *eve
     if (p->args.view_cb(p->args.app_ctx, recv_ctx, view, NULL, 0) == WSREP_CB_SUCCESS) {
         return WSREP_OK;
     }
-    feed_lose(p, event->seqno + !changes_order(event)); // any other only says where the server is
+    provider_lose(p, event->seqno + !changes_order(event)); // any other only says where the server is
     char reason[80];
     snprintf(reason, sizeof reason, "its server could not take over view %lld", (long long)view->view);
     feed_give_up(p, reason);
@@ -86,39 +71,6 @@ wsrep_status_t views_handle(struct provider *p, struct event *event, void *recv_
         monitor_leave(&p->apply, event->seqno);
     }
     return result;
-}
-
-void views_lost(struct provider *p) {
-    if (sst_is_asked(p)) {
-        return; // it was in no primary view, and waits for a snapshot in the middle of its start
-    }
-    struct event *event = event_new(EVENT_VIEW, 0);
-    if (!event) {
-        return;
-    }
-    const int64_t after = atomic_load(&p->session.received);
-    pthread_mutex_lock(&p->lock);
-    const wsrep_view_info_t *last = p->view;
-    const bool known = last && last->my_idx >= 0;
-    wsrep_view_info_t *view = known ? calloc(1, sizeof *view) : NULL;
-    if (view) {
-        view->state_id.uuid = last->state_id.uuid;
-        view->state_id.seqno = after;
-        view->view = WSREP_SEQNO_UNDEFINED;
-        view->status = WSREP_VIEW_NON_PRIMARY;
-        view->capabilities = last->capabilities;
-        view->memb_num = 1;
-        view->proto_ver = last->proto_ver;
-        view->members[0] = last->members[last->my_idx];
-    }
-    pthread_mutex_unlock(&p->lock);
-    if (!view) {
-        event_free(event);
-        return;
-    }
-    event->view = view;
-    event->after = after;
-    feed_push(p, event);
 }
 
 // The server waits for this one after disconnect(), for as long as it takes. Not primary, as Galera has it: "disconnected" would show in

@@ -7,12 +7,18 @@
 //
 // The server's tables are behind a write set that it could not apply. So that it does not go on from there when it is started anew before
 // the group's decision is known, its saved state names no history from before the vote on. The sidecar puts the name back.
+#include "votes.h"
+
+#include "frames.h"
+#include "post.h"
 #include "provider.h"
+#include "session.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>

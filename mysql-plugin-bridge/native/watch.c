@@ -3,6 +3,9 @@
 
 // Who works for the order in this server, and the thread that looks whether they do.
 #include "watch.h"
+
+#include "lockup.h"
+#include "park.h"
 #include "provider.h"
 
 #define LOOK_PERIOD (500 * MS)
@@ -26,7 +29,7 @@ void watch_destroy(struct watch *watch) {
 
 static void *watch_main(void *argument) {
     struct provider *p = argument;
-    struct watch *watch = &p->watch;
+    struct watch *watch = p->watch;
     pthread_mutex_lock(&watch->lock);
     while (!watch->stop) {
         const int64_t next = now_ns() + (watch->tois ? LOOK_PERIOD_ALONE : LOOK_PERIOD);
@@ -43,7 +46,7 @@ static void *watch_main(void *argument) {
 }
 
 void watch_stop(struct provider *p) {
-    struct watch *watch = &p->watch;
+    struct watch *watch = p->watch;
     pthread_mutex_lock(&watch->lock);
     watch->stop = true;
     const bool started = watch->started;
@@ -56,7 +59,7 @@ void watch_stop(struct provider *p) {
 }
 
 void watch_enter(struct provider *p, struct applier *applier) {
-    struct watch *watch = &p->watch;
+    struct watch *watch = p->watch;
     applier->thread = server_thread();
     atomic_store(&applier->seqno, WSREP_SEQNO_UNDEFINED);
     pthread_mutex_lock(&watch->lock);
@@ -75,7 +78,7 @@ void watch_enter(struct provider *p, struct applier *applier) {
 }
 
 void watch_leave(struct provider *p, struct applier *applier) {
-    struct watch *watch = &p->watch;
+    struct watch *watch = p->watch;
     pthread_mutex_lock(&watch->lock);
     struct applier **at = &watch->appliers;
     while (*at != applier) {
@@ -86,7 +89,7 @@ void watch_leave(struct provider *p, struct applier *applier) {
 }
 
 void watch_call_appliers(struct provider *p) {
-    struct watch *watch = &p->watch;
+    struct watch *watch = p->watch;
     pthread_mutex_lock(&watch->lock);
     for (struct applier *applier = watch->appliers; applier; applier = applier->next) {
         monitor_interrupt(&p->apply, &applier->waiter);
@@ -95,7 +98,7 @@ void watch_call_appliers(struct provider *p) {
 }
 
 void watch_add(struct provider *p, struct toi *toi) {
-    struct watch *watch = &p->watch;
+    struct watch *watch = p->watch;
     toi->thread = server_thread();
     pthread_mutex_lock(&watch->lock);
     toi->next = watch->tois;
@@ -105,7 +108,7 @@ void watch_add(struct provider *p, struct toi *toi) {
 }
 
 struct toi *watch_take(struct provider *p, uint64_t connection_id) {
-    struct watch *watch = &p->watch;
+    struct watch *watch = p->watch;
     pthread_mutex_lock(&watch->lock);
     struct toi **at = &watch->tois;
     while (*at && (*at)->connection_id != connection_id) {

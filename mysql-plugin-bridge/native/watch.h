@@ -9,7 +9,7 @@
 #include "server_locks.h"
 
 struct provider;
-struct toi;
+struct trx;
 
 // A thread in recv(), or a client's that replays.
 struct applier {
@@ -18,6 +18,16 @@ struct applier {
     _Atomic int64_t seqno; // of what the server is applying; -1: nothing
     struct waiter waiter;  // for what that depends on
     bool is_to_exit;       // asked while it was about to do something else; the server asks once
+};
+
+// An own statement that is executed alone.
+struct toi {
+    struct toi *next;
+    uint64_t connection_id;
+    struct trx *trx;
+    void *thread; // of the server
+    struct waiter commit_waiter;
+    struct waiter apply_waiter;
 };
 
 // What was done about a connection that is in the way.
@@ -63,12 +73,5 @@ void watch_call_appliers(struct provider *p);
 void watch_add(struct provider *p, struct toi *toi);
 // NULL: the connection has none.
 struct toi *watch_take(struct provider *p, uint64_t connection_id);
-
-// ---- lockup.c
-
-// Under watch.lock. False, once: nobody gives way, and the node is to leave.
-bool lockup_look(struct provider *p);
-// Waits for the socket, so under no lock.
-void lockup_leave(struct provider *p);
 
 #endif

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 #include "write_set.h"
+
 #include "frames.h"
 
 #include <stdlib.h>

@@ -14,6 +14,7 @@
 
 #include <dlfcn.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 EXPORT const struct outcome_service *rpl_transaction_ctx_service = (void *)0x0100;
 EXPORT const struct session_service *srv_session_service = (void *)0x0100;

@@ -3,9 +3,12 @@
 
 // What the fake says: docs/internals/formats.md.
 #include "fake_sidecar.h"
+#include "frames.h"
+#include "write_set.h"
 
 #include <errno.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #define OPTIONS "base_port = 4567; repl.causal_read_timeout = PT1S; repl.max_ws_size = 2147483647; "
 

@@ -3,9 +3,12 @@
 
 #include "fake_sidecar.h"
 
+#include "frames.h"
+
 #include <errno.h>
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <unistd.h>
 
 static bool read_all(int fd, uint8_t *at, size_t length) {
     while (length) {

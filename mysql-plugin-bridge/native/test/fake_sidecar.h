@@ -6,6 +6,7 @@
 #define CARILLON_FAKE_SIDECAR_H
 
 #include "check.h"
+#include "frames.h"
 #include "provider.h"
 
 enum { HELD_MAX = 64, LAST_WS_MAX = 1 << 22, SCRATCH_LENGTH = 32 };

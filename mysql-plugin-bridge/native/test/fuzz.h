@@ -5,7 +5,9 @@
 #ifndef CARILLON_FUZZ_H
 #define CARILLON_FUZZ_H
 
+#include "calls.h"
 #include "check.h"
+#include "frames.h"
 #include "provider.h"
 
 struct fuzz {

@@ -4,8 +4,12 @@
 // Garbage from the sidecar's socket: half of it valid frames with errors in them, half random. Whatever comes, the connection is given up
 // or goes on: nothing is read that is not there, nothing is kept, nobody waits for ever, and the server hears of nothing half decoded.
 // fuzz_frames [FRAMES [SEED]]: the same frames for the same seed.
-#include "connection.h"
+#include "connect.h"
+#include "event.h"
 #include "fuzz.h"
+#include "greet.h"
+#include "reader.h"
+#include "session.h"
 
 #include <signal.h>
 #include <sys/socket.h>
@@ -81,7 +85,7 @@ static bool give(struct fuzz *f) {
 }
 
 static void give_up(struct fuzz *f) {
-    struct session *s = &f->p->session;
+    struct session *s = f->p->session;
     f->connections++;
     if (s->partial) {
         event_free(s->partial);
@@ -133,7 +137,7 @@ static void feed_connection(struct fuzz *f) {
     if (session_greet(f->p, fds[0], &filled, reason, sizeof reason) == GREET_OK) {
         session_read(f->p, fds[0], filled, reason, sizeof reason);
         session_went_down(f->p, fds[0]);
-        CHECK(f->p->session.fd == -1 && !f->p->session.partial);
+        CHECK(f->p->session->fd == -1 && !f->p->session->partial);
     } else {
         f->refused++;
         close(fds[0]);

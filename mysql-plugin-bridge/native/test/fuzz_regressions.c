@@ -3,7 +3,12 @@
 
 // Frames that ended the process, left a thread waiting for ever or memory behind, or told the server what nobody had said, before they were
 // refused. Each for itself on a new provider, which is worked off and ended behind it.
+#include "event.h"
 #include "fuzz.h"
+#include "reader.h"
+#include "session.h"
+#include "status.h"
+#include "trx.h"
 
 static bool give(struct fuzz *f) {
     CHECK(frame_end(&f->out));
@@ -121,9 +126,9 @@ static void numbers_below_none(struct fuzz *f) {
 // Memory for all that is announced, before any of it is there.
 static void more_than_a_write_set_can_have(struct fuzz *f) {
     CHECK(begin(f) && !write_set(f, 102, 101, 1ULL << 40, "a") && write_set(f, 102, 101, INT32_MAX, "a"));
-    CHECK(f->p->session.partial->spill.capacity <= FRAME_LENGTH_MAX && !skip(f, 102));
-    event_free(f->p->session.partial);
-    f->p->session.partial = NULL;
+    CHECK(f->p->session->partial->spill.capacity <= FRAME_LENGTH_MAX && !skip(f, 102));
+    event_free(f->p->session->partial);
+    f->p->session->partial = NULL;
 }
 
 // The server takes a view without members for its farewell, and looks itself up in one that it connects with.
@@ -155,7 +160,7 @@ static void half_a_status_reply(struct fuzz *f) {
     frame_put_text(&f->out, "cert_index_size");
     frame_put_u8(&f->out, WSREP_VAR_INT64);
     frame_put_u64(&f->out, 17);
-    CHECK(!give(f) && !f->p->status.reply);
+    CHECK(!give(f) && !f->p->status->reply);
 }
 
 void fuzz_regressions(struct fuzz *f) {

@@ -2,7 +2,11 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Frames of every kind that a sidecar sends, as docs/internals/formats.md has them, and what may become of them.
+#include "ahead.h"
+#include "event.h"
 #include "fuzz.h"
+#include "session.h"
+#include "trx.h"
 
 static const uint16_t types[] = {FRAME_RESULT, FRAME_LOG,   FRAME_STATUS_REPLY,  FRAME_PEER,   FRAME_FRAGMENT_DONE, FRAME_REJECTED,
                                  FRAME_VERDICT, FRAME_VERDICT, FRAME_WRITE_SET, FRAME_WRITE_SET, FRAME_WRITE_SET_PART, FRAME_VIEW,
@@ -23,7 +27,7 @@ static void put_bytes(struct fuzz *f, size_t length) {
 }
 
 static int64_t next_place(struct fuzz *f) {
-    return atomic_load(&f->p->session.received) + (fuzz_below(f, 16) ? 1 : (int64_t)fuzz_below(f, 3));
+    return atomic_load(&f->p->session->received) + (fuzz_below(f, 16) ? 1 : (int64_t)fuzz_below(f, 3));
 }
 
 static uint64_t write_set_call(struct fuzz *f) {
@@ -37,7 +41,7 @@ static void put_view(struct fuzz *f) {
     const bool primary = fuzz_below(f, 8);
     const bool begins = use & (FRAME_VIEW_CONNECTED | FRAME_VIEW_SYNTHETIC);
     const uint32_t members = 1 + (uint32_t)fuzz_below(f, 4);
-    const bool at_start = atomic_load(&f->p->session.received) < 0;
+    const bool at_start = atomic_load(&f->p->session->received) < 0;
     put_u16(f->out.bytes + 6, use);
     frame_put_u64(&f->out, begins || at_start ? 1000 + fuzz_below(f, 1000) : (uint64_t)next_place(f));
     put_bytes(f, 16);
@@ -72,7 +76,7 @@ static void put_write_set(struct fuzz *f) {
 }
 
 static uint64_t ahead_number(struct fuzz *f) {
-    const struct ahead *ahead = &f->p->session.ahead;
+    const struct ahead *ahead = f->p->ahead;
     const uint64_t open = ahead->open[fuzz_below(f, AHEAD_STREAMS)].stream;
     return open && fuzz_below(f, 8) ? open : 1 + fuzz_below(f, 20);
 }
@@ -80,7 +84,7 @@ static uint64_t ahead_number(struct fuzz *f) {
 // One whose data came before it.
 static void put_write_set_ahead(struct fuzz *f) {
     const int64_t seqno = next_place(f);
-    const struct ahead *ahead = &f->p->session.ahead;
+    const struct ahead *ahead = f->p->ahead;
     const uint64_t which = fuzz_below(f, AHEAD_STREAMS);
     const uint64_t length = ahead->open[which].spill.length;
     const uint64_t position = fuzz_below(f, length + 2);
@@ -98,7 +102,7 @@ static void put_write_set_ahead(struct fuzz *f) {
 }
 
 static void put_part(struct fuzz *f) {
-    const struct session *s = &f->p->session;
+    const struct session *s = f->p->session;
     const uint64_t rest = s->partial ? s->partial->data_length - s->partial->spill.length : fuzz_below(f, 100);
     const uint64_t most = rest < FRAME_PART_LENGTH_MAX ? rest : FRAME_PART_LENGTH_MAX;
     put_bytes(f, fuzz_below(f, 2) ? most : fuzz_below(f, most + 1));
@@ -190,16 +194,16 @@ void fuzz_sample_any(struct fuzz *f) {
     if (ends && fuzz_below(f, 8)) {
         type = FRAME_WRITE_SET;
     }
-    if (f->p->session.partial && fuzz_below(f, 4)) {
+    if (f->p->session->partial && fuzz_below(f, 4)) {
         type = FRAME_WRITE_SET_PART;
-    } else if (atomic_load(&f->p->session.received) < 0 && fuzz_below(f, 2)) {
+    } else if (atomic_load(&f->p->session->received) < 0 && fuzz_below(f, 2)) {
         type = FRAME_VIEW;
     }
     fuzz_sample(f, type);
 }
 
 static uint64_t odd_number(struct fuzz *f) {
-    const uint64_t place = (uint64_t)atomic_load(&f->p->session.received);
+    const uint64_t place = (uint64_t)atomic_load(&f->p->session->received);
     const uint64_t odd[] = {0, 1, 2, UINT64_MAX, INT64_MAX, 1ULL << 63, INT32_MAX, 1U << 31, UINT32_MAX, f->out.length, f->out.length - 1,
                             FRAME_LENGTH_MAX, place + 1, place + 2, place, 1ULL << 40, f->plain.id, f->orphan, 1ULL << 62, 1 << 16};
     return odd[fuzz_below(f, sizeof odd / sizeof *odd)];

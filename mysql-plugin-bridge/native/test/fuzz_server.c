@@ -2,7 +2,15 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // The server of the fuzz: every byte that it is given is read, so that the sanitizer sees where it lies.
+#include "ahead.h"
+#include "allowlist.h"
+#include "commit.h"
+#include "feed.h"
 #include "fuzz.h"
+#include "lifecycle.h"
+#include "session.h"
+#include "session_setup.h"
+#include "trx.h"
 
 struct told told;
 
@@ -124,7 +132,7 @@ void fuzz_provider_begin(struct fuzz *f) {
                                          .synced_cb = synced_cb};
     f->p = provider_create(&args);
     f->w.ctx = f->p;
-    f->p->calls.generation = 1; // numbers of calls are in the frames, which shall be the same each time
+    f->p->calls->generation = 1; // numbers of calls are in the frames, which shall be the same each time
     char reason[128];
     CHECK(f->p && session_prepare(f->p, reason, sizeof reason));
 }
@@ -138,7 +146,7 @@ static struct call *open_call(struct fuzz *f, struct call *call, struct frame_ou
     frame_begin(frame, type, 0);
     CHECK(frame_end(frame));
     call->frame = frame;
-    CHECK(calls_register(&f->p->calls, call));
+    CHECK(calls_register(f->p->calls, call));
     call->sent = true;
     return call;
 }
@@ -147,31 +155,31 @@ static void open_orphan(struct fuzz *f) {
     struct orphan *orphan = calloc(1, sizeof *orphan);
     struct call call = {0};
     orphan->flags = fuzz_below(f, 2) ? WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END : WSREP_FLAG_TRX_START;
-    CHECK(ws_append_data(&orphan->ws, &f->p->spills, "abc", 3) && calls_register(&f->p->calls, &call));
+    CHECK(ws_append_data(&orphan->ws, f->p->spills, "abc", 3) && calls_register(f->p->calls, &call));
     call.sent = true;
-    CHECK(calls_abandon(&f->p->calls, &call, orphan));
+    CHECK(calls_abandon(f->p->calls, &call, orphan));
     f->orphan = call.id;
 }
 
 void fuzz_feed_begin(struct fuzz *f) {
     struct provider *p = f->p;
-    pthread_mutex_lock(&p->feed.lock);
-    p->feed.closed = false;
-    p->feed.final_queued = false;
-    pthread_mutex_unlock(&p->feed.lock);
+    pthread_mutex_lock(&p->feed->lock);
+    p->feed->closed = false;
+    p->feed->final_queued = false;
+    pthread_mutex_unlock(&p->feed->lock);
     atomic_store(&p->inconsistent, false);
     atomic_store(&p->closing, false);
-    atomic_store(&p->session.received, -1);
+    atomic_store(&p->session->received, -1);
     f->offered = 3; // what the orphan has
     for (int i = 0; i < AHEAD_STREAMS; i++) {
-        f->offered += p->session.ahead.open[i].spill.length;
+        f->offered += p->ahead->open[i].spill.length;
     }
     f->trx = trx_new(p, 7, true);
     f->trx->flags = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
     f->trx->state = TRX_REPLICATING;
     f->trx->call.trx = f->trx;
     f->trx->call.frame = NULL;
-    CHECK(calls_register(&p->calls, &f->trx->call));
+    CHECK(calls_register(p->calls, &f->trx->call));
     f->trx->call.sent = true;
     open_call(f, &f->plain, &f->plain_frame, FRAME_SYNC_POINT);
     open_call(f, &f->status, &f->status_frame, FRAME_STATUS);
@@ -179,7 +187,7 @@ void fuzz_feed_begin(struct fuzz *f) {
 }
 
 static bool answered(struct fuzz *f, struct call *call) {
-    if (calls_withdraw(&f->p->calls, call)) {
+    if (calls_withdraw(f->p->calls, call)) {
         return false;
     }
     CHECK(atomic_load(&call->state) == CALL_DONE && call->status >= WSREP_OK && call->status <= WSREP_NOT_ALLOWED);
@@ -203,7 +211,7 @@ void fuzz_feed_end(struct fuzz *f) {
     trx_release(p, f->trx);
     close_call(f, &f->plain, &f->plain_frame);
     close_call(f, &f->status, &f->status_frame);
-    struct call *orphan = calls_take(&p->calls, f->orphan);
+    struct call *orphan = calls_take(p->calls, f->orphan);
     if (orphan) {
         ws_free(&((struct orphan *)orphan)->ws);
         free(orphan);
@@ -219,7 +227,8 @@ void fuzz_feed_end(struct fuzz *f) {
     const uint64_t before = told.final_views;
     const wsrep_status_t end = f->w.recv(&f->w, f);
     CHECK(end == WSREP_CONN_FAIL || end == WSREP_FATAL);
-    CHECK(told.final_views == before + 1 && !p->feed.head && atomic_load(&p->feed.starts) == 0 && p->calls.free_count == p->calls.capacity);
+    CHECK(told.final_views == before + 1 && !p->feed->head && atomic_load(&p->feed->starts) == 0);
+    CHECK(p->calls->free_count == p->calls->capacity);
     CHECK(monitor_reached(&p->apply) == monitor_reached(&p->commit));
     allowlist_settle(p);
 }

@@ -3,6 +3,9 @@
 
 #include "mock_server.h"
 
+#include "feed.h"
+#include "park.h"
+
 #include <sched.h>
 
 static void log_cb(wsrep_log_level_t level, const char *text) {
@@ -179,9 +182,9 @@ void server_receive(struct server *s, int threads) {
 void server_await_receivers(struct server *s, int count) {
     struct provider *p = s->w.ctx;
     for (bool all = false; !all; sched_yield()) {
-        pthread_mutex_lock(&p->feed.lock);
-        all = (int)p->feed.receivers == count;
-        pthread_mutex_unlock(&p->feed.lock);
+        pthread_mutex_lock(&p->feed->lock);
+        all = (int)p->feed->receivers == count;
+        pthread_mutex_unlock(&p->feed->lock);
     }
 }
 
@@ -209,7 +212,7 @@ void server_await_views(struct server *s, int count) { AWAIT(s, s->view_count >=
 void server_await_synced(struct server *s, int count) { AWAIT(s, s->synced_count >= count); }
 
 void server_await_paused(struct server *s) {
-    struct feed *feed = &((struct provider *)s->w.ctx)->feed;
+    struct feed *feed = ((struct provider *)s->w.ctx)->feed;
     for (bool held = false; !held; sched_yield()) {
         pthread_mutex_lock(&feed->lock);
         held = feed->paused;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Data of large write sets that comes before their verdict.
+#include "ahead.h"
 #include "mock_server.h"
 
 enum { PIECE = 200000, PIECES = 200, LARGE = PIECE * PIECES, POSITION = 12345 };

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // The server's allow list, as the sidecar asks it.
+#include "allowlist.h"
+#include "frames.h"
 #include "mock_server.h"
 
 static const uint32_t WHOLE = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
@@ -93,9 +95,9 @@ static void ends_with_open_questions(void) {
     pthread_mutex_unlock(&list.lock);
     CHECK(n->s.w.disconnect(&n->s.w) == WSREP_OK);
     struct provider *p = n->s.w.ctx;
-    pthread_mutex_lock(&p->peers.lock);
-    CHECK(!p->peers.first && !p->peers.asking);
-    pthread_mutex_unlock(&p->peers.lock);
+    pthread_mutex_lock(&p->peers->lock);
+    CHECK(!p->peers->first && !p->peers->asking);
+    pthread_mutex_unlock(&p->peers->lock);
     server_join_receivers(&n->s);
     node_end(n);
     wsrep_deinit_allowlist_service_v1();

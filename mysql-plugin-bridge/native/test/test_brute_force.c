@@ -3,6 +3,8 @@
 
 // Victims of brute force at every stage.
 #include "mock_server.h"
+#include "session.h"
+#include "trx.h"
 
 #include <sched.h>
 
@@ -128,7 +130,7 @@ static void victim_before_its_call_is_made(void) {
     n->f.revocable = true;
     fake_drop(&n->f, false);
     const struct provider *p = n->s.w.ctx;
-    while (atomic_load(&p->session.fd) >= 0) {
+    while (atomic_load(&p->session->fd) >= 0) {
         sched_yield();
     }
     struct certify_call c = {0};

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // What the provider's child finds around it. A script in the place of the launcher writes it down and ends.
+#include "confined.h"
+#include "descriptors.h"
+#include "disk_space.h"
 #include "mock_server.h"
 
 #include <errno.h>
@@ -11,6 +14,7 @@
 #include <limits.h>
 #include <pwd.h>
 #include <signal.h>
+#include <string.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>

@@ -2,7 +2,12 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // The server's tc.log is removed where nothing can be in it, and never else.
+#include "coordinator.h"
+#include "lifecycle.h"
 #include "mock_server.h"
+
+#include <string.h>
+#include <unistd.h>
 
 enum { LENGTH = 24576 };
 

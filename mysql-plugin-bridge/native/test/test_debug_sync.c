@@ -5,6 +5,7 @@
 #include "debug_sync.h"
 
 #include <sched.h>
+#include <string.h>
 
 struct passer {
     struct debug_sync *sync;

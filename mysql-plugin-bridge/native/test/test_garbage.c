@@ -3,9 +3,11 @@
 
 // A sidecar that talks nonsense: its connection ends, the next one goes on. fuzz_frames has what nonsense there is.
 #include "mock_server.h"
+#include "session.h"
 
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <unistd.h>
 
 static const uint32_t WHOLE = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
 
@@ -36,7 +38,7 @@ static void goes_on_with_a_new_connection(void) {
     server_await_applied(&n->s, 2);
     CHECK(n->s.applied[0] == 102 && n->s.applied[1] == 107);
     // test_reconnect has when they are told.
-    CHECK(ends_told >= 1 && ends_told + ((struct provider *)n->s.w.ctx)->session.reconnect.unsaid == 4);
+    CHECK(ends_told >= 1 && ends_told + ((struct provider *)n->s.w.ctx)->session->reconnect.unsaid == 4);
     node_end(n);
 }
 

@@ -3,6 +3,8 @@
 
 // What the provider reads in its server, and tells a sidecar that takes it. This program exports what a server does, each variable with the
 // width of some series.
+#include "frames.h"
+#include "health.h"
 #include "mock_server.h"
 
 EXPORT extern _Atomic int mysqld_server_started;

@@ -3,6 +3,9 @@
 
 // A server ends, or connects anew, whatever its sidecar does: docs/internals/formats.md, DISCONNECT.
 #include "mock_server.h"
+#include "park.h"
+#include "session.h"
+#include "status.h"
 
 #include <poll.h>
 #include <sched.h>
@@ -22,7 +25,7 @@ static struct node *node_that_leaves_within(int64_t ns) {
     struct node *n = node_begin("", 1);
     server_await_synced(&n->s, 1);
     struct provider *p = n->s.w.ctx;
-    p->session.leave_timeout = ns;
+    p->session->leave_timeout = ns;
     return n;
 }
 
@@ -84,7 +87,7 @@ static void end_writers(struct writer *writers, wsrep_status_t status) {
 }
 
 static void await_full_socket(const struct provider *p) {
-    struct pollfd room = {.fd = atomic_load(&p->session.fd), .events = POLLOUT};
+    struct pollfd room = {.fd = atomic_load(&p->session->fd), .events = POLLOUT};
     CHECK(room.fd >= 0);
     while (poll(&room, 1, 0) != 0) {
         CHECK(room.revents == POLLOUT);
@@ -145,11 +148,11 @@ static void an_inconsistent_node_shows_that(void) {
     frame_out_free(&state);
     CHECK(n->s.w.desync(&n->s.w) == WSREP_OK); // its answer comes behind
     const struct provider *p = n->s.w.ctx;
-    CHECK(strcmp(p->status.node_comment, "Inconsistent") == 0 && n->f.sessions == 1);
+    CHECK(strcmp(p->status->node_comment, "Inconsistent") == 0 && n->f.sessions == 1);
     server_connect(&n->s);
     server_receive(&n->s, 1);
     server_await_synced(&n->s, 2);
-    CHECK(strcmp(p->status.node_comment, "Synced") == 0);
+    CHECK(strcmp(p->status->node_comment, "Synced") == 0);
     node_end(n);
 }
 

@@ -3,8 +3,10 @@
 
 // Who has the turn waits for a metadata lock of a client. This program exports what a server does of its threads and locks: a thread of it
 // waits for at most two others.
+#include "feed.h"
 #include "mock_server.h"
 #include "server_locks.h"
+#include "watch.h"
 
 #include <sched.h>
 
@@ -194,7 +196,7 @@ static void an_applier_is_left_for_who_gives_way(int appliers, bool donates) {
         for (int i = 1; i <= appliers; i++) {
             CHECK(fake_write_set(&n->f, 101, WHOLE, true, 10, "yz", 2) == 103 + i);
         }
-        await_popped(&((struct provider *)w->ctx)->feed, 103 + appliers);
+        await_popped(((struct provider *)w->ctx)->feed, 103 + appliers);
     }
     atomic_store(&first.waits_for, &client);
     pthread_join(t.thread, NULL);
@@ -263,9 +265,9 @@ static void all_who_keep_their_locks_are_ended(bool in_vain) {
     }
     struct provider *p = n->s.w.ctx;
     if (in_vain) {
-        pthread_mutex_lock(&p->watch.lock);
-        p->watch.end_patience = SECOND;
-        pthread_mutex_unlock(&p->watch.lock);
+        pthread_mutex_lock(&p->watch->lock);
+        p->watch->end_patience = SECOND;
+        pthread_mutex_unlock(&p->watch->lock);
         fake_await_count(&n->f, FRAME_DISCONNECT, 1);
     }
     atomic_store(&applier.waits_for, NULL);

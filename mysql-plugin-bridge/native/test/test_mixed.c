@@ -2,13 +2,20 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // What a provider does in a group of MySQL and MariaDB: which tables it writes to, and what it keeps from the others.
+#include "binlog.h"
 #include "check.h"
+#include "mixed.h"
+#include "mixed_mariadb.h"
 #include "provider.h"
+#include "text.h"
+#include "write_set.h"
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
-static struct provider provider;
+static struct mixed mixed;
+static struct provider provider = {.mixed = &mixed};
 static const char *answer_to_give;
 static int questions;
 static char client_error[MIXED_REASON_BYTES];

@@ -3,6 +3,7 @@
 
 // Options as the provider reads them itself: what the sidecar reads, too, must mean the same.
 #include "check.h"
+#include "parameters.h"
 #include "provider.h"
 
 #include <stdlib.h>

@@ -4,6 +4,10 @@
 // rollback() is called under the victim's locks: it waits neither for whoever is sending, nor for the sidecar. Nor does the reader, which
 // alone finds that a sidecar hangs.
 #include "mock_server.h"
+#include "park.h"
+#include "session.h"
+#include "status.h"
+#include "write_set.h"
 
 #include <errno.h>
 #include <sched.h>
@@ -44,15 +48,15 @@ static void somebody_sends(void) {
     struct node *n = node_begin("", 1);
     server_await_synced(&n->s, 1);
     struct provider *p = n->s.w.ctx;
-    pthread_mutex_lock(&p->session.write_lock); // as a writer has it that sleeps until the socket takes more
+    pthread_mutex_lock(&p->session->write_lock); // as a writer has it that sleeps until the socket takes more
     CHECK(rollbacks_return(&n->s, 3) == 0);
     CHECK(n->f.counts[FRAME_POST] == 0);
-    pthread_mutex_unlock(&p->session.write_lock);
+    pthread_mutex_unlock(&p->session->write_lock);
     fake_await_count(&n->f, FRAME_POST, 3);
 
-    pthread_mutex_lock(&p->session.write_lock);
+    pthread_mutex_lock(&p->session->write_lock);
     CHECK(rollbacks_return(&n->s, POSTS_MAX + 2) == 2); // the server keeps these and comes again
-    pthread_mutex_unlock(&p->session.write_lock);
+    pthread_mutex_unlock(&p->session->write_lock);
     fake_await_count(&n->f, FRAME_POST, 3 + POSTS_MAX);
     CHECK(rollbacks_return(&n->s, 1) == 0);
     fake_await_count(&n->f, FRAME_POST, 3 + POSTS_MAX + 1);
@@ -65,7 +69,7 @@ static void fill(const struct provider *p, uint64_t consumed) {
     put_u64(frame + 16, (uint64_t)atomic_load(&p->apply.reached));
     put_u64(frame + 24, consumed);
     put_u32(frame + 32, 0);
-    while (send(atomic_load(&p->session.fd), frame, sizeof frame, MSG_DONTWAIT | MSG_NOSIGNAL) == sizeof frame) {
+    while (send(atomic_load(&p->session->fd), frame, sizeof frame, MSG_DONTWAIT | MSG_NOSIGNAL) == sizeof frame) {
     }
     CHECK(errno == EAGAIN);
 }
@@ -77,9 +81,9 @@ static void the_sidecar_does_not_read(void) {
     CHECK(n->s.w.sync_wait(&n->s.w, NULL, -1, &all) == WSREP_OK);
     struct provider *p = n->s.w.ctx;
     pthread_mutex_lock(&n->f.lock); // with which it reads
-    pthread_mutex_lock(&p->session.write_lock);
-    fill(p, p->session.consumed_sent);
-    pthread_mutex_unlock(&p->session.write_lock);
+    pthread_mutex_lock(&p->session->write_lock);
+    fill(p, p->session->consumed_sent);
+    pthread_mutex_unlock(&p->session->write_lock);
     CHECK(rollbacks_return(&n->s, 2) == 0);
     CHECK(n->f.counts[FRAME_POST] == 0);
     pthread_mutex_unlock(&n->f.lock);
@@ -92,7 +96,7 @@ static void nobody_is_there(void) {
     server_await_synced(&n->s, 1);
     const struct provider *p = n->s.w.ctx;
     fake_drop(&n->f, false);
-    while (atomic_load(&p->session.fd) >= 0) {
+    while (atomic_load(&p->session->fd) >= 0) {
         sched_yield();
     }
     CHECK(rollbacks_return(&n->s, 1) == 1);
@@ -122,10 +126,10 @@ static void the_reader_repeats_a_vote(void) {
     CHECK(w->to_execute_start(w, 11, NULL, 0, &action, 1, WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END, &meta) == WSREP_OK);
     CHECK(w->to_execute_end(w, 11, &error) == WSREP_OK);
     fake_await_count(&n->f, FRAME_VOTE, 1);
-    pthread_mutex_lock(&p->session.write_lock);
+    pthread_mutex_lock(&p->session->write_lock);
     fake_view(&n->f, WSREP_VIEW_PRIMARY, 0, ++n->f.seqno);
     reader_goes_on(n);
-    pthread_mutex_unlock(&p->session.write_lock);
+    pthread_mutex_unlock(&p->session->write_lock);
     fake_await_count(&n->f, FRAME_VOTE, 2);
     node_end(n);
 }
@@ -139,10 +143,10 @@ static void the_reader_repeats_a_request_for_a_snapshot(void) {
     server_receive(&n->s, 1);
     fake_await_count(&n->f, FRAME_SST_REQUEST, 1);
     struct provider *p = n->s.w.ctx;
-    pthread_mutex_lock(&p->session.write_lock);
+    pthread_mutex_lock(&p->session->write_lock);
     fake_event(&n->f, FRAME_STATE_REQUEST, NULL, 0);
     reader_goes_on(n);
-    pthread_mutex_unlock(&p->session.write_lock);
+    pthread_mutex_unlock(&p->session->write_lock);
     fake_await_count(&n->f, FRAME_SST_REQUEST, 2);
     const wsrep_gtid_t state = {.uuid = n->f.group, .seqno = 120};
     n->f.seqno = 120;

@@ -5,6 +5,7 @@
 #include "check.h"
 
 #include "provider.h"
+#include "reconnect.h"
 
 static void one_that_lasted_is_had_back_at_once(void) {
     struct reconnect r = {0};

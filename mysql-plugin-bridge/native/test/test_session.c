@@ -3,8 +3,11 @@
 
 // The connection: options, status, a sidecar that goes and comes.
 #include "mock_server.h"
+#include "session.h"
+#include "uuid.h"
 
 #include <sched.h>
+#include <unistd.h>
 
 static const uint32_t WHOLE = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
 
@@ -66,13 +69,13 @@ static void what_is_wanted_is_told_at_once(bool another_thread_sends) {
     put_u64(wanted, 102);
     fake_event(&n->f, FRAME_RELEASED_WANTED, wanted, sizeof wanted);
     if (another_thread_sends) {
-        pthread_mutex_lock(&p->session.write_lock);
+        pthread_mutex_lock(&p->session->write_lock);
     }
     server_hold(&n->s, -2);
     if (another_thread_sends) {
         fake_event(&n->f, FRAME_SYNCED, NULL, 0);
         server_await_synced(&n->s, 2); // the applier has released the write set, and has tried to tell
-        pthread_mutex_unlock(&p->session.write_lock);
+        pthread_mutex_unlock(&p->session->write_lock);
     }
     while (told_released(&n->f) < 102) {
         const uint8_t number[4] = {0};
@@ -162,7 +165,7 @@ static void reconnects_to_a_new_sidecar(void) {
     fake_await_held(&n->f, 1);
     fake_drop(&n->f, false);
     const struct provider *p = w->ctx;
-    while (atomic_load(&p->session.fd) >= 0) {
+    while (atomic_load(&p->session->fd) >= 0) {
         sched_yield();
     }
     // A call made while it is away is held.
@@ -306,7 +309,7 @@ static void a_gap_in_the_feed_ends_the_connection(void) {
     pthread_mutex_unlock(&n->f.lock);
     fake_write_set(&n->f, -1, WHOLE, true, 2, "not yet", 7);
     const struct provider *p = n->s.w.ctx;
-    while (atomic_load(&p->session.fd) >= 0) {
+    while (atomic_load(&p->session->fd) >= 0) {
         sched_yield();
     }
     // What was missing comes on the next connection: a view, with which the fake begins it.

@@ -4,11 +4,13 @@
 // Write sets larger than memory should hold: on the heap up to a limit, in a nameless file beyond it, on the heap again where there is no
 // room for the file.
 #include "mock_server.h"
+#include "trx.h"
 
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <string.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 
@@ -140,7 +142,7 @@ static void a_node_sends_and_applies_from_files(void) {
     struct node *n = node_begin("", 1);
     server_await_synced(&n->s, 1);
     struct provider *p = n->s.w.ctx;
-    p->spills.limit = LIMIT;
+    p->spills->limit = LIMIT;
     const int before = open_files();
     uint8_t *data = malloc(LARGE);
     for (size_t i = 0; i < LARGE; i++) {

@@ -4,8 +4,10 @@
 // 32 clients, four appliers, brute force, DDL, pauses and causal reads at once. With CARILLON_SIDECAR=/path/of/socket
 // a real sidecar answers.
 #include "mock_server.h"
+#include "trx.h"
 
 #include <sched.h>
+#include <string.h>
 
 enum { CLIENTS = 32, TRANSACTIONS = 300 };
 
@@ -169,7 +171,7 @@ int main(void) {
     CHECK(n.s.w.sync_wait(&n.s.w, NULL, 60, &out) == WSREP_OK);
     CHECK(real || out.seqno == n.f.seqno);
     const struct provider *p = n.s.w.ctx;
-    CHECK(atomic_load(&p->trxs.count) == 0);
+    CHECK(atomic_load(&p->trxs->count) == 0);
     CHECK(atomic_load(&committed) > 0);
     server_stop(&n.s);
     if (real) {

@@ -3,6 +3,8 @@
 
 // The layout of docs/internals/formats.md, byte by byte.
 #include "fake_sidecar.h"
+#include "frames.h"
+#include "write_set.h"
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>

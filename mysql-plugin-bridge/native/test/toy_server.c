@@ -3,6 +3,8 @@
 
 #include "toy_server.h"
 
+#include "uuid.h"
+
 struct toy toys[TOY_NODES_MAX];
 
 // ---- call-backs

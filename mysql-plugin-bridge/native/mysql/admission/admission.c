@@ -3,7 +3,9 @@
 
 #include "admission.h"
 
+#include "api.h"
 #include "extensions.h"
+#include "mixed.h"
 #include "mysql/apply/blockers.h"
 #include "mysql/commit/evaluation.h"
 #include "mysql/node/node.h"
@@ -13,7 +15,9 @@
 #include "mysql/statements/names.h"
 #include "mysql/statements/varying.h"
 #include "opening.h"
+#include "park.h"
 #include "prepared.h"
+#include "status.h"
 #include "strict.h"
 #include "table_hazards.h"
 #include "turns.h"
@@ -115,7 +119,7 @@ static bool admit_ddl(THD *thread, const struct audit_query *query, enum stateme
     if (!find_database(query, database)) {
         return false;
     }
-    if (node_provider()->mixed.is_on) {
+    if (node_provider()->mixed->is_on) {
         server_raise(ER_NOT_SUPPORTED_YET, MIXED_NO_DEFINITIONS ". With sql_log_bin=0 a statement runs on this server alone");
         return false;
     }

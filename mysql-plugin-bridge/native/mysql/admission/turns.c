@@ -3,9 +3,15 @@
 
 #include "turns.h"
 
+#include "api.h"
+#include "commit.h"
+#include "identity.h"
 #include "mysql/commit/keys.h"
 #include "mysql/node/node.h"
 #include "mysql/statements/statement.h"
+#include "park.h"
+#include "trx.h"
+#include "uuid.h"
 
 #include <stdlib.h>
 
@@ -71,7 +77,7 @@ static int64_t say(uint64_t number, const struct text *names) {
         keys_add_turn(&keys, names);
     }
     wsrep_ws_handle_t handle = {.trx_id = trx->id, .opaque = trx};
-    if (!event.failed && !keys.failed && ws_append_data(&trx->ws, &p->spills, event.at, event.length)) {
+    if (!event.failed && !keys.failed && ws_append_data(&trx->ws, p->spills, event.at, event.length)) {
         provider_certify(node_wsrep(), 0, &handle, WSREP_FLAG_ISOLATION | WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END, NULL);
     }
     text_free(&event);
@@ -163,7 +169,7 @@ bool turns_hear(struct bytes events, const wsrep_uuid_t *origin) {
         return false;
     }
     memcpy(&word, events.at + EVENT_HEADER, sizeof word);
-    const wsrep_uuid_t own = session_id(&node_provider()->session);
+    const wsrep_uuid_t own = session_id(node_provider()->session);
     const bool is_own = uuid_equal(origin, &own);
     pthread_mutex_lock(&lock);
     struct turn **place = &turns;

@@ -3,12 +3,15 @@
 
 #include "apply.h"
 
+#include "api.h"
+#include "identity.h"
 #include "mysql/admission/turns.h"
 #include "mysql/commit/catalog.h"
 #include "mysql/node/node.h"
 #include "mysql/node/position.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/kinds.h"
+#include "park.h"
 #include "replay.h"
 
 #define REFUSAL_PAUSE (200 * MS)
@@ -52,7 +55,7 @@ static bool is_left_for_next_start(int64_t seqno) {
     }
     node_stop(); // first: no client may count on having seen it
     position_freeze();
-    feed_lose(node_provider(), seqno);
+    provider_lose(node_provider(), seqno);
     return true;
 }
 

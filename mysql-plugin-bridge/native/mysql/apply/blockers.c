@@ -7,8 +7,10 @@
 #include "mysql/commit/commits.h"
 #include "mysql/node/node.h"
 #include "mysql/server/settings.h"
+#include "park.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #define SLOW (40 * MS)
 #define GRACE SECOND

@@ -5,6 +5,7 @@
 
 #include "catalog.h"
 #include "ddl_session.h"
+#include "mixed.h"
 #include "mysql/admission/long_keys.h"
 #include "mysql/admission/turns.h"
 #include "mysql/apply/annotation.h"
@@ -15,6 +16,7 @@
 #include "rewriting.h"
 
 #include <stdio.h>
+#include <string.h>
 
 static void __attribute__((format(printf, 3, 4))) refuse(struct changes *changes, enum server_error error, const char *format, ...) {
     if (!changes->error) {

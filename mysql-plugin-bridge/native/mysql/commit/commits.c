@@ -3,9 +3,12 @@
 
 #include "commits.h"
 
+#include "api.h"
 #include "catalog.h"
 #include "changes.h"
+#include "commit.h"
 #include "evaluation.h"
+#include "hold.h"
 #include "mysql/admission/turns.h"
 #include "mysql/apply/apply.h"
 #include "mysql/apply/blockers.h"
@@ -15,6 +18,8 @@
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
 #include "mysql/server/settings.h"
+#include "park.h"
+#include "trx.h"
 
 #include <stdlib.h>
 
@@ -82,7 +87,7 @@ static void await_order(int64_t seqno, uint32_t thread_id) {
 
 // A commit beyond a hold waits with its locks, so it breaks the hold if an earlier write set needs one of them.
 static void await_hold(int64_t seqno, uint32_t thread_id) {
-    struct hold *hold = &node_provider()->hold;
+    struct hold *hold = node_provider()->hold;
     for (int64_t limit; seqno > (limit = hold_limit(hold));) {
         if (blockers_must_yield(thread_id)) {
             hold_break(hold, seqno);
@@ -145,7 +150,7 @@ static void explain(wsrep_status_t status, uint32_t thread_id) {
 static bool certify(struct commit *commit, const struct observed *observed) {
     THD *thread = server.current_thread();
     struct trx *trx = commit->trx;
-    struct changes changes = {.keys.ws = &trx->ws, .spills = &node_provider()->spills};
+    struct changes changes = {.keys.ws = &trx->ws, .spills = node_provider()->spills};
     if (trx->has_mixed_keys) {
         changes.keys.is_mixed = true;
         changes.keys.lane = (uint8_t)membership_now().index;

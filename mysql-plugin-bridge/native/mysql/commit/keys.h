@@ -6,6 +6,7 @@
 #define CARILLON_MYSQL_KEYS_H
 
 #include "table.h"
+#include "text.h"
 #include "write_set.h"
 
 struct keys {

@@ -7,6 +7,7 @@
 
 #include "binlog.h"
 #include "mysql/server/server.h"
+#include "text.h"
 
 #include <stdatomic.h>
 

@@ -3,6 +3,7 @@
 
 #include "ending.h"
 
+#include "descriptors.h"
 #include "position.h"
 #include "provider.h"
 

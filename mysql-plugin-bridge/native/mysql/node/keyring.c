@@ -10,6 +10,7 @@
 #include <dlfcn.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 struct generator_service {
     int (*generate)(const char *name, const char *user, const char *type, size_t length); // 0: success

@@ -4,7 +4,9 @@
 #include "node.h"
 
 #include "addresses.h"
+#include "api.h"
 #include "ending.h"
+#include "frames.h"
 #include "keyring.h"
 #include "membership.h"
 #include "mysql/apply/apply.h"
@@ -12,6 +14,7 @@
 #include "mysql/server/errand.h"
 #include "mysql/server/settings.h"
 #include "mysql/snapshot/snapshot.h"
+#include "park.h"
 #include "position.h"
 #include "requirements.h"
 

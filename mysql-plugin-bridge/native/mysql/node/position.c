@@ -6,6 +6,7 @@
 #include "mysql/server/settings.h"
 #include "mysql/snapshot/snapshot.h"
 #include "node.h"
+#include "park.h"
 #include "requirements.h"
 #include "voucher.h"
 
@@ -232,7 +233,7 @@ static void note_changes(const struct voucher *seen) {
 
 void position_keep(struct sql *sql) {
     for (bool has_gap = true; has_gap;) {
-        const int64_t released = feed_released(node_provider()); // first: whatever had work up to here is committed, or has frozen it
+        const int64_t released = provider_released(node_provider()); // first: whatever had work up to here is committed, or has frozen it
         bool is_member;
         const struct voucher kept = current(&is_member);
         struct voucher seen;

@@ -6,6 +6,7 @@
 #include "node.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 static const struct {
     const char *condition;

@@ -3,6 +3,7 @@
 
 #include "shown.h"
 
+#include "api.h"
 #include "membership.h"
 #include "mysql/apply/blockers.h"
 #include "mysql/server/gtids.h"

@@ -3,10 +3,12 @@
 
 #include "settings.h"
 
+#include "api.h"
 #include "mysql/admission/persist.h"
 #include "mysql/node/node.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <strings.h>
 
 struct settings settings;

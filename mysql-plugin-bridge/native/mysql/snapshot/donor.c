@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Makes an account for the joiner's clone plugin, tells the joiner, and removes the account when that has hung up.
+#include "api.h"
 #include "mysql/node/node.h"
 #include "snapshot.h"
 
@@ -9,6 +10,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 enum { PATIENCE_MS = 10000, LOOK_MS = 100 };
 

@@ -7,6 +7,7 @@
 #include "mysql/node/node.h"
 #include "mysql/node/position.h"
 #include "mysql/server/errand.h"
+#include "park.h"
 #include "snapshot.h"
 
 #include <errno.h>

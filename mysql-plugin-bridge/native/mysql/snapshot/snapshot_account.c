@@ -5,6 +5,7 @@
 #include "snapshot.h"
 
 #include <dlfcn.h>
+#include <string.h>
 
 enum { SALT_LENGTH = 20, DIGEST_LENGTH = 43, DIGEST_OFFSET = 3 + SALT_LENGTH + 1, ROUNDS = 5000, CRYPT_BYTES = 256 };
 

@@ -10,6 +10,7 @@
 
 #include <ctype.h>
 #include <fnmatch.h>
+#include <string.h>
 
 enum { SCRIPT_MAX = 192, GTID_ASSIGNED = 1 };
 

@@ -8,6 +8,7 @@
 #include "binlog.h"
 #include "mysql/node/node.h"
 #include "mysql/server/settings.h"
+#include "park.h"
 #include "test/fake_sidecar.h"
 
 #include <poll.h>

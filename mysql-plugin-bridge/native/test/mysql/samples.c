@@ -3,6 +3,8 @@
 
 #include "samples.h"
 
+#include <string.h>
+
 static const char *const HEX[SAMPLES] = {
     // Map and rows of an INSERT into a table with a column of each type: test_reading.c lists types and values. The second row is NULL
     // but for its last column.

@@ -1,0 +1,14 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Has MariaDB take rows that are rolled back out of the write set, also without a binary log.
+#ifndef CARILLON_BINLOG_CACHE_H
+#define CARILLON_BINLOG_CACHE_H
+
+struct provider;
+
+void binlog_cache_init(struct provider *p);
+// The client's thread is about to change a row: a rollback of its statement, or to a savepoint, must take the row out of the write set.
+void binlog_cache_follow_rollbacks(void);
+
+#endif

@@ -1,0 +1,19 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Stopping the order, and waiting for it to go on.
+#ifndef CARILLON_PAUSE_H
+#define CARILLON_PAUSE_H
+
+#include <stdint.h>
+
+struct provider;
+
+// Stops the order at a seqno, which is returned: nothing behind it changes data until order_go_on(). Everything up to it is under way, and
+// is to be waited for.
+int64_t order_hold(struct provider *p);
+void order_go_on(struct provider *p);
+// Waits for the end of a pause that seqno is behind.
+void order_await_turn(struct provider *p, int64_t seqno);
+
+#endif

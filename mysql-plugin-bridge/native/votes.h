@@ -1,0 +1,18 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Votes on write sets that the server could not apply.
+#ifndef CARILLON_VOTES_H
+#define CARILLON_VOTES_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+struct provider;
+
+void vote(struct provider *p, int64_t seqno, const void *error, size_t length);
+// There is a primary component again.
+void votes_again(struct provider *p);
+void votes_forget(struct provider *p);
+
+#endif
