@@ -4,11 +4,10 @@
 # make: build/libcarillon.so and build/libcarillon_mysql.so.  make test: unit tests under ASan and UBSan, the threads under TSan.
 # make asan, make tsan: the library so built.
 CC ?= gcc
-SOURCES := $(wildcard *.c)
-HEADERS := $(wildcard *.h)
+FOLDERS := base write_set mariadb session order reader wsrep
+SOURCES := $(wildcard $(FOLDERS:%=%/*.c))
 PLUGIN_SOURCES := $(wildcard mysql/*.c mysql/*/*.c)
-MYSQL_SOURCES := $(PLUGIN_SOURCES) $(filter-out loader.c,$(SOURCES))
-MYSQL_HEADERS := $(wildcard mysql/*/*.h)
+MYSQL_SOURCES := $(PLUGIN_SOURCES) $(filter-out wsrep/loader.c,$(SOURCES))
 DOUBLES := test/check.h $(wildcard test/fake_*.[ch] test/mock_*.[ch])
 DRIVER := test/driver.c test/check.h $(wildcard test/toy_*.[ch])
 TESTS := $(basename $(notdir $(wildcard test/test_*.c)))
@@ -21,7 +20,7 @@ LDFLAGS_ALL := -shared -pthread -Wl,-z,nodelete -Wl,-z,now -Wl,-z,relro -Wl,-z,n
 ASAN := -O1 -g -fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer
 TSAN := -O1 -g -fsanitize=thread -fno-omit-frame-pointer
 
-.PHONY: all asan tsan tests test clean
+.PHONY: all asan tsan tests test circles clean
 .SECONDARY:
 all: build/libcarillon.so build/libcarillon_mysql.so
 asan: build/asan/libcarillon.so
@@ -29,24 +28,23 @@ tsan: build/tsan/libcarillon.so
 
 build/libcarillon.so: $(SOURCES:%.c=build/release/%.o)
 	$(CC) $(LDFLAGS_ALL) -o $@ $^
-build/release/%.o: %.c $(HEADERS) Makefile
+build/release/%.o: %.c Makefile
 	@mkdir -p $(@D)
-	$(CC) $(CFLAGS_ALL) -O2 -g -c -o $@ $<
+	$(CC) $(CFLAGS_ALL) -O2 -g -MMD -MP -c -o $@ $<
 
 build/libcarillon_mysql.so: $(MYSQL_SOURCES:%.c=build/release/%.o)
 	$(CC) $(LDFLAGS_ALL) -o $@ $^
-$(foreach kind,release asan tsan,$(patsubst %.c,build/$(kind)/%.o,$(PLUGIN_SOURCES))): $(MYSQL_HEADERS)
 
 build/asan/libcarillon.so: $(SOURCES:%.c=build/asan/%.o)
 	$(CC) -shared -pthread $(ASAN) -Wl,-z,nodelete -o $@ $^
-build/asan/%.o: %.c $(HEADERS) Makefile
+build/asan/%.o: %.c Makefile
 	@mkdir -p $(@D)
-	$(CC) $(CFLAGS_ALL) $(ASAN) -c -o $@ $<
+	$(CC) $(CFLAGS_ALL) $(ASAN) -MMD -MP -c -o $@ $<
 build/tsan/libcarillon.so: $(SOURCES:%.c=build/tsan/%.o)
 	$(CC) -shared -pthread $(TSAN) -Wl,-z,nodelete -o $@ $^
-build/tsan/%.o: %.c $(HEADERS) Makefile
+build/tsan/%.o: %.c Makefile
 	@mkdir -p $(@D)
-	$(CC) $(CFLAGS_ALL) $(TSAN) -c -o $@ $<
+	$(CC) $(CFLAGS_ALL) $(TSAN) -MMD -MP -c -o $@ $<
 
 # Tests are linked with the sources themselves, so that they reach what the library hides, and can export what a server does.
 build/asan/test_%: test/test_%.c $(DOUBLES) $(SOURCES:%.c=build/asan/%.o)
@@ -63,8 +61,6 @@ $(filter build/asan/%,$(MYSQL_TESTS)): build/asan/%: build/asan/test/%.o $(MYSQL
 	$(CC) $(CFLAGS_ALL) $(ASAN) -o $@ $^
 $(filter build/tsan/%,$(MYSQL_TESTS)): build/tsan/%: build/tsan/test/%.o $(MYSQL_TESTED:%.c=build/tsan/%.o)
 	$(CC) $(CFLAGS_ALL) $(TSAN) -o $@ $^
-$(foreach kind,asan tsan,$(patsubst %.c,build/$(kind)/%.o,$(wildcard test/mysql/*.c test/fake_*.c))): \
-	$(MYSQL_HEADERS) $(wildcard test/mysql/*.h) test/check.h test/fake_sidecar.h
 
 # 32 clients on several providers of one process, each with a real sidecar: test/with-sidecars.
 build/release/driver: $(DRIVER) $(SOURCES:%.c=build/release/%.o)
@@ -83,7 +79,7 @@ build/asan/connects: test/connects.c test/bare_server.c test/bare_server.h $(SOU
 	$(CC) $(CFLAGS_ALL) $(ASAN) -o $@ $(filter %.c %.o,$^)
 
 # Whatever a tool reads from a provider: build/release/same_as_galera LIBRARY GALERA DIRECTORY.
-build/release/same_as_galera: test/same_as_galera.c wsrep_abi.h
+build/release/same_as_galera: test/same_as_galera.c base/wsrep_abi.h
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS_ALL) -O2 -g -o $@ $< -ldl
 
@@ -92,5 +88,12 @@ tests: $(TESTS:%=build/asan/%) $(TESTS:%=build/tsan/%) build/asan/fuzz_frames bu
 test: tests
 	@for t in $(TESTS:%=build/asan/%) $(TESTS:%=build/tsan/%) build/asan/fuzz_frames $(MYSQL_TESTS); do echo "$$t"; ./$$t || exit 1; done
 
+# Fails, and names the files, if some of the provider's files call each other in a circle.
+circles: $(SOURCES:%.c=build/release/%.o)
+	@nm --print-file-name --extern-only $^ | awk '{ sub(/:.*/, "", $$1) } $$2 == "U" { uses[$$1 " " $$3] } $$2 != "U" { home[$$3] = $$1 } \
+		END { for (use in uses) { split(use, of, " "); if (of[2] in home) print of[1], home[of[2]] } }' | tsort >/dev/null
+
 clean:
 	rm -rf build
+
+-include $(wildcard build/*/*/*.d build/*/*/*/*.d)

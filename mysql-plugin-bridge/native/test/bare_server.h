@@ -5,7 +5,7 @@
 #ifndef CARILLON_BARE_SERVER_H
 #define CARILLON_BARE_SERVER_H
 
-#include "provider.h"
+#include "base/provider.h"
 
 enum { BARE_APPLIERS = 4 };
 

@@ -5,7 +5,7 @@
 // clients on the first of the providers in this process, each with rows of its own, the others apply. CPU time is of this
 // process, sidecars are not counted. --ordered: as servers from 12.1 on commit, with a call-back in the order of the verdicts.
 #include "bare_server.h"
-#include "park.h"
+#include "base/park.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 // driver SECONDS CLIENTS REJOIN DIRECTORY:PORT...: clients on several providers of one process, each with a real sidecar
 // that listens at DIRECTORY/sidecar.sock. Every REJOIN seconds (0: never) the last node leaves and comes back. At the end
 // all nodes must have the same history. test/with-sidecars starts the sidecars, and kills some if it is told to.
-#include "park.h"
+#include "base/park.h"
 #include "toy_server.h"
 
 #include <string.h>

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // What the fake says: docs/internals/formats.md.
+#include "base/frames.h"
 #include "fake_sidecar.h"
-#include "frames.h"
-#include "write_set.h"
+#include "write_set/write_set.h"
 
 #include <errno.h>
 #include <sys/socket.h>

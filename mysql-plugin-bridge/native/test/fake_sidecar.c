@@ -3,7 +3,7 @@
 
 #include "fake_sidecar.h"
 
-#include "frames.h"
+#include "base/frames.h"
 
 #include <errno.h>
 #include <sys/socket.h>

@@ -5,9 +5,9 @@
 #ifndef CARILLON_FAKE_SIDECAR_H
 #define CARILLON_FAKE_SIDECAR_H
 
+#include "base/frames.h"
+#include "base/provider.h"
 #include "check.h"
-#include "frames.h"
-#include "provider.h"
 
 enum { HELD_MAX = 64, LAST_WS_MAX = 1 << 22, SCRATCH_LENGTH = 32 };
 

@@ -5,10 +5,10 @@
 #ifndef CARILLON_FUZZ_H
 #define CARILLON_FUZZ_H
 
-#include "calls.h"
+#include "base/frames.h"
+#include "base/provider.h"
 #include "check.h"
-#include "frames.h"
-#include "provider.h"
+#include "session/calls.h"
 
 struct fuzz {
     wsrep_t w;

@@ -4,12 +4,12 @@
 // Garbage from the sidecar's socket: half of it valid frames with errors in them, half random. Whatever comes, the connection is given up
 // or goes on: nothing is read that is not there, nothing is kept, nobody waits for ever, and the server hears of nothing half decoded.
 // fuzz_frames [FRAMES [SEED]]: the same frames for the same seed.
-#include "connect.h"
-#include "event.h"
 #include "fuzz.h"
-#include "greet.h"
-#include "reader.h"
-#include "session.h"
+#include "order/event.h"
+#include "reader/connect.h"
+#include "reader/greet.h"
+#include "reader/reader.h"
+#include "session/session.h"
 
 #include <signal.h>
 #include <sys/socket.h>

@@ -3,12 +3,12 @@
 
 // Frames that ended the process, left a thread waiting for ever or memory behind, or told the server what nobody had said, before they were
 // refused. Each for itself on a new provider, which is worked off and ended behind it.
-#include "event.h"
 #include "fuzz.h"
-#include "reader.h"
-#include "session.h"
-#include "status.h"
-#include "trx.h"
+#include "order/event.h"
+#include "order/trx.h"
+#include "reader/reader.h"
+#include "session/session.h"
+#include "session/status.h"
 
 static bool give(struct fuzz *f) {
     CHECK(frame_end(&f->out));

@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Frames of every kind that a sidecar sends, as docs/internals/formats.md has them, and what may become of them.
-#include "ahead.h"
-#include "event.h"
 #include "fuzz.h"
-#include "session.h"
-#include "trx.h"
+#include "order/event.h"
+#include "order/trx.h"
+#include "reader/ahead.h"
+#include "session/session.h"
 
 static const uint16_t types[] = {FRAME_RESULT, FRAME_LOG,   FRAME_STATUS_REPLY,  FRAME_PEER,   FRAME_FRAGMENT_DONE, FRAME_REJECTED,
                                  FRAME_VERDICT, FRAME_VERDICT, FRAME_WRITE_SET, FRAME_WRITE_SET, FRAME_WRITE_SET_PART, FRAME_VIEW,

@@ -2,15 +2,15 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // The server of the fuzz: every byte that it is given is read, so that the sanitizer sees where it lies.
-#include "ahead.h"
-#include "allowlist.h"
-#include "commit.h"
-#include "feed.h"
 #include "fuzz.h"
-#include "lifecycle.h"
-#include "session.h"
-#include "session_setup.h"
-#include "trx.h"
+#include "order/feed.h"
+#include "order/trx.h"
+#include "reader/ahead.h"
+#include "reader/session_setup.h"
+#include "session/allowlist.h"
+#include "session/session.h"
+#include "wsrep/commit.h"
+#include "wsrep/lifecycle.h"
 
 struct told told;
 

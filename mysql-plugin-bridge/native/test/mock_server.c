@@ -3,8 +3,8 @@
 
 #include "mock_server.h"
 
-#include "feed.h"
-#include "park.h"
+#include "base/park.h"
+#include "order/feed.h"
 
 #include <sched.h>
 

@@ -3,7 +3,7 @@
 
 // same_as_galera PROVIDER GALERA DIRECTORY: names, order and types of status variables, options with their values, and capabilities of
 // both libraries: before they connect, in a group of one, and after it.
-#include "../wsrep_abi.h"
+#include "base/wsrep_abi.h"
 
 #include <dlfcn.h>
 #include <pthread.h>

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Data of large write sets that comes before their verdict.
-#include "ahead.h"
 #include "mock_server.h"
+#include "reader/ahead.h"
 
 enum { PIECE = 200000, PIECES = 200, LARGE = PIECE * PIECES, POSITION = 12345 };
 

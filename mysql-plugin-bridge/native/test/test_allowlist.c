@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // The server's allow list, as the sidecar asks it.
-#include "allowlist.h"
-#include "frames.h"
+#include "base/frames.h"
 #include "mock_server.h"
+#include "session/allowlist.h"
 
 static const uint32_t WHOLE = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
 

@@ -3,8 +3,8 @@
 
 // Victims of brute force at every stage.
 #include "mock_server.h"
-#include "session.h"
-#include "trx.h"
+#include "order/trx.h"
+#include "session/session.h"
 
 #include <sched.h>
 

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // What the provider's child finds around it. A script in the place of the launcher writes it down and ends.
-#include "confined.h"
-#include "descriptors.h"
-#include "disk_space.h"
+#include "base/confined.h"
+#include "base/descriptors.h"
 #include "mock_server.h"
+#include "session/disk_space.h"
 
 #include <errno.h>
 #include <fcntl.h>

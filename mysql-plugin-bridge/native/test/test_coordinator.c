@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // The server's tc.log is removed where nothing can be in it, and never else.
-#include "coordinator.h"
-#include "lifecycle.h"
+#include "mariadb/coordinator.h"
 #include "mock_server.h"
+#include "wsrep/lifecycle.h"
 
 #include <string.h>
 #include <unistd.h>

@@ -1,8 +1,8 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
+#include "base/debug_sync.h"
 #include "mock_server.h"
-#include "debug_sync.h"
 
 #include <sched.h>
 #include <string.h>

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // What comes from the group: write sets, views; and standing still.
-#include "frames.h"
+#include "base/frames.h"
+#include "base/park.h"
 #include "mock_server.h"
-#include "park.h"
-#include "progress.h"
+#include "order/progress.h"
 
 
 static const uint32_t WHOLE = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;

@@ -3,7 +3,7 @@
 
 // A sidecar that talks nonsense: its connection ends, the next one goes on. fuzz_frames has what nonsense there is.
 #include "mock_server.h"
-#include "session.h"
+#include "session/session.h"
 
 #include <sys/socket.h>
 #include <sys/un.h>

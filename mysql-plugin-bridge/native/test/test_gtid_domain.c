@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // A server's domain of GTIDs, where only its settings have one. This program exports what a server does.
-#include "frames.h"
-#include "gtid_domain.h"
+#include "base/frames.h"
+#include "mariadb/gtid_domain.h"
 #include "mock_server.h"
 
 #include <sched.h>

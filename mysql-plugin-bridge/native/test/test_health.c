@@ -3,9 +3,9 @@
 
 // What the provider reads in its server, and tells a sidecar that takes it. This program exports what a server does, each variable with the
 // width of some series.
-#include "frames.h"
-#include "health.h"
+#include "base/frames.h"
 #include "mock_server.h"
+#include "session/health.h"
 
 EXPORT extern _Atomic int mysqld_server_started;
 EXPORT extern _Atomic bool abort_loop;

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // The hold with which `carillon check` keeps a server at one seqno.
-#include "frames.h"
+#include "base/frames.h"
+#include "base/park.h"
 #include "mock_server.h"
-#include "park.h"
 
 static const uint32_t WHOLE = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
 

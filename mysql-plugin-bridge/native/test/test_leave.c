@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // A server ends, or connects anew, whatever its sidecar does: docs/internals/formats.md, DISCONNECT.
+#include "base/park.h"
 #include "mock_server.h"
-#include "park.h"
-#include "session.h"
-#include "status.h"
+#include "session/session.h"
+#include "session/status.h"
 
 #include <poll.h>
 #include <sched.h>

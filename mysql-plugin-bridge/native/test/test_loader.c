@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Servers that Carillon does not work with, or only with other settings. This program exports what Percona's does.
+#include "base/provider.h"
 #include "check.h"
-#include "provider.h"
 
 #include <string.h>
 #include <unistd.h>

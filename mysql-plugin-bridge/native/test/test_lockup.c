@@ -3,10 +3,10 @@
 
 // Who has the turn waits for a metadata lock of a client. This program exports what a server does of its threads and locks: a thread of it
 // waits for at most two others.
-#include "feed.h"
+#include "mariadb/server_locks.h"
 #include "mock_server.h"
-#include "server_locks.h"
-#include "watch.h"
+#include "order/feed.h"
+#include "wsrep/watch.h"
 
 #include <sched.h>
 

@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // What a provider does in a group of MySQL and MariaDB: which tables it writes to, and what it keeps from the others.
-#include "binlog.h"
+#include "base/provider.h"
+#include "base/text.h"
 #include "check.h"
-#include "mixed.h"
-#include "mixed_mariadb.h"
-#include "provider.h"
-#include "text.h"
-#include "write_set.h"
+#include "mariadb/mixed_mariadb.h"
+#include "write_set/binlog.h"
+#include "write_set/mixed.h"
+#include "write_set/write_set.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -1,10 +1,10 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-#include "calls.h"
+#include "base/park.h"
 #include "mock_server.h"
-#include "park.h"
-#include "shield.h"
+#include "order/shield.h"
+#include "session/calls.h"
 
 static void leaves_in_any_order(void) {
     struct monitor h;

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Options as the provider reads them itself: what the sidecar reads, too, must mean the same.
+#include "base/provider.h"
 #include "check.h"
-#include "parameters.h"
-#include "provider.h"
+#include "mariadb/parameters.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -3,11 +3,11 @@
 
 // rollback() is called under the victim's locks: it waits neither for whoever is sending, nor for the sidecar. Nor does the reader, which
 // alone finds that a sidecar hangs.
+#include "base/park.h"
 #include "mock_server.h"
-#include "park.h"
-#include "session.h"
-#include "status.h"
-#include "write_set.h"
+#include "session/session.h"
+#include "session/status.h"
+#include "write_set/write_set.h"
 
 #include <errno.h>
 #include <sched.h>

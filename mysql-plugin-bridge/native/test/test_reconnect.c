@@ -4,8 +4,8 @@
 // Pauses and lines of a connection that keeps ending, at a time of the test's own.
 #include "check.h"
 
-#include "provider.h"
-#include "reconnect.h"
+#include "base/provider.h"
+#include "session/reconnect.h"
 
 static void one_that_lasted_is_had_back_at_once(void) {
     struct reconnect r = {0};

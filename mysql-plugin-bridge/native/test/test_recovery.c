@@ -3,11 +3,11 @@
 
 // Where the data of a server is that was told no position. This program exports what a server does, and with --wsrep-recover it is the
 // server that opens the engines: it says what RECOVERS has, and writes its arguments to RECOVERS_TO.
-#include "frames.h"
-#include "lifecycle.h"
+#include "base/frames.h"
+#include "mariadb/recovery.h"
+#include "mariadb/recovery_server.h"
 #include "mock_server.h"
-#include "recovery.h"
-#include "recovery_server.h"
+#include "wsrep/lifecycle.h"
 
 #include <signal.h>
 #include <sys/stat.h>

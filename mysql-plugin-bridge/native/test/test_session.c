@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // The connection: options, status, a sidecar that goes and comes.
+#include "base/uuid.h"
 #include "mock_server.h"
-#include "session.h"
-#include "uuid.h"
+#include "session/session.h"
 
 #include <sched.h>
 #include <unistd.h>

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // A sidecar that hangs, and what is none: at a time of the test's own, and with a fake that stands still.
-#include "frames.h"
+#include "base/frames.h"
 #include "mock_server.h"
-#include "silence.h"
+#include "session/silence.h"
 
 static const int64_t LOOK = SILENCE_LOOK_MS * MS;
 

@@ -4,7 +4,7 @@
 // Write sets larger than memory should hold: on the heap up to a limit, in a nameless file beyond it, on the heap again where there is no
 // room for the file.
 #include "mock_server.h"
-#include "trx.h"
+#include "order/trx.h"
 
 #include <dirent.h>
 #include <errno.h>

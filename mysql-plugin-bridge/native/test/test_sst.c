@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Snapshots: who needs one, who gives one, and what becomes of a server that gets none.
-#include "frames.h"
+#include "base/frames.h"
+#include "base/shell.h"
 #include "mock_server.h"
-#include "shell.h"
 
 #include <errno.h>
 #include <signal.h>

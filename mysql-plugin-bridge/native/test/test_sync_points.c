@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Every sync point has somebody who comes there, waits, and goes on at the signal: as tests of a server use them, by options and status.
-#include "frames.h"
+#include "base/frames.h"
 #include "mock_server.h"
 
 #include <sched.h>

@@ -4,7 +4,7 @@
 // 32 clients, four appliers, brute force, DDL, pauses and causal reads at once. With CARILLON_SIDECAR=/path/of/socket
 // a real sidecar answers.
 #include "mock_server.h"
-#include "trx.h"
+#include "order/trx.h"
 
 #include <sched.h>
 #include <string.h>

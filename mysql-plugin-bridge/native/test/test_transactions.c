@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Transactions, streaming, isolation: what the origin of a write set goes through.
-#include "frames.h"
+#include "base/frames.h"
+#include "base/uuid.h"
 #include "mock_server.h"
-#include "uuid.h"
-#include "write_set.h"
+#include "write_set/write_set.h"
 
 static const uint32_t WHOLE = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
 

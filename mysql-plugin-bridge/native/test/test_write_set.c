@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // The layout of docs/internals/formats.md, byte by byte.
+#include "base/frames.h"
 #include "fake_sidecar.h"
-#include "frames.h"
-#include "write_set.h"
+#include "write_set/write_set.h"
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>

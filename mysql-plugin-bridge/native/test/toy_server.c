@@ -3,7 +3,7 @@
 
 #include "toy_server.h"
 
-#include "uuid.h"
+#include "base/uuid.h"
 
 struct toy toys[TOY_NODES_MAX];
 

@@ -6,8 +6,8 @@
 #ifndef CARILLON_TOY_SERVER_H
 #define CARILLON_TOY_SERVER_H
 
+#include "base/provider.h"
 #include "check.h"
-#include "provider.h"
 
 enum { TOY_ROWS = 64, TOY_PAGES = 16, TOY_PAGE_ROWS = TOY_ROWS / TOY_PAGES, TOY_NODES_MAX = 4, TOY_APPLIERS = 4, TOY_ROWS_PER_TRX = 2 };
 

@@ -3,9 +3,8 @@
 
 #include "admission.h"
 
-#include "api.h"
+#include "base/park.h"
 #include "extensions.h"
-#include "mixed.h"
 #include "mysql/apply/blockers.h"
 #include "mysql/commit/evaluation.h"
 #include "mysql/node/node.h"
@@ -15,13 +14,14 @@
 #include "mysql/statements/names.h"
 #include "mysql/statements/varying.h"
 #include "opening.h"
-#include "park.h"
 #include "prepared.h"
-#include "status.h"
+#include "session/status.h"
 #include "strict.h"
 #include "table_hazards.h"
 #include "turns.h"
 #include "virtual_indexes.h"
+#include "write_set/mixed.h"
+#include "wsrep/api.h"
 
 #include <stdio.h>
 

@@ -3,15 +3,15 @@
 
 #include "turns.h"
 
-#include "api.h"
-#include "commit.h"
-#include "identity.h"
+#include "base/park.h"
+#include "base/uuid.h"
 #include "mysql/commit/keys.h"
 #include "mysql/node/node.h"
 #include "mysql/statements/statement.h"
-#include "park.h"
-#include "trx.h"
-#include "uuid.h"
+#include "order/trx.h"
+#include "session/identity.h"
+#include "wsrep/api.h"
+#include "wsrep/commit.h"
 
 #include <stdlib.h>
 

@@ -6,8 +6,8 @@
 #ifndef CARILLON_MYSQL_TURNS_H
 #define CARILLON_MYSQL_TURNS_H
 
-#include "binlog.h"
 #include "mysql/server/server.h"
+#include "write_set/binlog.h"
 
 // Waits until the turns of other nodes before this one are over, or the client is killed. `names` as in statement.h.
 void turn_take(THD *thread, int command, const struct text *names);

@@ -6,8 +6,8 @@
 #ifndef CARILLON_MYSQL_ANNOTATION_H
 #define CARILLON_MYSQL_ANNOTATION_H
 
-#include "binlog.h"
 #include "mysql/server/sql.h"
+#include "write_set/binlog.h"
 
 // Fields are a name, a zero, a value and a zero, one after the other.
 void annotation_add(struct text *fields, const char *name, const char *value);

@@ -3,16 +3,16 @@
 
 #include "apply.h"
 
-#include "api.h"
-#include "identity.h"
+#include "base/park.h"
 #include "mysql/admission/turns.h"
 #include "mysql/commit/catalog.h"
 #include "mysql/node/node.h"
 #include "mysql/node/position.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/kinds.h"
-#include "park.h"
 #include "replay.h"
+#include "session/identity.h"
+#include "wsrep/api.h"
 
 #define REFUSAL_PAUSE (200 * MS)
 

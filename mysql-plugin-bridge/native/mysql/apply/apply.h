@@ -5,8 +5,8 @@
 #ifndef CARILLON_MYSQL_APPLY_H
 #define CARILLON_MYSQL_APPLY_H
 
+#include "base/provider.h"
 #include "mysql/server/sql.h"
-#include "provider.h"
 
 bool appliers_start(void);
 // Once the provider has disconnected.

@@ -4,10 +4,10 @@
 #include "blockers.h"
 
 #include "apply.h"
+#include "base/park.h"
 #include "mysql/commit/commits.h"
 #include "mysql/node/node.h"
 #include "mysql/server/settings.h"
-#include "park.h"
 
 #include <stdlib.h>
 #include <string.h>

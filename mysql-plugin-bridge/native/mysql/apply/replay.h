@@ -5,8 +5,8 @@
 #ifndef CARILLON_MYSQL_REPLAY_H
 #define CARILLON_MYSQL_REPLAY_H
 
-#include "binlog.h"
 #include "mysql/server/sql.h"
+#include "write_set/binlog.h"
 
 struct replayer {
     uint32_t told_session; // the one that has the description of the format

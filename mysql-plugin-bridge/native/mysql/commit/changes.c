@@ -5,7 +5,6 @@
 
 #include "catalog.h"
 #include "ddl_session.h"
-#include "mixed.h"
 #include "mysql/admission/long_keys.h"
 #include "mysql/admission/turns.h"
 #include "mysql/apply/annotation.h"
@@ -14,6 +13,7 @@
 #include "mysql/statements/names.h"
 #include "mysql/statements/table_ddl.h"
 #include "rewriting.h"
+#include "write_set/mixed.h"
 
 #include <stdio.h>
 #include <string.h>

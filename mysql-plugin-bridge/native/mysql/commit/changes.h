@@ -5,9 +5,9 @@
 #ifndef CARILLON_MYSQL_CHANGES_H
 #define CARILLON_MYSQL_CHANGES_H
 
+#include "base/provider.h"
 #include "guidance.h"
 #include "keys.h"
-#include "provider.h"
 
 struct changes {
     struct keys keys;

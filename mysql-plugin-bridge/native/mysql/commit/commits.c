@@ -3,12 +3,10 @@
 
 #include "commits.h"
 
-#include "api.h"
+#include "base/park.h"
 #include "catalog.h"
 #include "changes.h"
-#include "commit.h"
 #include "evaluation.h"
-#include "hold.h"
 #include "mysql/admission/turns.h"
 #include "mysql/apply/apply.h"
 #include "mysql/apply/blockers.h"
@@ -18,8 +16,10 @@
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
 #include "mysql/server/settings.h"
-#include "park.h"
-#include "trx.h"
+#include "order/hold.h"
+#include "order/trx.h"
+#include "wsrep/api.h"
+#include "wsrep/commit.h"
 
 #include <stdlib.h>
 

@@ -3,7 +3,7 @@
 
 #include "dependence.h"
 
-#include "binlog.h"
+#include "write_set/binlog.h"
 
 #include <limits.h>
 #include <stdio.h>

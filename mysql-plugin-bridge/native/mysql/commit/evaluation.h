@@ -6,9 +6,9 @@
 #ifndef CARILLON_MYSQL_EVALUATION_H
 #define CARILLON_MYSQL_EVALUATION_H
 
+#include "base/text.h"
 #include "mysql/server/server.h"
 #include "mysql/statements/kinds.h"
-#include "text.h"
 
 // As the server keeps them, in the order of enum server_variable; of sql_mode only what expressions depend on.
 struct evaluation {

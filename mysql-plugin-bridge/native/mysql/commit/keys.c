@@ -3,8 +3,8 @@
 
 #include "keys.h"
 
-#include "mixed.h"
 #include "mysql/statements/statement.h"
+#include "write_set/mixed.h"
 
 #include <stdlib.h>
 #include <string.h>

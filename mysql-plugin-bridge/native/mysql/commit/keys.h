@@ -5,9 +5,9 @@
 #ifndef CARILLON_MYSQL_KEYS_H
 #define CARILLON_MYSQL_KEYS_H
 
+#include "base/text.h"
 #include "table.h"
-#include "text.h"
-#include "write_set.h"
+#include "write_set/write_set.h"
 
 struct keys {
     struct write_set *ws;

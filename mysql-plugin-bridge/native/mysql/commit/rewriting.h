@@ -5,9 +5,9 @@
 #ifndef CARILLON_MYSQL_REWRITING_H
 #define CARILLON_MYSQL_REWRITING_H
 
-#include "binlog.h"
 #include "mysql/server/server.h"
 #include "mysql/statements/kinds.h"
+#include "write_set/binlog.h"
 
 // Adds the fields of an annotation, at the commit of that DDL. Where no field helps, `fields` has failed and the client has its error.
 void rewriting_annotate(THD *thread, enum statement_kind kind, struct bytes event, struct text *fields);

@@ -5,9 +5,9 @@
 #ifndef CARILLON_MYSQL_TABLE_H
 #define CARILLON_MYSQL_TABLE_H
 
-#include "binlog.h"
+#include "base/text.h"
 #include "mysql/server/server.h"
-#include "text.h"
+#include "write_set/binlog.h"
 
 #include <stdatomic.h>
 

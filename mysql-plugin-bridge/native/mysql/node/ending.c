@@ -3,9 +3,9 @@
 
 #include "ending.h"
 
-#include "descriptors.h"
+#include "base/descriptors.h"
+#include "base/provider.h"
 #include "position.h"
-#include "provider.h"
 
 #include <errno.h>
 #include <fcntl.h>

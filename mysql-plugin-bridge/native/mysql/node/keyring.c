@@ -3,7 +3,7 @@
 
 #include "keyring.h"
 
-#include "log_encryption.h"
+#include "base/log_encryption.h"
 #include "mysql/server/settings.h"
 #include "node.h"
 

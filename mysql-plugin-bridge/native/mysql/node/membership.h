@@ -5,7 +5,7 @@
 #ifndef CARILLON_MYSQL_MEMBERSHIP_H
 #define CARILLON_MYSQL_MEMBERSHIP_H
 
-#include "wsrep_abi.h"
+#include "base/wsrep_abi.h"
 
 struct membership {
     bool is_connected;

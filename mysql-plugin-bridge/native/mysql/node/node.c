@@ -4,9 +4,9 @@
 #include "node.h"
 
 #include "addresses.h"
-#include "api.h"
+#include "base/frames.h"
+#include "base/park.h"
 #include "ending.h"
-#include "frames.h"
 #include "keyring.h"
 #include "membership.h"
 #include "mysql/apply/apply.h"
@@ -14,9 +14,9 @@
 #include "mysql/server/errand.h"
 #include "mysql/server/settings.h"
 #include "mysql/snapshot/snapshot.h"
-#include "park.h"
 #include "position.h"
 #include "requirements.h"
+#include "wsrep/api.h"
 
 #include <limits.h>
 #include <stdio.h>

@@ -5,8 +5,8 @@
 #ifndef CARILLON_MYSQL_NODE_H
 #define CARILLON_MYSQL_NODE_H
 
+#include "base/provider.h"
 #include "mysql/server/sql.h"
-#include "provider.h"
 
 bool node_start(void);
 // Has the node leave its group, and the plugin's threads close their sessions. It does not wait for them: an applier may wait for a lock

@@ -3,10 +3,10 @@
 
 #include "position.h"
 
+#include "base/park.h"
 #include "mysql/server/settings.h"
 #include "mysql/snapshot/snapshot.h"
 #include "node.h"
-#include "park.h"
 #include "requirements.h"
 #include "voucher.h"
 

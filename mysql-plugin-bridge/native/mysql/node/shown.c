@@ -3,12 +3,12 @@
 
 #include "shown.h"
 
-#include "api.h"
 #include "membership.h"
 #include "mysql/apply/blockers.h"
 #include "mysql/server/gtids.h"
 #include "mysql/server/settings.h"
 #include "node.h"
+#include "wsrep/api.h"
 
 #include <stdio.h>
 

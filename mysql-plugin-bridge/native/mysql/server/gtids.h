@@ -5,8 +5,8 @@
 #ifndef CARILLON_MYSQL_GTIDS_H
 #define CARILLON_MYSQL_GTIDS_H
 
-#include "text.h"
-#include "uuid.h"
+#include "base/text.h"
+#include "base/uuid.h"
 
 // The end of the first range of `uuid`; WSREP_SEQNO_UNDEFINED: the set has none.
 int64_t gtids_first_end(const char *set, const char *uuid);

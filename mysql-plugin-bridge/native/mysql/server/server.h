@@ -5,8 +5,8 @@
 #ifndef CARILLON_MYSQL_SERVER_H
 #define CARILLON_MYSQL_SERVER_H
 
+#include "base/wsrep_abi.h"
 #include "server_abi.h"
-#include "wsrep_abi.h"
 
 // Versions that describe a transaction alike. A wrong offset would crash the server, so a series is added with its binary at hand.
 struct series {

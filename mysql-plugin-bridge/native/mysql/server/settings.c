@@ -3,9 +3,9 @@
 
 #include "settings.h"
 
-#include "api.h"
 #include "mysql/admission/persist.h"
 #include "mysql/node/node.h"
+#include "wsrep/api.h"
 
 #include <stdlib.h>
 #include <string.h>

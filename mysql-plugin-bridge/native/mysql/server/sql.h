@@ -5,8 +5,8 @@
 #ifndef CARILLON_MYSQL_SQL_H
 #define CARILLON_MYSQL_SQL_H
 
+#include "base/text.h"
 #include "server.h"
-#include "text.h"
 
 #include <pthread.h>
 #include <stdatomic.h>

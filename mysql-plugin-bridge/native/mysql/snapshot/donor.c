@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Makes an account for the joiner's clone plugin, tells the joiner, and removes the account when that has hung up.
-#include "api.h"
 #include "mysql/node/node.h"
 #include "snapshot.h"
+#include "wsrep/api.h"
 
 #include <errno.h>
 #include <poll.h>

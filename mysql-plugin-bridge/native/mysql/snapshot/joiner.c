@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Waits for a donor's word, and clones that server. The server then restarts with the donor's data, and joins from the log.
+#include "base/park.h"
 #include "mysql/node/ending.h"
 #include "mysql/node/membership.h"
 #include "mysql/node/node.h"
 #include "mysql/node/position.h"
 #include "mysql/server/errand.h"
-#include "park.h"
 #include "snapshot.h"
 
 #include <errno.h>

@@ -5,8 +5,8 @@
 #ifndef CARILLON_MYSQL_SNAPSHOT_H
 #define CARILLON_MYSQL_SNAPSHOT_H
 
+#include "base/provider.h"
 #include "mysql/node/addresses.h"
-#include "provider.h"
 
 enum { SECRET_DIGITS = 32 };
 

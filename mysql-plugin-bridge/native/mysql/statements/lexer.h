@@ -5,7 +5,7 @@
 #ifndef CARILLON_MYSQL_LEXER_H
 #define CARILLON_MYSQL_LEXER_H
 
-#include "text.h"
+#include "base/text.h"
 
 #include <stdint.h>
 

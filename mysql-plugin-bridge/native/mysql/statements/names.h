@@ -5,10 +5,10 @@
 #ifndef CARILLON_MYSQL_NAMES_H
 #define CARILLON_MYSQL_NAMES_H
 
-#include "binlog.h"
 #include "kinds.h"
 #include "mysql/server/server.h"
 #include "statement.h"
+#include "write_set/binlog.h"
 
 // The statement in UTF-8; in `converted` where it was not.
 struct statement names_readable(struct bytes text, const CHARSET *charset, uint64_t sql_mode, struct text *converted);

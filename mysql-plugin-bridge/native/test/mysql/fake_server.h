@@ -5,11 +5,11 @@
 #ifndef CARILLON_FAKE_SERVER_H
 #define CARILLON_FAKE_SERVER_H
 
-#include "binlog.h"
+#include "base/park.h"
 #include "mysql/node/node.h"
 #include "mysql/server/settings.h"
-#include "park.h"
 #include "test/fake_sidecar.h"
+#include "write_set/binlog.h"
 
 #include <poll.h>
 

@@ -4,7 +4,7 @@
 // Mutated events and texts for all that the plugin reads: fuzz_readers [CASES [SEED]]. Each input is a block of exactly its size.
 #include "samples.h"
 
-#include "frames.h"
+#include "base/frames.h"
 #include "mysql/admission/turns.h"
 #include "mysql/apply/replay.h"
 #include "mysql/commit/changes.h"

@@ -4,11 +4,11 @@
 // The whole plugin between a fake server and a fake sidecar: clients, appliers and turns at once.
 #include "samples.h"
 
-#include "frames.h"
+#include "base/frames.h"
 #include "mysql/admission/turns.h"
 #include "mysql/apply/apply.h"
 #include "mysql/commit/commits.h"
-#include "write_set.h"
+#include "write_set/write_set.h"
 
 enum { CLIENTS = 4, ROUNDS = 40, COMMAND = 3 };
 

@@ -4,7 +4,7 @@
 // From a transaction's caches to its write set: what conflicts with what, and what is refused.
 #include "samples.h"
 
-#include "frames.h"
+#include "base/frames.h"
 #include "mysql/apply/annotation.h"
 #include "mysql/commit/catalog.h"
 #include "mysql/commit/changes.h"

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** What monitoring reads stays: each line of the list is a status variable without its {@code wsrep_}, and its type. */
 final class ReleasedStatusTest {
     private static final Path RELEASED = Path.of("src/test/resources/released/status-variables.txt");
-    private static final Path OF_THE_PROVIDER = Path.of("../mysql-plugin-bridge/native/variables.c");
+    private static final Path OF_THE_PROVIDER = Path.of("../mysql-plugin-bridge/native/session/variables.c");
     private static final Pattern VARIABLE = Pattern.compile("\\{\"(\\w+)\", WSREP_VAR_(\\w+)}");
     private static final Map<String, String> TYPES = Map.of("STRING", "text", "INT64", "integer", "DOUBLE", "double");
 

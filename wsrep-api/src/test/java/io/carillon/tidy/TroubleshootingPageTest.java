@@ -33,7 +33,7 @@ class TroubleshootingPageTest {
     private final List<String> rows = ROW.matcher(page).results().map(match -> match.group(1)).toList();
     private final List<SourceFile> sources = SourceFile.all().stream()
         .filter(file -> file.path().contains("/src/main/java/")
-            || file.path().matches("mysql-plugin-bridge/native/(mysql/(\\w+/)?)?\\w+\\.c"))
+            || file.path().matches("mysql-plugin-bridge/native/(?!test/)(\\w+/)+\\w+\\.c"))
         .toList();
 
     private static String page() {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** The table of docs/internals/formats.md, the constants of Java and those of C say the same. */
 final class WriteSetLayoutTest {
     private static final Path PAGE = Path.of("../docs/internals/formats.md");
-    private static final Path C_HEADER = Path.of("../mysql-plugin-bridge/native/write_set.h");
+    private static final Path C_HEADER = Path.of("../mysql-plugin-bridge/native/write_set/write_set.h");
     private static final Pattern ROW = Pattern.compile("\\| (\\d+) \\| (\\d+) \\| (\\w+) \\|.*");
     private static final Pattern C_CONSTANT = Pattern.compile("\\s+WS_(\\w+_OFFSET) = (\\d+),?.*");
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** The page, the Java constants and the C constants say the same. */
 final class FramesTest {
     private static final Path PAGE = Path.of("../docs/internals/formats.md");
-    private static final Path HEADER = Path.of("native/frames.h");
+    private static final Path HEADER = Path.of("native/base/frames.h");
     private static final Pattern ROW = Pattern.compile("^\\| (\\d+) \\|(?: (?:P→S|S→P) \\|)? ([A-Z_]+) \\|");
     private static final Pattern C_CONSTANT = Pattern.compile("\\bFRAME_([A-Z_]+)\\s*=?\\s*(\\d+)");
     private static final Set<String> NO_TYPES = Set.of("PROTOCOL", "HEADER_LENGTH", "FRAME_LENGTH_MAX", "PART_LENGTH_MAX", "LENGTH_OFFSET",

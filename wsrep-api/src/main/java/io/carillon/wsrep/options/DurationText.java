@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /**
  * Durations as people write them: Galera's periods of ISO 8601 ({@code PT1M30S}, {@code P1D}), a plain number of seconds, or a number with
- * a unit ({@code 90 s}, {@code 5m}). The provider reads the same ones ({@code native/durations.c}).
+ * a unit ({@code 90 s}, {@code 5m}). The provider reads the same ones ({@code native/base/durations.c}).
  */
 public final class DurationText {
     private static final String EXPECTED = "a duration such as PT1M30S, 90 (seconds), or a number with one of ms, s, sec, m, min, h, d";

@@ -1,0 +1,107 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "local_query.h"
+
+#include "base/text.h"
+
+#include <dlfcn.h>
+#include <pthread.h>
+#include <string.h>
+
+// More than the server's own threads have: its checks of the stack's depth count on that.
+enum { STACK_BYTES = 8 << 20 };
+
+static struct {
+    char (*enter_thread)(void);
+    void (*leave_thread)(void);
+    void *(*init)(void *client);
+    void *(*connect)(void *client);
+    int (*query)(void *client, const char *text, unsigned long length);
+    void *(*store_result)(void *client);
+    char **(*fetch_row)(void *result);
+    void (*free_result)(void *result);
+    const char *(*error)(void *client);
+    void (*close)(void *client);
+} service;
+
+static pthread_once_t looked_for = PTHREAD_ONCE_INIT;
+static bool is_found;
+// All such sessions have the number 0. Two at once would give their temporary files the same names, and the server would crash.
+static pthread_mutex_t one_at_a_time = PTHREAD_MUTEX_INITIALIZER;
+
+static _Thread_local bool runs_here;
+
+struct call {
+    const char *query;
+    struct text *answer;
+    bool succeeded;
+};
+
+static bool find(void *function, const char *name) {
+    void *found = dlsym(RTLD_DEFAULT, name);
+    memcpy(function, &found, sizeof found);
+    return found != NULL;
+}
+
+static void find_service(void) {
+    is_found = find(&service.enter_thread, "my_thread_init") && find(&service.leave_thread, "my_thread_end") &&
+               find(&service.init, "server_mysql_init") && find(&service.connect, "mysql_real_connect_local") &&
+               find(&service.query, "server_mysql_real_query") && find(&service.store_result, "server_mysql_store_result") &&
+               find(&service.fetch_row, "server_mysql_fetch_row") && find(&service.free_result, "server_mysql_free_result") &&
+               find(&service.error, "server_mysql_error") && find(&service.close, "server_mysql_close");
+}
+
+bool local_query_is_possible(void) {
+    pthread_once(&looked_for, find_service);
+    return is_found;
+}
+
+static void ask(void *client, struct call *call) {
+    // Clients wait for this with their locks, so it must end.
+    static const char settings[] =
+        "SET sql_mode = '', sql_select_limit = 1, sql_big_selects = 1, max_statement_time = 10, lock_wait_timeout = 10";
+    const bool has_run = service.connect(client) && service.query(client, settings, sizeof settings - 1) == 0 &&
+                         service.query(client, call->query, strlen(call->query)) == 0;
+    void *result = has_run ? service.store_result(client) : NULL;
+    char **row = result ? service.fetch_row(result) : NULL;
+    text_format(call->answer, "%s", !result ? service.error(client) : row && row[0] ? row[0] : "");
+    call->succeeded = result != NULL || (has_run && !*service.error(client)); // SET has no result
+    if (result) {
+        service.free_result(result);
+    }
+}
+
+bool local_query_runs_here(void) { return runs_here; }
+
+static void *run(void *call) {
+    runs_here = true;
+    if (service.enter_thread() == 0) {
+        void *client = service.init(NULL);
+        if (client) {
+            ask(client, call);
+            service.close(client);
+        }
+        service.leave_thread();
+    }
+    return NULL;
+}
+
+// In a client's thread the server would take that client's session, which is in the midst of its commit.
+bool local_query(const char *query, struct text *answer) {
+    struct call call = {query, answer, false};
+    pthread_attr_t attributes;
+    pthread_attr_init(&attributes);
+    pthread_attr_setstacksize(&attributes, STACK_BYTES);
+    pthread_t thread;
+    pthread_mutex_lock(&one_at_a_time);
+    const int error = pthread_create(&thread, &attributes, run, &call);
+    pthread_attr_destroy(&attributes);
+    if (error) {
+        text_format(answer, "no thread can be started: %s", strerror(error));
+    } else {
+        pthread_join(thread, NULL);
+    }
+    pthread_mutex_unlock(&one_at_a_time);
+    return call.succeeded;
+}

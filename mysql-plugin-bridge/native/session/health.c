@@ -1,0 +1,160 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Tells the sidecar regularly how the server is, so that a load balancer's question never reaches the server. A server that is stopped, or
+// whose memory cannot be read, falls silent. A thread of its own: the session's reader must not wait for locks of the server.
+#include "health.h"
+
+#include "base/frames.h"
+#include "base/log_encryption.h"
+#include "base/park.h"
+#include "base/provider.h"
+#include "session.h"
+
+#include <dlfcn.h>
+#include <link.h>
+#include <sys/socket.h>
+
+#define HEALTH_PERIOD (250 * MS)
+
+struct variable {
+    const void *at;
+    size_t width; // 0: the server does not export it
+};
+
+// The width of a variable differs between series: read_only is a truth value in 10.11, and a number later. The symbol says it.
+static struct variable find_variable(const char *name) {
+    const void *at = dlsym(RTLD_DEFAULT, name);
+    Dl_info info;
+    void *entry = NULL;
+    const bool found = at && dladdr1(at, &info, &entry, RTLD_DL_SYMENT) && entry;
+    return (struct variable){at, found ? ((const ElfW(Sym) *)entry)->st_size : 0};
+}
+
+static bool read_variable(struct variable variable, uint64_t *value) {
+    const void *at = variable.at;
+    switch (variable.width) {
+    case 1: *value = __atomic_load_n((const uint8_t *)at, __ATOMIC_RELAXED); return true;
+    case 4: *value = __atomic_load_n((const uint32_t *)at, __ATOMIC_RELAXED); return true;
+    case 8: *value = __atomic_load_n((const uint64_t *)at, __ATOMIC_RELAXED); return true;
+    default: return false;
+    }
+}
+
+static const struct {
+    const char *variable;
+    uint32_t bit;
+} shown[] = {
+    {"mysqld_server_started", FRAME_HEALTH_ACCEPTS},
+    {"opt_readonly", FRAME_HEALTH_READ_ONLY}, // what statements obey; read_only is what was last asked for
+    {"wsrep_reject_queries", FRAME_HEALTH_REJECTS},
+    {"wsrep_sst_donor_rejects_queries", FRAME_HEALTH_DONOR_REJECTS},
+    {"offline_mode", FRAME_HEALTH_OFFLINE}, // only MySQL has it
+};
+
+static struct variable variables[sizeof shown / sizeof *shown];
+static struct variable stops;
+
+// Once only: dladdr1 walks all symbols of the server, which takes a third of a millisecond.
+static void find_variables(void) {
+    for (size_t i = 0; i < sizeof shown / sizeof *shown; i++) {
+        variables[i] = find_variable(shown[i].variable);
+    }
+    stops = find_variable("abort_loop");
+}
+
+static pthread_once_t looked_for = PTHREAD_ONCE_INIT;
+
+bool health_shuts_down(void) {
+    pthread_once(&looked_for, find_variables);
+    uint64_t value;
+    return read_variable(stops, &value) && value;
+}
+
+uint32_t health_read(uint32_t *known) {
+    pthread_once(&looked_for, find_variables);
+    uint32_t set = 0;
+    uint64_t value;
+    *known = 0;
+    for (size_t i = 0; i < sizeof shown / sizeof *shown; i++) {
+        if (read_variable(variables[i], &value)) {
+            *known |= shown[i].bit;
+            set |= value ? shown[i].bit : 0;
+        }
+    }
+    if (health_shuts_down()) {
+        *known |= FRAME_HEALTH_ACCEPTS;
+        set &= ~(uint32_t)FRAME_HEALTH_ACCEPTS;
+    }
+    if (has_plugin()) {
+        *known |= FRAME_HEALTH_READY | FRAME_HEALTH_REJECTS | FRAME_HEALTH_DONOR_REJECTS;
+        set |= plugin_traits.health();
+    }
+    // bool wsrep_ready_get(): the variable behind it is hidden.
+    bool (*ready)(void) = (bool (*)(void))dlsym(RTLD_DEFAULT, "_Z15wsrep_ready_getv");
+    if (ready) {
+        *known |= FRAME_HEALTH_READY;
+        set |= ready() ? FRAME_HEALTH_READY : 0;
+    }
+    return set;
+}
+
+static void tell(struct provider *p) {
+    struct session *s = p->session;
+    uint8_t frame[FRAME_HEADER_LENGTH + 8];
+    uint32_t known;
+    const uint32_t set = health_read(&known);
+    if (set & FRAME_HEALTH_ACCEPTS) { // its plugins are loaded, and not yet unloaded
+        log_encryption_ask_mariadb(p);
+    }
+    frame_header(frame, sizeof frame, FRAME_HEALTH, 0);
+    put_u32(frame + FRAME_HEADER_LENGTH, known);
+    put_u32(frame + FRAME_HEADER_LENGTH + 4, set);
+    pthread_mutex_lock(&s->write_lock);
+    const int fd = atomic_load_explicit(&s->fd, memory_order_relaxed);
+    if (fd >= 0 && s->takes_health) {
+        // A full socket takes nothing of it: the next one is soon. One that broke is the reader's.
+        (void)!send(fd, frame, sizeof frame, MSG_DONTWAIT | MSG_NOSIGNAL);
+    }
+    pthread_mutex_unlock(&s->write_lock);
+}
+
+static void *health_main(void *argument) {
+    struct provider *p = argument;
+    struct health *health = p->health;
+    while (!atomic_load(&health->stop)) {
+        const uint32_t seen = atomic_load(&health->wake);
+        tell(p);
+        park(&health->wake, seen, now_ns() + HEALTH_PERIOD);
+    }
+    return NULL;
+}
+
+static void wake(struct health *health) {
+    atomic_fetch_add(&health->wake, 1);
+    unpark(&health->wake);
+}
+
+void health_begin(struct provider *p) {
+    struct health *health = p->health;
+    if (health->started) {
+        wake(health);
+        return;
+    }
+    const int failed = thread_start(&health->thread, health_main, p);
+    health->started = !failed;
+    if (failed) {
+        provider_log(p, WSREP_LOG_ERROR, "No thread to report the server's health: load balancers see only the node's state (%s)",
+                     strerror(failed));
+    }
+}
+
+void health_stop(struct provider *p) {
+    struct health *health = p->health;
+    if (health->started) {
+        atomic_store(&health->stop, true);
+        wake(health);
+        pthread_join(health->thread, NULL);
+        health->started = false;
+    }
+}

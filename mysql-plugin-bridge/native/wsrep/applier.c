@@ -1,0 +1,165 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "applier.h"
+
+#include "base/park.h"
+#include "base/provider.h"
+#include "order/event.h"
+#include "order/feed.h"
+#include "order/hold.h"
+#include "order/progress.h"
+#include "order/trx.h"
+#include "order/votes.h"
+#include "session/status.h"
+#include "skip_vote.h"
+#include "watch.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+// From this size on the log says how long a write set took: whoever waits for it wants to know.
+#define LARGE_WRITE_SET (16u << 20)
+
+// What a server is given to pass the order without effect (a "dummy").
+static uint32_t dummy_flags(uint32_t flags) {
+    if (flags & WSREP_FLAG_ISOLATION) {
+        return WSREP_FLAG_ROLLBACK | WSREP_FLAG_TRX_START;
+    }
+    return flags | WSREP_FLAG_ROLLBACK;
+}
+
+// At the end of a transaction in fragments a server takes each of these out of its table, with the blobs in it.
+static bool ends_fragments(uint32_t flags) {
+    return (flags & (WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END)) == WSREP_FLAG_TRX_END;
+}
+
+static void say_how_long(struct provider *p, const struct event *event, int64_t took_ns) {
+    if (event->data_length >= LARGE_WRITE_SET) {
+        provider_log(p, WSREP_LOG_INFO, "Write set %lld of %zu MiB was applied in %lld ms", (long long)event->seqno,
+                     (size_t)event->data_length >> 20, (long long)(took_ns / MS));
+    } else if (ends_fragments(event->flags) && took_ns >= 1000 * MS) {
+        provider_log(p, WSREP_LOG_INFO, "Write set %lld, the end of a transaction in fragments, was applied in %lld ms",
+                     (long long)event->seqno, (long long)(took_ns / MS));
+    }
+}
+
+// Of the thread's latest write set. Not on its stack: a server that ends its applier in the midst of something asks for the order once more
+// after recv().
+static _Thread_local struct remote remote;
+
+static _Thread_local struct applier applier;
+
+struct applier *applier_of_thread(void) { return &applier; }
+
+// An applier waits for a hold before it takes any lock. Meanwhile it applies what clients have handed over, or the server might never
+// reach the hold's seqno.
+static void await_hold(struct provider *p, int64_t seqno, void *recv_ctx) {
+    for (int64_t limit; seqno > (limit = hold_limit(p->hold));) {
+        applier_await(p, limit, recv_ctx);
+        hold_await_change(p->hold, limit, PARK_FOREVER);
+    }
+}
+
+static bool hand_to_server(struct provider *p, const struct event *event, uint32_t flags, void *recv_ctx, wsrep_bool_t *exit_loop) {
+    remote = (struct remote){.kind = HANDLE_REMOTE, .seqno = event->seqno};
+    const wsrep_ws_handle_t handle = {.trx_id = event->stid.trx, .opaque = &remote};
+    wsrep_trx_meta_t meta = {.stid = event->stid, .depends_on = event->depends_on};
+    provider_group(p, &meta.gtid.uuid);
+    meta.gtid.seqno = event->seqno;
+    const wsrep_buf_t data = {.ptr = event->data_length ? event->data : NULL, .len = event->data_length};
+    atomic_store_explicit(&applier.seqno, event->seqno, memory_order_relaxed);
+    const wsrep_cb_status_t result = p->args.apply_cb(recv_ctx, &handle, flags, &data, &meta, exit_loop);
+    atomic_store_explicit(&applier.seqno, WSREP_SEQNO_UNDEFINED, memory_order_relaxed);
+    return result == WSREP_CB_SUCCESS;
+}
+
+// The plugin's server lacks an earlier write set, and its node is leaving. Both write sets come again after the next start.
+static bool follows_a_hole(struct provider *p, const struct event *event) { return atomic_load(&p->lost) < event->seqno; }
+
+static bool is_whole_transaction(uint32_t flags) {
+    const uint32_t whole = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
+    return (flags & (whole | WSREP_FLAG_ISOLATION | WSREP_FLAG_ROLLBACK)) == whole;
+}
+
+// The plugin rolls back a write set that fails, and the group decides whether all nodes do without it. A node votes only when it has
+// everything before that write set. So the winners of a vote agree on all earlier ones, and no sequence of votes removes every node.
+static bool hand_to_plugin(struct provider *p, const struct event *event, uint32_t flags, void *recv_ctx, wsrep_bool_t *exit_loop) {
+    const bool overtakes = monitor_reached(&p->apply) < event->seqno - 1;
+    if (follows_a_hole(p, event) || hand_to_server(p, event, flags, recv_ctx, exit_loop)) {
+        return true;
+    }
+    enum skip_outcome outcome = SKIP_IMPOSSIBLE;
+    if (is_whole_transaction(flags)) {
+        applier_await(p, event->seqno - 1, recv_ctx);
+        if (follows_a_hole(p, event)) {
+            return true;
+        }
+        if (overtakes && hand_to_server(p, event, flags, recv_ctx, exit_loop)) {
+            provider_log(p, WSREP_LOG_WARN, "Write set %lld has failed beside earlier write sets, and was applied after them",
+                         (long long)event->seqno);
+            return true;
+        }
+        outcome = skip_vote(p, event->seqno);
+    }
+    if (outcome == SKIP_AGREED && hand_to_server(p, event, dummy_flags(flags), recv_ctx, exit_loop)) {
+        return true;
+    }
+    provider_lose(p, event->seqno); // a released seqno would count as this node's vote for success
+    return outcome == SKIP_UNDECIDED;
+}
+
+static bool apply(struct provider *p, struct event *event, void *recv_ctx, wsrep_bool_t *exit_loop) {
+    debug_sync(&p->debug_sync, DEBUG_SYNC_LOCAL_MONITOR_SLAVE_ENTER);
+    debug_sync(&p->debug_sync, DEBUG_SYNC_APPLY_MONITOR_SLAVE_ENTER);
+    // An own statement that waits for its turn may have to give way to those before it, and then needs an applier: not one that waits for
+    // it to commit.
+    applier_await(p, event->depends_on < event->isolated ? event->isolated : event->depends_on, recv_ctx);
+    if (event->seqno <= monitor_reached(&p->apply)) {
+        return true; // already in the state that came with a snapshot
+    }
+    await_hold(p, event->seqno, recv_ctx);
+    monitor_entered(&p->apply, event->seqno);
+    const uint32_t flags = event->certified ? event->flags : dummy_flags(event->flags);
+    const int64_t began = event->data_length >= LARGE_WRITE_SET || ends_fragments(flags) ? now_ns() : 0;
+    const bool is_done = (has_plugin() ? hand_to_plugin : hand_to_server)(p, event, flags, recv_ctx, exit_loop);
+    if (began) {
+        say_how_long(p, event, now_ns() - began);
+    }
+    if (!remote.commit_left) {
+        monitor_leave(&p->commit, event->seqno);
+    }
+    remote.seqno = WSREP_SEQNO_UNDEFINED;
+    monitor_leave(&p->apply, event->seqno);
+    session_released(p);
+    if (event->certified) {
+        atomic_fetch_add_explicit(&p->counters->certified, 1, memory_order_relaxed);
+        atomic_fetch_add_explicit(&p->counters->deps_distance, event->seqno - event->depends_on, memory_order_relaxed);
+    }
+    if (debug_sync_is_on(&p->debug_sync, DEBUG_SYNC_AFTER_MISSED_APPLIED) && status_catches_up(p)) {
+        debug_sync_wait(&p->debug_sync, DEBUG_SYNC_AFTER_MISSED_APPLIED);
+    }
+    return is_done;
+}
+
+void apply_or_fail(struct provider *p, struct event *event, void *recv_ctx, wsrep_bool_t *exit_loop) {
+    if (!apply(p, event, recv_ctx, exit_loop)) {
+        char reason[128];
+        snprintf(reason, sizeof reason, "applying write set %lld failed", (long long)event->seqno);
+        vote(p, event->seqno, reason, strlen(reason));
+        feed_fail(p, reason);
+    }
+}
+
+void applier_await(struct provider *p, int64_t need, void *recv_ctx) {
+    while (monitor_wait(&p->apply, &applier.waiter, need, PARK_FOREVER) == MONITOR_INTERRUPTED) {
+        atomic_store(&applier.waiter.state, WAITER_IDLE); // before the look: who comes later interrupts again
+        struct event *event;
+        while ((event = feed_pop_early(p->feed, need))) {
+            wsrep_bool_t exit_loop = false;
+            apply_or_fail(p, event, recv_ctx, &exit_loop);
+            applier.is_to_exit |= exit_loop;
+            event_free(event);
+        }
+    }
+}

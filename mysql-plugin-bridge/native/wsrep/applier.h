@@ -1,0 +1,21 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// A recv thread gives a write set to the server, once everything that it depends on is applied.
+#ifndef CARILLON_APPLIER_H
+#define CARILLON_APPLIER_H
+
+#include "base/wsrep_abi.h"
+
+struct applier;
+struct event;
+struct provider;
+
+// The calling recv thread, as the watch knows it.
+struct applier *applier_of_thread(void);
+// Applies a write set. If the server cannot, this node votes on it and leaves.
+void apply_or_fail(struct provider *p, struct event *event, void *recv_ctx, wsrep_bool_t *exit_loop);
+// Of a recv thread: waits until everything up to `need` is applied, and applies what clients gave up of it.
+void applier_await(struct provider *p, int64_t need, void *recv_ctx);
+
+#endif

@@ -1,0 +1,58 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// The server adds keys and rows to a client's transaction.
+#include "api.h"
+#include "base/provider.h"
+#include "mariadb/binlog_cache.h"
+#include "mariadb/mixed_mariadb.h"
+#include "order/trx.h"
+#include "write_set/write_set.h"
+
+static struct trx *attach(struct provider *p, wsrep_ws_handle_t *handle) {
+    if (!handle->opaque) {
+        handle->opaque = trx_new(p, handle->trx_id, true);
+    }
+    struct trx *trx = handle->opaque;
+    return trx && trx->kind == HANDLE_LOCAL ? trx : NULL;
+}
+
+wsrep_status_t provider_append_key(wsrep_t *w, wsrep_ws_handle_t *handle, const wsrep_key_t *keys, size_t count, wsrep_key_type_t type,
+                                   wsrep_bool_t copy) {
+    (void)copy;
+    struct trx *trx = attach(provider_of(w), handle);
+    if (!trx) {
+        return WSREP_NODE_FAIL;
+    }
+    if (count > 0 && keys[0].key_parts_num == WS_KEY_PARTS_MAX) { // of a row; the server adds other keys while it commits
+        binlog_cache_follow_rollbacks();
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (!(trx->has_mixed_keys ? mixed_append_key : ws_append_key)(&trx->ws, keys[i].key_parts, keys[i].key_parts_num, type)) {
+            return WSREP_NODE_FAIL;
+        }
+    }
+    return WSREP_OK;
+}
+
+wsrep_status_t provider_append_data(wsrep_t *w, wsrep_ws_handle_t *handle, const wsrep_buf_t *data, size_t count, wsrep_data_type_t type,
+                                    wsrep_bool_t copy) {
+    (void)copy;
+    struct provider *p = provider_of(w);
+    struct trx *trx = attach(p, handle);
+    if (!trx) {
+        return WSREP_NODE_FAIL;
+    }
+    for (size_t i = 0; i < count; i++) {
+        bool ok = true;
+        switch (type) {
+        case WSREP_DATA_ORDERED: ok = ws_append_data(&trx->ws, p->spills, data[i].ptr, data[i].len); break;
+        case WSREP_DATA_UNORDERED: break; // nobody takes it: no server gives a call-back for it
+        case WSREP_DATA_ANNOTATION: ok = ws_append_annotation(&trx->ws, data[i].ptr, data[i].len); break;
+        }
+        if (!ok) {
+            return WSREP_NODE_FAIL;
+        }
+    }
+    return WSREP_OK;
+}

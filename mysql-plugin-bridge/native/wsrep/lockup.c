@@ -1,0 +1,204 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Whoever has the turn in the total order, an applier mostly, may wait for a metadata lock of a client. The server aborts that client,
+// unless it locked by name (LOCK TABLES, BACKUP LOCK), or waits for a turn of its own already: that one comes later, so nothing moves any
+// more. Who has the turn and waits for no such lock works, however long it takes.
+#include "lockup.h"
+
+#include "base/park.h"
+#include "base/provider.h"
+#include "leave.h"
+#include "mariadb/server_locks.h"
+#include "order/feed.h"
+#include "order/trx.h"
+#include "session/status.h"
+#include "watch.h"
+
+#include <stdio.h>
+
+#define SAID_AFTER (3 * SECOND)
+#define IDLE_PATIENCE (60 * SECOND) // with who keeps a lock and does nothing. On a desynced node it may be a backup that copies files
+#define TOLD_PATIENCE (1 * SECOND)  // with who was made to give way, and keeps it
+
+struct blocked {
+    int64_t turn;
+    void *thread;
+    char statement[STATEMENT_MAX];
+};
+
+// The thread of the server that has the turn; NULL: none that is known here.
+static void *who_has(const struct watch *watch, int64_t turn) {
+    for (const struct applier *applier = watch->appliers; applier; applier = applier->next) {
+        if (atomic_load(&applier->seqno) == turn) {
+            return applier->thread;
+        }
+    }
+    for (const struct toi *toi = watch->tois; toi; toi = toi->next) {
+        if (toi->trx->seqno == turn) {
+            return toi->thread;
+        }
+    }
+    return NULL;
+}
+
+static bool statement_gives_way(struct provider *p, uint64_t connection, int64_t turn) {
+    struct toi *toi = p->watch->tois;
+    while (toi && (toi->connection_id != connection || toi->trx->seqno <= turn)) {
+        toi = toi->next;
+    }
+    if (toi) {
+        monitor_interrupt(&p->commit, &toi->commit_waiter);
+        monitor_interrupt(&p->apply, &toi->apply_waiter);
+    }
+    return toi != NULL;
+}
+
+// Of a client that waits to commit, or to pass its turn as its transaction failed; else TRX_EXECUTING. The latter goes on.
+static enum trx_state transaction_behind(struct provider *p, uint64_t connection, int64_t turn) {
+    enum trx_state state = TRX_EXECUTING;
+    for (int i = 0; i < TRX_SHARDS; i++) {
+        struct trx_shard *shard = &p->trxs->shards[i];
+        pthread_mutex_lock(&shard->lock);
+        for (int j = 0; j < TRX_BUCKETS; j++) {
+            for (struct trx *trx = shard->buckets[j]; trx; trx = trx->next) {
+                pthread_mutex_lock(&trx->lock);
+                const bool waits = trx->connection_id == connection && trx->seqno > turn &&
+                                   (trx->state == TRX_FAILED || (trx->state == TRX_CERTIFIED && !trx->must_abort));
+                if (waits) {
+                    state = trx->state;
+                }
+                if (waits && state == TRX_FAILED) {
+                    monitor_interrupt(&p->commit, &trx->commit_waiter);
+                }
+                pthread_mutex_unlock(&trx->lock);
+            }
+        }
+        pthread_mutex_unlock(&shard->lock);
+    }
+    return state;
+}
+
+static struct dealt *dealt_with(struct lockup *lockup, uint64_t connection) {
+    struct dealt *last = &lockup->dealt[LOCK_HOLDERS_MAX - 1];
+    struct dealt *at = lockup->dealt;
+    while (at < last && at->connection && at->connection != connection) {
+        at++;
+    }
+    if (at->connection != connection) {
+        *at = (struct dealt){.connection = connection};
+    }
+    return at;
+}
+
+// Ends the holder's wait for its turn, which comes behind the one that needs its lock. False if it does not wait for that.
+static bool gives_way(struct provider *p, const struct blocked *blocked, const struct lock_holder *holder, bool told) {
+    const char *fate = NULL;
+    if (statement_gives_way(p, holder->connection, blocked->turn)) {
+        fate = "its client gets error 1213, and an applier executes it in its turn";
+    } else {
+        const enum trx_state state = transaction_behind(p, holder->connection, blocked->turn);
+        if (state == TRX_FAILED) {
+            fate = "its client gets error 1213";
+        } else if (state == TRX_CERTIFIED && server_abort_holder(blocked->thread, holder->connection)) {
+            fate = "it loses its locks, and is applied in its turn";
+        }
+    }
+    if (fate && !told) {
+        provider_log(p, WSREP_LOG_WARN,
+                     "Lockup: write set %lld (%s) waits for a metadata lock of connection %llu, which waits for its turn behind it (%s). "
+                     "The latter gives way: %s", (long long)blocked->turn, blocked->statement, (unsigned long long)holder->connection,
+                     holder->statement, fate);
+    }
+    return fate != NULL;
+}
+
+static void end(struct provider *p, const struct blocked *blocked, const struct lock_holder *holder, struct dealt *dealt) {
+    struct lockup *lockup = &p->watch->lockup;
+    const int64_t now = now_ns();
+    if (!dealt->ended_at) {
+        dealt->ended_at = now;
+        provider_log(p, WSREP_LOG_WARN, "Lockup: connection %llu is ended. Write set %lld (%s) has waited %lld s for its metadata lock",
+                     (unsigned long long)holder->connection, (long long)blocked->turn, blocked->statement,
+                     (long long)((now - lockup->since) / SECOND));
+        server_end_holder(blocked->thread, holder->connection);
+    } else if (now - dealt->ended_at >= p->watch->end_patience && !lockup->given_up) {
+        snprintf(lockup->reason, sizeof lockup->reason,
+                 "write set %lld (%s) waits for a metadata lock of connection %llu, which does not end",
+                 (long long)blocked->turn, blocked->statement, (unsigned long long)holder->connection);
+        lockup->given_up = true;
+    }
+}
+
+void lockup_leave(struct provider *p) {
+    const char *reason = p->watch->lockup.reason;
+    feed_give_up(p, reason); // for whoever comes back from the server
+    recv_give_up(p, reason, true);
+}
+
+static void solve(struct provider *p, const struct blocked *blocked, const struct lock_holder *holder) {
+    struct lockup *lockup = &p->watch->lockup;
+    struct dealt *dealt = dealt_with(lockup, holder->connection);
+    const int64_t now = now_ns();
+    const bool told = dealt->told_at != 0;
+    if (told && now - dealt->told_at >= TOLD_PATIENCE) {
+        end(p, blocked, holder, dealt);
+    }
+    if (gives_way(p, blocked, holder, told)) {
+        dealt->told_at = told ? dealt->told_at : now;
+    } else if (holder->idle && now - lockup->since >= IDLE_PATIENCE && !status_desynced(p)) {
+        end(p, blocked, holder, dealt);
+    } else if (now - lockup->since >= SAID_AFTER && !lockup->said) {
+        lockup->said = true;
+        provider_log(p, WSREP_LOG_WARN,
+                     "Lockup: write set %lld (%s) waits for a metadata lock of connection %llu (%s), and this node applies nothing. "
+                     "To end it: KILL %llu", (long long)blocked->turn, blocked->statement, (unsigned long long)holder->connection,
+                     holder->idle ? "idle" : holder->statement, (unsigned long long)holder->connection);
+    }
+}
+
+struct look {
+    struct provider *p;
+    struct blocked blocked;
+    bool found;
+};
+
+static void look_at(void *thread, void *argument) {
+    struct look *look = argument;
+    struct blocked *blocked = &look->blocked;
+    struct lockup *lockup = &look->p->watch->lockup;
+    struct lock_holder holders[LOCK_HOLDERS_MAX];
+    const int count = server_lock_holders(thread, holders, LOCK_HOLDERS_MAX);
+    look->found = count > 0;
+    if (!look->found) {
+        return;
+    }
+    blocked->thread = thread;
+    lockup->since = lockup->since ? lockup->since : now_ns();
+    server_statement(thread, blocked->statement, sizeof blocked->statement);
+    for (int i = 0; i < count; i++) {
+        solve(look->p, blocked, &holders[i]);
+    }
+}
+
+bool lockup_look(struct provider *p) {
+    struct lockup *lockup = &p->watch->lockup;
+    struct look look = {.p = p, .blocked.turn = monitor_reached(&p->apply) + 1};
+    const int64_t turn = look.blocked.turn;
+    const bool stands = turn == lockup->turn;
+    if (!stands) {
+        *lockup = (struct lockup){.turn = turn};
+    }
+    const bool given_up = lockup->given_up;
+    void *thread = who_has(p->watch, turn);
+    if (thread) {
+        look_at(thread, &look);
+    }
+    if (thread && !look.found && stands) {
+        server_visit_waiting(thread, turn, look_at, &look);
+    }
+    if (!look.found) {
+        lockup->since = 0;
+    }
+    return given_up || !lockup->given_up;
+}

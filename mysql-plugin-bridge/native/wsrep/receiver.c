@@ -1,0 +1,131 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// What the threads do that the server lends to recv().
+#include "api.h"
+#include "applier.h"
+#include "base/provider.h"
+#include "leave.h"
+#include "mariadb/services.h"
+#include "order/event.h"
+#include "order/feed.h"
+#include "order/progress.h"
+#include "sst.h"
+#include "views.h"
+#include "watch.h"
+
+// A larger write set is not kept for the text in it.
+#define ANNOTATED_MAX (32u << 20)
+
+// Other threads of the feed may go on; one thread must stay.
+static bool may_exit(struct provider *p) {
+    struct feed *feed = p->feed;
+    pthread_mutex_lock(&feed->lock);
+    const bool ok = feed->receivers > 1;
+    if (ok) {
+        feed->receivers--;
+    }
+    pthread_mutex_unlock(&feed->lock);
+    if (!ok) {
+        provider_log(p, WSREP_LOG_INFO, "The server asked the last applier thread to exit: the thread stays");
+    }
+    return ok;
+}
+
+static wsrep_status_t handle(struct provider *p, struct event *event, void *recv_ctx, wsrep_bool_t *exit_loop) {
+    switch (event->type) {
+    case EVENT_WRITE_SET:
+        apply_or_fail(p, event, recv_ctx, exit_loop);
+        return WSREP_OK;
+    case EVENT_VIEW:
+        return views_handle(p, event, recv_ctx);
+    case EVENT_STATE_REQUEST:
+        return sst_request(p, event);
+    case EVENT_DONATE:
+        sst_donate(p, event, recv_ctx);
+        return WSREP_OK;
+    case EVENT_SYNCED:
+        if (p->args.synced_cb(p->args.app_ctx) != WSREP_CB_SUCCESS) {
+            provider_log(p, WSREP_LOG_WARN, "The server did not accept that this node is synced");
+        }
+        return WSREP_OK;
+    case EVENT_SKIP:
+        monitor_leave(&p->commit, event->seqno);
+        monitor_leave(&p->apply, event->seqno);
+        session_released(p);
+        return WSREP_OK;
+    case EVENT_FINAL:
+    case EVENT_INCONSISTENT:
+        break;
+    }
+    const bool inconsistent = event->type == EVENT_INCONSISTENT;
+    if (event->evicted) {
+        services_report_eviction();
+    }
+    if (inconsistent) {
+        recv_give_up(p, event->text ? event->text : "no reason given", event->sound);
+    } else {
+        applier_await(p, event->after, recv_ctx);
+    }
+    feed_close(p);
+    views_final(p, recv_ctx, inconsistent ? WSREP_SEQNO_UNDEFINED : monitor_reached(&p->apply));
+    return inconsistent ? WSREP_FATAL : WSREP_CONN_FAIL;
+}
+
+// With binlog_annotate_row_events a write set has the text of its statement. The server lets its thread point there and forgets to take
+// that back: its binary log and its process list read it later. Galera's ring buffer has it still. Returns what is to be kept instead of
+// `former`.
+static struct event *keep_statement(struct event *former, struct event *event) {
+    const bool keep = event->type == EVENT_WRITE_SET && event->data_length <= ANNOTATED_MAX && event_is_annotated(event);
+    struct event *needless = keep ? former : event;
+    if (needless) {
+        event_free(needless);
+    }
+    return keep ? event : former;
+}
+
+static wsrep_status_t receive(struct provider *p, void *recv_ctx) {
+    struct feed *feed = p->feed;
+    struct applier *applier = applier_of_thread();
+    wsrep_status_t result = WSREP_OK;
+    wsrep_bool_t exit_loop = false;
+    struct event *annotated = NULL;
+    while (result == WSREP_OK) {
+        struct event *event = feed_pop(p);
+        if (!event) {
+            result = WSREP_CONN_FAIL;
+            break;
+        }
+        exit_loop = applier->is_to_exit = false;
+        result = handle(p, event, recv_ctx, &exit_loop);
+        feed_done(p, event);
+        annotated = keep_statement(annotated, event);
+        if (result == WSREP_OK && (exit_loop || applier->is_to_exit) && may_exit(p)) {
+            feed_retire(feed, annotated);
+            return WSREP_OK;
+        }
+    }
+    pthread_mutex_lock(&feed->lock);
+    feed->receivers--;
+    pthread_mutex_unlock(&feed->lock);
+    feed_retire(feed, annotated);
+    return result;
+}
+
+wsrep_status_t provider_recv(wsrep_t *w, void *recv_ctx) {
+    struct provider *p = provider_of(w);
+    struct feed *feed = p->feed;
+    pthread_mutex_lock(&feed->lock);
+    const bool closed = feed->closed && !feed->head;
+    if (!closed) {
+        feed->receivers++;
+    }
+    pthread_mutex_unlock(&feed->lock);
+    if (closed) {
+        return WSREP_FATAL;
+    }
+    watch_enter(p, applier_of_thread());
+    const wsrep_status_t result = receive(p, recv_ctx);
+    watch_leave(p, applier_of_thread());
+    return result;
+}

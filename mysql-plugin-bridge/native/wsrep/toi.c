@@ -1,0 +1,109 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Statements that every node executes alone, at the same place in the order.
+#include "api.h"
+#include "base/park.h"
+#include "base/provider.h"
+#include "commit.h"
+#include "order/event.h"
+#include "order/feed.h"
+#include "order/hold.h"
+#include "order/orphans.h"
+#include "order/shield.h"
+#include "order/trx.h"
+#include "order/votes.h"
+#include "sending.h"
+#include "session/status.h"
+#include "watch.h"
+#include "write_set/write_set.h"
+
+#include <stdlib.h>
+
+static bool collect(const struct provider *p, struct trx *trx, const wsrep_key_t *keys, size_t keys_num,
+                    const wsrep_buf_t *action, size_t count) {
+    bool ok = true;
+    for (size_t i = 0; ok && i < keys_num; i++) {
+        ok = ws_append_key(&trx->ws, keys[i].key_parts, keys[i].key_parts_num, WSREP_KEY_EXCLUSIVE);
+    }
+    for (size_t i = 0; ok && i < count; i++) {
+        ok = ws_append_data(&trx->ws, p->spills, action[i].ptr, action[i].len);
+    }
+    return ok;
+}
+
+// Alone: everything before it is done, and everything behind it waits for its place in the commit order. False: it is to give way.
+static bool await_turn(struct provider *p, struct toi *toi) {
+    const int64_t before = toi->trx->seqno - 1;
+    return monitor_wait(&p->commit, &toi->commit_waiter, before, PARK_FOREVER) == MONITOR_ENTERED &&
+           monitor_wait(&p->apply, &toi->apply_waiter, before, PARK_FOREVER) == MONITOR_ENTERED;
+}
+
+// All nodes execute it, so this one does: an applier, when the client has given back the locks that those before it wait for.
+static void hand_over(struct provider *p, struct trx *trx) {
+    wsrep_trx_meta_t meta;
+    trx_meta(p, trx, &meta);
+    struct event *event = own_event(&trx->ws, &meta, trx->flags, trx->state == TRX_FAILED);
+    if (!event) {
+        abort(); // a hole in the order would stop the node for ever, silently
+    }
+    shield_lost(p->shield, trx->seqno);
+    feed_push_early(p, event);
+    watch_call_appliers(p);
+}
+
+wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection, const wsrep_key_t *keys, size_t keys_num,
+                                         const wsrep_buf_t *action, size_t count, uint32_t flags, wsrep_trx_meta_t *meta) {
+    struct provider *p = provider_of(w);
+    meta_undefined(meta);
+    struct toi *toi = calloc(1, sizeof *toi);
+    struct trx *trx = toi ? trx_new(p, UINT64_MAX, false) : NULL;
+    if (!trx || !collect(p, trx, keys, keys_num, action, count)) {
+        free(toi);
+        if (trx) {
+            trx_release(p, trx);
+        }
+        return WSREP_NODE_FAIL;
+    }
+    trx->connection_id = connection;
+    trx->flags = (flags & WSREP_FLAGS_MASK) | WSREP_FLAG_ISOLATION;
+    trx->state = TRX_REPLICATING;
+    toi->connection_id = connection;
+    toi->trx = trx;
+    const wsrep_status_t status = certify_send(p, trx, trx->flags);
+    if (status != WSREP_OK) {
+        free(toi);
+        trx_release(p, trx);
+        return status;
+    }
+    watch_add(p, toi);
+    if (!await_turn(p, toi)) {
+        watch_take(p, connection);
+        hand_over(p, trx);
+        trx_release(p, trx);
+        free(toi);
+        return WSREP_TRX_FAIL; // and without a place in the order, which the client would give back
+    }
+    hold_await(p->hold, trx->seqno);
+    trx_meta(p, trx, meta);
+    const bool failed = trx->state == TRX_FAILED;
+    if (failed) {
+        atomic_fetch_add_explicit(&p->counters->local_cert_failures, 1, memory_order_relaxed);
+    }
+    return failed ? WSREP_TRX_FAIL : WSREP_OK;
+}
+
+wsrep_status_t provider_to_execute_end(wsrep_t *w, wsrep_conn_id_t connection, const wsrep_buf_t *error) {
+    struct provider *p = provider_of(w);
+    struct toi *toi = watch_take(p, connection);
+    if (!toi) {
+        return WSREP_CONN_FAIL;
+    }
+    if (error_given(error)) {
+        vote(p, toi->trx->seqno, error->ptr, error->len);
+    }
+    trx_leave_order(p, toi->trx);
+    trx_release(p, toi->trx);
+    free(toi);
+    return WSREP_OK;
+}

@@ -1,0 +1,123 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Who works for the order in this server, and the thread that looks whether they do.
+#include "watch.h"
+
+#include "base/park.h"
+#include "base/provider.h"
+#include "lockup.h"
+
+#define LOOK_PERIOD (500 * MS)
+#define END_PATIENCE (60 * SECOND)
+#define LOOK_PERIOD_ALONE (50 * MS) // while a client's statement waits that is executed alone, and has locks
+
+void watch_init(struct watch *watch) {
+    watch->end_patience = END_PATIENCE;
+    pthread_mutex_init(&watch->lock, NULL);
+    pthread_condattr_t attributes;
+    pthread_condattr_init(&attributes);
+    pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+    pthread_cond_init(&watch->wake, &attributes);
+    pthread_condattr_destroy(&attributes);
+}
+
+void watch_destroy(struct watch *watch) {
+    pthread_cond_destroy(&watch->wake);
+    pthread_mutex_destroy(&watch->lock);
+}
+
+static void *watch_main(void *argument) {
+    struct provider *p = argument;
+    struct watch *watch = p->watch;
+    pthread_mutex_lock(&watch->lock);
+    while (!watch->stop) {
+        const int64_t next = now_ns() + (watch->tois ? LOOK_PERIOD_ALONE : LOOK_PERIOD);
+        const struct timespec ts = {.tv_sec = next / SECOND, .tv_nsec = next % SECOND};
+        pthread_cond_timedwait(&watch->wake, &watch->lock, &ts);
+        if (!watch->stop && !lockup_look(p)) {
+            pthread_mutex_unlock(&watch->lock);
+            lockup_leave(p);
+            pthread_mutex_lock(&watch->lock);
+        }
+    }
+    pthread_mutex_unlock(&watch->lock);
+    return NULL;
+}
+
+void watch_stop(struct provider *p) {
+    struct watch *watch = p->watch;
+    pthread_mutex_lock(&watch->lock);
+    watch->stop = true;
+    const bool started = watch->started;
+    watch->started = false;
+    pthread_mutex_unlock(&watch->lock);
+    pthread_cond_signal(&watch->wake);
+    if (started) {
+        pthread_join(watch->thread, NULL);
+    }
+}
+
+void watch_enter(struct provider *p, struct applier *applier) {
+    struct watch *watch = p->watch;
+    applier->thread = server_thread();
+    atomic_store(&applier->seqno, WSREP_SEQNO_UNDEFINED);
+    pthread_mutex_lock(&watch->lock);
+    applier->next = watch->appliers;
+    watch->appliers = applier;
+    if (applier->thread && !watch->started && !watch->stop) { // a server that shows nobody's locks needs no thread
+        watch->started = thread_start(&watch->thread, watch_main, p) == 0;
+    }
+    const bool is_blind = !applier->thread && !has_plugin() && !watch->blindness_said;
+    watch->blindness_said |= is_blind;
+    pthread_mutex_unlock(&watch->lock);
+    if (is_blind) {
+        provider_log(p, WSREP_LOG_WARN, "This server does not show who waits for whose metadata lock: a write set that waits forever for "
+                     "a client's lock is neither reported nor resolved");
+    }
+}
+
+void watch_leave(struct provider *p, struct applier *applier) {
+    struct watch *watch = p->watch;
+    pthread_mutex_lock(&watch->lock);
+    struct applier **at = &watch->appliers;
+    while (*at != applier) {
+        at = &(*at)->next;
+    }
+    *at = applier->next;
+    pthread_mutex_unlock(&watch->lock);
+}
+
+void watch_call_appliers(struct provider *p) {
+    struct watch *watch = p->watch;
+    pthread_mutex_lock(&watch->lock);
+    for (struct applier *applier = watch->appliers; applier; applier = applier->next) {
+        monitor_interrupt(&p->apply, &applier->waiter);
+    }
+    pthread_mutex_unlock(&watch->lock);
+}
+
+void watch_add(struct provider *p, struct toi *toi) {
+    struct watch *watch = p->watch;
+    toi->thread = server_thread();
+    pthread_mutex_lock(&watch->lock);
+    toi->next = watch->tois;
+    watch->tois = toi;
+    pthread_mutex_unlock(&watch->lock);
+    pthread_cond_signal(&watch->wake);
+}
+
+struct toi *watch_take(struct provider *p, uint64_t connection_id) {
+    struct watch *watch = p->watch;
+    pthread_mutex_lock(&watch->lock);
+    struct toi **at = &watch->tois;
+    while (*at && (*at)->connection_id != connection_id) {
+        at = &(*at)->next;
+    }
+    struct toi *toi = *at;
+    if (toi) {
+        *at = toi->next;
+    }
+    pthread_mutex_unlock(&watch->lock);
+    return toi;
+}

@@ -1,0 +1,77 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// Sees that nothing moves, since whoever has the turn in the total order waits for a client's metadata lock, and ends that.
+#ifndef CARILLON_WATCH_H
+#define CARILLON_WATCH_H
+
+#include "base/monitors.h"
+#include "mariadb/server_locks.h"
+
+struct provider;
+struct trx;
+
+// A thread in recv(), or a client's that replays.
+struct applier {
+    struct applier *next;
+    void *thread;          // of the server
+    _Atomic int64_t seqno; // of what the server is applying; -1: nothing
+    struct waiter waiter;  // for what that depends on
+    bool is_to_exit;       // asked while it was about to do something else; the server asks once
+};
+
+// An own statement that is executed alone.
+struct toi {
+    struct toi *next;
+    uint64_t connection_id;
+    struct trx *trx;
+    void *thread; // of the server
+    struct waiter commit_waiter;
+    struct waiter apply_waiter;
+};
+
+// What was done about a connection that is in the way.
+struct dealt {
+    uint64_t connection; // 0: none
+    int64_t told_at;     // to give way; 0: not yet
+    int64_t ended_at;    // as well
+};
+
+// Whoever has the turn waits for a lock of the server's clients. Of the watch's thread.
+struct lockup {
+    int64_t turn;
+    int64_t since; // 0: it works
+    bool said;
+    struct dealt dealt[LOCK_HOLDERS_MAX];
+    bool given_up;
+    char reason[2 * STATEMENT_MAX + 128]; // for that
+};
+
+struct watch {
+    // Held while the server is asked about its threads, which do not end meanwhile; outermost.
+    pthread_mutex_t lock;
+    pthread_cond_t wake;
+    pthread_t thread;
+    bool started;
+    bool stop;
+    bool blindness_said;
+    int64_t end_patience; // with a connection that is to end
+    struct applier *appliers;
+    struct toi *tois;
+    struct lockup lockup;
+};
+
+void watch_init(struct watch *watch);
+void watch_destroy(struct watch *watch);
+void watch_stop(struct provider *p);
+// The calling thread applies write sets, until it leaves.
+void watch_enter(struct provider *p, struct applier *applier);
+void watch_leave(struct provider *p, struct applier *applier);
+// Those that wait for other write sets look for what was given to them early.
+void watch_call_appliers(struct provider *p);
+// An own statement that is executed alone, from its place in the order to its end.
+void watch_add(struct provider *p, struct toi *toi);
+// NULL: the connection has none.
+struct toi *watch_take(struct provider *p, uint64_t connection_id);
+
+#endif
