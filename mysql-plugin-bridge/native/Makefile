@@ -89,7 +89,7 @@ test: tests
 	@for t in $(TESTS:%=build/asan/%) $(TESTS:%=build/tsan/%) build/asan/fuzz_frames $(MYSQL_TESTS); do echo "$$t"; ./$$t || exit 1; done
 
 # Fails, and names the files, if some of the provider's files call each other in a circle.
-circles: $(SOURCES:%.c=build/release/%.o)
+circles: $(patsubst %.c,build/release/%.o,$(SOURCES) $(PLUGIN_SOURCES))
 	@nm --print-file-name --extern-only $^ | awk '{ sub(/:.*/, "", $$1) } $$2 == "U" { uses[$$1 " " $$3] } $$2 != "U" { home[$$3] = $$1 } \
 		END { for (use in uses) { split(use, of, " "); if (of[2] in home) print of[1], home[of[2]] } }' | tsort >/dev/null
 

@@ -11,6 +11,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
+// No option, but the way by which `carillon check` asks for a hold.
+#define HOLD_OPTION "carillon.hold"
+
 struct options {
     pthread_mutex_t lock;
     char *text;

@@ -7,7 +7,6 @@
 
 #include "base/provider.h"
 #include "base/text.h"
-#include "order/hold.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -7,8 +7,10 @@
 #include "mysql/commit/catalog.h"
 #include "mysql/commit/commits.h"
 #include "mysql/node/ending.h"
+#include "mysql/node/keeper.h"
 #include "mysql/node/node.h"
 #include "mysql/node/shown.h"
+#include "mysql/node/system_variables.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/kinds.h"
 
@@ -66,7 +68,7 @@ static int start(void *plugin) {
     server_log(WSREP_LOG_INFO, "Carillon " CARILLON_VERSION " in MySQL %s", server.version_text);
     kinds_learn();
     ending_prepare();
-    if (server.observe_transactions(&transactions, plugin) || server.observe_state(&states, plugin) || !node_start()) {
+    if (server.observe_transactions(&transactions, plugin) || server.observe_state(&states, plugin) || !keeper_start()) {
         server_log(WSREP_LOG_ERROR, "The server does not let the plugin observe its transactions");
         refuse_start();
     }
@@ -77,7 +79,7 @@ static int start(void *plugin) {
 static int stop(void *plugin) {
     if (settings.is_on) {
         node_stop();
-        node_free();
+        keeper_join();
         server.ignore_state(&states, plugin);
         server.ignore_transactions(&transactions, plugin);
         catalog_forget();

@@ -14,7 +14,6 @@
 
 struct provider;
 
-#define HOLD_OPTION "carillon.hold"
 #define HOLD_NO_LIMIT INT64_MAX
 
 enum hold_state { HOLD_NONE, HOLD_HELD, HOLD_ENDED, HOLD_BROKEN };

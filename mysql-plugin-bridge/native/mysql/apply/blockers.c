@@ -5,7 +5,7 @@
 
 #include "apply.h"
 #include "base/park.h"
-#include "mysql/commit/commits.h"
+#include "mysql/commit/commit_list.h"
 #include "mysql/node/node.h"
 #include "mysql/server/settings.h"
 

@@ -6,6 +6,7 @@
 #include "base/park.h"
 #include "catalog.h"
 #include "changes.h"
+#include "commit_list.h"
 #include "evaluation.h"
 #include "mysql/admission/turns.h"
 #include "mysql/apply/apply.h"
@@ -25,57 +26,7 @@
 
 #define MOMENT (10 * MS)
 
-enum { SHARDS = 64 };
-
-struct commit {
-    uint32_t thread_id;
-    struct trx *trx;
-    bool is_definition;
-    struct commit *next;
-};
-
-static struct shard {
-    _Alignas(64) pthread_mutex_t lock;
-    struct commit *_Atomic first;
-} shards[SHARDS];
-
 static _Atomic uint64_t last_trx_id;
-
-static void __attribute__((constructor)) make_locks(void) {
-    for (size_t i = 0; i < SHARDS; i++) {
-        pthread_mutex_init(&shards[i].lock, NULL);
-    }
-}
-
-static void enlist(struct commit *commit) {
-    struct shard *shard = &shards[commit->thread_id % SHARDS];
-    pthread_mutex_lock(&shard->lock);
-    commit->next = shard->first;
-    shard->first = commit;
-    pthread_mutex_unlock(&shard->lock);
-}
-
-static struct commit *look_up(uint32_t thread_id, bool takes) {
-    struct shard *shard = &shards[thread_id % SHARDS];
-    if (!shard->first) {
-        return NULL; // as for every read
-    }
-    pthread_mutex_lock(&shard->lock);
-    struct commit *before = NULL;
-    struct commit *commit = shard->first;
-    for (; commit && commit->thread_id != thread_id; commit = commit->next) {
-        before = commit;
-    }
-    if (commit && takes && before) {
-        before->next = commit->next;
-    } else if (commit && takes) {
-        shard->first = commit->next;
-    }
-    pthread_mutex_unlock(&shard->lock);
-    return commit;
-}
-
-bool commits_include(uint32_t thread_id) { return look_up(thread_id, false) != NULL; }
 
 // Without snapshot isolation a verdict waits for nobody. With it a commit waits for its place, unless one before it needs its locks.
 static void await_order(int64_t seqno, uint32_t thread_id) {
@@ -173,11 +124,11 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     } else if (changes.keys.is_ordered || has_snapshot(thread)) {
         isolate(trx, (int64_t)*session_value(thread, SESSION_BEGAN_AT));
     }
-    enlist(commit);
+    commits_enlist(commit);
     wsrep_ws_handle_t handle = {.trx_id = trx->id, .opaque = trx};
     const wsrep_status_t status = provider_certify(node_wsrep(), commit->thread_id, &handle, flags, NULL);
     if (status != WSREP_OK) {
-        look_up(commit->thread_id, true);
+        commits_take(commit->thread_id);
         explain(status, commit->thread_id);
     }
     return status == WSREP_OK;
@@ -231,7 +182,7 @@ int commits_before(struct observed *observed) {
 }
 
 int commits_after(struct observed *observed) {
-    struct commit *commit = look_up(observed->thread_id, true);
+    struct commit *commit = commits_take(observed->thread_id);
     if (commit) {
         if (commit->is_definition) {
             catalog_forget();
@@ -246,7 +197,7 @@ int commits_rolled_back(struct observed *observed) {
     if (observed->flags & OBSERVED_WHOLE) {
         evaluation_transaction_ends(server.current_thread());
     }
-    struct commit *commit = look_up(observed->thread_id, true);
+    struct commit *commit = commits_take(observed->thread_id);
     if (commit) {
         // Its seqno stays a hole in gtid_executed, so the write set comes again after a restart.
         position_freeze();

@@ -12,7 +12,5 @@ int commits_before(struct observed *observed);
 int commits_after(struct observed *observed);
 int commits_rolled_back(struct observed *observed);
 
-// Whether that session waits for its verdict, or commits.
-bool commits_include(uint32_t thread_id);
 
 #endif

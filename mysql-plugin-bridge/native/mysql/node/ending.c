@@ -5,6 +5,7 @@
 
 #include "base/descriptors.h"
 #include "base/provider.h"
+#include "node.h"
 #include "position.h"
 
 #include <errno.h>
@@ -16,10 +17,7 @@
 
 enum { ARGUMENTS_MAX = 1024 };
 
-static _Atomic bool fails;
 static _Atomic bool restarts;
-
-void ending_fails(void) { fails = true; }
 
 void ending_restarts(void) { restarts = true; }
 
@@ -64,8 +62,8 @@ static void at_exit(int status, void *context) {
     if (status == EXIT_SUCCESS) {
         position_closed();
     }
-    if (fails) {
-        _exit(EXIT_FAILURE);
+    if (node_has_failed()) {
+        _exit(EXIT_FAILURE); // which service managers take for "do not start it again"
     }
     if (restarts) {
         restart();

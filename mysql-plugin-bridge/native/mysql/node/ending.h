@@ -6,8 +6,6 @@
 #define CARILLON_MYSQL_ENDING_H
 
 void ending_prepare(void);
-// The exit status is 1, which service managers take for "do not start it again".
-void ending_fails(void);
 // The program starts anew in the same process, as the clone plugin needs it where no supervisor does that.
 void ending_restarts(void);
 

@@ -6,11 +6,11 @@
 #include "mysql/admission/turns.h"
 #include "mysql/apply/apply.h"
 #include "mysql/server/settings.h"
+#include "node.h"
 #include "position.h"
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct membership latest = {.state.seqno = WSREP_SEQNO_UNDEFINED, .view = WSREP_SEQNO_UNDEFINED, .index = -1};
-static _Atomic bool is_synced;
 
 static void remember(const wsrep_view_info_t *view) {
     pthread_mutex_lock(&lock);
@@ -30,13 +30,11 @@ struct membership membership_now(void) {
     return now;
 }
 
-bool membership_is_synced(void) { return is_synced; }
-
-void membership_lacks_data(void) { is_synced = false; }
+void membership_lacks_data(void) { node_set_synced(false); }
 
 wsrep_cb_status_t membership_connected(void *context, const wsrep_view_info_t *view) {
     (void)context;
-    is_synced = false;
+    node_set_synced(false);
     remember(view);
     return WSREP_CB_SUCCESS;
 }
@@ -53,7 +51,7 @@ wsrep_cb_status_t membership_view(void *context, void *applier, const wsrep_view
     (void)context, (void)state, (void)length;
     const bool is_primary = view->status == WSREP_VIEW_PRIMARY;
     if (!is_primary) {
-        is_synced = false;
+        node_set_synced(false);
     }
     turns_forget();
     if (is_primary) {
@@ -71,7 +69,7 @@ wsrep_cb_status_t membership_view(void *context, void *applier, const wsrep_view
 
 wsrep_cb_status_t membership_synced(void *context) {
     (void)context;
-    if (!atomic_exchange(&is_synced, true)) {
+    if (!node_set_synced(true)) {
         server_log(WSREP_LOG_INFO, "Synchronized with group, ready for connections");
     }
     return WSREP_CB_SUCCESS;

@@ -21,7 +21,6 @@ wsrep_cb_status_t membership_view(void *context, void *applier, const wsrep_view
 wsrep_cb_status_t membership_synced(void *context);
 
 struct membership membership_now(void);
-bool membership_is_synced(void);
 // The server needs a snapshot. It may have been called synced while it waited for the other members.
 void membership_lacks_data(void);
 

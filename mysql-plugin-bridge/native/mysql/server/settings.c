@@ -3,117 +3,18 @@
 
 #include "settings.h"
 
-#include "mysql/admission/persist.h"
-#include "mysql/node/node.h"
-#include "wsrep/api.h"
-
-#include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 struct settings settings;
 
-static char *shown_options; // under the server's lock for global variables, once the node has started
-static char *sst_method;
-static unsigned long schema_change_method;
-
 bool settings_begin_cluster(void) { return settings.new_cluster || strcmp(settings.cluster_address, "gcomm://") == 0; }
 
-// Takes `options`.
-static void show_options(char *options) {
-    if (options) {
-        __atomic_store_n(&settings.provider_options, options, __ATOMIC_RELEASE);
-        free(__atomic_exchange_n(&shown_options, options, __ATOMIC_ACQ_REL));
-    }
-}
-
-void settings_show_options(void) { show_options(provider_options_get(node_wsrep())); }
-
-static int refuse(const char *variable, const char *why) {
-    server_raise(ER_WRONG_VALUE_FOR_VAR, "Variable '%s' can't be set: %s", variable, why);
-    return 1;
-}
-
-// NULL, or why the options are refused.
-static const char *set_options(const char *options) {
-    if (!*server.has_started) { // the server applies mysqld-auto.cnf
-        persisted_options_load(options);
-        return NULL;
-    }
-    const char *refusal = persist_is_running() ? persisted_options_prepare(options) : NULL;
-    if (!refusal && (!node_provider() || provider_options_set(node_wsrep(), options) != WSREP_OK)) {
-        refusal = "the server's error log has the reason";
-    }
-    return refusal;
-}
-
-// The sidecar is asked in the checks: during an update the server holds a lock that every new connection needs.
-static int check_options(THD *thread, void *variable, void *checked, struct assigned *value) {
-    (void)thread, (void)variable;
-    char buffer[256];
-    int length = sizeof buffer;
-    const char *text = value->text(value, buffer, &length);
-    char *options = text ? strndup(text, (size_t)length) : NULL;
-    const char *refusal = options ? set_options(options) : "it is a text such as 'name=value; name=value'";
-    free(options);
-    *(char **)checked = NULL;
-    return refusal ? refuse("wsrep_provider_options", refusal) : 0;
-}
-
-static void update_options(THD *thread, void *variable, void *value, const void *checked) {
-    (void)thread, (void)variable, (void)value, (void)checked;
-    if (persisted_options_prepared()) {
-        show_options(strdup(persisted_options_prepared()));
-    } else if (node_provider()) {
-        settings_show_options();
-    }
-}
-
-// 0 or 1; anything else is no truth value.
-static long long truth_of(struct assigned *value) {
-    long long number = -1;
-    if (value->type(value) != ASSIGNED_TEXT) {
-        value->integer(value, &number);
-        return number;
-    }
-    char buffer[16];
-    int length = sizeof buffer;
-    const char *text = value->text(value, buffer, &length);
-    static const char *const words[] = {"OFF", "ON", "FALSE", "TRUE", "0", "1"};
-    for (size_t i = 0; text && i < sizeof words / sizeof *words; i++) {
-        if ((size_t)length == strlen(words[i]) && strncasecmp(text, words[i], (size_t)length) == 0) {
-            number = (long long)(i % 2);
-        }
-    }
-    return number;
-}
-
-static int check_desync(THD *thread, void *variable, void *checked, struct assigned *value) {
-    (void)thread, (void)variable;
-    const long long wanted = truth_of(value);
-    if (wanted != 0 && wanted != 1) {
-        return refuse("wsrep_desync", "it is ON or OFF");
-    }
-    if (persist_is_running()) { // the audit event that refuses this comes after the check, when the node would be desynced already
-        return refuse("wsrep_desync", "it ends with the server, and is not persisted. Use SET GLOBAL");
-    }
-    if (wanted != settings.desync && (!node_provider() || (wanted ? provider_desync : provider_resync)(node_wsrep()) != WSREP_OK)) {
-        return refuse("wsrep_desync", "this node is not in the primary component");
-    }
-    *(bool *)checked = wanted;
-    return 0;
-}
-
-#define TEXT(name, place, fallback, comment)                                                                                               \
-    &(struct text_variable) { {VARIABLE_TEXT | VARIABLE_READ_ONLY, name, comment, NULL, NULL}, &(place), fallback }
-#define TRUTH(name, flags, place, fallback, comment)                                                                                       \
-    &(struct bool_variable) { {VARIABLE_BOOL | VARIABLE_VALUE_OPTIONAL | (flags), name, comment, NULL, NULL}, &(place), fallback }
 #define OF_SESSION(name, flags, most, comment)                                                                                             \
     { {VARIABLE_NUMBER | VARIABLE_OF_SESSION | (flags), name, comment, NULL, NULL}, -1, 0, 0, most, 0, NULL }
 
 #define REMEMBERED(name) OF_SESSION(name, VARIABLE_HIDDEN | VARIABLE_NO_OPTION, UINT64_MAX, "")
 
-static struct session_variable of_session[SESSION_VALUES] = {
+struct session_variable session_variables[SESSION_VALUES] = {
     [SESSION_SYNC_WAIT] = OF_SESSION("sync_wait", 0, 15, "Not 0: a transaction first waits for all that was committed on any node"),
     [SESSION_BEGAN_AT] = REMEMBERED("began_at"),
     [SESSION_CATCHES_UP_TO] = REMEMBERED("catches_up_to"),
@@ -135,52 +36,6 @@ static struct session_variable of_session[SESSION_VALUES] = {
     [SESSION_EVALUATION + VARIABLE_PACKET_LIMIT] = REMEMBERED("latest_packet_limit"),
 };
 
-uint64_t *session_value(THD *thread, enum session_value which) { return of_session[which].resolve(thread, of_session[which].offset); }
-
-void *settings_variables[] = {
-    TEXT("cluster_address", settings.cluster_address, "", "gcomm:// and the nodes' addresses. Empty: the server is no node"),
-    TEXT("cluster_name", settings.cluster_name, "my_wsrep_cluster", "The same on all nodes"),
-    TEXT("node_name", settings.node_name, "", "Empty: the host's name"),
-    TEXT("node_address", settings.node_address, "", "Where other nodes reach this one: host[:port]"),
-    TEXT("node_incoming_address", settings.node_incoming_address, "AUTO", "Where clients and joiners reach this server: host[:port]"),
-    TEXT("sst_donor", settings.sst_donor, "", "Names of the nodes that may give this one a snapshot"),
-    TEXT("sst_method", sst_method, "clone", "Snapshots are made by the clone plugin, whatever this says"),
-    TEXT("sst_receive_address", settings.sst_receive_address, "AUTO", "Where a joiner waits for its donor's word: host[:port]"),
-    &(struct text_variable){{VARIABLE_TEXT, "provider_options", "name=value; ...", check_options, update_options},
-                            &settings.provider_options, ""},
-    &(struct number_variable){{VARIABLE_NUMBER | VARIABLE_READ_ONLY, "slave_threads", "Appliers", NULL, NULL},
-                              &settings.appliers, 4, 1, APPLIERS_MAX, 0},
-    &(struct enum_variable){{VARIABLE_ENUM, "reject_queries", "ALL: clients get error 1047", NULL, NULL}, &settings.reject_queries,
-                            REJECT_NONE, &(struct enum_names){2, "", (const char *[]){"NONE", "ALL", NULL}, NULL}},
-    &(struct enum_variable){{VARIABLE_ENUM, "OSU_method", "TOI: DDL has one place in the order. Tools ask for this", NULL, NULL},
-                            &schema_change_method, 0, &(struct enum_names){1, "", (const char *[]){"TOI", NULL}, NULL}},
-    &(struct enum_variable){{VARIABLE_ENUM, "strict_mode", "ENFORCING: refuse what can make nodes differ. PERMISSIVE: warn", NULL, NULL},
-                            &settings.strict_mode, STRICT_ENFORCING,
-                            &(struct enum_names){3, "", (const char *[]){"OFF", "PERMISSIVE", "ENFORCING", NULL}, NULL}},
-    &(struct bool_variable){{VARIABLE_BOOL | VARIABLE_NO_OPTION, "desync", "Nobody waits for this node", check_desync, NULL},
-                            &settings.desync, false},
-    TRUTH("on", VARIABLE_READ_ONLY | VARIABLE_NO_OPTION, settings.is_on, false, "Whether the server is a node"),
-    TRUTH("new_cluster", VARIABLE_READ_ONLY, settings.new_cluster, false, "This start begins the cluster"),
-    TRUTH("auto_increment_control", 0, settings.auto_increment_control, true, "Set auto_increment_* with each view"),
-    TRUTH("snapshot_isolation", VARIABLE_READ_ONLY, settings.snapshot_isolation, false, "REPEATABLE READ is snapshot isolation"),
-    TRUTH("sst_donor_rejects_queries", 0, settings.donor_rejects_queries, false, "A donor answers clients with error 1047"),
-    &of_session[SESSION_SYNC_WAIT],
-    &of_session[SESSION_BEGAN_AT],
-    &of_session[SESSION_CATCHES_UP_TO],
-    &of_session[SESSION_SAW_EMPTY_TABLE_AT],
-    &of_session[SESSION_SUSPICIOUS_WARNINGS],
-    &of_session[SESSION_PREPARES_AS],
-    &of_session[SESSION_RUNS_PREPARED],
-    &of_session[SESSION_RUNNING_STATEMENTS],
-    &of_session[SESSION_STATEMENT_WRITES],
-    &of_session[SESSION_MODES_THAT_ONLY_WARN],
-    &of_session[SESSION_EVALUATION_IS_UNKNOWN],
-    &of_session[SESSION_EARLIER_EVALUATIONS],
-    &of_session[SESSION_EVALUATION + VARIABLE_TIME_ZONE],
-    &of_session[SESSION_EVALUATION + VARIABLE_SQL_MODE],
-    &of_session[SESSION_EVALUATION + VARIABLE_LOCALE],
-    &of_session[SESSION_EVALUATION + VARIABLE_DIVISION_DIGITS],
-    &of_session[SESSION_EVALUATION + VARIABLE_WEEK_FORMAT],
-    &of_session[SESSION_EVALUATION + VARIABLE_ENCRYPTION_MODE],
-    &of_session[SESSION_EVALUATION + VARIABLE_PACKET_LIMIT],
-    NULL};
+uint64_t *session_value(THD *thread, enum session_value which) {
+    return session_variables[which].resolve(thread, session_variables[which].offset);
+}

@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// The system variables wsrep_*, under the names that servers with wsrep patches have.
+// The values of the system variables wsrep_*.
 #ifndef CARILLON_MYSQL_SETTINGS_H
 #define CARILLON_MYSQL_SETTINGS_H
 
@@ -31,7 +31,6 @@ struct settings {
 };
 
 extern struct settings settings;
-extern void *settings_variables[];
 
 // Of a client's session: wsrep_sync_wait, and what the plugin remembers from one hook to another.
 enum session_value {
@@ -50,11 +49,10 @@ enum session_value {
     SESSION_EVALUATION, // the first of EVALUATION_VARIABLES
     SESSION_VALUES = SESSION_EVALUATION + EVALUATION_VARIABLES
 };
+extern struct session_variable session_variables[SESSION_VALUES];
 uint64_t *session_value(THD *thread, enum session_value which);
 
 // Tells whether this start makes a new cluster.
 bool settings_begin_cluster(void);
-// From now on wsrep_provider_options shows all options in force.
-void settings_show_options(void);
 
 #endif

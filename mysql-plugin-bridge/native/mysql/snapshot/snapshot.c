@@ -58,8 +58,3 @@ enum clone_stage snapshot_failed_at(struct sql *sql, int64_t began_ms) {
     free(begun);
     return stage;
 }
-
-void snapshot_stop(void) {
-    joiner_stop();
-    donor_stop();
-}

@@ -30,8 +30,6 @@ bool snapshot_check(struct sql *sql, int64_t began_ms, bool *is_complete);
 // How far a clone came that began at that time, and has failed. While it is checking, the data is untouched.
 enum clone_stage { CLONE_CHECKING, CLONE_DROPPING, CLONE_COPYING };
 enum clone_stage snapshot_failed_at(struct sql *sql, int64_t began_ms);
-// Once the node stops: ends what it gives or takes.
-void snapshot_stop(void);
 
 // ---- snapshot_account.c
 bool snapshot_account_create(struct sql *sql, const struct snapshot_request *request);
@@ -52,11 +50,13 @@ bool snapshot_settle_events(struct sql *sql, const char *directory);
 
 // ---- joiner.c
 wsrep_cb_status_t snapshot_request(void *context, void **request, size_t *length);
+// Once the node stops: ends the clone that it takes.
 void joiner_stop(void);
 
 // ---- donor.c
 wsrep_cb_status_t snapshot_donate(void *context, void *applier, const wsrep_buf_t *request, const wsrep_gtid_t *state_id,
                                   const wsrep_buf_t *state, wsrep_bool_t bypass);
+// Once the node stops: ends the clone that it gives.
 void donor_stop(void);
 
 #endif

@@ -5,6 +5,8 @@
 
 #include "mysql/commit/catalog.h"
 #include "mysql/commit/commits.h"
+#include "mysql/node/keeper.h"
+#include "mysql/node/system_variables.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/kinds.h"
 
@@ -503,7 +505,7 @@ void cluster_start(struct fake *sidecar) {
     script_rows("SELECT NOT *", "1");
     script_rows("SELECT EXISTS *", "1");
     script_rows("SELECT @@datadir", sidecar->dir);
-    CHECK(node_start());
+    CHECK(keeper_start());
     AWAIT(shutdowns > 0 || (node_provider() && node_is_ready() && executed_by(101)));
     CHECK(shutdowns == 0);
 }
@@ -519,7 +521,7 @@ void directory_empty(const char *directory) {
 
 void cluster_stop(struct fake *sidecar) {
     node_stop();
-    node_free();
+    keeper_join();
     catalog_forget();
     directory_empty(sidecar->dir);
     fake_stop(sidecar);

@@ -7,6 +7,7 @@
 #include "base/frames.h"
 #include "mysql/admission/turns.h"
 #include "mysql/apply/apply.h"
+#include "mysql/commit/commit_list.h"
 #include "mysql/commit/commits.h"
 #include "write_set/write_set.h"
 
