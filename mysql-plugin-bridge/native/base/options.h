@@ -23,6 +23,7 @@ struct options {
     _Atomic int64_t sidecar_grace;
     _Atomic int64_t fate_timeout; // 0: none
     _Atomic bool is_mixed_writer;
+    _Atomic bool gathers;
     char *sidecar;
     char *dir;
 };

@@ -7,6 +7,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "feed.h"
+#include "session/gather.h"
 #include "session/session.h"
 
 #include <sys/socket.h>
@@ -58,6 +59,7 @@ void session_progress(struct provider *p, bool always) {
 }
 
 void session_released(struct provider *p) {
+    gather_review(p);
     const int64_t wanted = atomic_load(&p->session->wanted);
     if (wanted >= 0 && provider_released(p) >= wanted) {
         session_progress(p, true); // while somebody else sends, the reader is next

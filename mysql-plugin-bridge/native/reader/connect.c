@@ -69,6 +69,7 @@ void session_went_down(struct provider *p, int fd) {
     shutdown(fd, SHUT_RDWR); // a writer asleep on a full socket must give back the lock
     pthread_mutex_lock(&s->write_lock);
     atomic_store(&s->fd, -1);
+    session_flush_gathered(p, false);
     pthread_mutex_unlock(&s->write_lock);
     close(fd);
     if (s->partial) {

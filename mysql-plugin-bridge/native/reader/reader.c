@@ -15,6 +15,7 @@
 #include "order/transfers.h"
 #include "session/allowlist.h"
 #include "session/calls.h"
+#include "session/gather.h"
 #include "session/post.h"
 #include "session/reconnect.h"
 #include "session/session.h"
@@ -255,6 +256,7 @@ void session_read(struct provider *p, int fd, size_t filled, char *reason, size_
         }
         filled -= at;
         memmove(s->buffer, s->buffer + at, filled);
+        gather_review(p);
         session_flush_posts(p);
         session_progress(p, false);
         ssize_t n = recv(fd, s->buffer + filled, SESSION_BUFFER_LENGTH - filled, 0);

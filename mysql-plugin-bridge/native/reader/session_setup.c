@@ -21,6 +21,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#define LONGEST_HOLD (5 * MS)       // of a write set that is gathered
 #define LEAVE_TIMEOUT (20 * SECOND) // a sidecar leaves within a few; one that hangs must not keep the server from ending
 
 static void spill_place_choose(struct provider *p) {
@@ -44,6 +45,7 @@ bool session_prepare(struct provider *p, char *reason, size_t reason_size) {
     atomic_store(&s->received, -1);
     atomic_store(&s->leave_by, PARK_FOREVER);
     s->leave_timeout = LEAVE_TIMEOUT;
+    s->gathered.longest_hold = LONGEST_HOLD;
     s->released_sent = -1;
     atomic_store(&s->wanted, -1);
     s->state_fd = -1;

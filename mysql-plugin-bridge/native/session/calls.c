@@ -54,6 +54,7 @@ bool calls_register(struct calls *calls, struct call *call) {
             put_u64(call->frame->bytes + 8, call->id); // from here on the reader may send it
         }
         calls->slots[slot] = call;
+        calls->certifying += !call->frame;
     }
     pthread_mutex_unlock(&calls->lock);
     return room;
@@ -65,6 +66,7 @@ static struct call *find(const struct calls *calls, uint64_t id) {
 }
 
 static void clear_slot(struct calls *calls, uint64_t id) {
+    calls->certifying -= !calls->slots[id & (SLOTS - 1)]->frame;
     calls->slots[id & (SLOTS - 1)] = NULL;
     calls->free_slots[calls->free_count++] = (uint32_t)(id & (SLOTS - 1));
 }
@@ -143,6 +145,15 @@ void call_kick(struct call *call) {
     if (atomic_compare_exchange_strong(&call->state, &pending, CALL_KICKED)) {
         unpark(&call->state);
     }
+}
+
+void calls_kick(struct calls *calls, uint64_t id) {
+    pthread_mutex_lock(&calls->lock);
+    struct call *call = find(calls, id);
+    if (call) {
+        call_kick(call);
+    }
+    pthread_mutex_unlock(&calls->lock);
 }
 
 void calls_kick_all(struct calls *calls) {

@@ -48,6 +48,7 @@ struct calls {
     uint32_t free_count;
     uint32_t capacity;
     uint64_t generation;
+    _Atomic uint32_t certifying; // calls that wait for a verdict; written under the lock
 };
 
 // Numbers are not used again by another provider: its sidecar, or the group, may still have something to say about this one's. So
@@ -66,6 +67,8 @@ bool calls_withdraw(struct calls *calls, struct call *call);
 bool calls_abandon(struct calls *calls, struct call *call, struct orphan *orphan);
 // Number of the latest call made; numbers ascend.
 uint64_t calls_latest(struct calls *calls);
+// Wakes the call of that number, if there is one.
+void calls_kick(struct calls *calls, uint64_t id);
 void calls_kick_all(struct calls *calls);
 void call_kick(struct call *call);
 void call_done(struct call *call);

@@ -68,6 +68,37 @@ bool session_write(struct session *s, int fd, struct iovec *iov, int count) {
     return true;
 }
 
+bool session_flush_gathered(struct provider *p, bool may_wait) {
+    struct session *s = p->session;
+    struct gathered *gathered = &s->gathered;
+    const int fd = atomic_load_explicit(&s->fd, memory_order_relaxed);
+    bool ok = true;
+    if (fd >= 0 && gathered->length > 0) {
+        // Stamped only now: a PROGRESS may have overtaken these frames, and the sidecar takes the latest number that it hears.
+        const int64_t released = provider_released(p);
+        for (size_t at = 0; at < gathered->length; at += get_u32(gathered->bytes + at)) {
+            put_u64(gathered->bytes + at + FRAME_HEADER_LENGTH, (uint64_t)released);
+        }
+        if (may_wait) {
+            ok = session_write(s, fd, &(struct iovec){.iov_base = gathered->bytes, .iov_len = gathered->length}, 1);
+        } else {
+            const ssize_t sent = send(fd, gathered->bytes, gathered->length, MSG_DONTWAIT | MSG_NOSIGNAL);
+            if (sent < 0) {
+                return false;
+            }
+            ok = sent == (ssize_t)gathered->length;
+        }
+        s->released_sent = released;
+    }
+    if (!ok) {
+        shutdown(fd, SHUT_RDWR); // the reader finds out and cleans up
+    }
+    gathered->length = 0;
+    atomic_store(&gathered->count, 0);
+    atomic_store(&gathered->first_call, 0);
+    return ok;
+}
+
 enum send_result session_send(struct provider *p, struct iovec *iov, int count, struct call *call) {
     struct session *s = p->session;
     pthread_mutex_lock(&s->write_lock);
@@ -86,12 +117,13 @@ enum send_result session_send(struct provider *p, struct iovec *iov, int count, 
             return SEND_OK; // by the reader, to a new sidecar
         }
     }
+    const bool is_flushed = session_flush_gathered(p, true); // nothing overtakes them
     if (call && !call->frame) {
         // The frame of a CERTIFY begins with what is released here; see PROGRESS in session_progress.
         s->released_sent = provider_released(p);
         put_u64((uint8_t *)iov[0].iov_base + FRAME_HEADER_LENGTH, (uint64_t)s->released_sent);
     }
-    const bool ok = session_write(s, fd, iov, count);
+    const bool ok = is_flushed && session_write(s, fd, iov, count);
     if (!ok) {
         shutdown(fd, SHUT_RDWR); // the reader finds out and cleans up
     }

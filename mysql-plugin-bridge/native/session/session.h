@@ -28,6 +28,18 @@ struct posts {
     _Atomic bool present;
 };
 
+// A Unix socket takes a message of this size whole or not at all.
+enum { GATHERED_BYTES = 32 << 10 };
+
+// CERTIFY frames that gather.c holds back. Written under write_lock.
+struct gathered {
+    uint8_t bytes[GATHERED_BYTES];
+    size_t length;
+    _Atomic uint32_t count;
+    _Atomic int64_t longest_hold;
+    _Atomic uint64_t first_call; // its client sees to it that all leave; 0: nothing is held
+};
+
 enum session_state { SESSION_DOWN = 0, SESSION_UP, SESSION_REFUSED, SESSION_STOPPED };
 
 struct session {
@@ -55,6 +67,7 @@ struct session {
     bool takes_server;        // under write_lock: the sidecar knows SERVER
     _Atomic bool takes_skip_votes; // the sidecar answers a vote to skip a write set
     struct posts posts;
+    struct gathered gathered;
     int64_t progress_at;      // under write_lock: when PROGRESS was sent
     struct event *partial;    // reader: a write set whose parts are still coming
     bool waiting_said;  // external, before the first connection
@@ -88,6 +101,9 @@ bool session_await(struct provider *p);
 enum send_result { SEND_OK, SEND_DOWN, SEND_BROKEN };
 // `call`, if given, counts as sent from the first byte on.
 enum send_result session_send(struct provider *p, struct iovec *iov, int count, struct call *call);
+// Under write_lock: sends the gathered frames, or drops them if there is no connection. False: the connection broke, or they are still
+// held because the socket has no room and the caller may not wait.
+bool session_flush_gathered(struct provider *p, bool may_wait);
 enum send_result session_send_frame(struct provider *p, struct frame_out *frame);
 // Builds nothing new: sends the frame, waits for its RESULT, sends it again to a new sidecar. Status of the answer, or CONN_FAIL.
 wsrep_status_t session_call(struct provider *p, struct frame_out *frame, struct call *call, int64_t deadline);

@@ -11,6 +11,7 @@
 #include "order/shield.h"
 #include "order/trx.h"
 #include "session/calls.h"
+#include "session/gather.h"
 #include "session/session.h"
 #include "session/status.h"
 #include "unknown_outcome.h"
@@ -137,6 +138,13 @@ static enum window_result send_fragments(struct provider *p, struct trx *trx, ui
     return WINDOW_OPEN;
 }
 
+// Only whole transactions are held back: the rollback of a fragment is posted, and would overtake it. A lone writer is never held.
+static bool may_be_gathered(struct provider *p, uint32_t flags, uint32_t fragments) {
+    const uint32_t whole = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
+    return p->options.gathers && fragments == 0 && (flags & (whole | WSREP_FLAG_ISOLATION)) == whole &&
+           atomic_load_explicit(&p->trxs->count, memory_order_relaxed) > 1;
+}
+
 static enum send_result send_certify(struct provider *p, struct trx *trx, uint32_t flags, uint32_t fragments) {
     uint8_t head[CERTIFY_HEAD];
     struct iovec iov[5] = {{.iov_base = head, .iov_len = sizeof head}};
@@ -164,7 +172,7 @@ static enum send_result send_certify(struct provider *p, struct trx *trx, uint32
     frame_header(head, (uint32_t)length, FRAME_CERTIFY, trx->call.id);
     put_u64(head + FRAME_HEADER_LENGTH, (uint64_t)provider_released(p));
     ws_write_header(&trx->ws, &header, head + FRAME_HEADER_LENGTH + 8);
-    return session_send(p, iov, count, &trx->call);
+    return (may_be_gathered(p, flags, fragments) ? gather_send : session_send)(p, iov, count, &trx->call);
 }
 
 // Nobody waits for it any more: if it is ordered after all, the appliers get it. False: its verdict is here.

@@ -182,6 +182,7 @@ final class ProviderOptionTable {
         add(dynamic("carillon.available_when_readonly", BOOL, null));
         add(fixed("carillon.dir", TEXT, null));
         add(fixed("carillon.fate_timeout", DURATION, null));
+        add(dynamic("carillon.gather", BOOL, null));
         add(fixed("carillon.http", TEXT, null));
         add(fixed("carillon.log.durability", DURABILITY, null));
         add(fixed("carillon.log.encryption", BOOL, null));

@@ -32,6 +32,7 @@ public final class ProviderOptions {
         Map.entry("carillon.available_when_donor", "no"),
         Map.entry("carillon.available_when_readonly", "no"),
         Map.entry("carillon.fate_timeout", "PT10S"),
+        Map.entry("carillon.gather", "yes"),
         Map.entry("carillon.http", "127.0.0.1:9200"),
         Map.entry("carillon.log.durability", "os"),
         Map.entry("carillon.log.key_version", "1"),
