@@ -27,6 +27,9 @@ enum debug_sync_point {
     DEBUG_SYNC_BEFORE_LOCAL_COMMIT_MONITOR_ENTER,
     DEBUG_SYNC_BEFORE_REPLICATE,
     DEBUG_SYNC_BEFORE_SEND_STATE_REQUEST, // the server has told what a donor must know
+    DEBUG_SYNC_BATCH_FAILED,         // ours: the server has rolled back a batch, and is about to write its position
+    DEBUG_SYNC_BATCH_MEMBER_RETRIED, // ours: a member of that batch has been applied alone
+    DEBUG_SYNC_BATCH_POSITION,       // ours: the server has written that position, and has none of the members
     DEBUG_SYNC_COMMIT_MONITOR_MASTER_ENTER, // a client is about to wait for its turn to commit
     DEBUG_SYNC_COMMIT_MONITOR_SLAVE_ENTER,  // an applier is
     DEBUG_SYNC_AFTER_PIECE_SENT, // of a client's write set, which may be the only one: nobody has an answer yet
@@ -59,6 +62,12 @@ void debug_sync_wait(struct debug_sync *sync, enum debug_sync_point at);
 
 static inline bool debug_sync_is_on(struct debug_sync *sync, enum debug_sync_point at) {
     return atomic_load_explicit(&sync->on, memory_order_relaxed) & 1u << at;
+}
+
+// Tests that use Galera's points expect one applier for each write set.
+static inline bool debug_sync_holds_appliers(struct debug_sync *sync) {
+    const uint32_t of_batches = 1u << DEBUG_SYNC_BATCH_FAILED | 1u << DEBUG_SYNC_BATCH_MEMBER_RETRIED | 1u << DEBUG_SYNC_BATCH_POSITION;
+    return atomic_load_explicit(&sync->on, memory_order_relaxed) & ~of_batches;
 }
 
 static inline void debug_sync(struct debug_sync *sync, enum debug_sync_point at) {

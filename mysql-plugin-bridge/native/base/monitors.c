@@ -176,27 +176,29 @@ static bool ring_grow(struct monitor *monitor, int64_t seqno) {
     return true;
 }
 
-void monitor_leave(struct monitor *monitor, int64_t seqno) {
+void monitor_leave_all(struct monitor *monitor, int64_t first, int64_t last) {
     pthread_mutex_lock(&monitor->lock);
     int64_t reached = atomic_load_explicit(&monitor->reached, memory_order_relaxed);
-    if (seqno <= reached) {
+    if (last <= reached) {
         pthread_mutex_unlock(&monitor->lock);
         return;
     }
     atomic_fetch_add_explicit(&monitor->leaves, 1, memory_order_relaxed);
-    if (seqno != reached + 1) {
+    if (first > reached + 1) {
         atomic_fetch_add_explicit(&monitor->out_of_order, 1, memory_order_relaxed);
-        if ((uint64_t)(seqno - reached) >= monitor->size && !ring_grow(monitor, seqno)) {
+        if ((uint64_t)(last - reached) >= monitor->size && !ring_grow(monitor, last)) {
             abort(); // a hole in the order would stop the node for ever, silently
         }
-        monitor->left[(uint64_t)seqno & (monitor->size - 1)] = 1;
-        if (seqno > monitor->left_max) {
-            monitor->left_max = seqno;
+        for (int64_t seqno = first; seqno <= last; seqno++) {
+            monitor->left[(uint64_t)seqno & (monitor->size - 1)] = 1;
+        }
+        if (last > monitor->left_max) {
+            monitor->left_max = last;
         }
         pthread_mutex_unlock(&monitor->lock);
         return;
     }
-    reached = seqno;
+    reached = last;
     while (reached < monitor->left_max) {
         uint8_t *flag = &monitor->left[(uint64_t)(reached + 1) & (monitor->size - 1)];
         if (!*flag) {
@@ -208,6 +210,8 @@ void monitor_leave(struct monitor *monitor, int64_t seqno) {
     atomic_store_explicit(&monitor->reached, reached, memory_order_release);
     wake_and_unlock(monitor);
 }
+
+void monitor_leave(struct monitor *monitor, int64_t seqno) { monitor_leave_all(monitor, seqno, seqno); }
 
 void monitor_reset(struct monitor *monitor, int64_t seqno) {
     pthread_mutex_lock(&monitor->lock);

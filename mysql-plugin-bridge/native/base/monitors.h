@@ -57,6 +57,8 @@ void monitor_entered(struct monitor *monitor, int64_t seqno);
 void monitor_reset_averages(struct monitor *monitor);
 // `seqno` has left. At or below what is reached: nothing happens.
 void monitor_leave(struct monitor *monitor, int64_t seqno);
+// All from `first` to `last` leave, none of which has left before. Nobody sees only some of them gone.
+void monitor_leave_all(struct monitor *monitor, int64_t first, int64_t last);
 // Starts again at `seqno`: whatever left out of order is forgotten, and who waited for less goes on.
 void monitor_reset(struct monitor *monitor, int64_t seqno);
 // Lets nobody in whose need is `limit` or more; INT64_MAX opens it.

@@ -62,6 +62,7 @@ struct provider {
     struct watch *watch;
     struct counters *counters;
     struct status *status;
+    struct batch_proof *batch_proof;
     struct debug_sync debug_sync;
 
     pthread_mutex_t lock; // what follows, up to the next comment

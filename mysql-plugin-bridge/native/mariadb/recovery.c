@@ -10,6 +10,7 @@
 #include "base/uuid.h"
 #include "gtid_domain.h"
 #include "recovery_server.h"
+#include "saved_state.h"
 
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -113,6 +114,22 @@ static bool ask_engines(struct provider *p) {
     return true;
 }
 
+// A batch that fails leaves the seqno of its last member as the position, until that member is applied alone.
+static void refuse_false_position(struct provider *p, const struct saved *saved) {
+    const bool has_left_in_order = saved->closed && saved->seqno == p->start.seqno;
+    if (p->start.seqno < 0) {
+        return; // the engines were not asked
+    }
+    if (!has_left_in_order && saved_state_is_false_position(p, &p->start)) {
+        provider_log(p, WSREP_LOG_INFO, "The storage engines may lack write sets before their position %lld, because a batch had failed "
+                     "there. This node asks for a snapshot", (long long)p->start.seqno);
+        saved_state_doubt(p);
+        p->start = (wsrep_gtid_t){.seqno = WSREP_SEQNO_UNDEFINED};
+    } else {
+        saved_state_forget_false_positions(p);
+    }
+}
+
 void recovery_find(struct provider *p) {
     const uint8_t *recovers = dlsym(RTLD_DEFAULT, "wsrep_recovery"); // the option of that name, which only such a server has
     char *path = NULL;
@@ -124,6 +141,7 @@ void recovery_find(struct provider *p) {
     free(saved_path);
     saved_path = NULL;
     if (told || saved.nameless || (saved.seqno >= 0 && saved.closed) || ask_engines(p)) {
+        refuse_false_position(p, &saved);
         saved_path = path;
         doubted = p->start.seqno >= 0 && p->start.seqno < saved.seqno ? saved.seqno : WSREP_SEQNO_UNDEFINED;
     } else {

@@ -284,7 +284,7 @@ void server_release_locks(uint64_t connection) {
     }
 }
 
-void server_end_replayed(uint64_t connection) {
+bool server_end_replayed(uint64_t connection) {
     void *thread = known() ? server.find((long long)connection, false) : NULL;
     if (thread) {
         server.lock_data(thread);
@@ -292,4 +292,5 @@ void server_end_replayed(uint64_t connection) {
         server.unlock_data(thread);
         server.unlock_kill(thread); // which the search took
     }
+    return thread != NULL;
 }

@@ -35,8 +35,8 @@ void server_end_holder(void *thread, uint64_t connection);
 // Called by the client's own thread, whose transaction is rolled back and is to be applied again: gives back the metadata locks that it has
 // all the same, as those of LOCK TABLES.
 void server_release_locks(uint64_t connection);
-// Called by the client's own thread while it replays: ends its connection before it gets an answer.
-void server_end_replayed(uint64_t connection);
+// Called by the client's own thread while it replays: ends its connection before it gets an answer. False: that is not possible.
+bool server_end_replayed(uint64_t connection);
 // The beginning of a statement, up to the first value: what stands behind that may be secret.
 void statement_name(const char *statement, char *text, size_t size);
 

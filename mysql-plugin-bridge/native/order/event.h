@@ -32,6 +32,10 @@ struct event {
     int64_t isolated; // the last statement of an own client before it that is executed alone; -1: none
     uint32_t flags;
     bool certified;
+    bool joins_runs; // feed_pop gives such events as a run, linked by `next`
+    bool was_batched; // the server has only seen a copy of its rows
+    uint32_t members; // not 0: it is a batch of so many write sets, of which `seqno` is the last
+    uint32_t commits; // of those members
     wsrep_stid_t stid;
     uint64_t data_length;
     uint8_t *data;
@@ -51,5 +55,7 @@ void event_take(struct event *event, struct spill *spill);
 void event_free(struct event *event);
 // Tells whether the data of a write set has the text of a statement.
 bool event_is_annotated(const struct event *event);
+
+static inline int64_t event_first_seqno(const struct event *event) { return event->seqno - (event->members ? event->members - 1 : 0); }
 
 #endif

@@ -22,6 +22,7 @@ bool feed_init(struct feed *feed) {
     feed->closed = true;
     feed->popped = -1;
     feed->isolated = -1;
+    runs_init(&feed->runs);
     return true;
 }
 
@@ -86,6 +87,20 @@ static void drop_all(struct provider *p, struct event *first) {
     }
 }
 
+// Under feed.lock.
+static bool wants_applier(const struct feed *feed) {
+    return feed->head && feed->idle > 0 && !feed->exclusive && !feed->paused && !runs_is_forming(&feed->runs, feed->head, feed->length);
+}
+
+void feed_wake(struct feed *feed) {
+    pthread_mutex_lock(&feed->lock);
+    const bool wake = wants_applier(feed);
+    pthread_mutex_unlock(&feed->lock);
+    if (wake) {
+        pthread_cond_signal(&feed->wake);
+    }
+}
+
 void feed_push(struct provider *p, struct event *event) {
     struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
@@ -113,7 +128,7 @@ void feed_push(struct provider *p, struct event *event) {
     if (feed->length > feed->length_max) {
         feed->length_max = feed->length;
     }
-    const bool wake = feed->idle > 0 && !feed->exclusive && !feed->paused;
+    const bool wake = !event->joins_runs && wants_applier(feed);
     const bool wake_all = event->type == EVENT_FINAL || event->type == EVENT_INCONSISTENT;
     pthread_mutex_unlock(&feed->lock);
     if (wake_all) {
@@ -239,6 +254,25 @@ void feed_fail(struct provider *p, const char *reason) { end(p, reason, false); 
 
 void feed_give_up(struct provider *p, const char *reason) { end(p, reason, true); }
 
+// Under feed.lock. Takes the head off the queue, with the rest of its run if it begins one. Returns the last event taken.
+static struct event *take_run(struct feed *feed) {
+    const uint32_t length = runs_length(&feed->runs, feed->head, feed->length);
+    struct event *last = feed->head;
+    if (last->joins_runs) {
+        runs_begin(&feed->runs);
+    }
+    for (uint32_t i = 1; i < length; i++) {
+        last = last->next;
+    }
+    feed->head = last->next;
+    last->next = NULL;
+    if (!feed->head) {
+        feed->tail = NULL;
+    }
+    feed->length -= length;
+    return last;
+}
+
 struct event *feed_pop(struct provider *p) {
     struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
@@ -250,7 +284,7 @@ struct event *feed_pop(struct provider *p) {
             return event;
         }
         const bool no_work = event && (event->type == EVENT_FINAL || event->type == EVENT_INCONSISTENT || event->type == EVENT_SKIP);
-        if (event && !feed->exclusive && (!feed->paused || no_work)) {
+        if (event && !feed->exclusive && (!feed->paused || no_work) && !runs_is_forming(&feed->runs, event, feed->length)) {
             break;
         }
         if (feed->closed && !event) {
@@ -262,19 +296,19 @@ struct event *feed_pop(struct provider *p) {
         feed->idle--;
     }
     struct event *event = feed->head;
-    feed->head = event->next;
-    if (!feed->head) {
-        feed->tail = NULL;
-    }
-    feed->length--;
+    struct event *last = take_run(feed);
     feed->exclusive = event->type != EVENT_WRITE_SET;
     feed->starting = event->starts;
     if (event->type == EVENT_WRITE_SET) {
-        feed->popped = event->seqno;
+        feed->popped = last->seqno;
     }
     // Writers elsewhere may be held because of this queue.
-    const bool tell = feed->length_told >= QUEUE_LONG && feed->length <= QUEUE_SHORT;
+    const bool tell = feed->length_told >= QUEUE_LONG && runs_backlog(&feed->runs, feed->length) <= QUEUE_SHORT;
+    const bool has_more = wants_applier(feed); // the reader wakes one applier for all that it has read
     pthread_mutex_unlock(&feed->lock);
+    if (has_more) {
+        pthread_cond_signal(&feed->wake);
+    }
     if (tell) {
         session_progress(p, true);
     }
@@ -297,6 +331,16 @@ void feed_done(struct provider *p, struct event *event) {
     if (wake) {
         pthread_cond_broadcast(&feed->wake);
     }
+}
+
+void feed_run_done(struct provider *p, const struct event *run, int64_t pace_ns, bool are_batches) {
+    struct feed *feed = p->feed;
+    pthread_mutex_lock(&feed->lock);
+    for (const struct event *member = run; member; member = member->next) {
+        count_consumed(feed, member->bytes, member->epoch);
+    }
+    runs_end(&feed->runs, pace_ns, are_batches);
+    pthread_mutex_unlock(&feed->lock);
 }
 
 void feed_retire(struct feed *feed, struct event *event) {

@@ -6,6 +6,7 @@
 #define CARILLON_FEED_H
 
 #include "base/frames.h"
+#include "runs.h"
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -24,6 +25,8 @@ struct feed {
     uint32_t length;
     uint32_t receivers;
     uint32_t idle;
+    _Atomic uint32_t exits_owed; // appliers that the server wants gone, and has not asked themselves
+    struct runs runs;
     uint64_t orders;         // of the reader: how often the order began anew
     int64_t isolated;        // of the reader: the latest statement of an own client that is executed alone,
     uint64_t isolated_order; // in the order that began as this one
@@ -60,7 +63,10 @@ struct feed {
 
 bool feed_init(struct feed *feed);
 void feed_destroy(struct feed *feed);
+// For an event that joins runs, the caller calls feed_wake when it has pushed all that it has.
 void feed_push(struct provider *p, struct event *event);
+// Wakes an applier if there is a run for it.
+void feed_wake(struct feed *feed);
 // A write set whose place is before some of what is queued, or being worked on. The caller then wakes the appliers that wait for it.
 void feed_push_early(struct provider *p, struct event *event);
 // The first of these, if its seqno is at most `until`; else NULL.
@@ -68,10 +74,12 @@ struct event *feed_pop_early(struct feed *feed, int64_t until);
 // Gives back a place in the order that was the `order`th when the place was given: at once, or as soon as that one has begun.
 void feed_leave(struct provider *p, int64_t seqno, uint64_t order);
 void feed_push_final(struct provider *p);
-// Takes the next event; NULL when the feed is closed and empty.
+// Takes the next event, or the next run; NULL when the feed is closed and empty.
 struct event *feed_pop(struct provider *p);
 // The event is worked off; it is the caller's from now on.
 void feed_done(struct provider *p, struct event *event);
+// The same for a run. The other arguments are those of runs_end.
+void feed_run_done(struct provider *p, const struct event *run, int64_t pace_ns, bool are_batches);
 // Keeps what a thread has kept that ends now for a while longer; NULL: nothing.
 void feed_retire(struct feed *feed, struct event *event);
 // Drops what is left; until the next connect() nothing is taken.

@@ -23,7 +23,8 @@ void session_progress(struct provider *p, bool always) {
     }
     pthread_mutex_lock(&p->feed->lock);
     const uint64_t consumed = p->feed->consumed;
-    const uint32_t length = p->feed->length;
+    const bool has_queue = p->feed->length > 0;
+    const uint32_t length = runs_backlog(&p->feed->runs, p->feed->length);
     const uint32_t length_told = p->feed->length_told;
     pthread_mutex_unlock(&p->feed->lock);
     const int64_t released = provider_released(p); // may be less than before: another group, with lower numbers
@@ -34,7 +35,7 @@ void session_progress(struct provider *p, bool always) {
     const bool worth = queue_changed || awaited || much;
     const int fd = atomic_load_explicit(&s->fd, memory_order_relaxed);
     // With write sets in the queue it is also a sign of life: for a server that gives none, nobody is asked to wait.
-    const bool alive = length > 0 && now_ns() - s->progress_at >= ALIVE_PERIOD;
+    const bool alive = has_queue && now_ns() - s->progress_at >= ALIVE_PERIOD;
     const bool changed = consumed != s->consumed_sent || released != s->released_sent;
     if (fd >= 0 && (worth || (always && (changed || alive)))) {
         uint8_t frame[FRAME_HEADER_LENGTH + 20];

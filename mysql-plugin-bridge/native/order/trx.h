@@ -9,6 +9,7 @@
 #include "session/calls.h"
 #include "write_set/write_set.h"
 
+struct event;
 struct provider;
 
 enum { HANDLE_LOCAL = 0x4c, HANDLE_REMOTE = 0x52 };
@@ -57,8 +58,13 @@ struct trx {
 // What apply_cb gets as a handle for a write set of another node.
 struct remote {
     uint32_t kind;
-    int64_t seqno;
+    int64_t seqno; // of a batch: that of its first member
     bool commit_left;
+    const struct event *event; // of a batch: one that stands for all members
+    bool is_sampled;           // for the proof that batches need
+    enum { BATCH_OPEN, BATCH_ROLLED_BACK, BATCH_COMMITTING, BATCH_COMMITTED } outcome;
+    int64_t arrived_at; // at the commit order; 0: it has not
+    int64_t entered_at;
 };
 
 enum { TRX_SHARDS = 64, TRX_BUCKETS = 64, TRX_POOL_MAX = 16 };

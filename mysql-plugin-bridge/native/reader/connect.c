@@ -10,6 +10,7 @@
 #include "grace.h"
 #include "greet.h"
 #include "order/event.h"
+#include "order/feed.h"
 #include "reader.h"
 #include "session/calls.h"
 #include "session/child.h"
@@ -77,6 +78,7 @@ void session_went_down(struct provider *p, int fd) {
         s->partial = NULL;
     }
     ahead_clear(p->ahead);
+    feed_wake(p->feed); // for the write sets before a frame that ended the connection
     session_set_state(s, SESSION_DOWN, NULL);
     s->unanswered = 0;
     calls_kick_all(p->calls); // fragments on their way have to begin again

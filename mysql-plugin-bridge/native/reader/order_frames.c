@@ -158,6 +158,7 @@ bool on_write_set(struct incoming *f) {
     if (present) {
         memcpy(event->data, f->in.at, present);
     }
+    event->joins_runs = runs_admit(f->p, event);
     finish_write_set(f, event);
     return true;
 }

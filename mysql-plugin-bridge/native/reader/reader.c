@@ -256,6 +256,7 @@ void session_read(struct provider *p, int fd, size_t filled, char *reason, size_
         }
         filled -= at;
         memmove(s->buffer, s->buffer + at, filled);
+        feed_wake(p->feed); // also after a time without frames: the applier to which a run was left may be stuck
         gather_review(p);
         session_flush_posts(p);
         session_progress(p, false);

@@ -64,11 +64,11 @@ static wsrep_cb_status_t apply_cb(void *recv_ctx, const wsrep_ws_handle_t *handl
         last_text = at[4] == 160 ? at : last_text;
     }
     CHECK(!last_text || last_text[4] == 160);
-    CHECK(s->w.commit_order_enter(&s->w, handle, meta) == WSREP_OK);
+    CHECK(s->is_unordered || s->w.commit_order_enter(&s->w, handle, meta) == WSREP_OK);
     last_handle = *handle;
     last_meta = *meta;
     pthread_mutex_lock(&s->lock);
-    CHECK(s->applied_count == 0 || s->applied[s->applied_count - 1] < seqno); // commit order
+    CHECK(s->is_unordered || s->applied_count == 0 || s->applied[s->applied_count - 1] < seqno); // commit order
     s->applied[s->applied_count] = seqno;
     s->applied_flags[s->applied_count] = flags;
     s->applied_length[s->applied_count++] = data->len;

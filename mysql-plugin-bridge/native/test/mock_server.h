@@ -19,6 +19,7 @@ struct server {
     size_t applied_length[APPLIED_MAX];
     int applied_count;
     uint64_t applied_sum; // of the latest one's bytes
+    _Atomic bool is_unordered; // it commits like the plugin for MySQL, outside the commit order
     int entered;       // apply_cb calls begun
     int64_t hold_seqno; // apply_cb of it waits while this is set
     int64_t fail_seqno; // of a write set, or a view

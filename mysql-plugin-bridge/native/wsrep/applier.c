@@ -5,6 +5,8 @@
 
 #include "base/park.h"
 #include "base/provider.h"
+#include "batch_turn.h"
+#include "mariadb/batch_proof.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/hold.h"
@@ -61,16 +63,32 @@ static void await_hold(struct provider *p, int64_t seqno, void *recv_ctx) {
     }
 }
 
-static bool hand_to_server(struct provider *p, const struct event *event, uint32_t flags, void *recv_ctx, wsrep_bool_t *exit_loop) {
-    remote = (struct remote){.kind = HANDLE_REMOTE, .seqno = event->seqno};
+// A batch commits once for all members, so the time of a commit does not count where there are batches.
+static void count_work(struct provider *p, int64_t began) {
+    const int64_t ended = now_ns();
+    if (!remote.arrived_at) {
+        applier.worked_ns += ended - began;
+    } else {
+        applier.worked_ns += remote.arrived_at - began + (batches_are_on(p) ? 0 : ended - remote.entered_at);
+    }
+}
+
+static bool hand_to_server(struct provider *p, const struct event *event, uint32_t flags, void *recv_ctx) {
+    remote = (struct remote){.kind = HANDLE_REMOTE, .seqno = event_first_seqno(event), .event = event};
     const wsrep_ws_handle_t handle = {.trx_id = event->stid.trx, .opaque = &remote};
     wsrep_trx_meta_t meta = {.stid = event->stid, .depends_on = event->depends_on};
     provider_group(p, &meta.gtid.uuid);
     meta.gtid.seqno = event->seqno;
     const wsrep_buf_t data = {.ptr = event->data_length ? event->data : NULL, .len = event->data_length};
-    atomic_store_explicit(&applier.seqno, event->seqno, memory_order_relaxed);
-    const wsrep_cb_status_t result = p->args.apply_cb(recv_ctx, &handle, flags, &data, &meta, exit_loop);
+    atomic_store_explicit(&applier.seqno, remote.seqno, memory_order_relaxed);
+    const int64_t began = now_ns();
+    wsrep_bool_t is_to_exit = false;
+    const wsrep_cb_status_t result = p->args.apply_cb(recv_ctx, &handle, flags, &data, &meta, &is_to_exit);
+    // The server decides that anew with each commit, and after a write set without one repeats its last answer.
+    applier.exits_asked += is_to_exit && (!applier.exits_asked || (event->certified && remote.outcome != BATCH_ROLLED_BACK));
     atomic_store_explicit(&applier.seqno, WSREP_SEQNO_UNDEFINED, memory_order_relaxed);
+    count_work(p, began);
+    remote.event = NULL;
     return result == WSREP_CB_SUCCESS;
 }
 
@@ -84,9 +102,9 @@ static bool is_whole_transaction(uint32_t flags) {
 
 // The plugin rolls back a write set that fails, and the group decides whether all nodes do without it. A node votes only when it has
 // everything before that write set. So the winners of a vote agree on all earlier ones, and no sequence of votes removes every node.
-static bool hand_to_plugin(struct provider *p, const struct event *event, uint32_t flags, void *recv_ctx, wsrep_bool_t *exit_loop) {
+static bool hand_to_plugin(struct provider *p, const struct event *event, uint32_t flags, void *recv_ctx) {
     const bool overtakes = monitor_reached(&p->apply) < event->seqno - 1;
-    if (follows_a_hole(p, event) || hand_to_server(p, event, flags, recv_ctx, exit_loop)) {
+    if (follows_a_hole(p, event) || hand_to_server(p, event, flags, recv_ctx)) {
         return true;
     }
     enum skip_outcome outcome = SKIP_IMPOSSIBLE;
@@ -95,21 +113,21 @@ static bool hand_to_plugin(struct provider *p, const struct event *event, uint32
         if (follows_a_hole(p, event)) {
             return true;
         }
-        if (overtakes && hand_to_server(p, event, flags, recv_ctx, exit_loop)) {
+        if (overtakes && hand_to_server(p, event, flags, recv_ctx)) {
             provider_log(p, WSREP_LOG_WARN, "Write set %lld has failed beside earlier write sets, and was applied after them",
                          (long long)event->seqno);
             return true;
         }
         outcome = skip_vote(p, event->seqno);
     }
-    if (outcome == SKIP_AGREED && hand_to_server(p, event, dummy_flags(flags), recv_ctx, exit_loop)) {
+    if (outcome == SKIP_AGREED && hand_to_server(p, event, dummy_flags(flags), recv_ctx)) {
         return true;
     }
     provider_lose(p, event->seqno); // a released seqno would count as this node's vote for success
     return outcome == SKIP_UNDECIDED;
 }
 
-static bool apply(struct provider *p, struct event *event, void *recv_ctx, wsrep_bool_t *exit_loop) {
+static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     debug_sync(&p->debug_sync, DEBUG_SYNC_LOCAL_MONITOR_SLAVE_ENTER);
     debug_sync(&p->debug_sync, DEBUG_SYNC_APPLY_MONITOR_SLAVE_ENTER);
     // An own statement that waits for its turn may have to give way to those before it, and then needs an applier: not one that waits for
@@ -120,9 +138,12 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx, wsrep
     }
     await_hold(p, event->seqno, recv_ctx);
     monitor_entered(&p->apply, event->seqno);
+    if (event->flags & WSREP_FLAG_ISOLATION) {
+        batch_proof_forget_tables(p->batch_proof);
+    }
     const uint32_t flags = event->certified ? event->flags : dummy_flags(event->flags);
     const int64_t began = event->data_length >= LARGE_WRITE_SET || ends_fragments(flags) ? now_ns() : 0;
-    const bool is_done = (has_plugin() ? hand_to_plugin : hand_to_server)(p, event, flags, recv_ctx, exit_loop);
+    const bool is_done = (has_plugin() ? hand_to_plugin : hand_to_server)(p, event, flags, recv_ctx);
     if (began) {
         say_how_long(p, event, now_ns() - began);
     }
@@ -142,24 +163,50 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx, wsrep
     return is_done;
 }
 
-void apply_or_fail(struct provider *p, struct event *event, void *recv_ctx, wsrep_bool_t *exit_loop) {
-    if (!apply(p, event, recv_ctx, exit_loop)) {
-        char reason[128];
-        snprintf(reason, sizeof reason, "applying write set %lld failed", (long long)event->seqno);
-        vote(p, event->seqno, reason, strlen(reason));
-        feed_fail(p, reason);
+static void fail(struct provider *p, int64_t seqno) {
+    char reason[128];
+    snprintf(reason, sizeof reason, "applying write set %lld failed", (long long)seqno);
+    vote(p, seqno, reason, strlen(reason));
+    feed_fail(p, reason);
+}
+
+void apply_or_fail(struct provider *p, struct event *event, void *recv_ctx) {
+    if (!apply(p, event, recv_ctx)) {
+        fail(p, event->seqno);
     }
 }
 
-void applier_await(struct provider *p, int64_t need, void *recv_ctx) {
-    while (monitor_wait(&p->apply, &applier.waiter, need, PARK_FOREVER) == MONITOR_INTERRUPTED) {
-        atomic_store(&applier.waiter.state, WAITER_IDLE); // before the look: who comes later interrupts again
-        struct event *event;
-        while ((event = feed_pop_early(p->feed, need))) {
-            wsrep_bool_t exit_loop = false;
-            apply_or_fail(p, event, recv_ctx, &exit_loop);
-            applier.is_to_exit |= exit_loop;
-            event_free(event);
-        }
+bool apply_batch(struct provider *p, const struct event *batch, void *recv_ctx) {
+    const int64_t first = event_first_seqno(batch);
+    monitor_entered(&p->apply, first);
+    const bool is_done = hand_to_server(p, batch, batch->flags, recv_ctx);
+    remote.seqno = WSREP_SEQNO_UNDEFINED;
+    if (remote.outcome == BATCH_OPEN || remote.outcome == BATCH_ROLLED_BACK) {
+        return false;
     }
+    if (!is_done || remote.outcome != BATCH_COMMITTED) {
+        fail(p, first);
+        monitor_leave_all(&p->commit, first, batch->seqno);
+    }
+    monitor_leave_all(&p->apply, first, batch->seqno);
+    session_released(p);
+    return true;
+}
+
+static void apply_early_events(struct provider *p, int64_t need, void *recv_ctx) {
+    struct event *event;
+    while ((event = feed_pop_early(p->feed, need))) {
+        apply_or_fail(p, event, recv_ctx);
+        event_free(event);
+    }
+}
+
+// It looks before its first wait, too: an earlier wait for a lower seqno may have used up the call for an early event.
+void applier_await(struct provider *p, int64_t need, void *recv_ctx) {
+    do {
+        atomic_store(&applier.waiter.state, WAITER_IDLE); // before the look: who comes later interrupts again
+        if (monitor_reached(&p->apply) < need) {
+            apply_early_events(p, need, recv_ctx);
+        }
+    } while (monitor_wait(&p->apply, &applier.waiter, need, PARK_FOREVER) == MONITOR_INTERRUPTED);
 }

@@ -14,7 +14,9 @@ struct provider;
 // The calling recv thread, as the watch knows it.
 struct applier *applier_of_thread(void);
 // Applies a write set. If the server cannot, this node votes on it and leaves.
-void apply_or_fail(struct provider *p, struct event *event, void *recv_ctx, wsrep_bool_t *exit_loop);
+void apply_or_fail(struct provider *p, struct event *event, void *recv_ctx);
+// Applies a batch whose dependencies are applied. False: the server has none of its members, which keep their places in the order.
+bool apply_batch(struct provider *p, const struct event *batch, void *recv_ctx);
 // Of a recv thread: waits until everything up to `need` is applied, and applies what clients gave up of it.
 void applier_await(struct provider *p, int64_t need, void *recv_ctx);
 

@@ -6,6 +6,7 @@
 #include "api.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "batch_turn.h"
 #include "conflicts.h"
 #include "order/event.h"
 #include "order/feed.h"
@@ -65,16 +66,22 @@ wsrep_status_t provider_commit_order_enter(wsrep_t *w, const wsrep_ws_handle_t *
     if (trx) {
         return trx->seqno < 0 ? WSREP_TRX_MISSING : enter_local(p, trx);
     }
-    const struct remote *remote = handle->opaque;
+    struct remote *remote = handle->opaque;
     const int64_t seqno = remote && remote->kind == HANDLE_REMOTE ? remote->seqno : meta->gtid.seqno;
     if (seqno < 0) {
         return WSREP_TRX_MISSING;
     }
     debug_sync(&p->debug_sync, DEBUG_SYNC_COMMIT_MONITOR_SLAVE_ENTER);
     struct waiter waiter = {0};
+    const int64_t arrived_at = now_ns();
     monitor_arrived(&p->commit, seqno);
     monitor_wait(&p->commit, &waiter, seqno - 1, PARK_FOREVER);
     monitor_entered(&p->commit, seqno);
+    if (remote && remote->kind == HANDLE_REMOTE && remote->event && !remote->arrived_at) {
+        remote->arrived_at = arrived_at;
+        remote->entered_at = now_ns();
+        batch_turn_begins(p, remote);
+    }
     return WSREP_OK;
 }
 
@@ -95,6 +102,9 @@ wsrep_status_t provider_commit_order_leave(wsrep_t *w, const wsrep_ws_handle_t *
     } else {
         struct remote *remote = handle->opaque;
         if (remote && remote->kind == HANDLE_REMOTE) {
+            if (batch_turn_ends(p, remote, error_given(error))) {
+                return WSREP_OK;
+            }
             seqno = remote->seqno;
             remote->commit_left = true;
         }

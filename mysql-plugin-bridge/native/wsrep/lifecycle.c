@@ -7,6 +7,7 @@
 #include "base/frames.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "mariadb/batch_proof.h"
 #include "mariadb/binlog_cache.h"
 #include "mariadb/coordinator.h"
 #include "mariadb/gtid_domain.h"
@@ -53,6 +54,7 @@ struct provider_with_parts {
     struct watch watch;
     struct counters counters;
     struct status status;
+    struct batch_proof batch_proof;
 };
 
 static struct provider *allocate(void) {
@@ -77,6 +79,7 @@ static struct provider *allocate(void) {
     p->watch = &all->watch;
     p->counters = &all->counters;
     p->status = &all->status;
+    p->batch_proof = &all->batch_proof;
     return p;
 }
 

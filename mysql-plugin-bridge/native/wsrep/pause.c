@@ -8,6 +8,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "base/uuid.h"
+#include "mariadb/batch_proof.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "session/calls.h"
@@ -132,6 +133,7 @@ wsrep_seqno_t provider_pause(wsrep_t *w) {
 }
 
 wsrep_status_t provider_resume(wsrep_t *w) {
+    batch_proof_forget_tables(provider_of(w)->batch_proof); // DDL of the method RSU runs during a pause
     order_go_on(provider_of(w));
     return WSREP_OK;
 }

@@ -10,12 +10,23 @@
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/progress.h"
+#include "run.h"
 #include "sst.h"
 #include "views.h"
 #include "watch.h"
 
 // A larger write set is not kept for the text in it.
 #define ANNOTATED_MAX (32u << 20)
+
+// One run can bring the server's requests for several appliers. The others take theirs after their next event.
+static bool is_to_exit(struct feed *feed, const struct applier *applier) {
+    if (applier->exits_asked > 0) {
+        feed->exits_owed += applier->exits_asked - 1;
+        return true;
+    }
+    uint32_t owed = feed->exits_owed;
+    return owed > 0 && atomic_compare_exchange_strong(&feed->exits_owed, &owed, owed - 1);
+}
 
 // Other threads of the feed may go on; one thread must stay.
 static bool may_exit(struct provider *p) {
@@ -32,10 +43,10 @@ static bool may_exit(struct provider *p) {
     return ok;
 }
 
-static wsrep_status_t handle(struct provider *p, struct event *event, void *recv_ctx, wsrep_bool_t *exit_loop) {
+static wsrep_status_t handle(struct provider *p, struct event *event, void *recv_ctx) {
     switch (event->type) {
     case EVENT_WRITE_SET:
-        apply_or_fail(p, event, recv_ctx, exit_loop);
+        apply_or_fail(p, event, recv_ctx);
         return WSREP_OK;
     case EVENT_VIEW:
         return views_handle(p, event, recv_ctx);
@@ -76,7 +87,8 @@ static wsrep_status_t handle(struct provider *p, struct event *event, void *recv
 // that back: its binary log and its process list read it later. Galera's ring buffer has it still. Returns what is to be kept instead of
 // `former`.
 static struct event *keep_statement(struct event *former, struct event *event) {
-    const bool keep = event->type == EVENT_WRITE_SET && event->data_length <= ANNOTATED_MAX && event_is_annotated(event);
+    const bool keep = event->type == EVENT_WRITE_SET && !event->was_batched && event->data_length <= ANNOTATED_MAX &&
+                      event_is_annotated(event);
     struct event *needless = keep ? former : event;
     if (needless) {
         event_free(needless);
@@ -88,7 +100,6 @@ static wsrep_status_t receive(struct provider *p, void *recv_ctx) {
     struct feed *feed = p->feed;
     struct applier *applier = applier_of_thread();
     wsrep_status_t result = WSREP_OK;
-    wsrep_bool_t exit_loop = false;
     struct event *annotated = NULL;
     while (result == WSREP_OK) {
         struct event *event = feed_pop(p);
@@ -96,11 +107,19 @@ static wsrep_status_t receive(struct provider *p, void *recv_ctx) {
             result = WSREP_CONN_FAIL;
             break;
         }
-        exit_loop = applier->is_to_exit = false;
-        result = handle(p, event, recv_ctx, &exit_loop);
-        feed_done(p, event);
-        annotated = keep_statement(annotated, event);
-        if (result == WSREP_OK && (exit_loop || applier->is_to_exit) && may_exit(p)) {
+        applier->exits_asked = 0;
+        if (event->joins_runs) {
+            apply_run(p, event, recv_ctx);
+        } else {
+            result = handle(p, event, recv_ctx);
+            feed_done(p, event);
+        }
+        for (struct event *next; event; event = next) {
+            next = event->joins_runs ? event->next : NULL;
+            annotated = keep_statement(annotated, event);
+        }
+        if (result == WSREP_OK && is_to_exit(p->feed, applier) && may_exit(p)) {
+            feed_wake(feed); // a run may have been left to this thread
             feed_retire(feed, annotated);
             return WSREP_OK;
         }

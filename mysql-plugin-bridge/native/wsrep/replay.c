@@ -59,7 +59,9 @@ wsrep_status_t provider_replay_trx(wsrep_t *w, const wsrep_ws_handle_t *handle, 
         // The server would answer OK. The vote decides only later whether any node has the transaction.
         provider_log(p, WSREP_LOG_INFO, "Connection %llu is ended: the replay of its transaction has failed, and other nodes may have it",
                      (unsigned long long)trx->connection_id);
-        server_end_replayed(trx->connection_id);
+        if (!server_end_replayed(trx->connection_id)) {
+            return WSREP_NODE_FAIL;
+        }
     }
     trx_leave_order(p, trx);
     atomic_fetch_add_explicit(&p->counters->local_replays, 1, memory_order_relaxed);

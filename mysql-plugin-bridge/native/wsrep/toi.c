@@ -6,6 +6,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "commit.h"
+#include "mariadb/batch_proof.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/hold.h"
@@ -85,6 +86,7 @@ wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection,
         return WSREP_TRX_FAIL; // and without a place in the order, which the client would give back
     }
     hold_await(p->hold, trx->seqno);
+    batch_proof_forget_tables(p->batch_proof);
     trx_meta(p, trx, meta);
     const bool failed = trx->state == TRX_FAILED;
     if (failed) {

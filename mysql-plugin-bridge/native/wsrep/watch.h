@@ -17,7 +17,8 @@ struct applier {
     void *thread;          // of the server
     _Atomic int64_t seqno; // of what the server is applying; -1: nothing
     struct waiter waiter;  // for what that depends on
-    bool is_to_exit;       // asked while it was about to do something else; the server asks once
+    int64_t worked_ns;     // on its run, without the waits for other write sets
+    uint32_t exits_asked;  // since it took its event or run: the server asks once for each applier too many
 };
 
 // An own statement that is executed alone.

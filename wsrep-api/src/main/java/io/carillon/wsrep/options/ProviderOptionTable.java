@@ -178,6 +178,8 @@ final class ProviderOptionTable {
     }
 
     private static void carillon() {
+        add(dynamic("carillon.apply.batches", BOOL, null));
+        add(dynamic("carillon.apply.runs", BOOL, null));
         add(dynamic("carillon.available_when_donor", BOOL, null));
         add(dynamic("carillon.available_when_readonly", BOOL, null));
         add(fixed("carillon.dir", TEXT, null));

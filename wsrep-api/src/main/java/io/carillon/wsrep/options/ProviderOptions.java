@@ -29,6 +29,8 @@ public final class ProviderOptions {
     /** What an option is worth when neither it nor Galera has a default to list. */
     private static final Map<String, String> UNLISTED_DEFAULTS = Map.ofEntries(
         Map.entry("base_host", "127.0.0.1"),
+        Map.entry("carillon.apply.batches", "yes"),
+        Map.entry("carillon.apply.runs", "yes"),
         Map.entry("carillon.available_when_donor", "no"),
         Map.entry("carillon.available_when_readonly", "no"),
         Map.entry("carillon.fate_timeout", "PT10S"),

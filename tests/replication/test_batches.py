@@ -1,0 +1,219 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""MariaDB's appliers commit runs of write sets as one transaction, and the nodes stay equal, also if such a batch fails.
+
+The second server is stopped by a signal while the first one writes, so it finds all write sets at once.
+"""
+import random
+from contextlib import contextmanager
+
+import pymysql
+import pytest
+
+from rig import LogTail, until
+
+pytestmark = pytest.mark.servers(OPTS='gcs.fc_limit=100000;carillon.ring.stability=all')
+
+SCHEMA = (
+    'create table item (id int primary key, n int not null default 0, name varchar(9) unique)',
+    'create table part (id int primary key, item int, foreign key (item) references item (id) on delete cascade on update cascade)',
+    'create table audit (id int auto_increment primary key, part int)',
+    'create trigger audits after insert on part for each row insert into audit (part) values (new.id)',
+    'create table history (id int primary key, n int) with system versioning',
+    'create table versions (id int primary key, item int, foreign key (item) references item (id) on update cascade on delete set null)'
+    ' with system versioning',
+    'create table counted (id int primary key, n int)',
+    'create trigger counts before update on counted for each row set new.n = new.n + 1',
+    'create table keyless (n int)', 'create sequence ticket increment by 0 nocache',
+)
+WARM_UP_ROWS = 200
+UPDATES = 40
+COMMITS_WITHOUT_BATCHES = 2 * UPDATES  # the server counts one for each statement, and one for each transaction
+MISSING_ROW = 20
+FAILED, POSITION_WRITTEN, MEMBER_RETRIED = 'carillon_batch_failed', 'carillon_batch_position_written', 'carillon_batch_member_retried'
+
+
+def create_shop(cluster):
+    """Also gives the appliers the write sets on which they prove that the server takes batches, and measure its pace."""
+    cluster.sql(1, 'drop database if exists shop', 'create database shop', 'use shop', *SCHEMA,
+                *(f'insert into item (id) values ({row})' for row in range(WARM_UP_ROWS)))
+    cluster.drained(2)
+
+
+def status(cluster, name):
+    return cluster.sql(2, 'set wsrep_sync_wait = 0', f"show global status like '{name}'")[0][1]
+
+
+@contextmanager
+def second_server_stopped(cluster):
+    cluster.drained(2)
+    cluster.do('pause', 2)
+    try:
+        yield
+    finally:
+        cluster.do('cont', 2)
+
+
+def update_rows_at_once(cluster):
+    with second_server_stopped(cluster):
+        cluster.sql(1, *(f'update shop.item set n = n + 1 where id = {row}' for row in range(UPDATES)))
+
+
+def commits_for_updates(cluster):
+    before = int(status(cluster, 'Handler_commit'))
+    update_rows_at_once(cluster)
+    cluster.drained(2)
+    return int(status(cluster, 'Handler_commit')) - before
+
+
+def require_equal_with_gtids(cluster):
+    cluster.require_equal('shop')
+    # A node tells its count of commits only with a commit of its own.
+    numbers = [int(cluster.sql(node, 'set wsrep_sync_wait = 15', 'update shop.item set n = n + 1 order by id limit 1',
+                               'select convert(wsrep_last_written_gtid(), char)')[0][0].split('-')[-1]) for node in cluster.nodes]
+    assert numbers == [numbers[0] + step for step in range(len(numbers))]
+
+
+def test_run_of_updates_needs_fewer_commits_unless_the_option_is_off(shared_cluster):
+    create_shop(shared_cluster)
+    assert commits_for_updates(shared_cluster) < COMMITS_WITHOUT_BATCHES
+    for option in ('carillon.apply.batches', 'carillon.apply.runs'):
+        shared_cluster.option(2, option, 'no')
+        assert commits_for_updates(shared_cluster) == COMMITS_WITHOUT_BATCHES
+        shared_cluster.option(2, option, 'yes')
+    require_equal_with_gtids(shared_cluster)
+
+
+def test_batch_runs_no_trigger_again(shared_cluster):
+    create_shop(shared_cluster)
+    shared_cluster.sql(1, *(f'insert into shop.counted values ({row}, 0)' for row in range(UPDATES)))
+    # A table that is still open remembers that the origin has run its triggers.
+    shared_cluster.sql(2, 'set wsrep_sync_wait = 15', 'select 1', 'flush local tables', 'set global slave_run_triggers_for_rbr = YES')
+    with second_server_stopped(shared_cluster):
+        shared_cluster.sql(1, *(f'update shop.{table} set n = 5 where id = {row}' for row in range(UPDATES)
+                                for table in ('item', 'counted')))
+    assert shared_cluster.sql(2, 'set wsrep_sync_wait = 15', 'select distinct n from shop.counted') == ((6,),)
+    shared_cluster.sql(2, 'set global slave_run_triggers_for_rbr = NO')
+
+
+@pytest.mark.servers(THREADS='1', NODES='2')  # with several appliers MariaDB gives two versions the same time, also without batches
+def test_batch_keeps_each_version_that_a_cascade_makes(cluster):
+    create_shop(cluster)
+    cluster.sql(1, 'insert into shop.item (id) values (1000)', 'insert into shop.versions values (1, 1000)')
+    with second_server_stopped(cluster):
+        cluster.sql(1, *['update shop.item set id = id + 1 where id >= 1000'] * UPDATES)
+    counts = [cluster.sql(node, 'set wsrep_sync_wait = 15', 'select count(*) from shop.versions for system_time all')[0][0]
+              for node in cluster.nodes]
+    assert counts == [1 + UPDATES] * len(counts)
+
+
+def test_appliers_exit_as_asked_although_one_run_gets_all_requests(shared_cluster):
+    create_shop(shared_cluster)
+    shared_cluster.option(2, 'carillon.apply.batches', 'no')
+    shared_cluster.sql(2, 'set global wsrep_slave_threads = 8', 'set global wsrep_slave_threads = 2')
+
+    def has_two_appliers():
+        with second_server_stopped(shared_cluster):
+            shared_cluster.sql(1, *(f'update shop.item set n = n + 1 where id = {row}' for row in range(4)))
+        return status(shared_cluster, 'wsrep_applier_thread_count') == '2'
+    until(has_two_appliers, 'six appliers have exited')
+    shared_cluster.option(2, 'carillon.apply.batches', 'yes')
+
+
+def random_statement(chance):
+    row, other = chance.randrange(12), chance.randrange(12)
+    return chance.choice((
+        f'insert into item (id, name) values ({row}, {other})', f'replace into item (id, name) values ({row}, {other})',
+        f'update item set n = n + 1 where id between {row} and {other}', f'update item set id = {row} where id = {other}',
+        f'update item set name = {row} where id = {other}', f'delete from item where id = {row}',
+        f'insert into part values ({row}, {other})', f'update part set item = {row} where id = {other}',
+        f'delete from part where id = {row}', f'insert into history values ({row}, 0) on duplicate key update n = n + 1',
+        f'delete from history where id = {row}', f'insert into keyless values ({row})', f'delete from keyless where n = {row} limit 1',
+        'select nextval(ticket)', f'set statement foreign_key_checks = 0 for replace into part values ({row}, {other})',
+        *('begin', 'commit', 'commit', 'savepoint here', 'rollback to here')))
+
+
+def test_nodes_are_equal_after_generated_runs(shared_cluster):
+    create_shop(shared_cluster)
+    for seed in range(25):
+        chance = random.Random(seed)
+        with second_server_stopped(shared_cluster), shared_cluster.connect(1, database='shop') as client, client.cursor() as cursor:
+            refused = 0
+            for _ in range(150):
+                try:
+                    cursor.execute(random_statement(chance))
+                except (pymysql.IntegrityError, pymysql.OperationalError):
+                    refused += 1
+            cursor.execute('commit')
+        assert refused < 75
+        shared_cluster.require_equal('shop')
+    assert 'as one batch' not in shared_cluster.log_since(2, 0)
+    require_equal_with_gtids(shared_cluster)
+
+
+@pytest.mark.servers(EXTRA='--log-bin=log --log-slave-updates --wsrep-gtid-mode=ON --wsrep-gtid-domain-id=7 --server-id=1', NODES='2')
+def test_binary_log_has_a_transaction_for_each_write_set(cluster):
+    create_shop(cluster)
+    assert commits_for_updates(cluster) >= COMMITS_WITHOUT_BATCHES
+    assert len({cluster.sql(node, 'select @@gtid_binlog_pos') for node in cluster.nodes}) == 1
+    assert cluster.log_since(2, 0).count('This node applies no batches of write sets: with log_bin and log_slave_updates') == 1
+
+
+def change_second_node_only(cluster, statement):
+    cluster.sql(2, 'set wsrep_sync_wait = 0', 'set wsrep_on = off', statement)
+
+
+def await_applier_at(cluster, point):
+    until(lambda: status(cluster, 'wsrep_debug_sync_waiters') == point, f'an applier waits at {point}')
+
+
+def fail_a_batch(cluster, point=None):
+    """The second node lacks a row that a member in the middle of a run updates."""
+    create_shop(cluster)
+    change_second_node_only(cluster, f'delete from shop.item where id = {MISSING_ROW}')
+    if point:
+        cluster.option(2, 'dbug', f'd,{point}')
+    update_rows_at_once(cluster)
+    if point:
+        await_applier_at(cluster, point)
+
+
+def test_vote_after_a_failed_batch_is_on_the_member_that_fails(cluster):
+    log = LogTail(cluster, 2)
+    fail_a_batch(cluster)
+    failing = int(cluster.status(1, 'wsrep_last_committed')) - UPDATES + 1 + MISSING_ROW
+    until(lambda: log.lines('Inconsistency detected'), 'the node is outvoted')
+    assert log.lines('have failed as one batch')
+    assert [line for line in log.lines('was not applied as elsewhere') if f'Write set {failing} ' not in line] == []
+    cluster.do('stop', 2)
+    cluster.do('start', 2)
+    cluster.await_healthy()
+    cluster.require_equal('shop')
+
+
+def test_members_of_a_failed_batch_are_applied_once(cluster):
+    fail_a_batch(cluster, POSITION_WRITTEN)
+    change_second_node_only(cluster, f'insert into shop.item (id) values ({MISSING_ROW})')
+    cluster.option(2, 'signal', POSITION_WRITTEN)
+    assert cluster.sql(2, 'set wsrep_sync_wait = 15', 'select sum(n) from shop.item') == ((UPDATES,),)
+    cluster.require_equal('shop')
+    snapshots = cluster.snapshots(2)
+    cluster.do('stop', 2)
+    cluster.do('start', 2)
+    cluster.await_healthy()
+    assert cluster.snapshots(2) == snapshots
+
+
+@pytest.mark.parametrize('point, recovery', [(FAILED, 'by the starter'), (POSITION_WRITTEN, 'by the starter'),
+                                             (POSITION_WRITTEN, 'by the provider'), (MEMBER_RETRIED, 'by the provider')])
+def test_node_that_is_killed_within_a_failed_batch_loses_nothing(cluster, point, recovery):
+    cluster.settings['RECOVER'] = 'yes' if recovery == 'by the starter' else 'no'
+    fail_a_batch(cluster, point)
+    change_second_node_only(cluster, f'insert into shop.item (id) values ({MISSING_ROW})')
+    change_second_node_only(cluster, 'flush engine logs')
+    cluster.do('kill', 2)
+    until(lambda: not cluster.do('pid', 2, check=False), 'the server has exited')
+    cluster.do('start', 2)
+    cluster.await_healthy()
+    assert cluster.sql(2, 'set wsrep_sync_wait = 15', 'select sum(n) from shop.item') == ((UPDATES,),)
+    cluster.require_equal('shop')
