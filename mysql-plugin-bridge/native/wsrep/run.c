@@ -85,9 +85,10 @@ static enum attempt try_batch(struct provider *p, struct event *first, void *rec
 void apply_run(struct provider *p, struct event *run, void *recv_ctx) {
     struct applier *applier = applier_of_thread();
     applier->worked_ns = 0;
-    int64_t length = 0;
+    int64_t last_seqno = run->seqno;
     bool is_retry = false;
-    for (struct event *member = run; member; member = member->next, length++) {
+    for (struct event *member = run; member; member = member->next) {
+        last_seqno = member->seqno;
         if (!member->was_batched && member->next && batches_are_on(p)) {
             is_retry = try_batch(p, member, recv_ctx) == FAILED;
         }
@@ -98,5 +99,5 @@ void apply_run(struct provider *p, struct event *run, void *recv_ctx) {
             debug_sync(&p->debug_sync, DEBUG_SYNC_BATCH_MEMBER_RETRIED);
         }
     }
-    feed_run_done(p, run, applier->worked_ns / length, batches_are_on(p));
+    feed_run_done(p, run, applier->worked_ns / (last_seqno - run->seqno + 1), batches_are_on(p));
 }
