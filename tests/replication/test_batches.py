@@ -27,9 +27,9 @@ SCHEMA = (
     'create table keyless (n int)', 'create sequence ticket increment by 0 nocache',
 )
 WARM_UP_ROWS = 200
-UPDATES = 40
+UPDATES = 60
 COMMITS_WITHOUT_BATCHES = 2 * UPDATES  # the server counts one for each statement, and one for each transaction
-MISSING_ROW = 20
+MISSING_ROW = 45
 FAILED, POSITION_WRITTEN, MEMBER_RETRIED = 'carillon_batch_failed', 'carillon_batch_position_written', 'carillon_batch_member_retried'
 
 
@@ -113,8 +113,7 @@ def test_appliers_exit_as_asked_although_one_run_gets_all_requests(shared_cluste
     shared_cluster.sql(2, 'set global wsrep_slave_threads = 8', 'set global wsrep_slave_threads = 2')
 
     def has_two_appliers():
-        with second_server_stopped(shared_cluster):
-            shared_cluster.sql(1, *(f'update shop.item set n = n + 1 where id = {row}' for row in range(4)))
+        update_rows_at_once(shared_cluster)
         return status(shared_cluster, 'wsrep_applier_thread_count') == '2'
     until(has_two_appliers, 'six appliers have exited')
     shared_cluster.option(2, 'carillon.apply.batches', 'yes')
@@ -135,17 +134,17 @@ def random_statement(chance):
 
 def test_nodes_are_equal_after_generated_runs(shared_cluster):
     create_shop(shared_cluster)
-    for seed in range(25):
+    for seed in range(12):
         chance = random.Random(seed)
         with second_server_stopped(shared_cluster), shared_cluster.connect(1, database='shop') as client, client.cursor() as cursor:
             refused = 0
-            for _ in range(150):
+            for _ in range(300):
                 try:
                     cursor.execute(random_statement(chance))
                 except (pymysql.IntegrityError, pymysql.OperationalError):
                     refused += 1
             cursor.execute('commit')
-        assert refused < 75
+        assert refused < 150
         shared_cluster.require_equal('shop')
     assert 'as one batch' not in shared_cluster.log_since(2, 0)
     require_equal_with_gtids(shared_cluster)

@@ -120,6 +120,9 @@ void feed_push(struct provider *p, struct event *event) {
     if (event->ordered) {
         atomic_store(&p->session->received, event->seqno);
     }
+    if (event->joins_runs) {
+        runs_note_arrival(&feed->runs);
+    }
     feed->starts += event->starts > 0;
     feed->fed |= event->type == EVENT_VIEW;
     feed->length++;

@@ -13,6 +13,7 @@
 #define RUN_TIME MS
 // An applier that has been at its run for longer may wait for a lock, so another one takes the next run.
 #define PATIENCE (10 * MS)
+#define QUIET_TIME (100 * MS)
 
 enum { PACE_MIN_NS = 1000, PACE_STEPS = 8 };
 
@@ -23,7 +24,16 @@ bool runs_admit(struct provider *p, const struct event *event) {
            (event->flags & ~WSREP_FLAG_IMPLICIT_DEPS) == (WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END);
 }
 
+void runs_note_arrival(struct runs *runs) {
+    const int64_t now = now_ns();
+    runs->load = now - runs->came_at > QUIET_TIME ? 1 : runs->load + (runs->load < RUN_LOAD);
+    runs->came_at = now;
+}
+
 static uint32_t longest(const struct runs *runs) {
+    if (runs->load < RUN_LOAD) {
+        return 1; // a few write sets gain nothing from a run, in which one that waits for a lock would hold back the others
+    }
     const int64_t fitting = (runs->are_batches ? BATCH_TIME : RUN_TIME) / runs->pace_ns;
     return fitting < 1 ? 1 : fitting > RUN_LENGTH_MAX ? RUN_LENGTH_MAX : (uint32_t)fitting;
 }

@@ -11,18 +11,22 @@
 struct event;
 struct provider;
 
-enum { RUN_LENGTH_MAX = 64, RUN_MEMBER_BYTES_MAX = 16 << 10 };
+enum { RUN_LENGTH_MAX = 64, RUN_MEMBER_BYTES_MAX = 16 << 10, RUN_LOAD = 32 };
 
 struct runs {
     int64_t pace_ns;  // the median time that the server takes for one member
     bool are_batches; // the server commits a run as one transaction
     uint32_t at_work; // appliers that have a run
     int64_t began_at; // when the latest run was taken
+    uint32_t load;    // write sets that have come since the last quiet time, up to RUN_LOAD
+    int64_t came_at;  // the latest of them
 };
 
 void runs_init(struct runs *runs);
 // Whether the event may be in a run: a whole transaction that is small, and need not be applied alone.
 bool runs_admit(struct provider *p, const struct event *event);
+// Such an event has been queued.
+void runs_note_arrival(struct runs *runs);
 // How many events the run has that begins with `first`, the head of a queue of `queued` events.
 uint32_t runs_length(const struct runs *runs, const struct event *first, uint32_t queued);
 // Whether that run may still grow, and is left to the applier that is at work.

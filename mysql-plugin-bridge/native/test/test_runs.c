@@ -31,6 +31,7 @@ static struct runs at_pace(int64_t pace_ns, bool are_batches) {
         runs_begin(&runs);
         runs_end(&runs, i % 10 == 0 ? SECOND : pace_ns, are_batches); // now and then the applier loses its processor
     }
+    runs.load = RUN_LOAD;
     return runs;
 }
 
@@ -50,6 +51,20 @@ static void a_run_has_only_consecutive_small_transactions(void) {
     for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
         CHECK(!runs_admit(&p, &(struct event){.flags = others[i]}));
     }
+}
+
+static void a_few_write_sets_after_a_quiet_time_are_applied_in_parallel(void) {
+    struct runs runs = at_pace(QUICK_NS, true);
+    runs.came_at = now_ns() - SECOND;
+    fill_queue(10);
+    for (int i = 0; i < 10; i++) {
+        runs_note_arrival(&runs);
+    }
+    CHECK(runs_length(&runs, queue, 10) == 1);
+    while (runs.load < RUN_LOAD) {
+        runs_note_arrival(&runs);
+    }
+    CHECK(runs_length(&runs, queue, 10) == 10);
 }
 
 static void slow_write_sets_are_applied_in_parallel(void) {
@@ -76,22 +91,28 @@ static void a_run_is_left_only_to_an_applier_that_moves(void) {
     CHECK(!runs_is_forming(&runs, queue, 30) && runs_backlog(&runs, 30) == 30);
 }
 
-// A node whose runs are long from the start.
-static struct node *begin_quick(int appliers) {
+static struct node *begin(int appliers) {
     struct node *n = node_begin("", appliers);
     server_await_synced(&n->s, 1);
-    struct feed *feed = provider_of(&n->s.w)->feed;
-    pthread_mutex_lock(&feed->lock);
-    feed->runs = at_pace(QUICK_NS, false);
-    pthread_mutex_unlock(&feed->lock);
     return n;
 }
 
+// From now on the node's runs are long.
+static void pretend_load(struct node *n) {
+    struct feed *feed = provider_of(&n->s.w)->feed;
+    pthread_mutex_lock(&feed->lock);
+    feed->runs.pace_ns = QUICK_NS;
+    feed->runs.load = RUN_LOAD;
+    feed->runs.came_at = feed->runs.began_at = now_ns();
+    pthread_mutex_unlock(&feed->lock);
+}
+
 static void another_applier_takes_the_run_of_one_that_is_stuck(void) {
-    struct node *n = begin_quick(2);
+    struct node *n = begin(2);
     server_hold(&n->s, 102);
     fake_write_set(&n->f, 101, WHOLE, true, 2, "b", 1);
     server_await_entered(&n->s, 1);
+    pretend_load(n);
     fake_write_set(&n->f, 101, WHOLE, true, 3, "c", 1);
     server_await_entered(&n->s, 2);
     server_hold(&n->s, -2);
@@ -101,7 +122,7 @@ static void another_applier_takes_the_run_of_one_that_is_stuck(void) {
 
 // As with the plugin for MySQL, a client that has failed leaves its place to the appliers.
 static void a_run_applies_what_is_handed_over_meanwhile(void) {
-    struct node *n = begin_quick(1);
+    struct node *n = begin(1);
     struct provider *p = provider_of(&n->s.w);
     server_hold(&n->s, 102);
     fake_write_set(&n->f, 101, WHOLE, true, 1, "a", 1);
@@ -117,6 +138,7 @@ static void a_run_applies_what_is_handed_over_meanwhile(void) {
     while (p->session->received < 106) {
         sched_yield();
     }
+    pretend_load(n);
     server_hold(&n->s, 104);
     server_await_entered(&n->s, 2);
     provider_hand_over(p, trx_of(p, &handle));
@@ -128,6 +150,7 @@ static void a_run_applies_what_is_handed_over_meanwhile(void) {
 
 int main(void) {
     a_run_has_only_consecutive_small_transactions();
+    a_few_write_sets_after_a_quiet_time_are_applied_in_parallel();
     slow_write_sets_are_applied_in_parallel();
     a_backlog_without_batches_is_applied_in_parallel();
     a_run_is_left_only_to_an_applier_that_moves();

@@ -98,7 +98,7 @@ static void somebody_comes_to_each(void) {
     PASSES(&n->s, "local_monitor_slave_enter_sync", "apply_monitor_slave_enter_sync", "commit_monitor_slave_enter_sync");
 
     count += client_passes(&n->s);
-    CHECK(count == DEBUG_SYNC_POINTS);
+    CHECK(count == DEBUG_SYNC_POINTS - 3); // tests/replication/test_batches.py comes to the three of batches, which need a MariaDB
     node_end(n);
 }
 
