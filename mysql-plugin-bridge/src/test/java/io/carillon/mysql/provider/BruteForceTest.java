@@ -16,7 +16,7 @@ final class BruteForceTest extends ProviderFixture {
         final FakeServer a = founder();
         final ServerTransaction victim = new ServerTransaction(a, 101).writes("db", "t", "row").data("victim");
         assertEquals(OK, ServerTransaction.abort(a, 5, 101));
-        assertEquals(NOT_ALLOWED, ServerTransaction.abort(a, 6, 101), "aborted already");
+        assertEquals(OK, ServerTransaction.abort(a, 6, 101), "the applier of a streaming transaction may have the same id");
         assertEquals(TRX_FAIL, victim.certify());
         assertEquals(-1, victim.seqno());
         victim.release();
