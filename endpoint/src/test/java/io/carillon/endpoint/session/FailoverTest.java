@@ -175,7 +175,7 @@ final class FailoverTest {
             }
             assertEquals("[1]", client.query("SELECT 1"));
             assertEquals(isRepeated ? login("BEGIN", WRITE, "COMMIT", "SELECT 1") : login("SELECT 1"), bed.server(2).received());
-            assertEquals(MockCluster.SETTLED, bed.links.awaited.getLast(), "the other server must have all that was committed");
+            assertEquals(MockCluster.SETTLED, bed.links.awaitedBefore("SELECT 1"), "the other server must have all that was committed");
         }
     }
 

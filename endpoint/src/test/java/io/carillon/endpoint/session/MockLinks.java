@@ -3,8 +3,11 @@
 
 package io.carillon.endpoint.session;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.carillon.endpoint.link.ServerLink;
 import io.carillon.endpoint.link.ServerLinks;
+import io.carillon.endpoint.protocol.Packets;
 import io.carillon.wsrep.ClusterMember;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -29,14 +32,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Links to {@link MockServer}s, with memory that is counted. */
 final class MockLinks implements ServerLinks {
+    private static final int SHORT_PACKET = 100;
+
     final List<Channel> channels = new CopyOnWriteArrayList<>();
-    /** What servers had to have committed first. */
-    final List<Long> awaited = new CopyOnWriteArrayList<>();
     /** Links that end were ended by the network. */
     volatile boolean areCut;
     /** What other endpoints say of their sessions; null: they do not answer. */
     volatile @Nullable List<String> others = List.of();
     private final Map<String, Path> sockets = new ConcurrentHashMap<>();
+    /** By the text of a short statement: what its link had awaited when it was last sent. */
+    private final Map<String, Long> awaited = new ConcurrentHashMap<>();
     private final MockCluster cluster;
     private final ByteBufAllocator memory;
 
@@ -51,6 +56,11 @@ final class MockLinks implements ServerLinks {
 
     void add(final String member, final MockServer server) {
         sockets.put(member, server.socket);
+    }
+
+    /** What the server had to have committed before it got that statement. The endpoint's own connections await other seqnos meanwhile. */
+    long awaitedBefore(final String statement) {
+        return awaited.getOrDefault(statement, -1L);
     }
 
     @Override
@@ -81,6 +91,7 @@ final class MockLinks implements ServerLinks {
     private final class Link implements ServerLink {
         private final Channel channel;
         private volatile long term;
+        private long awaitedHere = -1;
 
         Link(final Channel channel) {
             this.channel = channel;
@@ -89,6 +100,10 @@ final class MockLinks implements ServerLinks {
 
         @Override
         public void write(final ByteBuf bytes) {
+            final int beforeText = Packets.HEADER_LENGTH + 1;
+            if (bytes.readableBytes() > beforeText && bytes.readableBytes() <= SHORT_PACKET) {
+                awaited.put(bytes.toString(bytes.readerIndex() + beforeText, bytes.readableBytes() - beforeText, UTF_8), awaitedHere);
+            }
             channel.write(bytes);
         }
 
@@ -99,7 +114,7 @@ final class MockLinks implements ServerLinks {
 
         @Override
         public void awaitReleased(final long seqno) {
-            awaited.add(seqno);
+            awaitedHere = seqno;
         }
 
         @Override

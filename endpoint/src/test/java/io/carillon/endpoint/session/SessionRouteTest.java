@@ -51,7 +51,7 @@ final class SessionRouteTest {
                 bed.cluster.certified.set(seqno);
                 client.query(WRITE);
                 client.query(BEGIN_READ);
-                assertEquals(seqno, bed.links.awaited.getLast(), "the reader must have the write");
+                assertEquals(seqno, bed.links.awaitedBefore(BEGIN_READ), "the reader must have the write");
                 assertEquals("[1]", client.query(READ));
                 client.query("COMMIT");
             }
