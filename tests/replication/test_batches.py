@@ -12,7 +12,7 @@ import pytest
 
 from rig import LogTail, until
 
-pytestmark = pytest.mark.servers(OPTS='gcs.fc_limit=100000;carillon.ring.stability=all')
+pytestmark = pytest.mark.servers(OPTS='gcs.fc_limit=100000;carillon.ring.stability=all', OPTS3='carillon.apply.batches=no')
 
 SCHEMA = (
     'create table item (id int primary key, n int not null default 0, name varchar(9) unique)',
@@ -67,11 +67,12 @@ def commits_for_updates(cluster):
 
 
 def require_equal_with_gtids(cluster):
+    """The third node is the reference, and not the origin, which also counts some commits that no applier counts."""
     cluster.require_equal('shop')
     # A node tells its count of commits only with a commit of its own.
-    numbers = [int(cluster.sql(node, 'set wsrep_sync_wait = 15', 'update shop.item set n = n + 1 order by id limit 1',
-                               'select convert(wsrep_last_written_gtid(), char)')[0][0].split('-')[-1]) for node in cluster.nodes]
-    assert numbers == [numbers[0] + step for step in range(len(numbers))]
+    second, third = (int(cluster.sql(node, 'set wsrep_sync_wait = 15', 'update shop.item set n = n + 1 order by id limit 1',
+                                     'select convert(wsrep_last_written_gtid(), char)')[0][0].split('-')[-1]) for node in (2, 3))
+    assert second + 1 == third
 
 
 def test_run_of_updates_needs_fewer_commits_unless_the_option_is_off(shared_cluster):
