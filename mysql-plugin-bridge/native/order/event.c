@@ -3,11 +3,10 @@
 
 #include "event.h"
 
-#include "base/frames.h"
+#include "write_set/binlog.h"
 
 #include <stdlib.h>
-
-enum { BINLOG_TYPE_OFFSET = 4, BINLOG_LENGTH_OFFSET = 9, BINLOG_HEADER = 19, BINLOG_ANNOTATE_ROWS = 160 };
+#include <string.h>
 
 struct event *event_new(enum event_type type, size_t inline_data) {
     struct event *event = malloc(sizeof *event + inline_data);
@@ -34,17 +33,12 @@ void event_free(struct event *event) {
     free(event);
 }
 
-// Events of the binary log one after the other: type and length are at fixed places of their headers.
 bool event_is_annotated(const struct event *event) {
-    for (uint64_t at = 0; event->data && at + BINLOG_HEADER <= event->data_length;) {
-        if (event->data[at + BINLOG_TYPE_OFFSET] == BINLOG_ANNOTATE_ROWS) {
+    struct bytes rest = {event->data, event->data ? event->data_length : 0};
+    for (struct bytes one; binlog_next(&rest, &one);) {
+        if (binlog_type(one) == BINLOG_ANNOTATION) {
             return true;
         }
-        const uint32_t length = get_u32(event->data + at + BINLOG_LENGTH_OFFSET);
-        if (length < BINLOG_HEADER) {
-            return false;
-        }
-        at += length;
     }
     return false;
 }
