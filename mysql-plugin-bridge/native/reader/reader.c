@@ -237,7 +237,8 @@ static bool still_answers(struct provider *p, char *reason, size_t reason_size) 
 
 void session_read(struct provider *p, int fd, size_t filled, char *reason, size_t reason_size) {
     struct session *s = p->session;
-    silence_heard(&s->silence, now_ns());
+    int64_t report_at = now_ns();
+    silence_heard(&s->silence, report_at);
     for (;;) {
         size_t at = 0;
         while (filled - at >= FRAME_HEADER_LENGTH) {
@@ -259,7 +260,12 @@ void session_read(struct provider *p, int fd, size_t filled, char *reason, size_
         feed_wake(p->feed); // also after a time without frames: the applier to which a run was left may be stuck
         gather_review(p);
         session_flush_posts(p);
-        session_progress(p, false);
+        // By the clock, not only after a quiet time: steady writes, or a client that polls the status, leave no quiet time.
+        const int64_t now = now_ns();
+        session_progress(p, now >= report_at);
+        if (now >= report_at) {
+            report_at = now + PROGRESS_MS * MS;
+        }
         ssize_t n = recv(fd, s->buffer + filled, SESSION_BUFFER_LENGTH - filled, 0);
         if (n < 0 && (errno == EAGAIN || errno == EINTR)) {
             if (reconnect_lasts(&s->reconnect, now_ns())) {

@@ -256,10 +256,30 @@ static void a_server_that_shows_no_locks_is_named_once(void) {
     CHECK(blind == 1);
 }
 
+// A joining node is synced only when its sidecar has heard how far the server is.
+static void progress_is_told_while_a_client_polls_the_status(void) {
+    struct node *n = node_begin("", 2);
+    server_await_synced(&n->s, 1);
+    server_hold(&n->s, 102);
+    fake_write_set(&n->f, -1, WHOLE, true, 1, "a", 1);
+    server_await_entered(&n->s, 1);
+    server_hold(&n->s, -2);
+    const int64_t deadline = now_ns() + 10 * SECOND;
+    for (int64_t released = 0; released < 102;) {
+        CHECK(now_ns() < deadline);
+        n->s.w.stats_free(&n->s.w, n->s.w.stats_get(&n->s.w));
+        pthread_mutex_lock(&n->f.lock);
+        released = n->f.released;
+        pthread_mutex_unlock(&n->f.lock);
+    }
+    node_end(n);
+}
+
 int main(void) {
     a_server_that_shows_no_locks_is_named_once();
     applies_in_parallel_and_commits_in_order();
     the_text_of_a_statement_stays();
+    progress_is_told_while_a_client_polls_the_status();
     views_wait_for_what_is_before();
     starts_from_own_position();
     pauses();
