@@ -46,6 +46,7 @@ static void unlink_waiter(struct monitor *monitor, struct waiter *waiter) {
     *(waiter->previous ? &waiter->previous->next : &monitor->first) = waiter->next;
     *(waiter->next ? &waiter->next->previous : &monitor->last) = waiter->previous;
     waiter->linked = false;
+    waiter->sleeps_at = NULL;
 }
 
 static bool may_enter(const struct monitor *monitor, int64_t need) {
@@ -56,15 +57,21 @@ static bool may_enter(const struct monitor *monitor, int64_t need) {
 static void wake_and_unlock(struct monitor *monitor) {
     for (;;) {
         struct waiter *ready[WAKE_BATCH];
+        _Atomic uint32_t *elsewhere[WAKE_BATCH];
         int count = 0;
         while (count < WAKE_BATCH && monitor->first && may_enter(monitor, monitor->first->need)) {
             ready[count] = monitor->first;
+            elsewhere[count] = monitor->first->sleeps_at;
             unlink_waiter(monitor, monitor->first);
             count++;
         }
         const bool more = count == WAKE_BATCH;
         pthread_mutex_unlock(&monitor->lock);
         for (int i = 0; i < count; i++) {
+            if (elsewhere[i]) {
+                unpark(elsewhere[i]); // its waiter may be gone by now; unpark needs only the address
+                continue;
+            }
             atomic_store_explicit(&ready[i]->state, WAITER_ENTERED, memory_order_release);
             unpark(&ready[i]->state);
         }
@@ -117,13 +124,38 @@ enum monitor_result monitor_wait(struct monitor *monitor, struct waiter *waiter,
     }
 }
 
-void monitor_interrupt(struct monitor *monitor, struct waiter *waiter) {
+void monitor_wake_later(struct monitor *monitor, struct waiter *waiter, int64_t need, _Atomic uint32_t *word, uint32_t value) {
+    pthread_mutex_lock(&monitor->lock);
+    const bool waits = atomic_load_explicit(&waiter->state, memory_order_relaxed) == WAITER_IDLE && !may_enter(monitor, need);
+    if (waits) {
+        waiter->need = need;
+        waiter->sleeps_at = word;
+        link_waiter(monitor, waiter);
+        atomic_fetch_add_explicit(&monitor->waits, 1, memory_order_relaxed);
+    }
+    atomic_store_explicit(word, value, memory_order_release); // under the lock, so that no wake-up comes before it
+    pthread_mutex_unlock(&monitor->lock);
+    if (!waits) {
+        unpark(word);
+    }
+}
+
+void monitor_forget(struct monitor *monitor, struct waiter *waiter) {
     pthread_mutex_lock(&monitor->lock);
     if (waiter->linked) {
         unlink_waiter(monitor, waiter);
+    }
+    pthread_mutex_unlock(&monitor->lock);
+}
+
+void monitor_interrupt(struct monitor *monitor, struct waiter *waiter) {
+    pthread_mutex_lock(&monitor->lock);
+    if (waiter->linked) {
+        _Atomic uint32_t *word = waiter->sleeps_at ? waiter->sleeps_at : &waiter->state;
+        unlink_waiter(monitor, waiter);
         atomic_store_explicit(&waiter->state, WAITER_INTERRUPTED, memory_order_release);
         pthread_mutex_unlock(&monitor->lock);
-        unpark(&waiter->state);
+        unpark(word);
         return;
     }
     // Idle: the next wait ends at once. Just let in by another thread: that stands, and the interrupter's own mark decides.

@@ -18,7 +18,8 @@ struct waiter {
     int64_t need;
     struct waiter *next;
     struct waiter *previous;
-    bool linked; // under the monitor's lock
+    bool linked;                 // under the monitor's lock
+    _Atomic uint32_t *sleeps_at; // not NULL: its thread is parked there, see monitor_wake_later; under the monitor's lock
 };
 
 struct monitor {
@@ -47,6 +48,10 @@ void monitor_destroy(struct monitor *monitor);
 // Waits until everything up to `need` has left, at most until `deadline` (now_ns). A waiter interrupted before the
 // call does not wait at all.
 enum monitor_result monitor_wait(struct monitor *monitor, struct waiter *waiter, int64_t need, int64_t deadline);
+// Stores `value` in the `word` at which the thread of `waiter` is parked, but wakes that thread only when its wait for `need` would end.
+// Once the thread has seen the value, it must call monitor_forget before it uses or frees `waiter`.
+void monitor_wake_later(struct monitor *monitor, struct waiter *waiter, int64_t need, _Atomic uint32_t *word, uint32_t value);
+void monitor_forget(struct monitor *monitor, struct waiter *waiter);
 // Ends the wait of `waiter`, present or next.
 void monitor_interrupt(struct monitor *monitor, struct waiter *waiter);
 // For the averages only: `seqno` is here, and may have to wait. Returns the greatest that came.

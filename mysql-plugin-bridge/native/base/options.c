@@ -191,6 +191,7 @@ void options_keep(struct options *options, const char *text, size_t length) {
     atomic_store(&options->causal_read_timeout, duration_option(copy, "repl.causal_read_timeout", CAUSAL_READ_TIMEOUT));
     atomic_store(&options->is_mixed_writer, options_bool(copy, "carillon.mixed_writer", true));
     atomic_store(&options->gathers, options_bool(copy, "carillon.gather", true));
+    atomic_store(&options->wakes_once, options_bool(copy, "carillon.wake_once", true));
     atomic_store(&options->takes_runs, options_bool(copy, "carillon.apply.runs", true));
     atomic_store(&options->batches, options_bool(copy, "carillon.apply.batches", true));
     atomic_store(&options->max_ws_size, size_option(copy, "repl.max_ws_size", INT32_MAX));

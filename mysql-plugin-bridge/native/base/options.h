@@ -24,6 +24,7 @@ struct options {
     _Atomic int64_t fate_timeout; // 0: none
     _Atomic bool is_mixed_writer;
     _Atomic bool gathers;
+    _Atomic bool wakes_once;
     _Atomic bool takes_runs;
     _Atomic bool batches;
     char *sidecar;

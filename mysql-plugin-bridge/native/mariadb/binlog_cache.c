@@ -16,6 +16,7 @@ static const long long IN_TRANSACTION = 1LL << 19 | 1LL << 20;
 
 static struct {
     const char *is_emulated; // the server sets it after it has loaded the provider; NULL: a symbol is missing
+    const char *emulation;   // the same variable, whatever else is missing; NULL: the server is no MariaDB
     void *(*current_session)(void);
     long long (*test_options)(const void *session, long long options);
     void (*mark_statement_start)(void *session);
@@ -32,9 +33,10 @@ static void find_symbols(void) {
     server.handlerton = dlsym(RTLD_DEFAULT, "binlog_hton");
     *(void **)&server.join = dlsym(RTLD_DEFAULT, server.participant ? "_Z17trans_register_haP3THDbP23transaction_participanty"
                                                                     : "_Z17trans_register_haP3THDbP10handlertony");
+    server.emulation = dlsym(RTLD_DEFAULT, "wsrep_emulate_bin_log");
     if (server.current_session && server.test_options && server.mark_statement_start && server.join &&
         (server.participant || server.handlerton)) {
-        server.is_emulated = dlsym(RTLD_DEFAULT, "wsrep_emulate_bin_log");
+        server.is_emulated = server.emulation;
     }
 }
 
@@ -42,11 +44,13 @@ void binlog_cache_init(struct provider *p) {
     static pthread_once_t looked_for = PTHREAD_ONCE_INIT;
     pthread_once(&looked_for, find_symbols);
     const char *has_binary_log = dlsym(RTLD_DEFAULT, "opt_bin_log");
-    if (!server.is_emulated && dlsym(RTLD_DEFAULT, "wsrep_emulate_bin_log") && !(has_binary_log && *has_binary_log)) {
+    if (!server.is_emulated && server.emulation && !(has_binary_log && *has_binary_log)) {
         provider_log(p, WSREP_LOG_WARN, "This version of the server may replicate rows that a failed statement or ROLLBACK TO SAVEPOINT "
                      "has undone, which makes the nodes differ. Set log_bin to prevent that");
     }
 }
+
+bool is_mariadb_without_binlog(void) { return server.emulation && *server.emulation; }
 
 void binlog_cache_follow_rollbacks(void) {
     void *session = server.is_emulated && *server.is_emulated ? server.current_session() : NULL;

@@ -65,6 +65,7 @@ void trx_begin_again(struct trx *trx) {
     trx->commit_left = false;
     trx->apply_left = false;
     trx->ticketed = false;
+    trx->wakes_once = false;
     trx->has_failed_replay = false;
     trx->flags = 0;
     trx->seqno = WSREP_SEQNO_UNDEFINED;

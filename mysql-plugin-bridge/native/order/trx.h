@@ -39,6 +39,7 @@ struct trx {
     bool commit_left; // this write set's place in the commit order is given back
     bool apply_left;
     bool ticketed;
+    bool wakes_once; // its client sleeps until it has both its verdict and its turn to commit
     bool has_failed_replay;
     uint32_t flags;
     int64_t seqno;

@@ -86,7 +86,11 @@ bool on_verdict(struct incoming *f) {
     if (call->trx) {
         trx_verdict(p, call->trx, seqno, depends_on, result != 0);
     }
-    call_done(call);
+    if (call->trx && call->trx->wakes_once && result == 0) {
+        monitor_wake_later(&p->commit, &call->trx->commit_waiter, seqno - 1, &call->state, CALL_DONE);
+    } else {
+        call_done(call);
+    }
     return true;
 }
 

@@ -6,12 +6,23 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "commit.h"
+#include "mariadb/binlog_cache.h"
 #include "order/shield.h"
 #include "order/trx.h"
 #include "pause.h"
 #include "sending.h"
 #include "session/identity.h"
 #include "session/status.h"
+
+enum { CROWD = 4 }; // of open transactions that write
+
+// A client that is woken by its verdict mostly sleeps again until its turn to commit. It can sleep through if the server does nothing
+// between the two. With a binary log the server prepares there, and the prepares' forced writes would run one after the other.
+static bool may_wake_once(struct provider *p, uint32_t flags, bool is_ticketed) {
+    const uint32_t whole = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
+    return p->options.wakes_once && (flags & whole) == whole && !is_ticketed && is_mariadb_without_binlog() &&
+           atomic_load_explicit(&p->trxs->count, memory_order_relaxed) >= CROWD && !debug_sync_holds_appliers(&p->debug_sync);
+}
 
 // Server and group agree on who goes first: the call-backs run one after the other in the order of the verdicts.
 static void pass_ticket(struct provider *p, struct trx *trx, const wsrep_seq_cb_t *sequence, bool call_back) {
@@ -82,6 +93,7 @@ static wsrep_status_t submit(struct provider *p, wsrep_conn_id_t connection, wsr
     trx->connection_id = connection;
     trx->flags = flags & WSREP_FLAGS_MASK;
     trx->ticketed = sequence != NULL;
+    trx->wakes_once = may_wake_once(p, flags, trx->ticketed);
     trx->state = aborted ? TRX_ABORTING : TRX_REPLICATING;
     pthread_mutex_unlock(&trx->lock);
     if (aborted) {
@@ -89,6 +101,9 @@ static wsrep_status_t submit(struct provider *p, wsrep_conn_id_t connection, wsr
     }
     debug_sync(&p->debug_sync, DEBUG_SYNC_BEFORE_REPLICATE);
     const wsrep_status_t status = certify_send(p, trx, trx->flags);
+    if (trx->wakes_once) {
+        monitor_forget(&p->commit, &trx->commit_waiter);
+    }
     if (status != WSREP_OK) {
         pthread_mutex_lock(&trx->lock);
         trx->state = TRX_ABORTING;

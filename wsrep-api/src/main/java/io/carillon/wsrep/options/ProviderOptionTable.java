@@ -206,5 +206,6 @@ final class ProviderOptionTable {
         add(fixed("carillon.ring.window", INTEGER, null).within(1, 4096));
         add(fixed("carillon.sidecar", TEXT, null));
         add(fixed("carillon.sidecar_grace", DURATION, null));
+        add(dynamic("carillon.wake_once", BOOL, null));
     }
 }

@@ -51,6 +51,7 @@ public final class ProviderOptions {
         Map.entry("carillon.ring.transport", "tcp"),
         Map.entry("carillon.ring.window", "160"),
         Map.entry("carillon.sidecar_grace", "PT3S"),
+        Map.entry("carillon.wake_once", "yes"),
         Map.entry("cert.length_check", "127"),
         Map.entry("cert.max_length", "16384"),
         Map.entry("gmcast.isolate", "0"));
