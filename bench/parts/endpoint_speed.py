@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 import pymysql
 
-from rig import TICKS, Cluster, Failure, live_heap, require
+from rig import Cluster, Failure, cpu_seconds, live_heap, require
 from rig.endpoints import HOST, Endpoint, options_of_servers, warm_up
 from rig.plain_server import PlainServer
 from rig.relay import Relay
@@ -44,15 +44,6 @@ class Side(NamedTuple):
 
     port: int
     processes: Callable[[], Iterable[int]]
-
-
-def cpu_seconds(processes: Iterable[int]) -> float:
-    total = 0
-    for pid in processes:
-        with open(f'/proc/{pid}/stat', encoding='utf-8') as file:
-            fields = file.read().rsplit(')', 1)[1].split()
-        total += int(fields[11]) + int(fields[12])
-    return total / TICKS
 
 
 def command_of(port: int, workload: str, *arguments: str) -> list[str]:

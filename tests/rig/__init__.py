@@ -40,6 +40,16 @@ def until(condition, what, seconds=30, pause=0.02):
         time.sleep(pause)
 
 
+def cpu_seconds(processes):
+    """The processor time that these processes have used."""
+    total = 0
+    for pid in processes:
+        with open(f'/proc/{pid}/stat') as file:
+            fields = file.read().rsplit(')', 1)[1].split()
+        total += int(fields[11]) + int(fields[12])
+    return total / TICKS
+
+
 def own_tmpdir(place):
     """Makes a tmpdir for the server in `place`. A server that starts deletes the temporary tables that it finds in its tmpdir."""
     path = os.path.join(place, 'tmp')
@@ -167,14 +177,6 @@ class Cluster:
 
     def processes(self):
         return [int(pid) for pid in self.do('processes').split()]
-
-    def cpu_seconds(self):
-        total = 0
-        for pid in self.processes():
-            with open(f'/proc/{pid}/stat') as file:
-                fields = file.read().rsplit(')', 1)[1].split()
-            total += int(fields[11]) + int(fields[12])
-        return total / TICKS
 
     def anonymous_memory(self, pid):
         """RssAnon of a process, in MB."""

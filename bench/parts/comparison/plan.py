@@ -1,0 +1,63 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""What the whole comparison measures, and which limits Carillon must keep in it."""
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+UPDATE, INSERT, WRITE_ONLY, READ_WRITE = 'oltp_update_index', 'oltp_insert', 'oltp_write_only', 'oltp_read_write'
+WORKLOADS = (UPDATE, INSERT, WRITE_ONLY, READ_WRITE)
+PLACEMENTS = ('one', 'all')
+CLIENTS = 32
+
+
+class Cell(NamedTuple):
+    workload: str
+    clients: int
+    placement: str  # the clients use node 1, or all nodes
+    isolation: str = 'ON'  # innodb_snapshot_isolation
+
+
+def cells(workloads: tuple[str, ...] = (UPDATE,), clients: tuple[int, ...] = (CLIENTS,)) -> tuple[Cell, ...]:
+    return tuple(Cell(workload, count, placement) for workload in workloads for count in clients for placement in PLACEMENTS)
+
+
+@dataclass(frozen=True)
+class Setup:
+    """Clusters that are started together, one for each side. `settings` are the environment of tests/rig/cluster."""
+    name: str
+    settings: dict[str, str] = field(default_factory=dict)
+    cells: tuple[Cell, ...] = cells()
+    sides: tuple[str, ...] = ('galera', 'carillon')
+    rows: int = 10_000  # of each table
+    delay_us: int = 0  # of each packet between two nodes
+    compiling_seconds: int = 25  # of load before the first cell, in which the sidecars' optimising compiler does most of its work
+
+
+CLIENT_COUNTS = (1, 8, CLIENTS, 128, 400)
+PLAIN = Setup('plain', cells=cells(clients=CLIENT_COUNTS) + cells(WORKLOADS[1:]), compiling_seconds=50)
+FORCED = Setup('forced commits', {'FLUSH': '1'})
+VARIANTS = (
+    FORCED,
+    Setup('a binary log', {'EXTRA': '--log-bin=binlog --log-slave-updates'}),
+    Setup('0.4 ms between nodes', delay_us=400),
+    Setup('data ten times the buffer pool', {'POOL': '16M'}, rows=180_000),
+    Setup('5 nodes', {'NODES': '5'}),
+    Setup('7 nodes', {'NODES': '7'}))
+DURABILITY = Setup('durability', cells=(Cell(UPDATE, 1, 'one'), Cell(UPDATE, CLIENTS, 'one')),
+                   sides=('carillon-memory', 'carillon', 'carillon-disk'))
+SETUPS = (PLAIN, *VARIANTS, DURABILITY)
+
+# Their 99th percentile is taken at this share of the throughput that Galera has in them.
+PACED_CELLS, PACE = cells((UPDATE, WRITE_ONLY)), 0.5
+BACKLOG_TRANSACTIONS, LEAST_BACKLOG_MULTIPLE = 8000, 1.3
+# Of each sidecar: anonymous memory in MB, and percent of a core while nothing happens.
+MOST_MEMORY, MOST_IDLE = 200, 2
+# With 32 clients on one node, and on all.
+LEAST_MULTIPLES = {UPDATE: (1.4, 1.3), INSERT: (1.4, 1.3), WRITE_ONLY: (1.25, 1.1), READ_WRITE: (1.15, 1.0)}
+
+
+def least_multiple(setup: Setup, cell: Cell) -> float:
+    """Of Galera's throughput."""
+    if setup is PLAIN and cell.clients == CLIENTS:
+        return LEAST_MULTIPLES[cell.workload][PLACEMENTS.index(cell.placement)]
+    return 1.5 if setup is FORCED else 1.0

@@ -1,0 +1,88 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""The clusters of a comparison. Only one of them runs at a time; all processes of the others are stopped by signal."""
+import os
+import signal
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
+
+from parts.comparison.plan import UPDATE, WRITE_ONLY, Setup
+from rig import Cluster
+from rig.far_network import far_network
+
+HOME = '/var/tmp/carillon-bench'
+TABLES = 4
+WARM_UP_SECONDS = 3
+# oltp_insert draws the same ids in each run, so it has tables of its own that are emptied before each.
+DATABASE, INSERT_DATABASE = 'sb', 'inserted'
+# No node is suspected for having been stopped.
+PATIENT = 'evs.suspect_timeout=PT1H;evs.inactive_timeout=PT1H;evs.inactive_check_period=PT10M;gmcast.peer_timeout=PT1H'
+SIDES = {
+    'galera': {'provider': 'galera'},
+    'carillon': {'provider': 'carillon'},
+    'carillon-memory': {'provider': 'carillon', 'OPTS': 'carillon.log.durability=memory', 'BASE': '26400'},
+    'carillon-disk': {'provider': 'carillon', 'OPTS': 'carillon.log.durability=disk', 'BASE': '21400'},
+    'galera-flush1': {'provider': 'galera', 'FLUSH': '1', 'BASE': '23900'},
+}
+
+
+class Side:
+    def __init__(self, name: str, setup: Setup, settings: dict[str, str]) -> None:
+        own = {**settings, **setup.settings, **SIDES[name], 'RIG': f'{HOME}/compare-{name}'}
+        own['OPTS'] = f'{PATIENT};{own.get("OPTS", "")}'
+        own['EXTRA'] = f'--max-connections=500 {own.get("EXTRA", "")}'
+        self.name, self.setup = name, setup
+        self.cluster = Cluster(own.pop('provider'), name, **own)
+        self.servers: list[int] = []
+        self.sidecars: list[int] = []
+
+    def start(self) -> None:
+        cluster = self.cluster
+        cluster.do('wipe')
+        cluster.up()
+        self.sidecars = cluster.sidecars()
+        self.servers = [int(cluster.do('pid', node)) for node in cluster.nodes]
+        cluster.sysbench_prepare(TABLES, self.setup.rows)
+        cluster.sql(1, f'create database {INSERT_DATABASE}',
+                    *(f'create table {INSERT_DATABASE}.sbtest{table} like {DATABASE}.sbtest{table}' for table in range(1, TABLES + 1)))
+        self.drain()
+        cluster.sysbench(WRITE_ONLY, 8, WARM_UP_SECONDS, cluster.nodes, TABLES, self.setup.rows)
+        if self.sidecars:
+            cluster.sysbench(UPDATE, 8, self.setup.compiling_seconds, cluster.nodes, TABLES, self.setup.rows)
+        self.drain()
+        self.signal(signal.SIGSTOP)
+
+    def stop(self) -> None:
+        self.cluster.do('thaw', check=False, quiet=True)
+        self.cluster.do('down', check=False)
+
+    def signal(self, number: int) -> None:
+        for pid in self.servers + self.sidecars:
+            os.kill(pid, number)
+
+    def drain(self) -> None:
+        for node in self.cluster.nodes:
+            self.cluster.drained(node)
+
+    @contextmanager
+    def turn(self) -> Iterator[None]:
+        self.signal(signal.SIGCONT)
+        self.cluster.await_healthy(30, steady=0.1)
+        yield
+        self.signal(signal.SIGSTOP)
+
+    def require_equal(self) -> int:
+        """Fails unless all nodes have the same rows; returns the number of tables."""
+        with self.turn():
+            return self.cluster.require_equal(DATABASE) + self.cluster.require_equal(INSERT_DATABASE)
+
+
+@contextmanager
+def started(setup: Setup, names: Sequence[str], appliers: int) -> Iterator[list[Side]]:
+    with ExitStack() as running:
+        network = running.enter_context(far_network(setup.delay_us)) if setup.delay_us else {}
+        sides = [Side(name, setup, {'THREADS': str(appliers), **network}) for name in names]
+        for side in sides:
+            running.callback(side.stop)
+            side.start()
+        yield sides

@@ -1,0 +1,61 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Runs the whole comparison."""
+import os
+import re
+import subprocess
+from collections.abc import Sequence
+from functools import partial
+from pathlib import Path
+
+from parts.comparison import failures, loads, plan
+from parts.comparison.results import Results, describe
+from parts.comparison.sides import Side, started
+from rig import ROOT
+
+
+def commit() -> str:
+    described = subprocess.run(['git', '-C', ROOT, 'describe', '--always', '--dirty', '--exclude=*'], stdout=subprocess.PIPE, text=True,
+                               check=False)
+    return described.stdout.strip() or 'unknown'
+
+
+def conditions(galera: Side, rounds: int, seconds: int, appliers: int) -> dict[str, str]:
+    with galera.turn():
+        server = galera.cluster.sql(1, 'select version()')[0][0].split('-')[0]
+        provider = galera.cluster.status(1, 'wsrep_provider_version').split('(')[0]
+    model = re.search(r'model name\s*: (.*)', Path('/proc/cpuinfo').read_text())
+    memory = os.sysconf('SC_PHYS_PAGES') * os.sysconf('SC_PAGE_SIZE') / 2 ** 30
+    return {'Carillon': f'commit `{commit()}`', 'Galera': provider, 'MariaDB': f'{server}, with {appliers} appliers',
+            'machine': f'{os.cpu_count()} cores{f" of {model[1]}" if model else ""}, {memory:.0f} GB',
+            'each figure': f'the median of {rounds} rounds of {seconds} s'}
+
+
+def measure_paced(results: Results, sides: Sequence[Side], rounds: int, seconds: int) -> None:
+    for cell in plan.PACED_CELLS:
+        rate = round(results.of(plan.PLAIN, cell)['galera']['tps'] * plan.PACE)
+        paced = partial(loads.sysbench, cell=cell, seconds=seconds, options=[f'--rate={rate}', '--percentile=99'])
+        medians = loads.medians(loads.in_turns(sides, rounds, paced))
+        results.paced[cell] = {name: {**figures, 'rate': rate} for name, figures in medians.items()}
+        shown = ', '.join(f'{name} {figures["p99"]:.2f} ms' for name, figures in results.paced[cell].items())
+        print(f'{describe(plan.PLAIN, cell)}, 99th percentile at {rate} tps: {shown}', flush=True)
+
+
+def measure(results: Results, rounds: int, seconds: int, appliers: int) -> None:
+    """Fills `results` as it goes, so that a run that fails leaves what it has measured."""
+    for setup in plan.SETUPS:
+        with started(setup, setup.sides, appliers) as sides:
+            for cell in setup.cells:
+                medians = loads.medians(loads.in_turns(sides, rounds, partial(loads.sysbench, cell=cell, seconds=seconds)))
+                results.cells[setup.name, cell] = medians
+                shown = ', '.join(f'{name} {figures["tps"]:.0f} tps' for name, figures in medians.items())
+                print(f'{describe(setup, cell)}: {shown}', flush=True)
+            if setup is plan.PLAIN:
+                results.conditions = conditions(sides[0], rounds, seconds, appliers)
+                measure_paced(results, sides, rounds, seconds)
+                results.backlog = loads.medians(loads.in_turns(sides, rounds, loads.backlog))
+                results.idle_percent = max(loads.idle_percents(sides[1]))
+            for side in sides:
+                print(f'ok      {setup.name}, {side.name}: {side.require_equal()} tables equal on all nodes', flush=True)
+    results.pauses = failures.pauses()
+    results.comebacks = failures.comebacks()

@@ -1,0 +1,57 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""bench/compare writes its pages only after half an hour. These tests give it made-up figures, so that a fault shows sooner."""
+import shutil
+from pathlib import Path
+from xml.etree import ElementTree
+
+import pytest
+
+from parts.comparison import pages, plan
+from parts.comparison.failures import EVENTS
+from parts.comparison.results import Results
+from rig import ROOT, Failure
+
+
+def figures(side):
+    tps = 1000 if side == 'galera' else 1600
+    return {'tps': tps, 'servers_us': 300, 'sidecars_us': 50, 'memory': 120, 'p99': 16000 / tps, 'rate': 500}
+
+
+@pytest.fixture
+def results():
+    def medians(setup=plan.PLAIN):
+        return {side: figures(side) for side in setup.sides}
+    return Results(conditions={'machine': 'made up'}, backlog=medians(), paced={cell: medians() for cell in plan.PACED_CELLS},
+                   cells={(setup.name, cell): medians(setup) for setup in plan.SETUPS for cell in setup.cells},
+                   pauses={side: dict.fromkeys(EVENTS, 77) for side in plan.PLAIN.sides}, comebacks={'galera': 8, 'carillon': 3})
+
+
+@pytest.fixture
+def checkout(tmp_path):
+    (tmp_path / 'docs').mkdir()
+    for page in pages.PAGES:
+        shutil.copy(Path(ROOT, page), tmp_path / page)
+    return tmp_path
+
+
+def test_pages_get_the_figures_and_keep_their_text(results, checkout):
+    pages.write(results, checkout)
+    assert '| 7 nodes | all nodes | 1,000 | 1,600 | 1.60 |\n' in (checkout / 'docs/performance.md').read_text()
+    assert '| a killed node is synced again after | 8.0 s | 3.0 s |\n' in (checkout / 'README.md').read_text()
+    for page in pages.PAGES:
+        assert pages.MARKED.sub('', (checkout / page).read_text()) == pages.MARKED.sub('', Path(ROOT, page).read_text())
+    assert [text.text for text in ElementTree.parse(checkout / pages.CHART).iter()].count('1.60') == 20
+
+
+def test_page_that_lacks_a_mark_is_not_written(results, checkout):
+    (checkout / 'README.md').write_text('no marks\n')
+    with pytest.raises(Failure, match='headlines'):
+        pages.write(results, checkout)
+    assert (checkout / 'docs/performance.md').read_text() == Path(ROOT, 'docs/performance.md').read_text()
+
+
+def test_limit_that_is_missed_is_named(results):
+    assert not list(results.misses())
+    results.of(plan.FORCED, plan.FORCED.cells[1])['carillon']['tps'] = 1450
+    assert list(results.misses()) == ["forced commits, oltp_update_index, 32 threads on all: 1.45 times Galera's throughput, limit 1.5"]
