@@ -256,7 +256,9 @@ public final class FakeNode implements ReplicationEngine, SessionHost, SessionHo
     @Override
     public void progress(final long upTo, final int queueLength) {
         released = upTo;
-        deliver();
+        if (group.connected.contains(this)) { // a provider also reports before it connects, and after it has left
+            deliver();
+        }
     }
 
     @Override
