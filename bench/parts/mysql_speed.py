@@ -17,7 +17,9 @@ from rig.mysql_clients import run
 
 WORKLOADS = ('oltp_update_index', 'oltp_write_only')
 THREADS = (1, 32)
-READ_COST, PAUSE_SHARE = 0.03, 0.1
+LEAST_MULTIPLE, READ_COST, PAUSE_SHARE = 1.2, 0.03, 0.1
+# Of load before the first cell, in which the sidecars' optimising compiler does most of its work. Group Replication gets the same.
+COMPILING_SECONDS = 25
 # A sidecar warms its certifier up ten seconds after its start, with collections that would be taken for the pause.
 WARM_UP_SECONDS = 12
 DURABLE: Settings = {'sync_binlog': 1, 'innodb_flush_log_at_trx_commit': 1}
@@ -152,11 +154,14 @@ def speed(options: argparse.Namespace) -> bool:
             ours, theirs = prepared(Group('speed')), prepared(GroupReplication('group-replication', 3, BASE + 600))
         if 'writes' in wanted:
             replicas = prepared(Replicas('replicas', 3, BASE + 700))
+            for side in (ours, theirs):
+                throughput(side, WORKLOADS[0], 8, COMPILING_SECONDS)
         for workload, threads in [(workload, threads) for workload in WORKLOADS for threads in THREADS if 'writes' in wanted]:
             tps = medians([ours, theirs, lone, replicas], options.rounds,
                           partial(throughput, workload=workload, threads=threads, seconds=options.seconds))
-            print(f'        {workload}, {threads:2} threads: Carillon {tps[0]:.0f}/s, Group Replication {tps[1]:.0f}/s, '
-                  f'a lone server {tps[2]:.0f}/s, with two replicas {tps[3]:.0f}/s: {tps[0] / tps[1]:.2f} times', flush=True)
+            verdicts.append(judge(tps[0] >= LEAST_MULTIPLE * tps[1],
+                                  f'{workload}, {threads:2} threads: Carillon {tps[0]:.0f}/s, Group Replication {tps[1]:.0f}/s, '
+                                  f'a lone server {tps[2]:.0f}/s, with two replicas {tps[3]:.0f}/s: {tps[0] / tps[1]:.2f} times'))
         if 'pause' in wanted:
             ours.require_equal('sb')
             pauses = longest_pause(ours), longest_pause(theirs)

@@ -17,23 +17,33 @@ EVENTS = {
     'statement': 'a statement changes 80 MB on another node'}
 
 
-def figures_of(command: str, *arguments: str) -> Any:
-    """A command that misses a limit of its own says so and exits with 1, but still has its figures."""
+def figures_of(missed: list[str], command: str, *arguments: str) -> Any:
+    """A command that misses a limit of its own exits with 1, but still has its figures. That is added to `missed`."""
     with tempfile.NamedTemporaryFile('r') as file:
-        subprocess.run([f'{ROOT}/bench/{command}', '--json', file.name, *arguments], stdin=subprocess.DEVNULL, check=False)
+        # Ctrl-C reaches it as one SIGTERM from here, and it gets the time to stop its servers and to remove its firewall rules.
+        with subprocess.Popen([f'{ROOT}/bench/{command}', '--json', file.name, *arguments], stdin=subprocess.DEVNULL,
+                              start_new_session=True) as process:
+            try:
+                status = process.wait()
+            finally:
+                process.terminate()
+                process.wait()
         text = file.read()
     require(text, f'bench/{command} has failed, see its output')
+    if status != 0:
+        missed.append(f'bench/{command} has missed a limit of its own, see its output')
     return json.loads(text)
 
 
-def pauses() -> dict[str, dict[str, float]]:
+def pauses(missed: list[str]) -> dict[str, dict[str, float]]:
     """For each side and event: the longest pause in ms between two commits of node 1, from the event until the other node is back."""
-    sides = figures_of('stall', '--providers', 'galera,carillon', *EVENTS)
+    sides = figures_of(missed, 'stall', '--providers', 'galera,carillon', *EVENTS)
     for name, events in sides.items():
         require(events.keys() == EVENTS.keys(), f'bench/stall has failed with {name}, see its output')
     return {name: {event: max(phases.values()) for event, phases in events.items()} for name, events in sides.items()}
 
 
-def comebacks() -> dict[str, float]:
+def comebacks(missed: list[str]) -> dict[str, float]:
     """For each side: the median of the seconds from the start of a killed node's server until it is synced."""
-    return {name: seconds[1] for name, seconds in figures_of('killed', '--sides', 'galera,carillon', '--rounds', '3').items()}
+    sides = figures_of(missed, 'killed', '--sides', 'galera,carillon', '--rounds', '3')
+    return {name: seconds[1] for name, seconds in sides.items()}

@@ -14,7 +14,7 @@ IDLE_SECONDS = 10
 
 
 def sysbench(side: Side, cell: Cell, seconds: int, options: Sequence[str] = ()) -> Figures:
-    """The figures of one run. Processor time is summed over all nodes, and counts until they have applied everything."""
+    """The figures of one run. It lasts until all nodes have applied everything, and processor time is summed over all nodes."""
     cluster = side.cluster
     for node in cluster.nodes:
         cluster.sql(node, f'set global innodb_snapshot_isolation = {cell.isolation}')
@@ -25,8 +25,10 @@ def sysbench(side: Side, cell: Cell, seconds: int, options: Sequence[str] = ()) 
     nodes = cluster.nodes if cell.placement == 'all' else [1]
     servers, sidecars = cpu_seconds(side.servers), cpu_seconds(side.sidecars)
     figures = cluster.sysbench(cell.workload, cell.clients, seconds, nodes, TABLES, side.setup.rows, options)
+    ended = time.monotonic()
     side.drain()
     count = max(figures['transactions'], 1)
+    figures['tps'] = count / (count / figures['tps'] + time.monotonic() - ended) if figures['tps'] else 0
     figures['servers_us'] = (cpu_seconds(side.servers) - servers) / count * 1e6
     figures['sidecars_us'] = (cpu_seconds(side.sidecars) - sidecars) / count * 1e6
     figures['cpu'] = (figures['servers_us'] + figures['sidecars_us']) / 1000  # seconds for 1000 transactions

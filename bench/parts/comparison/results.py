@@ -24,6 +24,7 @@ class Results:
     pauses: dict[str, dict[str, float]] = field(default_factory=dict)
     comebacks: dict[str, float] = field(default_factory=dict)
     idle_percent: float = 0
+    missed_by_commands: list[str] = field(default_factory=list)
 
     def of(self, setup: Setup, cell: Cell) -> Medians:
         return self.cells[setup.name, cell]
@@ -46,9 +47,11 @@ class Results:
             yield f'a sidecar has {self.most_memory():.0f} MB of anonymous memory, limit {plan.MOST_MEMORY}'
         if self.idle_percent >= plan.MOST_IDLE:
             yield f'an idle sidecar uses {self.idle_percent:.1f} % of a core, limit {plan.MOST_IDLE}'
+        yield from self.missed_by_commands
 
     def as_json(self) -> list[dict[str, object]]:
-        return [{'setup': name, 'cell': cell, 'medians': medians} for (name, cell), medians in self.cells.items()]
+        return [*({'setup': name, 'cell': cell, 'medians': medians} for (name, cell), medians in self.cells.items()),
+                *({'setup': 'at a fixed rate', 'cell': cell, 'medians': medians} for cell, medians in self.paced.items())]
 
 
 def describe(setup: Setup, cell: Cell) -> str:

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 
 from parts.comparison.plan import UPDATE, WRITE_ONLY, Setup
-from rig import Cluster
+from rig import Cluster, until
 from rig.far_network import far_network
 
 HOME = '/var/tmp/carillon-bench'
@@ -30,7 +30,7 @@ class Side:
     def __init__(self, name: str, setup: Setup, settings: dict[str, str]) -> None:
         own = {**settings, **setup.settings, **SIDES[name], 'RIG': f'{HOME}/compare-{name}'}
         own['OPTS'] = f'{PATIENT};{own.get("OPTS", "")}'
-        own['EXTRA'] = f'--max-connections=500 {own.get("EXTRA", "")}'
+        own['EXTRA'] = f'--max-connections=500 {own.get("EXTRA", "")} {os.environ.get("EXTRA", "")}'
         self.name, self.setup = name, setup
         self.cluster = Cluster(own.pop('provider'), name, **own)
         self.servers: list[int] = []
@@ -61,13 +61,18 @@ class Side:
             os.kill(pid, number)
 
     def drain(self) -> None:
-        for node in self.cluster.nodes:
-            self.cluster.drained(node)
+        """Waits until all nodes have applied what was committed. A node that has fallen behind would refuse wsrep_sync_wait."""
+        def committed(node: int) -> int:
+            return int(self.cluster.status(node, 'wsrep_last_committed'))
+        reached = {node: committed(node) for node in self.cluster.nodes}
+        last = max(reached.values())
+        behind = [node for node, seqno in reached.items() if seqno < last]
+        until(lambda: all(committed(node) >= last for node in behind), f'{self.name}: all nodes have applied seqno {last}', 300, 0.005)
 
     @contextmanager
     def turn(self) -> Iterator[None]:
         self.signal(signal.SIGCONT)
-        self.cluster.await_healthy(30, steady=0.1)
+        self.cluster.await_healthy(steady=0.1)
         yield
         self.signal(signal.SIGSTOP)
 

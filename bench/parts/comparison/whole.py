@@ -9,9 +9,12 @@ from functools import partial
 from pathlib import Path
 
 from parts.comparison import failures, loads, plan
-from parts.comparison.results import Results, describe
+from parts.comparison.results import Medians, Results, describe
 from parts.comparison.sides import Side, started
-from rig import ROOT
+from rig import ROOT, require
+
+# Variables of tests/rig/cluster that would change the figures, without the page saying so.
+SETTINGS = ('EXTRA', 'FLUSH', 'NODES', 'OPTS', 'POOL', 'SSL')
 
 
 def commit() -> str:
@@ -31,6 +34,10 @@ def conditions(galera: Side, rounds: int, seconds: int, appliers: int) -> dict[s
             'each figure': f'the median of {rounds} rounds of {seconds} s'}
 
 
+def rates(medians: Medians) -> str:
+    return ', '.join(f'{name} {figures["tps"]:.0f} tps' for name, figures in medians.items())
+
+
 def measure_paced(results: Results, sides: Sequence[Side], rounds: int, seconds: int) -> None:
     for cell in plan.PACED_CELLS:
         rate = round(results.of(plan.PLAIN, cell)['galera']['tps'] * plan.PACE)
@@ -43,19 +50,22 @@ def measure_paced(results: Results, sides: Sequence[Side], rounds: int, seconds:
 
 def measure(results: Results, rounds: int, seconds: int, appliers: int) -> None:
     """Fills `results` as it goes, so that a run that fails leaves what it has measured."""
+    for name in SETTINGS:
+        require(not os.environ.get(name), f'{name} is set, but the pages describe a run without it: unset it, or choose cells (see --help)')
     for setup in plan.SETUPS:
         with started(setup, setup.sides, appliers) as sides:
             for cell in setup.cells:
                 medians = loads.medians(loads.in_turns(sides, rounds, partial(loads.sysbench, cell=cell, seconds=seconds)))
                 results.cells[setup.name, cell] = medians
-                shown = ', '.join(f'{name} {figures["tps"]:.0f} tps' for name, figures in medians.items())
-                print(f'{describe(setup, cell)}: {shown}', flush=True)
+                print(f'{describe(setup, cell)}: {rates(medians)}', flush=True)
             if setup is plan.PLAIN:
                 results.conditions = conditions(sides[0], rounds, seconds, appliers)
                 measure_paced(results, sides, rounds, seconds)
                 results.backlog = loads.medians(loads.in_turns(sides, rounds, loads.backlog))
+                print(f'a backlog: {rates(results.backlog)}', flush=True)
                 results.idle_percent = max(loads.idle_percents(sides[1]))
+                print(f'an idle sidecar: {results.idle_percent:.1f} % of a core', flush=True)
             for side in sides:
                 print(f'ok      {setup.name}, {side.name}: {side.require_equal()} tables equal on all nodes', flush=True)
-    results.pauses = failures.pauses()
-    results.comebacks = failures.comebacks()
+    results.pauses = failures.pauses(results.missed_by_commands)
+    results.comebacks = failures.comebacks(results.missed_by_commands)
