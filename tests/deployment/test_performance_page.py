@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """bench/compare writes its pages only after half an hour. These tests give it made-up figures, so that a fault shows sooner."""
 import shutil
+import subprocess
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -49,6 +50,15 @@ def test_page_that_lacks_a_mark_is_not_written(results, checkout):
     with pytest.raises(Failure, match='headlines'):
         pages.write(results, checkout)
     assert (checkout / 'docs/performance.md').read_text() == Path(ROOT, 'docs/performance.md').read_text()
+
+
+@pytest.mark.parametrize(('option', 'value'), [
+    ('--load', 'some'), ('--threads', '8,x'), ('--threads', '0'), ('--rounds', '0'), ('--seconds', '-1'), ('--workloads', 'oltp_none'),
+    ('--isolation', 'maybe'), ('--sides', 'other'), ('--json', '/nonexistent/figures.json')])
+def test_bad_argument_is_refused_before_a_server_starts(option, value):
+    run = subprocess.run([f'{ROOT}/bench/compare', option, value], capture_output=True, text=True, timeout=60, check=False)
+    assert run.returncode == 2
+    assert option in run.stderr.splitlines()[-1]
 
 
 def test_limit_that_is_missed_is_named(results):

@@ -13,7 +13,7 @@ EVENTS = {
     'kill-server': 'a server is killed',
     'stop-server': 'a server hangs',
     'cut': 'a node is cut off',
-    'holder-cut': 'a node that also writes, and orders the writes with Carillon, is cut off',
+    'holder-cut': 'a node that also writes, and with Carillon holds the token, is cut off',
     'statement': 'a statement changes 80 MB on another node'}
 
 

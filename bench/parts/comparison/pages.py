@@ -60,9 +60,10 @@ def headlines(results: Results) -> str:
 
     def pause(label: str, event: str) -> list[str]:
         return [label, *(f'{results.pauses[side][event]:,.0f} ms' for side in PLAIN.sides)]
-    return table(['three nodes on one machine', 'Galera', 'Carillon'], [
+    return table(['three nodes and their clients on one machine', 'Galera', 'Carillon'], [
         rate(f'updates a second, {CLIENTS} clients on one node', PLAIN, UPDATE),
-        rate('updates a second, with each commit forced to the disk', plan.FORCED, UPDATE),
+        rate('updates a second, with `innodb_flush_log_at_trx_commit=1`', plan.FORCED, UPDATE),
+        rate('updates a second, with a binary log', plan.LOGGED, UPDATE),
         rate("transactions a second of sysbench's `oltp_read_write`", PLAIN, plan.READ_WRITE),
         pause("a server hangs: the other nodes' commits pause for", 'stop-server'),
         pause("a node that writes is cut off: the other nodes' commits pause for", 'holder-cut'),

@@ -36,9 +36,10 @@ class Setup:
 CLIENT_COUNTS = (1, 8, CLIENTS, 128, 400)
 PLAIN = Setup('plain', cells=cells(clients=CLIENT_COUNTS) + cells(WORKLOADS[1:]), compiling_seconds=50)
 FORCED = Setup('forced commits', {'FLUSH': '1'})
+LOGGED = Setup('a binary log', {'EXTRA': '--log-bin=binlog --log-slave-updates'})
 VARIANTS = (
     FORCED,
-    Setup('a binary log', {'EXTRA': '--log-bin=binlog --log-slave-updates'}),
+    LOGGED,
     Setup('0.4 ms between nodes', delay_us=400),
     Setup('data ten times the buffer pool', {'POOL': '16M'}, rows=180_000),
     Setup('5 nodes', {'NODES': '5'}),

@@ -10,7 +10,7 @@ from parts.comparison.plan import UPDATE, WRITE_ONLY, Setup
 from rig import Cluster, until
 from rig.far_network import far_network
 
-HOME = '/var/tmp/carillon-bench'
+HOME = os.environ.get('RIG', '/var/tmp/carillon-bench')
 TABLES = 4
 WARM_UP_SECONDS = 3
 # oltp_insert draws the same ids in each run, so it has tables of its own that are emptied before each.

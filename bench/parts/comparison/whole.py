@@ -18,7 +18,7 @@ SETTINGS = ('EXTRA', 'FLUSH', 'NODES', 'OPTS', 'POOL', 'SSL')
 
 
 def commit() -> str:
-    described = subprocess.run(['git', '-C', ROOT, 'describe', '--always', '--dirty', '--exclude=*'], stdout=subprocess.PIPE, text=True,
+    described = subprocess.run(['git', '-C', ROOT, 'describe', '--always', '--dirty', '--exclude=*'], capture_output=True, text=True,
                                check=False)
     return described.stdout.strip() or 'unknown'
 
@@ -31,7 +31,7 @@ def conditions(galera: Side, rounds: int, seconds: int, appliers: int) -> dict[s
     memory = os.sysconf('SC_PHYS_PAGES') * os.sysconf('SC_PAGE_SIZE') / 2 ** 30
     return {'Carillon': f'commit `{commit()}`', 'Galera': provider, 'MariaDB': f'{server}, with {appliers} appliers',
             'machine': f'{os.cpu_count()} cores{f" of {model[1]}" if model else ""}, {memory:.0f} GB',
-            'each figure': f'the median of {rounds} rounds of {seconds} s'}
+            'each throughput': f'the median of {rounds} rounds of {seconds} s'}
 
 
 def rates(medians: Medians) -> str:
