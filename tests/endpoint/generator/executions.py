@@ -9,10 +9,10 @@ variants stand for what the client was not told, such as whether a statement ran
 import re
 from typing import NamedTuple
 
-from rig.async_client import AUTOCOMMIT, IN_TRANSACTION
+from rig.async_client import AUTOCOMMIT, IN_TRANSACTION, Answer
 
-from endpoint.generator.history import (DRAWS_TICKET, ENDS_SESSION, ENDS_TRANSACTION, GENERATES_KEY, LOCK_WAIT_TIMEOUT, READ_INCREMENT,
-                                        ROLLS_BACK)
+from endpoint.generator.history import (DEADLOCK, DRAWS_TICKET, ENDS_SESSION, ENDS_TRANSACTION, GENERATES_KEY, LOCK_WAIT_TIMEOUT,
+                                        READ_INCREMENT, ROLLS_BACK, Event)
 from endpoint.generator.schema import TICKETS
 from endpoint.generator.snapshots import witnesses
 
@@ -41,11 +41,19 @@ class Choice(NamedTuple):
     variant: Variant
 
 
+def unheard_rollbacks(history):
+    """For each session that was in a transaction at the fault and has sent nothing since: the error that it might have heard next."""
+    last_events = {event.session: event for event in history.events}.values()
+    end = max((event.end for event in last_events), default=0) + 1
+    return [Event(event.session, 'query', 'ROLLBACK', end, end + 1, Answer(error=DEADLOCK)) for event in last_events
+            if event.start < history.fault_tick and event.answer.results and event.answer.results[-1].status & IN_TRANSACTION]
+
+
 class Executions:
     """An execution is a tuple with one Choice for each event of the history."""
 
     def __init__(self, history):
-        self.history, self.events = history, history.events + witnesses(history)
+        self.history, self.events = history, history.events + witnesses(history) + unheard_rollbacks(history)
         self.sessions = {name: [index for index, event in enumerate(self.events) if event.session == name]
                          for name in {event.session for event in self.events}}
         self.unexplained = self.unexplained_values()
