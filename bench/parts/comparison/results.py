@@ -50,8 +50,8 @@ class Results:
         yield from self.missed_by_commands
 
     def as_json(self) -> list[dict[str, object]]:
-        return [*({'setup': name, 'cell': cell, 'medians': medians} for (name, cell), medians in self.cells.items()),
-                *({'setup': 'at a fixed rate', 'cell': cell, 'medians': medians} for cell, medians in self.paced.items())]
+        paced = {('at a fixed rate', cell): medians for cell, medians in self.paced.items()}
+        return [{'setup': name, 'cell': cell, 'medians': medians} for (name, cell), medians in (self.cells | paced).items()]
 
 
 def describe(setup: Setup, cell: Cell) -> str:
