@@ -181,7 +181,10 @@ class Cluster:
     def anonymous_memory(self, pid):
         """RssAnon of a process, in MB."""
         with open(f'/proc/{pid}/status') as file:
-            return int(re.search(r'RssAnon:\s+(\d+)', file.read())[1]) / 1024
+            match = re.search(r'RssAnon:\s+(\d+)', file.read())
+        if not match:
+            raise ProcessLookupError(f'process {pid} has exited')
+        return int(match[1]) / 1024
 
     def sidecars(self):
         found = (self.do('sidecar', node, check=False) for node in self.nodes)
