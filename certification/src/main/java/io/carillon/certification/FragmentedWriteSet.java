@@ -149,14 +149,16 @@ public final class FragmentedWriteSet implements KeySource {
 
     /** As {@link WriteSetFlyweight#tableName}; empty also when the names are unusually long. */
     public String tableName(final WriteSetFlyweight header, final int table) {
-        if (header.namesLength() > NAMES_READ_MAX) {
-            return "";
-        }
+        return header.namesLength() > NAMES_READ_MAX ? "" : WriteSetFlyweight.tableName(names(header), 0, header.namesLength(), table);
+    }
+
+    /** A copy of the section of names. */
+    public DirectBuffer names(final WriteSetFlyweight header) {
         final UnsafeBuffer names = new UnsafeBuffer(new byte[header.namesLength()]);
         final long from = header.namesPosition();
         read(from, header.namesLength(),
             (at, buffer, offset, length) -> names.putBytes((int) (at - from), buffer, offset, length));
-        return WriteSetFlyweight.tableName(names, 0, header.namesLength(), table);
+        return names;
     }
 
     private DirectBuffer load(final int fragment) {

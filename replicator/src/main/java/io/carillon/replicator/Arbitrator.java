@@ -171,6 +171,7 @@ public final class Arbitrator implements GroupListener {
             case Control.Evict c when Eviction.means(c, group) -> onEvicted();
             case Control.Evict c -> group.evict(c.member(), c.life());
             case Control.Desync c -> state.desync(from, c.on());
+            case Control.Ddl c -> state.ddl(from, c);
             case Control.Drain c -> state.drain(c.member(), c.on());
             case Control.Serves c -> state.serves(from, c);
             case Control.ReadOnly c -> state.readOnly(from, c.on());

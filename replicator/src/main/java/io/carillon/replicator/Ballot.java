@@ -151,7 +151,7 @@ final class Ballot {
             final Own mine = own.get(seqno);
             if (mine != null) {
                 say(seqno, mine.hash);
-            } else if (node.progress.released >= seqno) {
+            } else if (node.progress.hasEnded(seqno)) {
                 say(seqno, isCopied(seqno) ? Votes.ABSTAINS : Votes.SUCCESS);
             }
         }
@@ -161,7 +161,7 @@ final class Ballot {
     private void compareAwaited() {
         if (!awaited.isEmpty()) {
             for (final Map.Entry<Long, Long> decided : new LinkedHashMap<>(awaited).entrySet()) {
-                if (node.progress.released >= decided.getKey() && awaited.remove(decided.getKey()) != null) {
+                if (node.progress.hasEnded(decided.getKey()) && awaited.remove(decided.getKey()) != null) {
                     compare(decided.getKey(), decided.getValue());
                 }
             }
@@ -212,7 +212,7 @@ final class Ballot {
 
     private void compare(final long seqno, final long decision) {
         final Own mine = own.remove(seqno);
-        if (mine == null && node.progress.released < seqno) {
+        if (mine == null && !node.progress.hasEnded(seqno)) {
             awaited.put(seqno, decision);
             bound(awaited);
             return;

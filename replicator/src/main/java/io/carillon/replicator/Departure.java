@@ -153,7 +153,7 @@ final class Departure {
      */
     private void answer(final long nowNs) {
         final Gtid position = node.progress.position;
-        final boolean isCommitted = !position.isDefined() || node.progress.released >= position.seqno();
+        final boolean isCommitted = !position.isDefined() || node.progress.complete() >= position.seqno();
         if (isCommitted && position.isDefined() && node.saved != null) {
             node.saved.set(position.uuid(), feed.inTables(position), node.saved.safeToBootstrap());
         }

@@ -84,6 +84,7 @@ final class GroupEventHandler implements GroupListener {
             ballot.rejected(m.control());
             node.eviction.rejected(m.control());
             node.drains.rejected(m.control());
+            node.ddl.rejected(m.control());
             node.answer(m.call(), WsrepStatus.TRX_FAIL, "not in a primary view");
         } else {
             sender.rejected(tag, reason);
@@ -142,5 +143,6 @@ final class GroupEventHandler implements GroupListener {
         }
         transfer.donation().announce();
         ownState.announce(feed.isCaughtUp());
+        node.ddl.announce();
     }
 }

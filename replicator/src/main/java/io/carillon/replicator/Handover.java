@@ -43,7 +43,7 @@ final class Handover implements OwnTerm.Gate {
         }
         final boolean claimed = term.claims();
         final Control.Term next = term.next(node.state.terms(), node.self(), node.state.writer(), server(), node.progress.stableSeqno,
-            node.application == null ? Long.MIN_VALUE : node.progress.released, node.now());
+            node.application == null ? Long.MIN_VALUE : node.ddl.releasedForEndpoints(), node.now());
         rejectFenced();
         warnIfBehind();
         if (term.claims() != claimed) {
@@ -59,10 +59,10 @@ final class Handover implements OwnTerm.Gate {
             awaited = term.awaited();
             awaitedSinceNs = node.now();
             hasWarned = false;
-        } else if (awaited > node.progress.released && !hasWarned && node.now() - awaitedSinceNs >= WARN_NS) {
+        } else if (awaited > node.ddl.releasedForEndpoints() && !hasWarned && node.now() - awaitedSinceNs >= WARN_NS) {
             hasWarned = true;
             LOG.warn("Clients of endpoints wait for this server, which is to be the writer and has {} write sets left to apply",
-                awaited - node.progress.released);
+                awaited - node.ddl.releasedForEndpoints());
         }
     }
 

@@ -12,6 +12,8 @@ final class Progress {
     Gtid position = Gtid.UNDEFINED;
     /** Every seqno up to it is committed by the application; -1 none. */
     long released = -1;
+    /** A DDL statement that counts as released although it still runs, so that later write sets pass it; -1: none. */
+    long openDdl = -1;
     /** Whose data the application began with in this membership, up to which seqno; -1: its own. */
     MemberId copiedFrom = MemberId.NONE;
     long copiedThrough = -1;
@@ -23,4 +25,14 @@ final class Progress {
     /** Last entry that {@link StableCursor} took, and the seqno there. */
     long stateCursor;
     long stableSeqno;
+
+    /** Tells whether the application has its result of {@code seqno}. */
+    boolean hasEnded(final long seqno) {
+        return released >= seqno && seqno != openDdl;
+    }
+
+    /** The application's data has the effect of every seqno up to this one. */
+    long complete() {
+        return openDdl < 0 ? released : Math.min(released, openDdl - 1);
+    }
 }

@@ -24,6 +24,7 @@ import io.carillon.sst.DonorChoice;
 import io.carillon.sst.StateTransfer;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.Gtid;
+import io.carillon.wsrep.LongDdl;
 import io.carillon.wsrep.LostTransaction;
 import io.carillon.wsrep.MetricSink;
 import io.carillon.wsrep.NodePhase;
@@ -35,6 +36,7 @@ import io.carillon.wsrep.TermGate;
 import io.carillon.wsrep.WsrepStatus;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -181,6 +183,7 @@ public final class Replicator implements ReplicationEngine {
         inherit(session.openCalls());
         node.progress.released = session.released();
         node.progress.queueLength = 0;
+        node.ddl.attached(sameSession);
         membership.attach(session, sameSession);
     }
 
@@ -370,6 +373,13 @@ public final class Replicator implements ReplicationEngine {
     }
 
     @Override
+    public void longDdl(final long call, final LongDdl ddl) {
+        node.ddl.reported(call, ddl);
+        ballot.released();
+        membership.tick(node.now());
+    }
+
+    @Override
     public void syncPoint(final long call) {
         node.syncPoints.add(call);
     }
@@ -451,13 +461,18 @@ public final class Replicator implements ReplicationEngine {
     /** A pass of the engine ends. */
     public void onPassEnd() {
         view.update();
-        positions.released(node.progress.released);
+        positions.released(node.ddl.releasedForEndpoints());
         outcomes.step();
     }
 
     /** The members as the order says so far; live. */
     public List<MemberState> members() {
         return node.state.members();
+    }
+
+    /** What the members have said of long DDL statements in this view, with their running times as of now. */
+    public Map<MemberId, LongDdl> longDdls() {
+        return node.ddl.reports();
     }
 
     /** Tells whether the group counts this node with that weight, or does not count it now. */

@@ -58,6 +58,7 @@ public final class ReplicatorContext {
     final SidecarTakeover takeover = new SidecarTakeover(this);
     final Eviction eviction = new Eviction(this);
     final Drains drains = new Drains(this);
+    final LongDdls ddl = new LongDdls(this);
     final SkippedWriteSets skipped = new SkippedWriteSets(this);
     final Ballot ballot = new Ballot(this);
     final LastResort lastResort = new LastResort(this);

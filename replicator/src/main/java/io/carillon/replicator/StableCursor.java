@@ -96,6 +96,7 @@ final class StableCursor {
         ballot.view();
         flow.view(node.now());
         node.eviction.view(view);
+        node.ddl.view(view);
         ownState.view();
         if (node.handover != null) {
             node.handover.view();
@@ -156,6 +157,8 @@ final class StableCursor {
                     node.handover.ordered(from, c, counted);
                 }
             }
+            case Control.Ddl c -> node.ddl.ordered(from, c);
+            case Control.DdlRelease c -> node.ddl.ordered(from, c);
             case Control.Vote c -> ballot.vote(from, c);
             case Control.VoteResult c -> ballot.result(c, own);
             case Control.Position c -> node.state.position(from, c.released());
@@ -180,6 +183,7 @@ final class StableCursor {
             case Control.Withdraw c -> {
             }
             case Control.Fence c -> {
+                node.ddl.fenced(c);
                 if (node.fences.ordered(from, c)) {
                     outcomes.holds(c, index);
                 }

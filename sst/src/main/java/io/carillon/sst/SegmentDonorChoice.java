@@ -13,8 +13,9 @@ import java.util.List;
  * says that nobody else will do, whoever is synced: of the joiner's segment before others.
  *
  * <p>A list that does not end with a comma allows nobody else. Only a synced member of the joiner's kind is taken, named or not; the
- * joiner asks again later. Among several, whose clients write least: the others' writes wait while a donor blocks its own. Ties go to the
- * member that has released most, then to the greatest id: the lowest id is whom the ring prefers for its own work.
+ * joiner asks again later. Among several, one that runs no long DDL, and then the one whose clients write least: the others' writes wait
+ * while a donor blocks its own. Ties go to the member that has released most, then to the greatest id: the lowest id is whom the ring
+ * prefers for its own work.
  */
 public final class SegmentDonorChoice implements DonorChoice {
     @Override
@@ -77,6 +78,9 @@ public final class SegmentDonorChoice implements DonorChoice {
         final boolean near = member.segment() == segment;
         if (near != (than.segment() == segment)) {
             return near;
+        }
+        if (member.runsDdl() != than.runsDdl()) {
+            return than.runsDdl();
         }
         if (magnitude(member.writeRate()) != magnitude(than.writeRate())) {
             return member.writeRate() < than.writeRate();

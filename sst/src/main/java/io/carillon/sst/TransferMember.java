@@ -29,6 +29,11 @@ public interface TransferMember {
         return false;
     }
 
+    /** Tells whether its server runs a long DDL statement, for which a snapshot would wait. */
+    default boolean runsDdl() {
+        return false;
+    }
+
     /** Tells whether it has the group's data, perhaps behind. */
     boolean hasData();
 

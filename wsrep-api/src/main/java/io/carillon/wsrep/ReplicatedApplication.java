@@ -39,6 +39,19 @@ public interface ReplicatedApplication {
     void onWriteSet(long seqno, long dependsOn, int flags, boolean certified, UUID origin, long trxId, long connectionId,
         long dataLength, DirectBuffer data, int offset, int length);
 
+    /**
+     * The databases and tables that the keys of the next write set name, as in its section of names. It is not called for a write set that
+     * does not commit, or whose names are longer than {@link WriteSetLayout#NAMES_DELIVERED_MAX}.
+     */
+    default void onNames(final DirectBuffer names, final int offset, final int length) {
+        // Only an application that lets write sets pass DDL needs them.
+    }
+
+    /** What the group says of long DDL has changed. This comes before every {@link #onSyncPoint} to which it matters. */
+    default void onDdlInGroup(final DdlInGroup ddl) {
+        // Only an application that lets write sets pass DDL needs it.
+    }
+
     /** The next part of the data of the write set last given to {@link #onWriteSet}. */
     void onWriteSetPart(DirectBuffer data, int offset, int length);
 

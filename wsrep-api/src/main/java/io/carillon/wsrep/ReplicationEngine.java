@@ -57,6 +57,13 @@ public interface ReplicationEngine {
      */
     void progress(long released, int queueLength);
 
+    /**
+     * A long DDL statement has changed its phase, or others wait for it. An application lets write sets pass the statement only after
+     * {@code onResult} has answered such a {@code call} with OK. With a {@code call} of 0 nobody waits for an answer.
+     */
+    default void longDdl(final long call, final LongDdl ddl) {
+    }
+
     /** Asks for the seqno that a causal read must wait for. Answered by {@code onSyncPoint}. */
     void syncPoint(long call);
 

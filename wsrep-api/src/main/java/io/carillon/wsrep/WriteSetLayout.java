@@ -49,6 +49,8 @@ public final class WriteSetLayout {
     /** What {@code repl.max_ws_size} counts beside the data, as Galera: a limit that was chosen there means the same here. */
     public static final int COUNTED_OVERHEAD = 192;
     public static final int COUNTED_KEY_LENGTH = 8;
+    /** An application is given a write set's section of names if that has at most so many bytes. */
+    public static final int NAMES_DELIVERED_MAX = 64 << 10;
 
     private WriteSetLayout() {
     }

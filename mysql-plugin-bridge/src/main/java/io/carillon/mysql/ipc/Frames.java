@@ -76,6 +76,8 @@ public final class Frames {
     public static final int DESYNC = 64;
     public static final int VOTE = 65;
     public static final int SKIP_AGREED = 67;
+    public static final int LONG_DDL = 68;
+    public static final int DDL_IN_GROUP = 69;
 
     /** HELLO flag: the server was asked for its request, and waits for a snapshot. */
     public static final int HELLO_AWAITS_SNAPSHOT = 1;
@@ -91,12 +93,16 @@ public final class Frames {
     public static final int WELCOME_TAKES_PRODUCT = 4;
     /** WELCOME flag: the sidecar answers a VOTE for skipping a write set. */
     public static final int WELCOME_TAKES_SKIP_VOTES = 8;
+    /** WELCOME flag: the sidecar knows LONG_DDL. */
+    public static final int WELCOME_TAKES_DDL = 16;
     /** WELCOME flag: the node encrypts its log. */
     public static final int WELCOME_ENCRYPTS_LOG = 256;
     /** SERVER flag: the provider knows RELEASED_WANTED. */
     public static final int SERVER_TAKES_WANTED = 1;
     /** SERVER flag: the provider knows OPTIONS_CHANGED. */
     public static final int SERVER_TAKES_OPTIONS = 2;
+    /** SERVER flag: the provider knows DDL_IN_GROUP, and names in WRITE_SET. */
+    public static final int SERVER_TAKES_DDL = 4;
     /** CONNECT flag: the connection broke, and the server takes itself for a member still. */
     public static final int CONNECT_AGAIN = 1;
     /** Of a DISCONNECT: the server cannot go on, and has dropped what it was given and had not committed. */
@@ -109,6 +115,8 @@ public final class Frames {
     public static final int LOST_KEYS = 1;
     /** WRITE_SET flag: its data came before it, as AHEAD. */
     public static final int WRITE_SET_AHEAD = 1;
+    /** WRITE_SET flag: the write set's section of names stands before its data. */
+    public static final int WRITE_SET_NAMES = 2;
     /** VIEW flag: {@code connected_cb} is called with it first. */
     public static final int VIEW_CONNECTED = 1;
     /** VIEW flag: {@code view_cb} is not called. */

@@ -4,6 +4,7 @@
 package io.carillon.mysql.ipc;
 
 import io.carillon.wsrep.Gtid;
+import io.carillon.wsrep.LongDdl;
 import io.carillon.wsrep.LostTransaction;
 import io.carillon.wsrep.ReplicationEngine;
 import java.io.ByteArrayOutputStream;
@@ -26,6 +27,8 @@ final class NodeCalls {
     private final Consumer<UUID> identified;
     /** Of the transaction that the next LOST names. */
     private ByteArrayOutputStream furtherKeys = new ByteArrayOutputStream(0);
+    private long lastDdlReport = -1;
+    private LongDdl lastDdl = LongDdl.NONE;
 
     /** Calls of the session attached so; {@code out} takes what is answered at once, {@code identified} what the server is now. */
     NodeCalls(final SessionHost.Attachment attachment, final FrameWriter out, final Consumer<UUID> identified) {
@@ -47,6 +50,7 @@ final class NodeCalls {
             case Frames.SST_RECEIVED, Frames.SST_SENT -> onSnapshotDone(frame, type);
             case Frames.DESYNC -> onDesync(frame);
             case Frames.VOTE -> onVote(frame);
+            case Frames.LONG_DDL -> onLongDdl(frame);
             case PAUSE -> onPause(frame);
             case Frames.PEER_ANSWER -> onPeerAnswer(frame);
             case Frames.LOST -> onLost(frame);
@@ -156,6 +160,30 @@ final class NodeCalls {
         final String error = frame.str();
         frame.end();
         engine.vote(seqno, hash, error);
+    }
+
+    /** Several threads of the provider report, so reports may overtake each other. */
+    private void onLongDdl(final FrameReader frame) throws FrameFormatException {
+        final long number = frame.i64();
+        final long seqno = frame.i64();
+        final int phase = frame.u8();
+        if (phase >= LongDdl.Phase.values().length) {
+            throw new FrameFormatException("LONG_DDL: phase " + phase);
+        }
+        final LongDdl ddl = new LongDdl(seqno, LongDdl.Phase.values()[phase], frame.i64(), shortText(frame), shortText(frame), frame.i64(),
+            frame.i64(), frame.i64(), frame.i32());
+        frame.end();
+        if (number > lastDdlReport) {
+            lastDdlReport = number;
+            lastDdl = ddl;
+        }
+        engine.longDdl(frame.id(), lastDdl);
+    }
+
+    /** A character has at most three bytes. Bytes that are no UTF-8, as in the names of a latin1 client, grow to that size. */
+    private static String shortText(final FrameReader frame) throws FrameFormatException {
+        final String text = frame.str();
+        return text.substring(0, Math.min(text.length(), LongDdl.TEXT_MAX / 3));
     }
 
     private void onHealth(final FrameReader frame) throws FrameFormatException {

@@ -3,6 +3,7 @@
 
 package io.carillon.mysql.ipc;
 
+import io.carillon.wsrep.DdlInGroup;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.Member;
 import io.carillon.wsrep.NodeState;
@@ -12,6 +13,7 @@ import io.carillon.wsrep.View;
 import io.carillon.wsrep.WsrepStatus;
 import java.util.UUID;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
@@ -28,6 +30,11 @@ final class ProviderFeed implements ReplicatedApplication {
     private long consumed;
     private long unfinished;
     private boolean takesGtidDomain;
+    private boolean takesDdl;
+    private DdlInGroup ddl = DdlInGroup.NONE;
+    /** Of the next write set; a length of -1: it has none. */
+    private final ExpandableArrayBuffer names = new ExpandableArrayBuffer();
+    private int namesLength = -1;
 
     ProviderFeed(final FrameWriter out) {
         this.out = out;
@@ -86,9 +93,44 @@ final class ProviderFeed implements ReplicatedApplication {
         final long trxId, final long connectionId, final long dataLength, final DirectBuffer data, final int offset, final int length) {
         final int first = Math.min(length, Frames.PART_LENGTH_MAX);
         unfinished = dataLength - first;
-        fed += out.begin(Frames.WRITE_SET, 0, 0).i64(seqno).i64(dependsOn).i32(flags).i32(certified ? 1 : 0).uuid(origin).i64(trxId)
-            .i64(connectionId).i64(dataLength).raw(data, offset, first).end();
+        beginWriteSet(0).i64(seqno).i64(dependsOn).i32(flags).i32(certified ? 1 : 0).uuid(origin).i64(trxId).i64(connectionId)
+            .i64(dataLength);
+        fed += putNames().raw(data, offset, first).end();
         onWriteSetPart(data, offset + first, length - first);
+    }
+
+    @Override
+    public void onNames(final DirectBuffer section, final int offset, final int length) {
+        if (takesDdl) {
+            names.putBytes(0, section, offset, length);
+            namesLength = length;
+        }
+    }
+
+    private FrameWriter beginWriteSet(final int flags) {
+        return out.begin(Frames.WRITE_SET, flags | (namesLength >= 0 ? Frames.WRITE_SET_NAMES : 0), 0);
+    }
+
+    private FrameWriter putNames() {
+        final int length = namesLength;
+        namesLength = -1;
+        return length < 0 ? out : out.i32(length).raw(names, 0, length);
+    }
+
+    /** The provider knows DDL_IN_GROUP, and names in WRITE_SET. */
+    void takeDdl() {
+        takesDdl = true;
+        if (!ddl.equals(DdlInGroup.NONE)) {
+            onDdlInGroup(ddl);
+        }
+    }
+
+    @Override
+    public void onDdlInGroup(final DdlInGroup now) {
+        ddl = now;
+        if (takesDdl) {
+            out.begin(Frames.DDL_IN_GROUP, 0, 0).i64(now.held()).i64(now.released()).i64(now.unanswered()).end();
+        }
     }
 
     @Override
@@ -123,8 +165,9 @@ final class ProviderFeed implements ReplicatedApplication {
     @Override
     public void onWriteSetAhead(final long seqno, final long dependsOn, final int flags, final UUID origin, final long trxId,
         final long connectionId, final long dataLength, final long stream, final long dataPosition) {
-        fed += out.begin(Frames.WRITE_SET, Frames.WRITE_SET_AHEAD, 0).i64(seqno).i64(dependsOn).i32(flags).i32(1).uuid(origin).i64(trxId)
-            .i64(connectionId).i64(dataLength).i64(stream).i64(dataPosition).end();
+        beginWriteSet(Frames.WRITE_SET_AHEAD).i64(seqno).i64(dependsOn).i32(flags).i32(1).uuid(origin).i64(trxId).i64(connectionId)
+            .i64(dataLength).i64(stream).i64(dataPosition);
+        fed += putNames().end();
     }
 
     @Override

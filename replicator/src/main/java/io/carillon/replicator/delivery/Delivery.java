@@ -24,6 +24,7 @@ import io.carillon.sst.CertifiedOrder;
 import io.carillon.wsrep.ReplicatedApplication;
 import io.carillon.wsrep.SharedPositions;
 import io.carillon.wsrep.WriteSetFlags;
+import io.carillon.wsrep.WriteSetLayout;
 import java.util.Map;
 import java.util.UUID;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -255,6 +256,9 @@ public final class Delivery implements CertifiedOrder {
             return;
         }
         final UUID session = new UUID(origin.sessionMsb, origin.sessionLsb);
+        if (verdict.commits() && writeSet.namesLength() <= WriteSetLayout.NAMES_DELIVERED_MAX) {
+            handNames(certified, application);
+        }
         if (!wellFormed) {
             application.onWriteSet(at, verdict.dependsOn, WriteSetFlags.TRX_START | WriteSetFlags.TRX_END, false, session,
                 -1, -1, 0, EMPTY, 0, 0);
@@ -275,6 +279,15 @@ public final class Delivery implements CertifiedOrder {
             streamTo = streamFrom + writeSet.dataLength();
             application.onWriteSet(at, verdict.dependsOn, writeSet.flags(), true, session, writeSet.trxId(), writeSet.connectionId(),
                 writeSet.dataLength(), EMPTY, 0, 0);
+        }
+    }
+
+    private static void handNames(final CertifiedEntry certified, final ReplicatedApplication application) {
+        final WriteSetFlyweight writeSet = certified.writeSet;
+        if (writeSet.fragmentCount() == 0) {
+            application.onNames(writeSet.buffer(), writeSet.dataOffset() - writeSet.namesLength(), writeSet.namesLength());
+        } else {
+            application.onNames(certified.sections.names(writeSet), 0, writeSet.namesLength());
         }
     }
 

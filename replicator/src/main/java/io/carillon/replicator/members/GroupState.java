@@ -13,6 +13,7 @@ import io.carillon.sst.TransferMembers;
 import io.carillon.sst.TransferMessage;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
+import io.carillon.wsrep.LongDdl;
 import io.carillon.wsrep.NodeState;
 import io.carillon.wsrep.WriterTerm;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public final class GroupState implements TransferMembers {
     private MemberId writer = MemberId.NONE;
     /** Of the entry that is being taken. */
     private long index;
+    private long lastViewEntry;
     private long changes;
 
     public GroupState(final DonorChoice donorChoice) {
@@ -52,6 +54,7 @@ public final class GroupState implements TransferMembers {
     /** A VIEW entry. */
     public void view(final RingView newView) {
         index = newView.index();
+        lastViewEntry = index;
         final List<MemberState> next = new ArrayList<>(newView.members().size());
         for (final RingMember member : newView.members()) {
             next.add(new MemberState(member, index));
@@ -104,6 +107,7 @@ public final class GroupState implements TransferMembers {
                 after.clients = before.clients;
                 after.isLost = before.isLost;
                 after.isReadOnly = before.isReadOnly;
+                after.runsDdl = before.runsDdl;
             }
             next.add(after);
         }
@@ -270,6 +274,24 @@ public final class GroupState implements TransferMembers {
             state.isReadOnly = on;
             changed();
         }
+    }
+
+    /**
+     * What {@code member} says of a long DDL statement. Tells whether it counts: a promise from an earlier view may have been released
+     * before some of the present members entered.
+     */
+    public boolean ddl(final MemberId member, final Control.Ddl report) {
+        final MemberState state = member(member);
+        final boolean counts = state != null && report.asOf() == lastViewEntry;
+        if (counts) {
+            state.runsDdl = report.ddl().phase() != LongDdl.Phase.ENDED;
+        }
+        return counts;
+    }
+
+    /** Index of the last VIEW entry, whatever CONFIG entries followed it. */
+    public long lastViewEntry() {
+        return lastViewEntry;
     }
 
     /** A step of the term of {@code member}. Tells whether it counts. */

@@ -29,6 +29,7 @@ public final class MemberState implements TransferMember {
     int clients = -1;
     boolean isLost;
     boolean isReadOnly;
+    boolean runsDdl;
     /** Whom it gives a snapshot, or {@link MemberId#NONE}. */
     MemberId donatesTo = MemberId.NONE;
     /** Who gives it one, or {@link MemberId#NONE}. */
@@ -110,6 +111,11 @@ public final class MemberState implements TransferMember {
     /** Whether its server has {@code read_only} set. */
     public boolean isReadOnly() {
         return isReadOnly;
+    }
+
+    @Override
+    public boolean runsDdl() {
+        return runsDdl;
     }
 
     /** It is {@code next} from the entry {@code index} on. */

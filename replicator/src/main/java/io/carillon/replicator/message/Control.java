@@ -5,6 +5,7 @@ package io.carillon.replicator.message;
 
 import io.carillon.group.MemberId;
 import io.carillon.sst.TransferMessage;
+import io.carillon.wsrep.LongDdl;
 import io.carillon.wsrep.NodeState;
 import java.util.List;
 import java.util.UUID;
@@ -109,6 +110,28 @@ public sealed interface Control {
         @Override
         public int since() {
             return SINCE;
+        }
+    }
+
+    /**
+     * What the sender's server says of a long DDL statement. It is said again after each view.
+     *
+     * @param asOf index of the view for which it is said. In a later view it does not count.
+     */
+    record Ddl(long asOf, LongDdl ddl) implements Control {
+        public static final int SINCE = 4;
+
+        @Override
+        public int since() {
+            return SINCE;
+        }
+    }
+
+    /** Nobody is held back any longer for the DDL statements up to {@code seqno}, and their clients get their answers. */
+    record DdlRelease(long seqno) implements Control {
+        @Override
+        public int since() {
+            return Ddl.SINCE;
         }
     }
 

@@ -5,6 +5,7 @@ package io.carillon.replicator.message;
 
 import io.carillon.group.MemberId;
 import io.carillon.sst.TransferMessage;
+import io.carillon.wsrep.LongDdl;
 import io.carillon.wsrep.NodeState;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,6 +48,8 @@ public final class ControlCodec {
     private static final int FENCE = 22;
     private static final int TERM = 23;
     private static final int READ_ONLY = 24;
+    private static final int DDL = 25;
+    private static final int DDL_RELEASE = 26;
     /** The same of a member of version 1, which does not say which life. */
     private static final int EVICT_ANY = 17;
 
@@ -69,6 +72,8 @@ public final class ControlCodec {
             case Control.Fence c -> connections(out.u8(FENCE).uuid(c.session()), c.connections());
             case Control.Term c -> out.u8(TERM).u8(c.step().ordinal()).i64(c.number()).i64(c.asOf());
             case Control.ReadOnly c -> out.u8(READ_ONLY).u8(c.on() ? 1 : 0);
+            case Control.Ddl c -> ddl(out.u8(DDL).i64(c.asOf()), c.ddl());
+            case Control.DdlRelease c -> out.u8(DDL_RELEASE).i64(c.seqno());
             case Control.Desync c -> out.u8(DESYNC).u8(c.on() ? 1 : 0);
             case Control.Vote c -> out.u8(VOTE).i64(c.seqno()).i64(c.hash());
             case Control.Position c -> out.u8(POSITION).i64(c.released());
@@ -116,6 +121,8 @@ public final class ControlCodec {
             case FENCE -> new Control.Fence(in.uuid(), connections());
             case TERM -> new Control.Term(step(), in.i64(), in.i64());
             case READ_ONLY -> new Control.ReadOnly(in.u8() != 0);
+            case DDL -> new Control.Ddl(in.i64(), ddl());
+            case DDL_RELEASE -> new Control.DdlRelease(in.i64());
             case DESYNC -> new Control.Desync(in.u8() != 0);
             case VOTE -> new Control.Vote(in.i64(), in.i64());
             case POSITION -> new Control.Position(in.i64());
@@ -140,6 +147,21 @@ public final class ControlCodec {
             throw new FlatReader.Malformed("step " + code + " of a term");
         }
         return Control.Term.Step.values()[code];
+    }
+
+    private static FlatWriter ddl(final FlatWriter out, final LongDdl ddl) {
+        return out.i64(ddl.seqno()).u8(ddl.phase().ordinal()).i64(ddl.runningMs()).str(ddl.statement()).str(ddl.obstacle())
+            .i64(ddl.promised()).i64(ddl.connection()).i64(ddl.stoppedAt()).i32(ddl.heldClients());
+    }
+
+    private LongDdl ddl() {
+        final long seqno = in.i64();
+        final int phase = in.u8();
+        if (phase >= LongDdl.Phase.values().length) {
+            throw new FlatReader.Malformed("phase " + phase + " of a DDL statement");
+        }
+        return new LongDdl(seqno, LongDdl.Phase.values()[phase], in.i64(), in.str(LongDdl.TEXT_MAX), in.str(LongDdl.TEXT_MAX), in.i64(),
+            in.i64(), in.i64(), in.i32());
     }
 
     private NodeState state() {

@@ -12,6 +12,7 @@ import io.carillon.wsrep.MetricSink;
 import io.carillon.wsrep.NodeState;
 import io.carillon.wsrep.options.OptionException;
 import io.carillon.wsrep.options.ProviderOptions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,11 @@ public final class NodeReport extends Report {
     @Override
     protected String stoppedBecause() {
         return node.replicator().stoppedBecause();
+    }
+
+    @Override
+    List<DdlStatus> ddl() {
+        return DdlStatus.of(node.replicator().members(), node.replicator().longDdls(), Instant.now());
     }
 
     @Override

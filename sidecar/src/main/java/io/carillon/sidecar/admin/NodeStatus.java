@@ -24,6 +24,7 @@ import java.util.List;
  * @param losses reports that commits may have been lost, until an operator confirms them.
  * @param writer name of the member to which endpoints send writes; empty: none.
  * @param members of the view.
+ * @param ddl long DDL statements that still run on some node.
  * @param positions by name, seqnos and indexes.
  * @param queues by name, bytes and counts.
  * @param memory by name, bytes.
@@ -32,7 +33,7 @@ import java.util.List;
  */
 record NodeStatus(String node, String version, long pid, long serverPid, String state, boolean primary, String group, long view,
     int protocol, List<String> protocolHeldBy, List<String> missing, String obstacle, List<LossReport> losses, String writer,
-    List<MemberStatus> members,
+    List<MemberStatus> members, List<DdlStatus> ddl,
     java.util.Map<String, Long> positions, java.util.Map<String, Long> queues, java.util.Map<String, Long> memory, List<String> ring,
     java.util.Map<String, Object> metrics) {
     /**

@@ -74,7 +74,7 @@ public abstract class Report {
             view == null ? "" : view.group().toString(), view == null ? -1 : view.number(),
             view == null ? 0 : view.protocol(), view == null ? List.of() : view.protocolHeldBy(),
             primary || hasStopped() ? List.of() : member.group().missingVoters(), obstacle(), member.losses().reports().all(), writer(),
-            members(), positions, queues, member.memory(), member.group().describe(), metrics.values());
+            members(), ddl(), positions, queues, member.memory(), member.group().describe(), metrics.values());
     }
 
     /** The view is the last one that the node has seen, also after it has left. */
@@ -89,6 +89,11 @@ public abstract class Report {
     /** Why the node has left as inconsistent; empty if it has not. */
     protected String stoppedBecause() {
         return "";
+    }
+
+    /** An arbitrator does not follow DDL. */
+    List<DdlStatus> ddl() {
+        return List.of();
     }
 
     private String obstacle() {

@@ -45,6 +45,7 @@ public final class StatusText {
                     text(member, "weight"),
                     text(member, "incoming"), text(member, "id"), server(member), role(status, member)));
         }
+        status.path("ddl").forEach(ddl -> out.append(DdlText.of(ddl)));
         values(out, "positions", status.path("positions"));
         values(out, "queues", status.path("queues"));
         values(out, "memory", status.path("memory"));

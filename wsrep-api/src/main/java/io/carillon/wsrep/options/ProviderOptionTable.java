@@ -182,6 +182,8 @@ final class ProviderOptionTable {
         add(dynamic("carillon.apply.runs", BOOL, null));
         add(dynamic("carillon.available_when_donor", BOOL, null));
         add(dynamic("carillon.available_when_readonly", BOOL, null));
+        add(dynamic("carillon.ddl.pass_after", DURATION, null));
+        add(dynamic("carillon.ddl.passing", BOOL, null));
         add(fixed("carillon.dir", TEXT, null));
         add(fixed("carillon.fate_timeout", DURATION, null));
         add(dynamic("carillon.gather", BOOL, null));

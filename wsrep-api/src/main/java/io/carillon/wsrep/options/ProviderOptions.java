@@ -33,6 +33,8 @@ public final class ProviderOptions {
         Map.entry("carillon.apply.runs", "yes"),
         Map.entry("carillon.available_when_donor", "no"),
         Map.entry("carillon.available_when_readonly", "no"),
+        Map.entry("carillon.ddl.pass_after", "PT0.2S"),
+        Map.entry("carillon.ddl.passing", "yes"),
         Map.entry("carillon.fate_timeout", "PT10S"),
         Map.entry("carillon.gather", "yes"),
         Map.entry("carillon.http", "127.0.0.1:9200"),

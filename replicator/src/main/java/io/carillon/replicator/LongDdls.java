@@ -1,0 +1,239 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.replicator;
+
+import io.carillon.group.MemberId;
+import io.carillon.group.RingView;
+import io.carillon.replicator.members.DdlReleases;
+import io.carillon.replicator.members.MemberState;
+import io.carillon.replicator.message.Control;
+import io.carillon.replicator.submission.SubmissionQueue;
+import io.carillon.wsrep.DdlInGroup;
+import io.carillon.wsrep.LongDdl;
+import io.carillon.wsrep.NodeState;
+import io.carillon.wsrep.WsrepStatus;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The group's part in long DDL (docs/internals/long-ddl.md): tells the others what this server runs, and orders the release with which all
+ * servers stop holding back the clients of the statement and of its tables.
+ */
+final class LongDdls {
+    private static final Logger LOG = LoggerFactory.getLogger(LongDdls.class);
+    /** After a view, the members need this long to say again what they run. */
+    private static final long REPORTS_NS = 500_000_000L;
+    /** The members that have ended a statement wait at least this long for the others. */
+    private static final long PATIENCE_MIN_NS = 2_000_000_000L;
+    /** Between two reports that differ only in who waits. */
+    private static final long WAITERS_NS = 500_000_000L;
+
+    /** What a server has said at {@code atNs}. */
+    private record Report(LongDdl ddl, long atNs) {
+        LongDdl asOf(final long nowNs) {
+            return ddl.phase() == LongDdl.Phase.ENDED ? ddl
+                : ddl.withRunningMs(ddl.runningMs() + TimeUnit.NANOSECONDS.toMillis(nowNs - atNs));
+        }
+    }
+
+    private final ReplicatorContext node;
+    private final DdlReleases releases = new DdlReleases();
+    /** Of the present view. */
+    private final Map<MemberId, Report> reports = new HashMap<>();
+    private Report own = new Report(LongDdl.NONE, 0);
+    private DdlInGroup inGroup = DdlInGroup.NONE;
+    private long viewNs;
+    private boolean isReportUnderWay;
+    private boolean isReleaseUnderWay;
+    /** The statement that half of the members have ended since {@link #halfEndedNs}; -1: none. */
+    private long halfEnded = -1;
+    private long halfEndedNs;
+
+    LongDdls(final ReplicatorContext node) {
+        this.node = node;
+    }
+
+    /** An application's session begins, or is continued. */
+    void attached(final boolean isSameSession) {
+        if (!isSameSession) {
+            keep(LongDdl.NONE);
+        }
+        node.application.onDdlInGroup(inGroup);
+    }
+
+    /** The application says {@code ddl}. With a {@code call} it asks whether it may open the statement. */
+    void reported(final long call, final LongDdl ddl) {
+        final String refusal = call == SubmissionQueue.NOBODY ? "" : whyNothingOpens();
+        if (refusal.isEmpty()) {
+            keep(ddl);
+        }
+        if (call != SubmissionQueue.NOBODY) {
+            node.application.onResult(call, refusal.isEmpty() ? WsrepStatus.OK : WsrepStatus.NOT_ALLOWED, 0, refusal);
+        }
+    }
+
+    private void keep(final LongDdl ddl) {
+        own = new Report(ddl, node.now());
+        node.progress.openDdl = ddl.openSeqno();
+    }
+
+    private String whyNothingOpens() {
+        if (node.state.protocol() >= Control.Ddl.SINCE) {
+            return "";
+        }
+        final List<String> older = node.state.view().protocolHeldBy();
+        return "the cluster has members of an earlier release" + (older.isEmpty() ? "" : " (" + String.join(", ", older) + ")");
+    }
+
+    /** The node enters a group. */
+    void entered() {
+        releases.clear();
+        tellApplication();
+    }
+
+    /** A view is stable. */
+    void view(final RingView view) {
+        viewNs = node.now();
+        reports.clear();
+        isReportUnderWay = false;
+        isReleaseUnderWay = false;
+        if (view.protocol() < Control.Ddl.SINCE) {
+            releases.release(view.seqno()); // nobody can order a release any more, so the view is one
+            tellApplication();
+        }
+    }
+
+    void ordered(final MemberId from, final Control.Ddl report) {
+        isReportUnderWay &= !from.equals(node.self());
+        if (node.state.ddl(from, report)) {
+            reports.put(from, new Report(report.ddl(), node.now()));
+            releases.reported(node.state.member(from).session(), report.ddl());
+            tellApplication();
+        }
+    }
+
+    void ordered(final MemberId from, final Control.DdlRelease release) {
+        isReleaseUnderWay &= !from.equals(node.self());
+        final List<MemberState> late = running(release.seqno());
+        if (release.seqno() > inGroup.released() && !late.isEmpty()) {
+            LOG.info("DDL {} still runs on {}. The other nodes wait no longer, and write to its tables again", release.seqno(),
+                late.stream().map(MemberState::name).collect(Collectors.joining(", ")));
+        }
+        releases.release(release.seqno());
+        tellApplication();
+    }
+
+    /** An endpoint that gives up a connection tells its client itself what became of the statement. */
+    void fenced(final Control.Fence fence) {
+        releases.fenced(fence.session(), fence.connections());
+        tellApplication();
+    }
+
+    /** An own message was not sent. */
+    void rejected(final Control control) {
+        isReportUnderWay &= !(control instanceof Control.Ddl);
+        isReleaseUnderWay &= !(control instanceof Control.DdlRelease);
+    }
+
+    private void tellApplication() {
+        final DdlInGroup now = releases.shown();
+        if (!now.equals(inGroup)) {
+            inGroup = now;
+            if (node.application != null) {
+                node.application.onDdlInGroup(now);
+            }
+        }
+    }
+
+    /** A pass of the engine ends. */
+    void announce() {
+        if (node.application == null || !node.isActive()) {
+            return;
+        }
+        if (node.state.protocol() < Control.Ddl.SINCE) {
+            if (own.ddl.promised() > inGroup.released()) {
+                releases.release(own.ddl.promised()); // no other member has heard of that promise
+                tellApplication();
+            }
+            return;
+        }
+        if (!isReportUnderWay && isReportDue()) {
+            isReportUnderWay = true;
+            node.send(new Control.Ddl(node.state.lastViewEntry(), own.asOf(node.now())), SubmissionQueue.NOBODY);
+        }
+        final long next = releases.next();
+        if (next >= 0 && !isReleaseUnderWay && isReleaseDue(next)) {
+            isReleaseUnderWay = true;
+            node.send(new Control.DdlRelease(next), SubmissionQueue.NOBODY);
+        }
+    }
+
+    private boolean isReportDue() {
+        final LongDdl is = own.ddl;
+        final Report said = reports.isEmpty() ? null : reports.get(node.self());
+        if (said == null) {
+            final boolean isAwaited = is.promised() > inGroup.released() || is.seqno() >= 0 && is.seqno() == inGroup.held();
+            return isAwaited || is.phase() != LongDdl.Phase.ENDED;
+        }
+        return is.seqno() != said.ddl.seqno() || is.phase() != said.ddl.phase() || is.promised() != said.ddl.promised()
+            || (is.heldClients() != said.ddl.heldClients() || is.stoppedAt() != said.ddl.stoppedAt())
+            && node.now() - said.atNs >= WAITERS_NS;
+    }
+
+    /** One node that hangs must not hold the others for ever. They wait for it about as long as the statement took them. */
+    private boolean isReleaseDue(final long seqno) {
+        if (node.progress.complete() < seqno || node.now() - viewNs < REPORTS_NS) {
+            return false;
+        }
+        final int running = running(seqno).size();
+        if (2L * running > node.state.members().stream().filter(MemberState::hasData).count()) {
+            halfEnded = -1;
+            return false;
+        }
+        if (halfEnded != seqno) {
+            halfEnded = seqno;
+            halfEndedNs = node.now();
+        }
+        return running == 0 || node.now() - halfEndedNs >= Math.max(PATIENCE_MIN_NS, longestRunNs(seqno));
+    }
+
+    /** The members that serve clients, and have a statement up to {@code seqno} open. */
+    private List<MemberState> running(final long seqno) {
+        return node.state.members().stream().filter(member -> {
+            final Report report = reports.get(member.id());
+            return report != null && report.ddl.phase() == LongDdl.Phase.OPEN && report.ddl.seqno() <= seqno
+                && member.state() == NodeState.SYNCED && !member.isLost();
+        }).toList();
+    }
+
+    private long longestRunNs(final long seqno) {
+        return TimeUnit.MILLISECONDS.toNanos(reports.values().stream().map(Report::ddl)
+            .filter(ddl -> ddl.seqno() == seqno && ddl.phase() == LongDdl.Phase.ENDED).mapToLong(LongDdl::runningMs).max().orElse(0));
+    }
+
+    /**
+     * Up to where endpoints may take the server's data for complete. They compare seqnos, and a release has none. So only the writer counts
+     * beyond an open statement: before its term begins, it has read every release after which a client of endpoints had an answer.
+     */
+    long releasedForEndpoints() {
+        final Progress progress = node.progress;
+        return progress.openDdl >= 0 && progress.openDdl == inGroup.unanswered() && node.state.writer().equals(node.self())
+            ? progress.released : progress.complete();
+    }
+
+    /** What the members have said in this view, and what this server says. */
+    Map<MemberId, LongDdl> reports() {
+        final Map<MemberId, LongDdl> all = new HashMap<>();
+        reports.forEach((member, report) -> all.put(member, report.asOf(node.now())));
+        if (own.ddl.seqno() >= 0 && node.application != null) {
+            all.put(node.self(), own.asOf(node.now()));
+        }
+        return all;
+    }
+}

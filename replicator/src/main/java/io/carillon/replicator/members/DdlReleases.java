@@ -1,0 +1,69 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.replicator.members;
+
+import io.carillon.wsrep.DdlInGroup;
+import io.carillon.wsrep.LongDdl;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which open DDL statements the group has released, and whose client is known to have no answer yet. It follows every entry from the view
+ * with which this process entered, so it outlives later views. A process that knows less is only more careful.
+ */
+public final class DdlReleases {
+    /** The origin of {@code seqno} answers the client {@code connection} of its server {@code session} only after the release. */
+    private record Promise(long seqno, UUID session, long connection) {
+    }
+
+    private final TreeSet<Long> unreleased = new TreeSet<>();
+    private long released = -1;
+    private @Nullable Promise promise;
+    /** An endpoint may have answered the client of this statement in place of its server. */
+    private long fenced = -1;
+
+    /** The process enters a group, and does not read what was ordered before. */
+    public void clear() {
+        unreleased.clear();
+        released = -1;
+        promise = null;
+        fenced = -1;
+    }
+
+    /** The server with {@code session} has said {@code ddl} in the order. */
+    public void reported(final UUID session, final LongDdl ddl) {
+        if (ddl.phase() == LongDdl.Phase.OPEN && ddl.seqno() > released) {
+            unreleased.add(ddl.seqno());
+        }
+        if (ddl.promised() > released) {
+            unreleased.add(ddl.promised());
+            promise = new Promise(ddl.promised(), session, ddl.connection());
+        }
+    }
+
+    /** The statements up to {@code seqno} are released. */
+    public void release(final long seqno) {
+        released = Math.max(released, seqno);
+        unreleased.headSet(released, true).clear();
+    }
+
+    /** An endpoint has given up these {@code connections} of the server with {@code session}. */
+    public void fenced(final UUID session, final List<Long> connections) {
+        if (promise != null && promise.session.equals(session) && connections.contains(promise.connection)) {
+            fenced = promise.seqno;
+        }
+    }
+
+    /** The earliest statement that awaits its release; -1: none. */
+    public long next() {
+        return unreleased.isEmpty() ? -1 : unreleased.first();
+    }
+
+    public DdlInGroup shown() {
+        final boolean isUnanswered = promise != null && promise.seqno > Math.max(released, fenced);
+        return new DdlInGroup(unreleased.isEmpty() ? -1 : unreleased.last(), released, isUnanswered ? promise.seqno : -1);
+    }
+}
