@@ -5,8 +5,8 @@
 #ifndef CARILLON_MYSQL_EXTENSIONS_H
 #define CARILLON_MYSQL_EXTENSIONS_H
 
+#include "base/lexer.h"
 #include "mysql/statements/kinds.h"
-#include "mysql/statements/lexer.h"
 
 // `replicates` is false for a session with sql_log_bin=0. False: the client has its error.
 bool extensions_allow(enum statement_kind kind, const struct statement *statement, bool replicates);

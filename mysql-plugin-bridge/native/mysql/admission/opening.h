@@ -6,8 +6,8 @@
 #ifndef CARILLON_MYSQL_OPENING_H
 #define CARILLON_MYSQL_OPENING_H
 
+#include "base/lexer.h"
 #include "mysql/server/server.h"
-#include "mysql/statements/lexer.h"
 
 // Whether the session has the global values of all these variables.
 bool opening_is_as_usual(THD *thread);

@@ -6,9 +6,9 @@
 #ifndef CARILLON_MYSQL_PREPARED_H
 #define CARILLON_MYSQL_PREPARED_H
 
+#include "base/lexer.h"
 #include "mysql/server/server.h"
 #include "mysql/statements/kinds.h"
-#include "mysql/statements/lexer.h"
 
 void prepared_command_begins(THD *thread, const struct audit_command *command);
 // The beginning and the end of each statement.

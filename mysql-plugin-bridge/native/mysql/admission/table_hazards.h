@@ -5,8 +5,8 @@
 #ifndef CARILLON_MYSQL_TABLE_HAZARDS_H
 #define CARILLON_MYSQL_TABLE_HAZARDS_H
 
+#include "base/lexer.h"
 #include "mysql/server/server.h"
-#include "mysql/statements/lexer.h"
 
 // Call it while the statement has its turn. `database` is the session's. False: the client has its error.
 bool table_hazards_allow(THD *thread, const struct statement *statement, const char *database);

@@ -5,8 +5,8 @@
 #ifndef CARILLON_MYSQL_DEFINITION_H
 #define CARILLON_MYSQL_DEFINITION_H
 
+#include "base/lexer.h"
 #include "mysql/server/sql.h"
-#include "mysql/statements/lexer.h"
 #include "write_set/binlog.h"
 
 struct statement definition_statement(const struct query *query);

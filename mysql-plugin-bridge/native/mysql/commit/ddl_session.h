@@ -5,9 +5,9 @@
 #ifndef CARILLON_MYSQL_DDL_SESSION_H
 #define CARILLON_MYSQL_DDL_SESSION_H
 
+#include "base/lexer.h"
 #include "mysql/server/server.h"
 #include "mysql/statements/kinds.h"
-#include "mysql/statements/lexer.h"
 
 // Adds the fields of an annotation, at the commit of that DDL. `fields` has failed if the server gives no answer.
 void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind kind, const struct statement *statement,

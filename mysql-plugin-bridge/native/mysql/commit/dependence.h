@@ -5,8 +5,8 @@
 #ifndef CARILLON_MYSQL_DEPENDENCE_H
 #define CARILLON_MYSQL_DEPENDENCE_H
 
+#include "base/lexer.h"
 #include "mysql/server/sql.h"
-#include "mysql/statements/lexer.h"
 
 struct dependence {
     bool has_expressions; // generated columns or functional indexes

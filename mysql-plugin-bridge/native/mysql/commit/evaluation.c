@@ -3,9 +3,9 @@
 
 #include "evaluation.h"
 
+#include "base/lexer.h"
 #include "mysql/apply/annotation.h"
 #include "mysql/server/settings.h"
-#include "mysql/statements/lexer.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 
 #include "sql.h"
 
-#include "mysql/statements/lexer.h"
+#include "base/lexer.h"
 
 #include <signal.h>
 #include <stdio.h>

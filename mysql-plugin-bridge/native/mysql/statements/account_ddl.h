@@ -5,7 +5,7 @@
 #ifndef CARILLON_MYSQL_ACCOUNT_DDL_H
 #define CARILLON_MYSQL_ACCOUNT_DDL_H
 
-#include "lexer.h"
+#include "base/lexer.h"
 
 // These two read the client's text.
 bool account_ddl_empties_password(const struct statement *statement);

@@ -5,7 +5,7 @@
 #ifndef CARILLON_MYSQL_STATEMENT_H
 #define CARILLON_MYSQL_STATEMENT_H
 
-#include "lexer.h"
+#include "base/lexer.h"
 
 // `words` as for token_is.
 bool statement_begins_with(const struct statement *statement, const char *words);

@@ -5,7 +5,7 @@
 #ifndef CARILLON_MYSQL_TABLE_DDL_H
 #define CARILLON_MYSQL_TABLE_DDL_H
 
-#include "lexer.h"
+#include "base/lexer.h"
 
 // A token that the statement lacks has the kind TOKEN_END.
 struct table_ddl {

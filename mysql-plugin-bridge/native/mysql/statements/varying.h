@@ -5,7 +5,7 @@
 #ifndef CARILLON_MYSQL_VARYING_H
 #define CARILLON_MYSQL_VARYING_H
 
-#include "lexer.h"
+#include "base/lexer.h"
 
 // Whether the lexer stands at the call of one.
 bool varying_is_called(const struct lexer *lexer);

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Cuts the text of a statement into words, quoted texts and signs, as the server does. It knows no grammar.
-#ifndef CARILLON_MYSQL_LEXER_H
-#define CARILLON_MYSQL_LEXER_H
+#ifndef CARILLON_LEXER_H
+#define CARILLON_LEXER_H
 
-#include "base/text.h"
+#include "text.h"
 
 #include <stdint.h>
 
