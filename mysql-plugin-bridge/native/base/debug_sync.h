@@ -30,6 +30,10 @@ enum debug_sync_point {
     DEBUG_SYNC_BATCH_FAILED,         // ours: the server has rolled back a batch, and is about to write its position
     DEBUG_SYNC_BATCH_MEMBER_RETRIED, // ours: a member of that batch has been applied alone
     DEBUG_SYNC_BATCH_POSITION,       // ours: the server has written that position, and has none of the members
+    DEBUG_SYNC_DDL_BEGINS,           // ours, like the next three: docs/internals/long-ddl.md
+    DEBUG_SYNC_DDL_COMMITTED,
+    DEBUG_SYNC_DDL_ENDED,
+    DEBUG_SYNC_DDL_RECORDED,
     DEBUG_SYNC_COMMIT_MONITOR_MASTER_ENTER, // a client is about to wait for its turn to commit
     DEBUG_SYNC_COMMIT_MONITOR_SLAVE_ENTER,  // an applier is
     DEBUG_SYNC_AFTER_PIECE_SENT, // of a client's write set, which may be the only one: nobody has an answer yet
@@ -67,7 +71,9 @@ static inline bool debug_sync_is_on(struct debug_sync *sync, enum debug_sync_poi
 // Tests that use Galera's points expect one applier for each write set.
 static inline bool debug_sync_holds_appliers(struct debug_sync *sync) {
     const uint32_t of_batches = 1u << DEBUG_SYNC_BATCH_FAILED | 1u << DEBUG_SYNC_BATCH_MEMBER_RETRIED | 1u << DEBUG_SYNC_BATCH_POSITION;
-    return atomic_load_explicit(&sync->on, memory_order_relaxed) & ~of_batches;
+    const uint32_t of_ddl =
+        1u << DEBUG_SYNC_DDL_BEGINS | 1u << DEBUG_SYNC_DDL_COMMITTED | 1u << DEBUG_SYNC_DDL_ENDED | 1u << DEBUG_SYNC_DDL_RECORDED;
+    return atomic_load_explicit(&sync->on, memory_order_relaxed) & ~(of_batches | of_ddl);
 }
 
 static inline void debug_sync(struct debug_sync *sync, enum debug_sync_point at) {

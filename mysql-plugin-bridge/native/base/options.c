@@ -13,6 +13,7 @@
 #define CAUSAL_READ_TIMEOUT (30 * SECOND)
 #define SIDECAR_GRACE (3 * SECOND)
 #define FATE_TIMEOUT (10 * SECOND)
+#define DDL_PASS_AFTER (200 * MS)
 
 struct piece {
     const char *from;
@@ -194,6 +195,8 @@ void options_keep(struct options *options, const char *text, size_t length) {
     atomic_store(&options->wakes_once, options_bool(copy, "carillon.wake_once", true));
     atomic_store(&options->takes_runs, options_bool(copy, "carillon.apply.runs", true));
     atomic_store(&options->batches, options_bool(copy, "carillon.apply.batches", true));
+    atomic_store(&options->ddl_passing, options_bool(copy, "carillon.ddl.passing", true));
+    atomic_store(&options->ddl_pass_after, duration_option(copy, "carillon.ddl.pass_after", DDL_PASS_AFTER));
     atomic_store(&options->max_ws_size, size_option(copy, "repl.max_ws_size", INT32_MAX));
     pthread_mutex_lock(&options->lock);
     free(options->text);

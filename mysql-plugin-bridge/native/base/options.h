@@ -27,6 +27,8 @@ struct options {
     _Atomic bool wakes_once;
     _Atomic bool takes_runs;
     _Atomic bool batches;
+    _Atomic bool ddl_passing;
+    _Atomic int64_t ddl_pass_after;
     char *sidecar;
     char *dir;
 };

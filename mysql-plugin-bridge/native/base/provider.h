@@ -2,8 +2,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // What all parts of the provider share. It only points to those parts, so that a file's includes show which of them it uses.
-// Lock order, outermost first: startup, watch, vote lock, write lock, calls, handle shard, transaction, feed, monitor, posts.
-// No lock is held across a call into the server, but for that of the watch, and that of local_query.c, under which no other is taken.
+// Lock order, outermost first: startup, watch, long DDL, vote lock, write lock, calls, handle shard, transaction, feed, monitor, posts.
+// No lock is held across a call into the server, but for those of the watch and of long DDL, and that of local_query.c, under which no
+// other is taken.
 #ifndef CARILLON_PROVIDER_H
 #define CARILLON_PROVIDER_H
 
@@ -34,7 +35,8 @@ enum { VOTES_KEPT = 16 };
 
 struct vote {
     int64_t seqno;
-    uint64_t hash; // 0: none
+    int64_t cast_at; // how far the server was then; far beyond `seqno` if write sets have passed it
+    uint64_t hash;   // 0: none
     char *error;
     size_t length;
 };
@@ -58,6 +60,10 @@ struct provider {
     struct monitor commit;
     _Atomic int64_t lost; // the first seqno that the server will not get, or INT64_MAX
     struct hold *hold;
+    struct passing *passing;
+    struct long_ddl *long_ddl;
+    struct ddl_repeat *ddl_repeat;
+    struct ddl_report *ddl_report;
     struct shield *shield;
     struct watch *watch;
     struct counters *counters;

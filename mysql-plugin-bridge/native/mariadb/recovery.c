@@ -11,24 +11,13 @@
 #include "gtid_domain.h"
 #include "recovery_server.h"
 #include "saved_state.h"
+#include "xid.h"
 
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
-
-// An XID as the server and its engines have it, and the one in which engines keep a position: 7 letters, a version, uuid, seqno and, in
-// version 'f', domain, server id and number of a GTID.
-struct xid {
-    long format;
-    long gtrid_length;
-    long bqual_length;
-    char data[128];
-};
-
-enum { XID_VERSION = 7, XID_UUID = 8, XID_SEQNO = 24, XID_DOMAIN = 32 };
-static const char XID_LETTERS[] = "WSREPXi";
 
 // What grastate.dat says. Its seqno is written when the server leaves the group, and its engines close after that: killed in between, a
 // server can have less. So the end of the process is noted there as well, in a comment, which goes when the file is written anew.
@@ -88,7 +77,7 @@ static bool open_engines_say(struct position *position) {
     }
     struct xid xid = {.format = -1};
     checkpoint(&xid);
-    if (xid.format > 0 && memcmp(xid.data, XID_LETTERS, XID_VERSION) == 0) {
+    if (xid_is_position(&xid)) {
         memcpy(position->gtid.uuid.data, xid.data + XID_UUID, sizeof position->gtid.uuid.data);
         position->gtid.seqno = (int64_t)get_u64((const uint8_t *)xid.data + XID_SEQNO);
         position->domain = xid.data[XID_VERSION] < 'f' ? 0 : get_u32((const uint8_t *)xid.data + XID_DOMAIN);

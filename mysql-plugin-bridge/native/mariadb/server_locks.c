@@ -10,6 +10,7 @@
 
 enum { VISITED_MAX = 64 };
 enum { COMMAND_SLEEP = 0, KILL_CONNECTION = 12 }; // the server's own numbers; the connection ends with any from the latter on
+enum { LOCK_OF_TABLE = 2, LOCK_SHARED_WRITE = 4 };
 
 enum { SEARCH_HOLDERS = 0, SEARCH_ABORT, SEARCH_END };
 
@@ -98,6 +99,21 @@ static bool known(void) {
 }
 
 void *server_thread(void) { return known() ? server.current() : NULL; }
+
+void *server_own_thread(uint64_t connection) {
+    void *thread = known() ? server.find((long long)connection, false) : NULL;
+    if (thread) {
+        server.unlock_kill(thread); // which the search took, so that the thread does not end: it is the caller
+    }
+    return thread;
+}
+
+bool server_may_hold_table_lock(const char *database, const char *table) {
+    bool (*is_owner)(void *locks, int kind, const char *database, const char *table, int at_least);
+    void *thread = server_thread();
+    return !thread || !resolve(&is_owner, "_ZN11MDL_context13is_lock_ownerEN7MDL_key18enum_mdl_namespaceEPKcS3_13enum_mdl_type") ||
+           is_owner(server.locks_of(thread), LOCK_OF_TABLE, database, table, LOCK_SHARED_WRITE);
+}
 
 static const char *skip_comments(const char *at) {
     for (;;) {
@@ -277,9 +293,8 @@ bool server_abort_holder(void *thread, uint64_t connection) { return act(thread,
 void server_end_holder(void *thread, uint64_t connection) { act(thread, connection, SEARCH_END); }
 
 void server_release_locks(uint64_t connection) {
-    void *thread = known() ? server.find((long long)connection, false) : NULL;
+    void *thread = server_own_thread(connection);
     if (thread) {
-        server.unlock_kill(thread); // which the search took, so that the thread does not end: it is the caller
         server.release(server.locks_of(thread), thread);
     }
 }

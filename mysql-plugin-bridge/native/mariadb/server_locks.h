@@ -19,6 +19,10 @@ struct lock_holder {
 
 // The calling thread, as the server knows it; NULL: it is none of the server's, or that does not export what is needed here.
 void *server_thread(void);
+// The thread object of `connection`, which is the caller's own; NULL: the server does not show it.
+void *server_own_thread(uint64_t connection);
+// Whether the calling thread has a metadata lock on this table, or the server does not show that.
+bool server_may_hold_table_lock(const char *database, const char *table);
 // What a thread executes, as far as a log may have it: the verb and what it is about.
 void server_statement(void *thread, char *text, size_t size);
 // Which connections keep `thread` from the metadata lock that it waits for, and wait for none; returns how many. The server's own threads,

@@ -3,8 +3,6 @@
 
 #include "event.h"
 
-#include "write_set/binlog.h"
-
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,6 +13,14 @@ struct event *event_new(enum event_type type, size_t inline_data) {
         event->type = type;
         event->data = (uint8_t *)(event + 1);
         event->seqno = WSREP_SEQNO_UNDEFINED;
+    }
+    return event;
+}
+
+struct event *event_new_write_set(struct bytes names, size_t inline_data) {
+    struct event *event = event_new(EVENT_WRITE_SET, inline_data + names.length);
+    if (event && names.length) {
+        event->names = (struct bytes){memcpy(event->data + inline_data, names.at, names.length), names.length};
     }
     return event;
 }

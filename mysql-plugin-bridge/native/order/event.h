@@ -6,6 +6,7 @@
 #define CARILLON_EVENT_H
 
 #include "base/wsrep_abi.h"
+#include "write_set/binlog.h"
 #include "write_set/spill.h"
 
 enum event_type {
@@ -39,6 +40,7 @@ struct event {
     wsrep_stid_t stid;
     uint64_t data_length;
     uint8_t *data;
+    struct bytes names; // its section of names; empty if the sidecar has not given it
     struct spill spill; // where `data` is, if it is not behind the event itself
     wsrep_view_info_t *view;
     uint32_t view_flags;
@@ -50,6 +52,8 @@ struct event {
     bool sound; // the node cannot go on, but its data are the group's
 };
 struct event *event_new(enum event_type type, size_t inline_data);
+// With a copy of `names`.
+struct event *event_new_write_set(struct bytes names, size_t inline_data);
 // `data` is what is in `spill` from now on, which is empty.
 void event_take(struct event *event, struct spill *spill);
 void event_free(struct event *event);

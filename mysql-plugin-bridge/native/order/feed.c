@@ -377,6 +377,7 @@ void feed_close(struct provider *p) {
     feed->closed = true;
     feed->final_queued = false;
     feed->fed = false;
+    feed->spare_appliers = 0; // all appliers exit
     feed_forget_transfers(feed);
     for (struct event *event = rest; event; event = event->next) {
         count_consumed(feed, event->bytes, event->epoch);

@@ -26,6 +26,7 @@ struct feed {
     uint32_t receivers;
     uint32_t idle;
     _Atomic uint32_t exits_owed; // appliers that the server wants gone, and has not asked themselves
+    _Atomic uint32_t spare_appliers; // started in place of one that ran long DDL, and now too many
     struct runs runs;
     uint64_t orders;         // of the reader: how often the order began anew
     int64_t isolated;        // of the reader: the latest statement of an own client that is executed alone,

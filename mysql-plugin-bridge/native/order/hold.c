@@ -5,6 +5,7 @@
 
 #include "base/park.h"
 #include "base/provider.h"
+#include "passing.h"
 #include "session/session.h"
 
 #include <ctype.h>
@@ -84,7 +85,7 @@ bool hold_request(struct provider *p, const char *request) {
         }
     } else if (matches(request, "end", numbers, 1)) {
         if (hold->state == HOLD_HELD && hold->id == numbers[0]) {
-            enter(hold, HOLD_ENDED);
+            enter(hold, p->passing->open <= hold->seqno ? HOLD_BROKEN : HOLD_ENDED); // other nodes may have ended an open DDL
         }
     } else {
         is_valid = false;

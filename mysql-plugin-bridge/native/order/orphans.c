@@ -31,7 +31,7 @@ void post_rollback(struct provider *p, uint64_t trx_id, int64_t previous_seqno, 
 }
 
 struct event *own_event(struct write_set *ws, const wsrep_trx_meta_t *meta, uint32_t flags, bool conflict) {
-    struct event *event = event_new(EVENT_WRITE_SET, 0);
+    struct event *event = event_new_write_set((struct bytes){ws->names.at, ws->names.length}, 0);
     if (event) {
         event->after = meta->gtid.seqno - 1;
         event->ordered = true;

@@ -112,6 +112,13 @@ struct trx *trx_new(struct provider *p, uint64_t id, bool listed) {
     return trx;
 }
 
+bool trx_must_abort(struct trx *trx) {
+    pthread_mutex_lock(&trx->lock);
+    const bool aborted = trx->must_abort;
+    pthread_mutex_unlock(&trx->lock);
+    return aborted;
+}
+
 void trx_release(struct provider *p, struct trx *trx) {
     struct trx_shard *shard = shard_of(p, trx->id);
     ws_clear(&trx->ws);

@@ -88,6 +88,7 @@ void trx_table_destroy(struct trx_table *table);
 struct trx *trx_new(struct provider *p, uint64_t id, bool listed);
 // As it was before its first write set, but for its number and keys.
 void trx_begin_again(struct trx *trx);
+bool trx_must_abort(struct trx *trx);
 void trx_release(struct provider *p, struct trx *trx);
 struct trx *trx_of(struct provider *p, const wsrep_ws_handle_t *handle);
 // For another thread than its owner: the transaction of that number, which is not released until trx_unpin. NULL: there is none.

@@ -32,6 +32,8 @@ static void make_frame(struct frame_out *out, const struct vote *vote) {
 
 void vote(struct provider *p, int64_t seqno, const void *error, size_t length) {
     struct vote vote = {.seqno = seqno, .hash = XXH3_64bits(error, length) | 1ULL << 63}; // 0 means success
+    const int64_t reached = monitor_reached(&p->apply);
+    vote.cast_at = reached > seqno ? reached : seqno;
     provider_log(p, WSREP_LOG_INFO, "Write set %lld was not applied as elsewhere; the group votes: %.*s", (long long)seqno,
                  (int)(length < 400 ? length : 400), (const char *)error);
     saved_state_doubt(p);
@@ -58,7 +60,7 @@ void votes_again(struct provider *p) {
     const int64_t reached = monitor_reached(&p->apply);
     pthread_mutex_lock(&p->vote_lock);
     for (int i = 0; i < VOTES_KEPT; i++) {
-        if (p->votes[i].hash && p->votes[i].seqno > reached - VOTE_SEQNOS) {
+        if (p->votes[i].hash && p->votes[i].cast_at > reached - VOTE_SEQNOS) {
             struct frame_out out;
             make_frame(&out, &p->votes[i]);
             session_post_frame(p, &out);

@@ -10,9 +10,11 @@
 #include "mariadb/gtid_domain.h"
 #include "order/event.h"
 #include "order/feed.h"
+#include "order/passing.h"
 #include "order/transfers.h"
 #include "order/votes.h"
 #include "session/calls.h"
+#include "session/ddl_report.h"
 #include "session/session.h"
 #include "session/status.h"
 #include "write_set/mixed.h"
@@ -218,6 +220,19 @@ bool on_gtid_domain(struct incoming *f) {
         return false;
     }
     gtid_domain_adopt(f->p, group);
+    return true;
+}
+
+bool on_ddl_in_group(struct incoming *f) {
+    struct ddl_in_group in_group;
+    in_group.held = (int64_t)frame_get_u64(&f->in);
+    in_group.released = (int64_t)frame_get_u64(&f->in);
+    in_group.unanswered = (int64_t)frame_get_u64(&f->in);
+    if (!frame_read(&f->in)) {
+        return false;
+    }
+    ddl_report_withdraw_promise(f->p, in_group.released); // first, so that no later sidecar hears of it after the client's answer
+    passing_hear(f->p->passing, in_group);
     return true;
 }
 

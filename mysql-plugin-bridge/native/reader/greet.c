@@ -9,8 +9,10 @@
 #include "base/provider.h"
 #include "grace.h"
 #include "order/feed.h"
+#include "order/passing.h"
 #include "session/calls.h"
 #include "session/child.h"
+#include "session/ddl_report.h"
 #include "session/health.h"
 #include "session/identity.h"
 #include "session/isolation.h"
@@ -208,6 +210,7 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     *filled -= length;
     memmove(s->buffer, s->buffer + length, *filled);
 
+    passing_hear(p->passing, (struct ddl_in_group){-1, -1, -1}); // this sidecar tells what it knows
     pthread_mutex_lock(&p->feed->lock);
     p->feed->epoch++;
     p->feed->consumed = 0;
@@ -219,7 +222,8 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     s->takes_product = takes & FRAME_WELCOME_TAKES_PRODUCT;
     s->takes_server = takes & FRAME_WELCOME_TAKES_SERVER;
     s->takes_skip_votes = takes & FRAME_WELCOME_TAKES_SKIP_VOTES;
-    const bool again = describe_server(p, fd) && (!s->ever_up || send_connect_again(p, fd));
+    s->takes_ddl = takes & FRAME_WELCOME_TAKES_DDL && !has_plugin();
+    const bool again = describe_server(p, fd) && ddl_report_greet(p, fd) && (!s->ever_up || send_connect_again(p, fd));
     const bool ok = again && repeat_calls(p, fd);
     if (ok) {
         atomic_store(&s->fd, fd);
@@ -233,6 +237,7 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     if (reconnect_began(&s->reconnect, now_ns())) {
         provider_log(p, WSREP_LOG_INFO, "Connected to the sidecar at %s, version %s", s->socket_path, sidecar);
     }
+    ddl_report_repeat(p);
     s->lost_reported = false;
     s->child_served = !s->external;
     session_set_state(s, SESSION_UP, NULL);

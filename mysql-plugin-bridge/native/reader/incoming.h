@@ -87,6 +87,7 @@ bool on_state(struct incoming *f);
 bool on_final(struct incoming *f);
 bool on_skip_agreed(struct incoming *f);
 bool on_gtid_domain(struct incoming *f);
+bool on_ddl_in_group(struct incoming *f);
 // ---- option_display.c
 bool on_options_changed(struct incoming *f);
 

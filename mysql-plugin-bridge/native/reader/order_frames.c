@@ -122,14 +122,18 @@ bool on_write_set(struct incoming *f) {
     const bool ahead = (f->flags & FRAME_WRITE_SET_AHEAD) != 0;
     const uint64_t stream = ahead ? frame_get_u64(&f->in) : 0;
     const uint64_t position = ahead ? frame_get_u64(&f->in) : 0;
+    struct bytes names = {0};
+    if (f->flags & FRAME_WRITE_SET_NAMES) {
+        names.at = (const uint8_t *)frame_get_str(&f->in, &names.length);
+    }
     const size_t present = (size_t)(f->in.end - f->in.at);
-    const bool odd = certified > 1 || f->flags & ~FRAME_WRITE_SET_AHEAD || (ahead && (present || !certified));
+    const bool odd = certified > 1 || f->flags & ~(FRAME_WRITE_SET_AHEAD | FRAME_WRITE_SET_NAMES) || (ahead && (present || !certified));
     if (f->in.failed || odd || present > data_length || data_length > INT32_MAX || !incoming_follows(f, seqno)) {
         return false;
     }
     // One piece of memory for the common case. Data that comes in parts takes room as it comes, not as it is announced.
     const bool whole = ahead || present == data_length;
-    struct event *event = event_new(EVENT_WRITE_SET, whole ? present : 0);
+    struct event *event = event_new_write_set(names, whole ? present : 0);
     if (!event) {
         return false;
     }

@@ -6,7 +6,10 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "batch_turn.h"
+#include "ddl_waits.h"
+#include "long_ddl.h"
 #include "mariadb/batch_proof.h"
+#include "mariadb/saved_state.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/hold.h"
@@ -136,16 +139,27 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     if (event->seqno <= monitor_reached(&p->apply)) {
         return true; // already in the state that came with a snapshot
     }
+    ddl_await_as_applier(p, event);
     await_hold(p, event->seqno, recv_ctx);
     monitor_entered(&p->apply, event->seqno);
-    if (event->flags & WSREP_FLAG_ISOLATION) {
+    const bool is_ddl = event->certified && event->flags & WSREP_FLAG_ISOLATION;
+    if (is_ddl) {
         batch_proof_forget_tables(p->batch_proof);
+        const struct bytes data = {event->data, event->data_length};
+        long_ddl_begin(p, &(struct ddl_record){.position.seqno = event->seqno, .flags = event->flags, .names = event->names, .data = data},
+                       NULL);
     }
     const uint32_t flags = event->certified ? event->flags : dummy_flags(event->flags);
     const int64_t began = event->data_length >= LARGE_WRITE_SET || ends_fragments(flags) ? now_ns() : 0;
     const bool is_done = (has_plugin() ? hand_to_plugin : hand_to_server)(p, event, flags, recv_ctx);
     if (began) {
         say_how_long(p, event, now_ns() - began);
+    }
+    if (is_ddl) {
+        if (!is_done) {
+            saved_state_doubt(p); // before its record goes: the vote comes later
+        }
+        long_ddl_end(p, event->seqno);
     }
     if (!remote.commit_left) {
         monitor_leave(&p->commit, event->seqno);
@@ -174,6 +188,13 @@ void apply_or_fail(struct provider *p, struct event *event, void *recv_ctx) {
     if (!apply(p, event, recv_ctx)) {
         fail(p, event->seqno);
     }
+}
+
+void apply_again(struct provider *p, const struct event *ddl, void *recv_ctx) {
+    if (!hand_to_server(p, ddl, ddl->flags, recv_ctx)) {
+        fail(p, ddl->seqno);
+    }
+    remote.seqno = WSREP_SEQNO_UNDEFINED;
 }
 
 bool apply_batch(struct provider *p, const struct event *batch, void *recv_ctx) {

@@ -15,6 +15,8 @@ struct provider;
 struct applier *applier_of_thread(void);
 // Applies a write set. If the server cannot, this node votes on it and leaves.
 void apply_or_fail(struct provider *p, struct event *event, void *recv_ctx);
+// The same for a DDL statement whose place in the order was left before a crash.
+void apply_again(struct provider *p, const struct event *ddl, void *recv_ctx);
 // Applies a batch whose dependencies are applied. False: the server has none of its members, which keep their places in the order.
 bool apply_batch(struct provider *p, const struct event *batch, void *recv_ctx);
 // Of a recv thread: waits until everything up to `need` is applied, and applies what clients gave up of it.

@@ -5,6 +5,7 @@
 #include "api.h"
 #include "base/provider.h"
 #include "conflicts.h"
+#include "order/passing.h"
 #include "order/trx.h"
 #include "session/calls.h"
 
@@ -42,6 +43,7 @@ wsrep_status_t provider_abort_certification(wsrep_t *w, wsrep_seqno_t bf_seqno, 
     }
     pthread_mutex_lock(&trx->lock);
     *victim_seqno = trx->seqno;
+    const uint64_t connection = trx->connection_id;
     const bool ok = !is_safe_from(p, trx, bf_seqno);
     const bool marks = ok && needs_mark(trx);
     if (marks) {
@@ -53,6 +55,7 @@ wsrep_status_t provider_abort_certification(wsrep_t *w, wsrep_seqno_t bf_seqno, 
     pthread_mutex_unlock(&trx->lock);
     if (marks) {
         call_kick(&trx->call);
+        passing_call(p->passing, connection, false);
     }
     trx_unpin(p, trx);
     debug_sync(&p->debug_sync, DEBUG_SYNC_ABORT_TRX_END);

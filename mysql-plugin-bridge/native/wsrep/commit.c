@@ -8,6 +8,8 @@
 #include "base/provider.h"
 #include "batch_turn.h"
 #include "conflicts.h"
+#include "ddl_waits.h"
+#include "long_ddl.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/hold.h"
@@ -41,6 +43,9 @@ static wsrep_status_t enter_local(struct provider *p, struct trx *trx) {
         if (monitor_wait(&p->commit, found ? &trx->commit_waiter : &own, trx->seqno - 1, PARK_FOREVER) == MONITOR_INTERRUPTED &&
             state == TRX_FAILED) {
             return WSREP_TRX_FAIL;
+        }
+        if (interruptible) {
+            ddl_await_as_client(p, trx);
         }
     }
     pthread_mutex_lock(&trx->lock);
@@ -107,6 +112,9 @@ wsrep_status_t provider_commit_order_leave(wsrep_t *w, const wsrep_ws_handle_t *
             }
             seqno = remote->seqno;
             remote->commit_left = true;
+            if (remote->event && remote->event->flags & WSREP_FLAG_ISOLATION) {
+                long_ddl_finish(p, seqno);
+            }
         }
         if (seqno < 0) {
             return WSREP_TRX_MISSING;

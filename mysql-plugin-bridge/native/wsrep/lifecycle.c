@@ -7,6 +7,8 @@
 #include "base/frames.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "ddl_repeat.h"
+#include "long_ddl.h"
 #include "mariadb/batch_proof.h"
 #include "mariadb/binlog_cache.h"
 #include "mariadb/coordinator.h"
@@ -14,6 +16,7 @@
 #include "mariadb/recovery.h"
 #include "order/feed.h"
 #include "order/hold.h"
+#include "order/passing.h"
 #include "order/shield.h"
 #include "order/trx.h"
 #include "order/votes.h"
@@ -22,6 +25,7 @@
 #include "reader/session_setup.h"
 #include "session/allowlist.h"
 #include "session/calls.h"
+#include "session/ddl_report.h"
 #include "session/health.h"
 #include "session/identity.h"
 #include "session/post.h"
@@ -50,6 +54,10 @@ struct provider_with_parts {
     struct feed feed;
     struct trx_table trxs;
     struct hold hold;
+    struct passing passing;
+    struct long_ddl long_ddl;
+    struct ddl_repeat ddl_repeat;
+    struct ddl_report ddl_report;
     struct shield shield;
     struct watch watch;
     struct counters counters;
@@ -75,6 +83,10 @@ static struct provider *allocate(void) {
     p->feed = &all->feed;
     p->trxs = &all->trxs;
     p->hold = &all->hold;
+    p->passing = &all->passing;
+    p->long_ddl = &all->long_ddl;
+    p->ddl_repeat = &all->ddl_repeat;
+    p->ddl_report = &all->ddl_report;
     p->shield = &all->shield;
     p->watch = &all->watch;
     p->counters = &all->counters;
@@ -95,6 +107,10 @@ void provider_destroy(struct provider *p) {
     option_display_destroy(p->display);
     watch_destroy(p->watch);
     hold_destroy(p->hold);
+    passing_destroy(p->passing);
+    long_ddl_destroy(p->long_ddl);
+    ddl_repeat_destroy(p->ddl_repeat);
+    ddl_report_destroy(p->ddl_report);
     calls_free_orphans(p->calls);
     calls_destroy(p->calls);
     monitor_destroy(&p->apply);
@@ -143,6 +159,9 @@ struct provider *provider_create(const struct wsrep_init_args *args) {
     option_display_init(p->display);
     watch_init(p->watch);
     hold_init(p->hold);
+    passing_init(p->passing);
+    long_ddl_init(p->long_ddl);
+    ddl_report_init(p->ddl_report);
     session_new_id(p->session);
     const wsrep_uuid_t first_id = session_id(p->session);
     atomic_store(&p->lost, INT64_MAX);
@@ -167,10 +186,12 @@ wsrep_status_t provider_init(wsrep_t *w, const struct wsrep_init_args *args) {
     if (!p) {
         return WSREP_NODE_FAIL;
     }
+    debug_sync_set(&p->debug_sync, args->options ? args->options : "");
     binlog_cache_init(p);
     startup_watch(p);
     coordinator_forget(p); // first, since the engines do not open with it either
     recovery_find(p);
+    ddl_repeat_find(p);
     const wsrep_status_t status = session_start(p);
     if (status != WSREP_OK) {
         w->ctx = NULL;

@@ -11,6 +11,7 @@
 #include "leave.h"
 #include "mariadb/server_locks.h"
 #include "order/feed.h"
+#include "order/passing.h"
 #include "order/trx.h"
 #include "session/status.h"
 #include "watch.h"
@@ -22,6 +23,7 @@
 #define TOLD_PATIENCE (1 * SECOND)  // with who was made to give way, and keeps it
 
 struct blocked {
+    struct lockup *lockup;
     int64_t turn;
     void *thread;
     char statement[STATEMENT_MAX];
@@ -94,7 +96,9 @@ static struct dealt *dealt_with(struct lockup *lockup, uint64_t connection) {
 // Ends the holder's wait for its turn, which comes behind the one that needs its lock. False if it does not wait for that.
 static bool gives_way(struct provider *p, const struct blocked *blocked, const struct lock_holder *holder, bool told) {
     const char *fate = NULL;
-    if (statement_gives_way(p, holder->connection, blocked->turn)) {
+    if (passing_call(p->passing, holder->connection, true)) {
+        fate = "its client gets error 1213";
+    } else if (statement_gives_way(p, holder->connection, blocked->turn)) {
         fate = "its client gets error 1213, and an applier executes it in its turn";
     } else {
         const enum trx_state state = transaction_behind(p, holder->connection, blocked->turn);
@@ -114,7 +118,7 @@ static bool gives_way(struct provider *p, const struct blocked *blocked, const s
 }
 
 static void end(struct provider *p, const struct blocked *blocked, const struct lock_holder *holder, struct dealt *dealt) {
-    struct lockup *lockup = &p->watch->lockup;
+    struct lockup *lockup = blocked->lockup;
     const int64_t now = now_ns();
     if (!dealt->ended_at) {
         dealt->ended_at = now;
@@ -131,13 +135,13 @@ static void end(struct provider *p, const struct blocked *blocked, const struct 
 }
 
 void lockup_leave(struct provider *p) {
-    const char *reason = p->watch->lockup.reason;
+    const char *reason = p->watch->lockup_of_ddl.given_up ? p->watch->lockup_of_ddl.reason : p->watch->lockup.reason;
     feed_give_up(p, reason); // for whoever comes back from the server
     recv_give_up(p, reason, true);
 }
 
 static void solve(struct provider *p, const struct blocked *blocked, const struct lock_holder *holder) {
-    struct lockup *lockup = &p->watch->lockup;
+    struct lockup *lockup = blocked->lockup;
     struct dealt *dealt = dealt_with(lockup, holder->connection);
     const int64_t now = now_ns();
     const bool told = dealt->told_at != 0;
@@ -166,7 +170,7 @@ struct look {
 static void look_at(void *thread, void *argument) {
     struct look *look = argument;
     struct blocked *blocked = &look->blocked;
-    struct lockup *lockup = &look->p->watch->lockup;
+    struct lockup *lockup = blocked->lockup;
     struct lock_holder holders[LOCK_HOLDERS_MAX];
     const int count = server_lock_holders(thread, holders, LOCK_HOLDERS_MAX);
     look->found = count > 0;
@@ -181,10 +185,8 @@ static void look_at(void *thread, void *argument) {
     }
 }
 
-bool lockup_look(struct provider *p) {
-    struct lockup *lockup = &p->watch->lockup;
-    struct look look = {.p = p, .blocked.turn = monitor_reached(&p->apply) + 1};
-    const int64_t turn = look.blocked.turn;
+static bool look_at_turn(struct provider *p, struct lockup *lockup, int64_t turn) {
+    struct look look = {.p = p, .blocked = {.lockup = lockup, .turn = turn}};
     const bool stands = turn == lockup->turn;
     if (!stands) {
         *lockup = (struct lockup){.turn = turn};
@@ -201,4 +203,15 @@ bool lockup_look(struct provider *p) {
         lockup->since = 0;
     }
     return given_up || !lockup->given_up;
+}
+
+// An open DDL statement has given its turn back, but may wait for a lock all the same.
+bool lockup_look(struct provider *p) {
+    struct watch *watch = p->watch;
+    const int64_t open = p->passing->open;
+    if (open != PASSING_NONE_OPEN && watch->lockup.turn == open) {
+        watch->lockup_of_ddl = watch->lockup; // with what was said and done before it opened
+    }
+    return look_at_turn(p, &watch->lockup, monitor_reached(&p->apply) + 1) &&
+           (open == PASSING_NONE_OPEN || open == watch->lockup.turn || look_at_turn(p, &watch->lockup_of_ddl, open));
 }

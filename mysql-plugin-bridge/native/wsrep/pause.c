@@ -8,6 +8,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "base/uuid.h"
+#include "ddl_waits.h"
 #include "mariadb/batch_proof.h"
 #include "order/event.h"
 #include "order/feed.h"
@@ -61,6 +62,9 @@ wsrep_status_t provider_sync_wait(wsrep_t *w, wsrep_gtid_t *upto, int timeout, w
     }
     struct waiter waiter = {0};
     if (monitor_wait(&p->apply, &waiter, seqno, deadline) != MONITOR_ENTERED || (has_plugin() && seqno >= atomic_load(&p->lost))) {
+        return WSREP_TRX_FAIL;
+    }
+    if (!ddl_await_for_read(p, seqno, !upto, deadline)) {
         return WSREP_TRX_FAIL;
     }
     return out ? provider_last_committed_id(w, out) : WSREP_OK;
@@ -122,10 +126,12 @@ static void catch_up(struct provider *p) {
 
 wsrep_seqno_t provider_pause(wsrep_t *w) {
     struct provider *p = provider_of(w);
+    ddl_await_end(p); // write sets go on passing meanwhile
     catch_up(p);
     const int64_t seqno = order_hold(p);
     struct waiter waiter = {0};
     monitor_wait(&p->apply, &waiter, seqno, PARK_FOREVER);
+    ddl_await_end(p);
     if (seqno < 0) {
         order_go_on(p); // it has no place in any order: the server takes that for a failure, and does not resume
     }

@@ -5,6 +5,7 @@
 #include "api.h"
 #include "applier.h"
 #include "base/provider.h"
+#include "ddl_waits.h"
 #include "leave.h"
 #include "mariadb/services.h"
 #include "order/event.h"
@@ -43,6 +44,21 @@ static bool may_exit(struct provider *p) {
     return ok;
 }
 
+// The spare applier may not have arrived yet. Then a later event finds it.
+static bool is_spare(struct feed *feed) {
+    if (feed->spare_appliers == 0) {
+        return false;
+    }
+    pthread_mutex_lock(&feed->lock);
+    const bool exits = feed->spare_appliers > 0 && feed->receivers > 1;
+    if (exits) {
+        feed->spare_appliers--;
+        feed->receivers--;
+    }
+    pthread_mutex_unlock(&feed->lock);
+    return exits;
+}
+
 static wsrep_status_t handle(struct provider *p, struct event *event, void *recv_ctx) {
     switch (event->type) {
     case EVENT_WRITE_SET:
@@ -77,6 +93,7 @@ static wsrep_status_t handle(struct provider *p, struct event *event, void *recv
         recv_give_up(p, event->text ? event->text : "no reason given", event->sound);
     } else {
         applier_await(p, event->after, recv_ctx);
+        ddl_await_end(p);
     }
     feed_close(p);
     views_final(p, recv_ctx, inconsistent ? WSREP_SEQNO_UNDEFINED : monitor_reached(&p->apply));
@@ -118,7 +135,7 @@ static wsrep_status_t receive(struct provider *p, void *recv_ctx) {
             next = event->joins_runs ? event->next : NULL;
             annotated = keep_statement(annotated, event);
         }
-        if (result == WSREP_OK && is_to_exit(p->feed, applier) && may_exit(p)) {
+        if (result == WSREP_OK && ((is_to_exit(p->feed, applier) && may_exit(p)) || is_spare(feed))) {
             feed_wake(feed); // a run may have been left to this thread
             feed_retire(feed, annotated);
             return WSREP_OK;

@@ -7,6 +7,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "commit.h"
+#include "ddl_waits.h"
 #include "mariadb/server_locks.h"
 #include "order/orphans.h"
 #include "order/trx.h"
@@ -39,6 +40,7 @@ wsrep_status_t provider_replay_trx(wsrep_t *w, const wsrep_ws_handle_t *handle, 
     struct waiter waiter = {0};
     monitor_wait(&p->apply, &waiter, trx->depends_on, PARK_FOREVER);
     monitor_wait(&p->commit, &waiter, trx->seqno - 1, PARK_FOREVER);
+    ddl_await_for_replay(p, trx);
     wsrep_trx_meta_t meta;
     trx_meta(p, trx, &meta);
     const wsrep_buf_t data = {.ptr = trx->ws.data.length ? trx->ws.data.at : NULL, .len = trx->ws.data.length};

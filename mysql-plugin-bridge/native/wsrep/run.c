@@ -6,6 +6,7 @@
 #include "applier.h"
 #include "base/provider.h"
 #include "batch_turn.h"
+#include "ddl_waits.h"
 #include "mariadb/batch_proof.h"
 #include "order/event.h"
 #include "order/feed.h"
@@ -58,6 +59,11 @@ static enum attempt try_batch(struct provider *p, struct event *first, void *rec
     // DDL was among the dependencies, a snapshot has brought some members, or a hold ends between two of them.
     if (generation != p->batch_proof->generation || first->seqno <= monitor_reached(&p->apply) || batch.seqno > hold_limit(p->hold)) {
         return NOT_TRIED;
+    }
+    for (const struct event *member = first; member && member->seqno <= batch.seqno; member = member->next) {
+        if (ddl_stops(p, member)) {
+            return NOT_TRIED;
+        }
     }
     struct batch rows = {0};
     for (const struct event *member = first; member && member->seqno <= batch.seqno; member = member->next) {

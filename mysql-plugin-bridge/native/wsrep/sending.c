@@ -6,8 +6,10 @@
 #include "base/frames.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "ddl_waits.h"
 #include "mariadb/mixed_mariadb.h"
 #include "order/feed.h"
+#include "order/passing.h"
 #include "order/shield.h"
 #include "order/trx.h"
 #include "session/calls.h"
@@ -24,13 +26,6 @@
 #include <string.h>
 
 enum { CERTIFY_HEAD = FRAME_HEADER_LENGTH + 8 + WS_HEADER_LENGTH, FRAGMENT_HEAD = FRAME_HEADER_LENGTH + 8 };
-
-static bool must_abort(struct trx *trx) {
-    pthread_mutex_lock(&trx->lock);
-    const bool aborted = trx->must_abort;
-    pthread_mutex_unlock(&trx->lock);
-    return aborted;
-}
 
 static void count_sent(struct provider *p, const struct write_set *ws) {
     struct counters *c = p->counters;
@@ -85,7 +80,7 @@ static enum window_result await_window(struct provider *p, struct trx *trx, uint
         if (state == CALL_KICKED) {
             atomic_compare_exchange_strong(&call->state, &state, CALL_PENDING);
         }
-        if (must_abort(trx)) {
+        if (trx_must_abort(trx)) {
             return WINDOW_ABORTED;
         }
         pthread_mutex_lock(&p->feed->lock);
@@ -154,7 +149,7 @@ static enum send_result send_certify(struct provider *p, struct trx *trx, uint32
         count += sections_iov(&trx->ws, iov + 1);
         length += ws_sections_length(&trx->ws);
     }
-    int64_t last_seen = monitor_reached(&p->apply);
+    int64_t last_seen = passing_last_seen(p->passing, (struct bytes){trx->ws.names.at, trx->ws.names.length}, monitor_reached(&p->apply));
     if (last_seen > trx->seen_at_most) {
         last_seen = trx->seen_at_most;
     }
@@ -220,7 +215,7 @@ static bool await_fate(struct provider *p, struct trx *trx, uint32_t flags) {
             look = true;
             continue;
         }
-        if (look && !revoked && must_abort(trx)) {
+        if (look && !revoked && trx_must_abort(trx)) {
             // It may wait for flow control, which waits for the appliers, which wait for its locks.
             revoked = true;
             send_empty(p, FRAME_REVOKE, call->id);
@@ -233,7 +228,7 @@ static bool await_fate(struct provider *p, struct trx *trx, uint32_t flags) {
             const int64_t limit = deadline == PARK_FOREVER ? patience(p, flags) : PARK_FOREVER;
             deadline = limit == PARK_FOREVER ? deadline : now + limit;
             // A victim's locks stop the appliers, so it does not wait; nor does anybody when the node leaves.
-            const bool give_up = now >= deadline || atomic_load(&p->closing) || atomic_load(&p->inconsistent) || must_abort(trx);
+            const bool give_up = now >= deadline || atomic_load(&p->closing) || atomic_load(&p->inconsistent) || trx_must_abort(trx);
             if (give_up && abandon(p, trx, flags)) {
                 return false;
             }
@@ -306,6 +301,10 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
     bool again;
     do {
         again = false;
+        status = ddl_hold_back(p, trx, flags);
+        if (status != WSREP_OK) {
+            return status;
+        }
         if (!atomic_load(&p->primary) || !session_await(p)) {
             return atomic_load(&p->inconsistent) ? WSREP_NODE_FAIL : WSREP_CONN_FAIL;
         }
@@ -314,7 +313,7 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
             if (!await_fate(p, trx, flags)) {
                 return client_outcome_unknown(p, trx, flags);
             }
-            again = trx->call.lost && !must_abort(trx); // with a sidecar that was replaced: the next one gets it
+            again = trx->call.lost && !trx_must_abort(trx); // with a sidecar that was replaced: the next one gets it
         }
     } while (again);
     if (status != WSREP_OK) {
@@ -327,5 +326,5 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
     if (result == WSREP_OK) {
         count_sent(p, &trx->ws);
     }
-    return result == WSREP_CONN_FAIL && must_abort(trx) ? WSREP_TRX_FAIL : result;
+    return result == WSREP_CONN_FAIL && trx_must_abort(trx) ? WSREP_TRX_FAIL : result;
 }

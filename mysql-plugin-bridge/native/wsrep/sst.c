@@ -9,6 +9,8 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "base/shell.h"
+#include "ddl_repeat.h"
+#include "ddl_waits.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/shield.h"
@@ -146,6 +148,7 @@ wsrep_status_t provider_sst_received(wsrep_t *w, const wsrep_gtid_t *gtid, const
     }
     if (rcode == 0) {
         startup_over(p);
+        ddl_repeat_forget(p);
         // Before the sidecar hears of it: what it feeds then counts from here.
         pthread_mutex_lock(&p->lock);
         p->group = gtid->uuid;
@@ -229,6 +232,7 @@ void sst_donate(struct provider *p, struct event *event, void *recv_ctx) {
     state_link_hide_from(p, event->text);
     event->gtid.seqno = order_hold(p);
     applier_await(p, event->gtid.seqno, recv_ctx);
+    ddl_await_end(p);
     const wsrep_cb_status_t result = p->args.sst_donate_cb(p->args.app_ctx, recv_ctx, &request, &event->gtid, NULL, event->bypass);
     if (result == WSREP_CB_SUCCESS && is_dump(event->text, event->text_length)) {
         await_sent(p);

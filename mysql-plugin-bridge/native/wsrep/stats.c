@@ -10,6 +10,7 @@
 #include "base/uuid.h"
 #include "order/feed.h"
 #include "order/hold.h"
+#include "order/passing.h"
 #include "order/trx.h"
 #include "session/calls.h"
 #include "session/post.h"
@@ -124,6 +125,10 @@ struct wsrep_stats_var *provider_stats_get(wsrep_t *w) {
     char *hold = hold_status(p->hold);
     if (hold) {
         variables_any(s, strdup("hold"), WSREP_VAR_STRING, hold, 0);
+    }
+    const int64_t open_ddl = p->passing->open;
+    if (open_ddl != PASSING_NONE_OPEN) {
+        variables_any(s, strdup("open_ddl"), WSREP_VAR_INT64, NULL, (uint64_t)open_ddl);
     }
     char *waiters = debug_sync_waiters(&p->debug_sync);
     if (waiters) {

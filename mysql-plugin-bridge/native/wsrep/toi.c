@@ -6,6 +6,8 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "commit.h"
+#include "ddl_waits.h"
+#include "long_ddl.h"
 #include "mariadb/batch_proof.h"
 #include "order/event.h"
 #include "order/feed.h"
@@ -37,7 +39,8 @@ static bool collect(const struct provider *p, struct trx *trx, const wsrep_key_t
 static bool await_turn(struct provider *p, struct toi *toi) {
     const int64_t before = toi->trx->seqno - 1;
     return monitor_wait(&p->commit, &toi->commit_waiter, before, PARK_FOREVER) == MONITOR_ENTERED &&
-           monitor_wait(&p->apply, &toi->apply_waiter, before, PARK_FOREVER) == MONITOR_ENTERED;
+           monitor_wait(&p->apply, &toi->apply_waiter, before, PARK_FOREVER) == MONITOR_ENTERED &&
+           (toi->trx->state == TRX_FAILED || ddl_await_as_client(p, toi->trx));
 }
 
 // All nodes execute it, so this one does: an applier, when the client has given back the locks that those before it wait for.
@@ -91,6 +94,12 @@ wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection,
     const bool failed = trx->state == TRX_FAILED;
     if (failed) {
         atomic_fetch_add_explicit(&p->counters->local_cert_failures, 1, memory_order_relaxed);
+    } else {
+        const struct ddl_record write_set = {.position.seqno = trx->seqno,
+                                             .flags = trx->flags,
+                                             .names = {trx->ws.names.at, trx->ws.names.length},
+                                             .data = {trx->ws.data.at, trx->ws.data.length}};
+        long_ddl_begin(p, &write_set, &connection);
     }
     return failed ? WSREP_TRX_FAIL : WSREP_OK;
 }
@@ -101,11 +110,14 @@ wsrep_status_t provider_to_execute_end(wsrep_t *w, wsrep_conn_id_t connection, c
     if (!toi) {
         return WSREP_CONN_FAIL;
     }
+    const int64_t seqno = toi->trx->seqno;
     if (error_given(error)) {
-        vote(p, toi->trx->seqno, error->ptr, error->len);
+        vote(p, seqno, error->ptr, error->len);
     }
+    long_ddl_end(p, seqno);
     trx_leave_order(p, toi->trx);
     trx_release(p, toi->trx);
     free(toi);
+    ddl_await_release(p, seqno, connection);
     return WSREP_OK;
 }

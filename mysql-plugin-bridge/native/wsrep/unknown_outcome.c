@@ -26,6 +26,14 @@ bool client_can_end(void) {
     return has_plugin() || find_disconnect(&current) != NULL;
 }
 
+void client_end(void) {
+    current_thread *current;
+    disconnect_thread *disconnect = find_disconnect(&current);
+    if (disconnect) {
+        disconnect(current());
+    }
+}
+
 wsrep_status_t client_outcome_unknown(struct provider *p, const struct trx *trx, uint32_t flags) {
     if (!(flags & (WSREP_FLAG_TRX_END | WSREP_FLAG_ISOLATION))) {
         return WSREP_TRX_FAIL; // a fragment commits nothing, whatever became of it: its transaction can be tried again
@@ -39,10 +47,6 @@ wsrep_status_t client_outcome_unknown(struct provider *p, const struct trx *trx,
                      "ends. If it was committed, this node applies it when it is back in the primary component",
                      (unsigned long long)trx->id);
     }
-    current_thread *current;
-    disconnect_thread *disconnect = find_disconnect(&current);
-    if (disconnect) {
-        disconnect(current());
-    }
+    client_end();
     return WSREP_WARNING;
 }

@@ -11,6 +11,8 @@ struct provider;
 struct trx;
 
 bool client_can_end(void);
+// Ends the connection of the calling thread, so that its client gets no answer.
+void client_end(void);
 // Its write set may be committed, or not. What certify returns.
 wsrep_status_t client_outcome_unknown(struct provider *p, const struct trx *trx, uint32_t flags);
 

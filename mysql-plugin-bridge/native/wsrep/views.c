@@ -6,6 +6,7 @@
 #include "applier.h"
 #include "base/frames.h"
 #include "base/provider.h"
+#include "ddl_repeat.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/shield.h"
@@ -65,7 +66,13 @@ wsrep_status_t views_handle(struct provider *p, struct event *event, void *recv_
     if (synthetic && primary) {
         start_order_at(p, event->seqno);
     }
+    if (event->starts) {
+        ddl_repeat_begin_at(p, &(wsrep_gtid_t){view->state_id.uuid, event->seqno - changes_order(event)});
+    }
     const wsrep_status_t result = give_to_server(p, event, recv_ctx);
+    if (event->starts && !atomic_load(&p->inconsistent)) {
+        ddl_repeat_run(p, recv_ctx);
+    }
     if (changes_order(event)) {
         monitor_leave(&p->commit, event->seqno);
         monitor_leave(&p->apply, event->seqno);

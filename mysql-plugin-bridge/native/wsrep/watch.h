@@ -60,6 +60,7 @@ struct watch {
     struct applier *appliers;
     struct toi *tois;
     struct lockup lockup;
+    struct lockup lockup_of_ddl; // of the statement that write sets pass
 };
 
 void watch_init(struct watch *watch);

@@ -139,7 +139,7 @@ public final class Server {
         final Map<String, String> status = new HashMap<>();
         for (final ResultRow row : query("SHOW GLOBAL STATUS WHERE variable_name IN ('wsrep_ready', 'wsrep_cluster_status', 'wsrep_hold', "
             + "'wsrep_cluster_state_uuid', 'wsrep_gcomm_uuid', 'wsrep_last_committed', 'wsrep_incoming_addresses', "
-            + "'wsrep_cluster_size')")) {
+            + "'wsrep_cluster_size', 'wsrep_open_ddl')")) {
             status.put(row.text("variable_name").toLowerCase(Locale.ROOT), row.text("value"));
         }
         if (!"ON".equals(status.get("wsrep_ready")) || !"Primary".equals(status.get("wsrep_cluster_status"))) {

@@ -99,7 +99,11 @@ final class HeldMeeting implements Meeting {
     private long begin(final Server node, final long id, final Set<Server> holding) throws StepFailure {
         request(node, "begin " + id + " " + maxPause.toMillis());
         holding.add(node);
-        final Hold hold = Hold.of(node.status());
+        final Map<String, String> status = node.status();
+        if (status.containsKey("wsrep_open_ddl")) {
+            throw new StepFailure(Kind.BEHIND, node, "the node still runs the DDL statement with seqno " + status.get("wsrep_open_ddl"));
+        }
+        final Hold hold = Hold.of(status);
         if (hold.id() != id) {
             throw new StepFailure(Kind.NO_COMMON_SEQNO, node, "another check holds the node's commits");
         }

@@ -1,0 +1,149 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// The server calls the provider neither between a DDL statement and the write of its position, nor between that write and a flush. So the
+// only place to stop that write is InnoDB's function set_checkpoint, which the server calls through the engine's table of functions, the
+// handlerton. The layout of that table changes between versions, and so a probe finds the slot.
+#include "checkpoint.h"
+
+#include "base/frames.h"
+#include "xid.h"
+
+#include <dlfcn.h>
+#include <link.h>
+#include <pthread.h>
+#include <stdatomic.h>
+
+enum { ENGINE_MYISAM = 9, ENGINE_INNODB = 12, LAST_SLOT_SEARCHED = 50, CANDIDATES_MAX = 8 };
+
+// No function of a handlerton has more arguments, so each can be called as one of this type.
+typedef void *engine_function(void *, void *, void *, void *, void *, void *);
+
+static struct {
+    bool (*get)(struct xid *xid);
+    bool (*set)(struct xid *xid);
+    bool (*flush)(void);
+    void (*restore_count)(void);
+    _Atomic(engine_function *) *slot; // NULL: it was not found
+    int candidate;                    // that which has turned out to be set_checkpoint
+    // Other threads may still be in a stand-in after its slot was restored, so each candidate has its own.
+    engine_function *originals[CANDIDATES_MAX];
+} server;
+
+static _Thread_local struct {
+    bool (*may_write)(void *argument);
+    void *argument;
+} guard;
+
+static void *intercept(int candidate, void *a, void *b, void *c, void *d, void *e, void *f) {
+    return !guard.may_write || guard.may_write(guard.argument) ? server.originals[candidate](a, b, c, d, e, f) : NULL;
+}
+
+#define STAND_IN(n) \
+    static void *stand_in_##n(void *a, void *b, void *c, void *d, void *e, void *f) { return intercept(n, a, b, c, d, e, f); }
+STAND_IN(0) STAND_IN(1) STAND_IN(2) STAND_IN(3) STAND_IN(4) STAND_IN(5) STAND_IN(6) STAND_IN(7)
+
+static engine_function *const stand_ins[CANDIDATES_MAX] = {stand_in_0, stand_in_1, stand_in_2, stand_in_3,
+                                                           stand_in_4, stand_in_5, stand_in_6, stand_in_7};
+
+static int has_as_code(struct dl_phdr_info *object, size_t size, void *address) {
+    (void)size;
+    for (int i = 0; i < object->dlpi_phnum; i++) {
+        const ElfW(Phdr) *segment = &object->dlpi_phdr[i];
+        if (segment->p_type == PT_LOAD && segment->p_flags & PF_X &&
+            (uintptr_t)address - object->dlpi_addr - segment->p_vaddr < segment->p_memsz) {
+            return 1;
+        }
+    }
+    return 0;
+}
+
+// set_checkpoint stands between abort_transaction and get_checkpoint. InnoDB has all three, and MyISAM none.
+static bool is_candidate(void *const *innodb, void *const *myisam, int slot) {
+    for (int i = slot - 1; i <= slot + 1; i++) {
+        if (myisam[i] || !dl_iterate_phdr(has_as_code, innodb[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool note_probe(void *is_hit) {
+    *(bool *)is_hit = true;
+    return false;
+}
+
+// InnoDB ignores the empty XID that it gets if the slot is another one.
+static bool probe(_Atomic(engine_function *) *slot, int candidate) {
+    bool is_hit = false;
+    server.originals[candidate] = *slot;
+    *slot = stand_ins[candidate];
+    guard.may_write = note_probe;
+    guard.argument = &is_hit;
+    server.set(&(struct xid){.format = -1});
+    guard.may_write = NULL;
+    guard.argument = NULL;
+    *slot = server.originals[candidate];
+    return is_hit;
+}
+
+static void find_slot(void) {
+    void **(*engine)(void *thread, int type);
+    *(void **)&engine = dlsym(RTLD_DEFAULT, "_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type");
+    *(void **)&server.get = dlsym(RTLD_DEFAULT, "_Z23wsrep_get_SE_checkpointR5xid_t");
+    *(void **)&server.set = dlsym(RTLD_DEFAULT, "_Z23wsrep_set_SE_checkpointR5xid_t");
+    *(void **)&server.flush = dlsym(RTLD_DEFAULT, "_Z13ha_flush_logsv");
+    *(void **)&server.restore_count = dlsym(RTLD_DEFAULT, "_Z15wsrep_init_gtidv");
+    if (!engine || !server.get || !server.set || !server.flush || !server.restore_count) {
+        return;
+    }
+    void **innodb = engine(NULL, ENGINE_INNODB);
+    void **myisam = engine(NULL, ENGINE_MYISAM);
+    // From the end, since the many functions for transactions stand at the beginning.
+    for (int slot = LAST_SLOT_SEARCHED; innodb && myisam && slot > 0 && server.candidate < CANDIDATES_MAX; slot--) {
+        if (is_candidate(innodb, myisam, slot)) {
+            if (probe((_Atomic(engine_function *) *)&innodb[slot], server.candidate)) {
+                server.slot = (_Atomic(engine_function *) *)&innodb[slot];
+                return;
+            }
+            server.candidate++;
+        }
+    }
+}
+
+bool checkpoint_guard(bool (*may_write)(void *argument), void *argument) {
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, find_slot);
+    if (server.slot) {
+        guard.may_write = may_write;
+        guard.argument = argument;
+        *server.slot = stand_ins[server.candidate];
+    }
+    return server.slot != NULL;
+}
+
+void checkpoint_unguard(void) {
+    if (guard.may_write) {
+        guard.may_write = NULL;
+        *server.slot = server.originals[server.candidate];
+    }
+}
+
+bool checkpoint_advance(const wsrep_gtid_t *position) {
+    struct xid xid = {.format = -1};
+    server.get(&xid);
+    uint8_t *data = (uint8_t *)xid.data;
+    if (!xid_is_position(&xid) || data[XID_VERSION] != 'f' || memcmp(data + XID_UUID, &position->uuid, sizeof position->uuid) != 0) {
+        return false;
+    }
+    put_u64(data + XID_SEQNO, (uint64_t)position->seqno);
+    put_u64(data + XID_COUNT, get_u64(data + XID_COUNT) + 1);
+    server.set(&xid);
+    xid = (struct xid){.format = -1};
+    server.get(&xid);
+    return xid_is_position(&xid) && (int64_t)get_u64(data + XID_SEQNO) == position->seqno;
+}
+
+bool checkpoint_flush(void) { return !server.flush || !server.flush(); }
+
+void checkpoint_restore_count(void) { server.restore_count(); }

@@ -1,0 +1,64 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "waiting_client.h"
+
+#include "server_locks.h"
+
+#include <dlfcn.h>
+#include <pthread.h>
+
+enum { ER_LOCK_DEADLOCK = 1213, SCOPE_SESSION = 1, DEFAULT_TIMEOUT = 86400 };
+
+struct counted_string {
+    const char *at;
+    size_t length;
+};
+
+static struct {
+    const char *(*set_state)(void *thread, const char *state, const char *function, const char *file, unsigned line);
+    int (*kill_level)(const void *thread);
+    void *(*find_variable)(void *thread, const char *name, size_t length, bool raises_error);
+    long long (*value_of)(void *variable, bool *is_null, void *thread, int scope, const struct counted_string *base);
+    void (*raise_error)(unsigned error, const char *format, unsigned long flags, ...);
+} server;
+
+static void look_up(void) {
+    *(void **)&server.set_state = dlsym(RTLD_DEFAULT, "set_thd_proc_info");
+    *(void **)&server.kill_level = dlsym(RTLD_DEFAULT, "thd_kill_level");
+    *(void **)&server.find_variable = dlsym(RTLD_DEFAULT, "_Z12find_sys_varP3THDPKcmb");
+    *(void **)&server.value_of = dlsym(RTLD_DEFAULT, "_ZN7sys_var7val_intEPbP3THD13enum_var_typePK25st_mysql_const_lex_string");
+    *(void **)&server.raise_error = dlsym(RTLD_DEFAULT, "my_printf_error");
+}
+
+void waiting_client_begin(struct waiting_client *client, uint64_t connection, const char *state) {
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, look_up);
+    // Not the current thread of the server: it sends a fragment under a thread object of its own.
+    *client = (struct waiting_client){.thread = server.set_state && server.kill_level ? server_own_thread(connection) : NULL};
+    if (client->thread) {
+        client->former_state = server.set_state(client->thread, state, __func__, __FILE__, __LINE__);
+    }
+}
+
+void waiting_client_end(const struct waiting_client *client) {
+    if (client->thread) {
+        server.set_state(client->thread, client->former_state ? client->former_state : "", __func__, __FILE__, __LINE__);
+    }
+}
+
+bool waiting_client_is_killed(const struct waiting_client *client) { return client->thread && server.kill_level(client->thread); }
+
+int64_t waiting_client_timeout(const struct waiting_client *client) {
+    static const char name[] = "lock_wait_timeout";
+    const bool can_ask = client->thread && server.find_variable && server.value_of;
+    void *variable = can_ask ? server.find_variable(client->thread, name, sizeof name - 1, false) : NULL;
+    bool is_null = false;
+    return variable ? server.value_of(variable, &is_null, client->thread, SCOPE_SESSION, &(struct counted_string){0}) : DEFAULT_TIMEOUT;
+}
+
+void waiting_client_fail(const char *message) {
+    if (server.raise_error) {
+        server.raise_error(ER_LOCK_DEADLOCK, "%s", 0, message);
+    }
+}
