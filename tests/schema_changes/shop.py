@@ -3,14 +3,16 @@
 """A shop whose table `item` gets long DDL while clients write to `sale`, and the means to keep such a statement at one point."""
 import json
 import os
+import signal
 import subprocess
 import threading
 import time
-from contextlib import contextmanager
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager, suppress
 
 import pymysql
 
-from rig import ROOT, check, until
+from rig import ROOT, Cluster, check, until
 
 ROWS = 1000
 INDEX = 'create index by_name on item (name)'
@@ -18,6 +20,7 @@ COLUMN = 'alter table item add column colour int not null default 7, algorithm =
 # Where a statement can be stopped: docs/internals/long-ddl.md.
 BEGINS, COMMITTED, ENDED, RECORDED = (f'carillon_ddl_{point}' for point in ('begins', 'committed', 'ended', 'recorded'))
 HELD, AWAITS_RELEASE = 'Waiting for DDL to end on all nodes', 'Waiting for DDL to end on the other nodes'
+CANNOT_CONNECT = 2003
 NOT_CAUSAL = 'set wsrep_sync_wait = 0'
 
 
@@ -41,7 +44,12 @@ def is_open(cluster, node):
 
 
 def waits_at(cluster, node, point):
-    return point in (status(cluster, node, 'wsrep_debug_sync_waiters') or '')
+    try:
+        return point in (status(cluster, node, 'wsrep_debug_sync_waiters') or '')
+    except pymysql.OperationalError as error:
+        if error.args[0] != CANNOT_CONNECT:
+            raise
+        return False
 
 
 def clients_in(cluster, node, state):
@@ -110,6 +118,13 @@ def begin_open(cluster, statement, origin=1, point=BEGINS):
     return client
 
 
+def move_on(cluster, node, point):
+    """Lets a statement that waits at its beginning run up to `point`."""
+    stop_at(cluster, node, point)
+    cluster.option(node, 'signal', BEGINS)
+    until(lambda: waits_at(cluster, node, point), f'n{node} waits at {point}')
+
+
 @contextmanager
 def open_ddl(cluster, statement, origin=1, point=BEGINS):
     """The statement is open on all nodes within the block, and has succeeded after it."""
@@ -171,6 +186,35 @@ class Sales:
         acknowledged = {sale for seller in self.sellers.values() for sale in seller.acknowledged}
         for node in self.cluster.nodes:
             assert acknowledged <= {sale for (sale,) in self.cluster.sql(node, 'select id from shop.sale')}, f'n{node}'
+
+
+def kill(cluster, *nodes):
+    """Kills the servers of these nodes with their sidecars."""
+    kill_processes([int(cluster.do(which, node)) for node in nodes for which in ('sidecar', 'pid')])
+
+
+def kill_processes(processes):
+    for number in (signal.SIGSTOP, signal.SIGKILL):
+        for process in processes:
+            with suppress(ProcessLookupError):  # one that has lost its disk may have exited
+                os.kill(process, number)
+    until(lambda: not any(os.path.exists(f'/proc/{process}') for process in processes), 'the processes are gone')
+
+
+@contextmanager
+def starting(cluster, *nodes, options=''):
+    """These nodes start within the block, with more provider `options`, and are synced after it."""
+    each = Cluster(cluster.provider, **{**cluster.settings, 'OPTS': f'{cluster.settings.get("OPTS", "")};{options}'})
+    with ThreadPoolExecutor() as pool:
+        starts = [pool.submit(each.do, 'start', node) for node in nodes]
+        yield starts
+        for start in starts:
+            start.result()
+
+
+def start(cluster, *nodes):
+    with starting(cluster, *nodes):
+        pass
 
 
 def require_clean(cluster):

@@ -7,7 +7,7 @@ from rig import LogTail, until
 from schema_changes import shop
 from schema_changes.shop import BEGINS, COLUMN, HELD, INDEX, Client, Sales, open_ddl
 
-pytestmark = pytest.mark.servers(THREADS='1', EXTRA='--wsrep-sync-wait=15')
+pytestmark = pytest.mark.servers(THREADS='1', EXTRA='--wsrep-sync-wait=7')
 
 KINDS = (INDEX, 'drop index by_name on item', COLUMN, 'optimize table item', 'alter table item engine = InnoDB',
          'set statement lock_wait_timeout = 50 for alter online table `item` /* rename */ add key (name), comment "partition"',

@@ -129,6 +129,12 @@ void checkpoint_unguard(void) {
     }
 }
 
+int64_t checkpoint_seqno(void) {
+    struct xid xid = {.format = -1};
+    server.get(&xid);
+    return xid_is_position(&xid) ? (int64_t)get_u64((const uint8_t *)xid.data + XID_SEQNO) : WSREP_SEQNO_UNDEFINED;
+}
+
 bool checkpoint_advance(const wsrep_gtid_t *position) {
     struct xid xid = {.format = -1};
     server.get(&xid);
@@ -139,9 +145,7 @@ bool checkpoint_advance(const wsrep_gtid_t *position) {
     put_u64(data + XID_SEQNO, (uint64_t)position->seqno);
     put_u64(data + XID_COUNT, get_u64(data + XID_COUNT) + 1);
     server.set(&xid);
-    xid = (struct xid){.format = -1};
-    server.get(&xid);
-    return xid_is_position(&xid) && (int64_t)get_u64(data + XID_SEQNO) == position->seqno;
+    return checkpoint_seqno() == position->seqno;
 }
 
 bool checkpoint_flush(void) { return !server.flush || !server.flush(); }

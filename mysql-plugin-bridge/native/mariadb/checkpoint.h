@@ -14,6 +14,8 @@ bool checkpoint_guard(bool (*may_write)(void *argument), void *argument);
 void checkpoint_unguard(void);
 // Writes the position of a DDL statement that has not ended. Nothing may commit meanwhile. False: InnoDB has another history.
 bool checkpoint_advance(const wsrep_gtid_t *position);
+// The seqno that InnoDB would recover if its redo log were flushed now; -1: it has none. Only after a guard has succeeded.
+int64_t checkpoint_seqno(void);
 // Has the engines write their redo logs to the disk, as far as their settings ask for it. False: they have failed.
 bool checkpoint_flush(void);
 // Takes the server's count of commits, which numbers its GTIDs, back to the one in the position.

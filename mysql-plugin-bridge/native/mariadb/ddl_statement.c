@@ -126,6 +126,7 @@ void ddl_statement_read(struct ddl_statement *statement, struct bytes events) {
     if (!statement->alters_table) {
         return;
     }
+    statement->may_add_foreign_key = ddl_statement_mentions(statement, "REFERENCES");
     if (memmem(query.text.at, query.text.length, "/*M!", strlen("/*M!"))) {
         statement->obstacle = "the statement has an executable comment of the form /*M!";
     } else if (hides_signs(query.client_charset) && !is_ascii(statement->text.text, statement->text.length)) {

@@ -33,11 +33,12 @@ static void publish_and_unlock(struct passing *passing) {
     pthread_mutex_unlock(&passing->lock);
 }
 
-void passing_begin(struct passing *passing, int64_t seqno, struct bytes names, bool may_open) {
+void passing_begin(struct passing *passing, int64_t seqno, struct bytes names, bool may_open, bool may_add_foreign_key) {
     pthread_mutex_lock(&passing->lock);
     passing->seqno = seqno;
     passing->is_running = true;
     passing->may_open = may_open;
+    passing->may_add_foreign_key = may_add_foreign_key;
     table_set_free(&passing->named);
     table_set_free(&passing->tied);
     table_set_add_names(&passing->named, names);
@@ -110,9 +111,11 @@ static bool may_pass(const struct passing *passing, const struct ddl_waiter *wai
     return waiter->is_plain && !table_set_meets(&passing->named, waiter->names) && !table_set_meets(&passing->tied, waiter->names);
 }
 
-// A transaction with rows of the old table fails in any case. It does so at the statement's end, when a retry can succeed.
+// The statement needs its table's metadata lock, so it aborts every held transaction with rows of the old table. Not so one with rows of
+// a table that is just becoming a parent. That transaction must fail, and does so at the statement's end, when a retry can succeed.
 static bool is_held(const struct passing *passing, struct ddl_waiter *waiter) {
-    if (waiter->changes_rows && !waiter->outdated_by && passing->is_running && table_set_meets(&passing->named, waiter->names)) {
+    if (passing->is_running && passing->may_add_foreign_key && waiter->changes_rows && !waiter->outdated_by &&
+        table_set_meets(&passing->named, waiter->names)) {
         waiter->outdated_by = passing->seqno;
     }
     if (waiter->outdated_by && (waiter->outdated_by != passing->seqno || !passing->is_running)) {

@@ -34,7 +34,7 @@ struct ddl_waiter {
     struct bytes names;  // of the write set
     bool is_plain;       // the write set passes a statement whose tables it does not name
     bool changes_rows;   // it is no DDL, so it can fail certification
-    int64_t outdated_by; // not 0: its rows are from before the statement with this seqno
+    int64_t outdated_by; // not 0: it may not have met the foreign key that the statement with this seqno adds
     _Atomic bool must_give_way;
     _Atomic uint32_t is_called;
     bool is_listed;
@@ -48,6 +48,7 @@ struct passing {
     int64_t seqno;         // of the latest statement, like the fields that follow
     bool is_running;
     bool may_open;
+    bool may_add_foreign_key;
     struct table_set named; // by its keys
     struct table_set tied;  // empty before it opens
     struct ddl_in_group in_group;
@@ -58,7 +59,7 @@ void passing_init(struct passing *passing);
 void passing_destroy(struct passing *passing);
 
 // A statement begins here. If it `may_open`, clients are held back from now on.
-void passing_begin(struct passing *passing, int64_t seqno, struct bytes names, bool may_open);
+void passing_begin(struct passing *passing, int64_t seqno, struct bytes names, bool may_open, bool may_add_foreign_key);
 // It will not open after all.
 void passing_stay_closed(struct passing *passing);
 // Before its seqno is given back. Takes over `tied`.

@@ -108,7 +108,7 @@ void ddl_repeat_run(struct provider *p, void *recv_ctx) {
         return;
     }
     // Other nodes may still run it, and then its tables' writers are held back here, too.
-    passing_begin(p->passing, repeat->run.seqno, repeat->record.names, false);
+    passing_begin(p->passing, repeat->run.seqno, repeat->record.names, false, false);
     passing_end(p->passing);
     end(p, repeat->record.names);
 }

@@ -177,7 +177,7 @@ void long_ddl_begin(struct provider *p, const struct ddl_record *write_set, cons
     ddl_statement_read(&ddl->statement, write_set->data);
     ddl->obstacle = prepare(p);
     ddl->is_reported = ddl->is_recorded = ddl->has_spare_applier = false;
-    passing_begin(p->passing, ddl->run.seqno, write_set->names, !ddl->obstacle);
+    passing_begin(p->passing, ddl->run.seqno, write_set->names, !ddl->obstacle, ddl->statement.may_add_foreign_key);
     // Not by thread_start: an applier that the opener starts inherits its signal mask, which must be that of a server's thread.
     ddl->has_opener = pthread_create(&ddl->opener, NULL, open_when_long, p) == 0;
     if (!ddl->has_opener) {
@@ -219,8 +219,8 @@ void long_ddl_end(struct provider *p, int64_t seqno) {
     if (state == LONG_DDL_OPEN) {
         hold_break(p->hold, INT64_MAX); // the data has changed at the seqno of the hold
         p->feed->spare_appliers += ddl->has_spare_applier;
-        provider_log(p, WSREP_LOG_INFO, "DDL %lld has ended on this node after %lld ms", (long long)seqno,
-                     (long long)((now_ns() - ddl->run.began_at) / MS));
+        provider_log(p, WSREP_LOG_INFO, "DDL %lld has ended on this node after %lld ms, with InnoDB at seqno %lld", (long long)seqno,
+                     (long long)((now_ns() - ddl->run.began_at) / MS), (long long)checkpoint_seqno());
     }
     pthread_mutex_lock(&ddl->lock);
     enter(ddl, LONG_DDL_NONE);

@@ -1,0 +1,78 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Clusters in which no write set may pass a DDL statement."""
+import os
+
+import pytest
+
+from rig import Cluster, LogTail, until, versions
+from schema_changes import shop
+from schema_changes.shop import BEGINS, Client, Sales
+
+pytestmark = pytest.mark.long
+
+RELEASE = '591c0ef1'
+GTIDS = '--log-bin=binlog --log-slave-updates --wsrep-gtid-mode=ON --wsrep-gtid-domain-id=7 --gtid-strict-mode=ON --server-id=1'
+
+
+def run_closed(cluster, statement, obstacle, nodes):
+    logs = [LogTail(cluster, node) for node in nodes]
+    for node in nodes:
+        shop.stop_at(cluster, node, BEGINS)
+    ddl = Client(cluster, nodes[0], statement)
+    for log in logs:
+        until(lambda log=log: log.lines(f"because {obstacle}.*'carillon alter'"), f'n{log.node} says why nothing passes')
+        assert not shop.is_open(cluster, log.node)
+    for node in nodes:
+        shop.go_on(cluster, node)
+    assert ddl.result() == 0
+    assert [len(log.lines('DDL')) for log in logs] == [1] * len(logs)
+
+
+@pytest.mark.servers(EXTRA=GTIDS)
+def test_replica_changes_between_nodes_with_gtid_mode(cluster, lone_server):
+    shop.create(cluster)
+    cluster.sql(1, "create user replica@'127.0.0.1'", "grant replication slave on *.* to replica@'127.0.0.1'")
+    lone_server.sql('set global server_id = 2', 'set global gtid_strict_mode = ON', "set global replicate_wild_do_table = 'shop.%'",
+                    "set global gtid_slave_pos = '7-1-1'")
+
+    def replicate_from(node):
+        port = int(cluster.do('base')) + node
+        lone_server.sql('stop slave', f"change master to master_host = '127.0.0.1', master_port = {port}, master_user = 'replica', "
+                        'master_ssl = 0, master_use_gtid = slave_pos, do_domain_ids = (7)', 'start slave')
+        cluster.drained(node)
+        position = cluster.sql(node, 'select @@gtid_binlog_pos')[0][0]
+        of_cluster = next(part for part in position.split(',') if part.startswith('7-'))
+        assert lone_server.sql(f"select master_gtid_wait('{of_cluster}', 60)") == ((0,),)
+    lone_server.sql('create database shop')
+    with Sales(cluster) as sales:
+        for node, statement in enumerate((shop.INDEX, shop.COLUMN, 'optimize table item'), 1):
+            run_closed(cluster, statement, 'the server has both a binary log and wsrep_gtid_mode', list(cluster.nodes))
+            sales.go_on()
+            replicate_from(node)
+    replicate_from(1)
+    assert lone_server.sql('checksum table shop.item, shop.sale') == cluster.sql(1, 'checksum table shop.item, shop.sale')
+
+
+def test_member_of_the_release_keeps_statements_closed_until_it_is_upgraded(cluster):
+    release = versions.build(os.environ.get('VERSIONS', '/var/tmp/carillon-tests/versions'), RELEASE)
+    with_release = Cluster(f'{release}/lib/libcarillon.so', **{**cluster.settings, 'PROVIDER': f'{release}/lib/libcarillon.so'})
+    shop.create(cluster)
+    with Sales(cluster, may_fail=True) as sales:
+        cluster.do('stop', 3)
+        for node in (1, 2):
+            shop.stop_at(cluster, node, BEGINS)
+        ddl = Client(cluster, 1, shop.INDEX)
+        until(lambda: shop.is_open(cluster, 1) and shop.is_open(cluster, 2), 'the statement is open')
+        shop.go_on(cluster, 1)
+        with_release.do('start', 3)
+        assert ddl.result() == 0
+        shop.go_on(cluster, 2)
+        cluster.drained(2)
+
+        run_closed(cluster, shop.COLUMN, r'the cluster has members of an earlier release \(n3\)', (1, 2))
+        sales.go_on()
+        cluster.do('stop', 3)
+        cluster.do('start', 3)
+        with shop.open_ddl(cluster, 'optimize table item'):
+            sales.go_on()

@@ -1,0 +1,97 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Tables that foreign keys and triggers tie to a DDL statement. An applier that locked one of its tables would crash the server."""
+import pytest
+
+from rig import LogTail, check, until
+from schema_changes import shop
+from schema_changes.shop import HELD, Client, Sales
+
+CASCADE = 'on delete cascade on update cascade'
+ROWS = 5000
+SCHEMA = (
+    'create table region (id int primary key, n int)',
+    f'create table `störe-1` (id int primary key, n int, region int, foreign key (region) references region (id) {CASCADE})',
+    f'create table shelf (id int primary key, n int, store int, foreign key (store) references `störe-1` (id) {CASCADE})',
+    'create table label (id int primary key, n int, shelf int, foreign key (shelf) references shelf (id))',
+    'create table price (id int primary key, n int, shelf int)',
+    'create table log (n int)',
+    'create table maker (id int primary key, n int)',
+    f'create table brand (id int primary key, n int, maker int, foreign key (maker) references maker (id) {CASCADE})',
+    'create trigger reads_price before update on brand for each row set new.n = (select n from price where id = 1)',
+    'create trigger logs_brand after delete on brand for each row insert into log values (old.id)',
+    *(f'insert into {table} select seq, 0 from seq_1_to_{ROWS}' for table in ('region', 'maker')),
+    *(f'insert into {table} select seq, 0, seq from seq_1_to_{ROWS}' for table in ('`störe-1`', 'shelf', 'brand')),
+    *(f'insert into {table} select seq, 0, seq from seq_1_to_{ROWS // 2}' for table in ('label', 'price')),
+    f'insert into log select seq from seq_1_to_{ROWS}',
+)
+TABLES = ('region', '`störe-1`', 'shelf', 'label', 'price', 'log', 'maker', 'brand')
+# `maker` cascades into a table with triggers, so its appliers may lock any table.
+HELD_BY = {'label': {'region', '`störe-1`', 'shelf', 'label', 'maker'}, 'price': {'price', 'maker'},
+           'region': {'region', '`störe-1`', 'shelf', 'maker'}}
+
+
+def create(cluster):
+    shop.create(cluster, 10)
+    cluster.sql(1, *SCHEMA, database='shop')
+    for node in cluster.nodes:
+        cluster.drained(node)
+
+
+@pytest.mark.long
+def test_only_writers_of_tied_tables_are_held_back(shared_cluster):
+    create(shared_cluster)
+    for changed, held in HELD_BY.items():
+        with shop.open_ddl(shared_cluster, f'alter table {changed} force, algorithm = copy'):
+            writers = {table: Client(shared_cluster, 2, f'update {table} set n = n + 1 where {"n" if table == "log" else "id"} = 2')
+                       for table in TABLES}
+            until(lambda writers=writers: sum(one.is_alive() for one in writers.values()) == len(shop.clients_in(shared_cluster, 2, HELD)),
+                  'each writer is held back or has committed')
+            waiting = {table for table, writer in writers.items() if writer.is_alive()}
+        assert [writer.result() for writer in writers.values()] == [0] * len(TABLES)
+        assert waiting == held, changed
+
+
+@pytest.mark.long
+def test_row_of_a_new_parent_is_not_deleted_behind_the_foreign_key(shared_cluster):
+    create(shared_cluster)
+    statement = f'alter table price add foreign key (id) references item (id) {CASCADE}'
+    with shop.open_ddl(shared_cluster, ('set foreign_key_checks = 0', statement)):
+        deleter = Client(shared_cluster, 2, 'begin', 'delete from item where id = 1', 'commit')
+        until(lambda: shop.clients_in(shared_cluster, 2, HELD), 'the transaction is held back')
+    assert deleter.result() == 1213
+    shop.require_clean(shared_cluster)
+
+
+def change_a_row(choices):
+    row = choices.randrange(ROWS // 2 + 1, ROWS)
+    return [choices.choice((
+        *(f'update {table} set n = n + 1 where id = {row}' for table in ('region', '`störe-1`', 'shelf', 'maker', 'brand')),
+        *(f'update {table} set id = -id where id in ({row}, -{row})' for table in ('region', 'maker')),
+        *(f'delete from {table} where id = {row}' for table in ('region', 'maker', 'brand')),
+        *(f'update {table} set n = n + 1 where id = {row // 2}' for table in ('label', 'price')),
+        f'insert into log values ({row})', f'delete from log where n = {row}'))]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize('holds_back', (True, False))
+def test_statements_on_each_table_under_load(shared_cluster, holds_back):
+    """A node that does not pass holds nobody back at first, so the other nodes' appliers get what they must not apply yet."""
+    cluster = shared_cluster
+    create(cluster)
+    logs = [LogTail(cluster, node) for node in cluster.nodes]
+    for node in cluster.nodes:
+        cluster.option(node, 'carillon.ddl.pass_after', 'PT0.002S')
+        cluster.option(node, 'carillon.ddl.passing', 'yes' if holds_back or node > 1 else 'no')
+    statements = [f'alter table {table} {change}' for table in TABLES
+                  for change in ('force, algorithm = copy', 'add index by_n (n)', 'force', 'drop index by_n')]
+    statements += [f'alter table price add constraint on_shelf foreign key (shelf) references shelf (id) {CASCADE}',
+                   'alter table price drop foreign key on_shelf', 'optimize table shelf, brand']
+    with Sales(cluster), check.writing(cluster, 'shop', change_a_row, pause=0.002):
+        for number, statement in enumerate(statements * 3):
+            assert Client(cluster, number % 3 + 1, statement).result() == 0, statement
+    assert len(logs[2].lines('write sets of other tables pass it')) >= len(TABLES)
+    assert [log.lines('BF-BF') for log in logs] == [[]] * 3
+    for node in cluster.nodes:
+        cluster.option(node, 'carillon.ddl.pass_after', 'PT0.2S')
+        cluster.option(node, 'carillon.ddl.passing', 'yes')
