@@ -24,9 +24,10 @@ public final class CatalogQueries {
 
     /** How many statements of each kind the server has begun, for its clients and for the cluster. */
     public static final String COUNTERS = "SHOW GLOBAL STATUS LIKE 'Com_%'";
-    /** A statement is counted when it begins. So a scan may miss a program whose CREATE is counted, but is still running. */
+    /** A statement is counted when it begins. So a scan may miss a program or a default whose DDL is counted, but is still running. */
     public static final String RUNNING_DDL = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO NOT LIKE 'SELECT%'"
-        + " AND INFO RLIKE '(?is)(create|alter).*(trigger|view|procedure|function|package)|rename'" + ALL_ROWS;
+        + " AND INFO RLIKE '(?is)(create|alter).*(trigger|view|procedure|function|package|:=|(next|last)val|value for)|rename'"
+        + ALL_ROWS;
     public static final String TRIGGERS = select("information_schema.TRIGGERS", "CONCAT(ACTION_TIMING, ' ', EVENT_MANIPULATION)",
         "EVENT_OBJECT_SCHEMA", "EVENT_OBJECT_TABLE", "ACTION_STATEMENT", "SPACE(0)", "SQL_MODE", "CONCAT_WS(' ', TRIGGER_NAME, CREATED)");
     public static final String VIEWS = select("information_schema.VIEWS", "'VIEW'", "TABLE_SCHEMA", "TABLE_NAME", "VIEW_DEFINITION",
