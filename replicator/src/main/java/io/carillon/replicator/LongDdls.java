@@ -91,9 +91,9 @@ final class LongDdls {
         return "the cluster has members of an earlier release" + (older.isEmpty() ? "" : " (" + String.join(", ", older) + ")");
     }
 
-    /** The node enters a group. */
-    void entered() {
-        releases.clear();
+    /** The node enters a group with the view at {@code seqno}. */
+    void entered(final long seqno) {
+        releases.entered(seqno);
         tellApplication();
     }
 
@@ -131,7 +131,7 @@ final class LongDdls {
 
     /** An endpoint that gives up a connection tells its client itself what became of the statement. */
     void fenced(final Control.Fence fence) {
-        releases.fenced(fence.session(), fence.connections());
+        releases.fenced(node.progress.stableSeqno, fence.session(), fence.connections());
         tellApplication();
     }
 
@@ -230,7 +230,12 @@ final class LongDdls {
     /** What the members have said in this view, and what this server says. */
     Map<MemberId, LongDdl> reports() {
         final Map<MemberId, LongDdl> all = new HashMap<>();
-        reports.forEach((member, report) -> all.put(member, report.asOf(node.now())));
+        for (final MemberState member : node.state.members()) {
+            // A member without data has lost the server that made the report.
+            if (member.hasData() && reports.containsKey(member.id())) {
+                all.put(member.id(), reports.get(member.id()).asOf(node.now()));
+            }
+        }
         if (own.ddl.seqno() >= 0 && node.application != null) {
             all.put(node.self(), own.asOf(node.now()));
         }

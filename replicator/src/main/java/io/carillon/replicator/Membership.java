@@ -249,7 +249,7 @@ final class Membership {
         node.progress.stateCursor = entry.index - 1;
         node.lifecycle.primarySince = entry.index;
         node.fences.entered(entry.index);
-        node.ddl.entered();
+        node.ddl.entered(joinView.seqno());
         node.groupUuid = joinView.group();
         node.lifecycle.primary = true;
         bootstrap.end();

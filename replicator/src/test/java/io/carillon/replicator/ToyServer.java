@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.certification.WriteSetBuilder;
 import io.carillon.replicator.submission.RepeatableCalls;
+import io.carillon.wsrep.DdlInGroup;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.KeyType;
 import io.carillon.wsrep.NodeState;
@@ -57,6 +58,7 @@ public final class ToyServer implements ReplicatedApplication {
     NodeState state = NodeState.UNDEFINED;
     String comment = "";
     public View view;
+    DdlInGroup ddl = DdlInGroup.NONE;
     boolean full;
     /** Takes what it is given and commits nothing, as long as it is started. */
     boolean starting;
@@ -409,6 +411,11 @@ public final class ToyServer implements ReplicatedApplication {
     public void onResult(final long callNumber, final WsrepStatus status, final long value, final String text) {
         results.put(callNumber, status + (text.isEmpty() ? "" : " " + text));
         awaits &= callNumber != received;
+    }
+
+    @Override
+    public void onDdlInGroup(final DdlInGroup now) {
+        ddl = now;
     }
 
     @Override

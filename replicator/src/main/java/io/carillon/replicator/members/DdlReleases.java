@@ -22,15 +22,15 @@ public final class DdlReleases {
     private final TreeSet<Long> unreleased = new TreeSet<>();
     private long released = -1;
     private @Nullable Promise promise;
-    /** An endpoint may have answered the client of this statement in place of its server. */
-    private long fenced = -1;
+    /** A promise that comes for a statement up to this seqno does not count, because its client may have an answer already. */
+    private long doubtedUpTo = -1;
 
-    /** The process enters a group, and does not read what was ordered before. */
-    public void clear() {
+    /** The process enters a group at {@code seqno}. It does not read the releases and fences that were ordered before. */
+    public void entered(final long seqno) {
         unreleased.clear();
         released = -1;
         promise = null;
-        fenced = -1;
+        doubtedUpTo = seqno;
     }
 
     /** The server with {@code session} has said {@code ddl} in the order. */
@@ -40,6 +40,8 @@ public final class DdlReleases {
         }
         if (ddl.promised() > released) {
             unreleased.add(ddl.promised());
+        }
+        if (ddl.promised() > Math.max(released, doubtedUpTo)) {
             promise = new Promise(ddl.promised(), session, ddl.connection());
         }
     }
@@ -50,10 +52,14 @@ public final class DdlReleases {
         unreleased.headSet(released, true).clear();
     }
 
-    /** An endpoint has given up these {@code connections} of the server with {@code session}. */
-    public void fenced(final UUID session, final List<Long> connections) {
+    /**
+     * At {@code seqno} an endpoint has given up these {@code connections} of the server with {@code session}. It answers their clients
+     * itself, also one whose statement is ordered and has not opened yet.
+     */
+    public void fenced(final long seqno, final UUID session, final List<Long> connections) {
+        doubtedUpTo = seqno;
         if (promise != null && promise.session.equals(session) && connections.contains(promise.connection)) {
-            fenced = promise.seqno;
+            promise = null;
         }
     }
 
@@ -63,7 +69,7 @@ public final class DdlReleases {
     }
 
     public DdlInGroup shown() {
-        final boolean isUnanswered = promise != null && promise.seqno > Math.max(released, fenced);
+        final boolean isUnanswered = promise != null && promise.seqno > released;
         return new DdlInGroup(unreleased.isEmpty() ? -1 : unreleased.last(), released, isUnanswered ? promise.seqno : -1);
     }
 }

@@ -277,8 +277,8 @@ public final class GroupState implements TransferMembers {
     }
 
     /**
-     * What {@code member} says of a long DDL statement. Tells whether it counts: a promise from an earlier view may have been released
-     * before some of the present members entered.
+     * What {@code member} says of a long DDL statement. Tells whether it counts: a report for an earlier view does not, since
+     * the member says in each view what is so then.
      */
     public boolean ddl(final MemberId member, final Control.Ddl report) {
         final MemberState state = member(member);
