@@ -176,14 +176,19 @@ final class NodeCalls {
         if (number > lastDdlReport) {
             lastDdlReport = number;
             lastDdl = ddl;
+        } else if (frame.id() == 0) {
+            return; // the latest report may be a refused request to open, which must not count as a report now
         }
         engine.longDdl(frame.id(), lastDdl);
     }
 
-    /** A character has at most three bytes. Bytes that are no UTF-8, as in the names of a latin1 client, grow to that size. */
+    /**
+     * One line for {@code carillon status}. A character has at most three bytes. Bytes that are no UTF-8, as in the names of a latin1
+     * client, grow to that size.
+     */
     private static String shortText(final FrameReader frame) throws FrameFormatException {
         final String text = frame.str();
-        return text.substring(0, Math.min(text.length(), LongDdl.TEXT_MAX / 3));
+        return text.substring(0, Math.min(text.length(), LongDdl.TEXT_MAX / 3)).replaceAll("\\p{Cc}", " ");
     }
 
     private void onHealth(final FrameReader frame) throws FrameFormatException {

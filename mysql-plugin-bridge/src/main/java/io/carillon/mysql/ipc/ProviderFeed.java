@@ -120,9 +120,7 @@ final class ProviderFeed implements ReplicatedApplication {
     /** The provider knows DDL_IN_GROUP, and names in WRITE_SET. */
     void takeDdl() {
         takesDdl = true;
-        if (!ddl.equals(DdlInGroup.NONE)) {
-            onDdlInGroup(ddl);
-        }
+        onDdlInGroup(ddl);
     }
 
     @Override

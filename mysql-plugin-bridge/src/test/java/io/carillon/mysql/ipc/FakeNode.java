@@ -4,6 +4,7 @@
 package io.carillon.mysql.ipc;
 
 import io.carillon.wsrep.Gtid;
+import io.carillon.wsrep.LongDdl;
 import io.carillon.wsrep.LostTransaction;
 import io.carillon.wsrep.Member;
 import io.carillon.wsrep.Metric;
@@ -39,6 +40,7 @@ public final class FakeNode implements ReplicationEngine, SessionHost, SessionHo
     public boolean silent;
     long released = Seqno.UNDEFINED;
     ServerHealth serverHealth;
+    final List<LongDdl> ddlReports = new ArrayList<>();
     private final List<Runnable> unordered = new ArrayList<>();
     private long delivered;
     private boolean waitsForSnapshot;
@@ -258,6 +260,14 @@ public final class FakeNode implements ReplicationEngine, SessionHost, SessionHo
         released = upTo;
         if (group.connected.contains(this)) { // a provider also reports before it connects, and after it has left
             deliver();
+        }
+    }
+
+    @Override
+    public void longDdl(final long call, final LongDdl ddl) {
+        ddlReports.add(ddl);
+        if (call != 0) {
+            application.onResult(call, WsrepStatus.OK, 0, "");
         }
     }
 
