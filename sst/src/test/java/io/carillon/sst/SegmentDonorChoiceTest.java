@@ -24,6 +24,11 @@ class SegmentDonorChoiceTest {
         public boolean isStockMySql() {
             return name.startsWith("mysql");
         }
+
+        @Override
+        public boolean runsDdl() {
+            return name.startsWith("altering");
+        }
     }
 
     private final SegmentDonorChoice choice = new SegmentDonorChoice();
@@ -91,6 +96,17 @@ class SegmentDonorChoiceTest {
         final Candidate near = member(2, "near", NodeState.SYNCED, 1, 5);
         assertEquals("near", choose("", far, near, joiner(1)));
         assertEquals("far", choose("", far, near, joiner(2)));
+    }
+
+    @Test
+    void longDdlCountsAfterNamesAndSegmentsAndBeforeWrites() {
+        final Candidate altering = member(1, "altering", NodeState.SYNCED, 0, 900, 0);
+        final Candidate busy = member(2, "busy", NodeState.SYNCED, 0, 800, 5000);
+        final Candidate far = member(3, "far", NodeState.SYNCED, 1, 900, 0);
+        assertEquals("busy", choose("", altering, busy, joiner(0)));
+        assertEquals("busy", choose("", busy, altering, joiner(0)));
+        assertEquals("altering", choose("", far, altering, joiner(0)));
+        assertEquals("altering", choose("altering,busy", altering, busy, joiner(0)));
     }
 
     @Test
