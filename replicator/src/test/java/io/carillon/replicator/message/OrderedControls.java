@@ -17,6 +17,12 @@ public final class OrderedControls {
         return codec.decode(1, buffer, 0, payload.length) instanceof Control.Withdraw w ? w.call() : -1;
     }
 
+    /** The vote that a CONTROL entry brings; null for another message. */
+    public Control.Vote vote(final byte[] payload) {
+        buffer.wrap(payload);
+        return codec.decode(1, buffer, 0, payload.length) instanceof Control.Vote vote ? vote : null;
+    }
+
     /** Tells whether a CONTROL entry brings verdicts for a joiner. */
     public boolean areVerdicts(final byte[] payload) {
         buffer.wrap(payload);

@@ -39,5 +39,15 @@ enum NodeBug {
     /** The log is purged by verdicts that the next process does not find. */
     VERDICTS_NOT_KEPT,
     /** A server does not tell its next sidecar that it gives a snapshot. */
-    DONATION_FORGOTTEN
+    DONATION_FORGOTTEN,
+    /** Write sets pass a DDL statement of which the disk has no record. */
+    DDL_NOT_RECORDED,
+    /** The sidecar takes a server's position for complete, although a DDL statement before it still runs. */
+    OPEN_DDL_COUNTS_AS_ENDED,
+    /** Write sets of the table that a DDL statement changes pass that statement. */
+    DDL_PASSED_BY_ITS_TABLE,
+    /** A transaction that has read a table while DDL was changing it claims to have seen that DDL. */
+    OLD_ROWS_HAVE_SEEN_DDL,
+    /** A causal read passes an open DDL statement, whose client may have its answer. */
+    READ_PASSES_ANSWERED_DDL
 }

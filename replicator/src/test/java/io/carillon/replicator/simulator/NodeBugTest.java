@@ -48,6 +48,9 @@ class NodeBugTest {
         if (bug != NodeBug.NOT_ISOLATED && bug != NodeBug.RESYNC_IS_DESYNC) {
             later.add(NodeTrouble.OPERATIONS.name());
         }
+        if (bug.compareTo(NodeBug.DDL_NOT_RECORDED) < 0) {
+            later.add(NodeTrouble.LONG_DDL.name());
+        }
         if (bug == NodeBug.READ_NOT_ORDERED) {
             later.add(NodeTrouble.LONE_DEATHS.name());
         }

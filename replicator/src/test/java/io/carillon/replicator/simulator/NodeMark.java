@@ -49,6 +49,33 @@ public enum NodeMark {
     CONFLICT_WITH_ISOLATED,
     DESYNCED,
     RESYNCED,
+    /** A server's position went beyond a DDL statement that still ran. */
+    DDL_OPENED,
+    /** The sidecar kept one closed, because of a member of an earlier protocol. */
+    DDL_REFUSED,
+    /** A write set of other tables committed while one ran. */
+    DDL_PASSED,
+    /** A write set had to wait for one, and all after it. */
+    DDL_STOPPED_ORDER,
+    /** A server held a client's write set back. */
+    WRITER_HELD,
+    /** The client of a DDL statement waited for the release. */
+    DDL_CLIENT_WAITED,
+    /** The others waited no longer for a synced node. */
+    DDL_RELEASED_WHILE_OPEN,
+    READ_PASSED_DDL,
+    READ_WAITED_FOR_DDL,
+    /** A server ran a statement again after a crash. */
+    DDL_REPEATED,
+    /** A server started with a record, at a position before the statement. */
+    DDL_RECORD_TOO_EARLY,
+    /** A server started with the record of a statement that had committed. */
+    DDL_RECORD_TOO_LATE,
+    OPEN_DDL_OUTLIVED_SIDECAR,
+    OPEN_DDL_FAILED,
+    BLOCKING_DDL_FAILED,
+    /** A node left because the group had another result of a DDL statement. */
+    OUTVOTED,
     DIED_ON_DISK,
     DISK_FULL,
     POWER_LOST,

@@ -68,6 +68,10 @@ class NodeSeedsTest {
         return KeptSeeds.of(NodeSeedsTest.class, "regression-node-seeds.txt").stream().map(kept ->
             DynamicTest.dynamicTest(kept.seed() + " " + kept.why(), () -> {
                 final Set<String> without = new HashSet<>();
+                if (new DdlWorkload(kept.seed(), true).happens()) {
+                    holds(kept.seed(), without);
+                }
+                without.add(NodeTrouble.LONG_DDL.name());
                 holds(kept.seed(), without);
                 for (final List<String> later : LATER) {
                     without.addAll(later);

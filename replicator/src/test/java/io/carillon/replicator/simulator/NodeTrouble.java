@@ -16,5 +16,7 @@ enum NodeTrouble {
     /** Servers whose last commits were not on the disk. */
     UNFLUSHED_COMMITS,
     LARGE_WRITE_SETS,
-    READS
+    READS,
+    /** Statements that other write sets pass. With them the rows are spread over several tables. */
+    LONG_DDL
 }

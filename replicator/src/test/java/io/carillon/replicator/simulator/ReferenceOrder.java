@@ -192,6 +192,8 @@ final class ReferenceOrder {
             rows[i] = RowData.row(data, offset, i);
             final long read = RowData.version(data, offset, i);
             final long latest = versions.get(rows[i]).getLast();
+            Check.that(read == latest || isIsolated || !at(latest).isolated,
+                "no update is lost, since no row of an old table is applied to the new one", read, latest);
             Check.that(read == latest || isIsolated && read == RowData.WHATEVER,
                 "no update is lost: a row's version read and replaced", read, latest);
             Check.that(latest <= dependsOn, "a write set waits for what wrote its rows before", latest, dependsOn);

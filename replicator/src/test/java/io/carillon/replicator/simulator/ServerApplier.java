@@ -5,12 +5,18 @@ package io.carillon.replicator.simulator;
 
 import io.carillon.group.simulator.Xoshiro256;
 import java.util.ArrayDeque;
+import java.util.function.BooleanSupplier;
 
 /** The applier of a server: takes one after the other what the server was given, in its time. */
 final class ServerApplier {
     /** Something that has its turn once everything before it is committed. */
     interface Item {
         void apply();
+
+        /** Tells whether it can be applied now. If not, all after it waits until {@link ServerApplier#resume}. */
+        default boolean isReady() {
+            return true;
+        }
 
         /** Its turn will not come: the server's data is replaced. */
         default void drop() {
@@ -38,6 +44,31 @@ final class ServerApplier {
 
     void add(final Item item) {
         queue.add(item);
+        resume();
+    }
+
+    /** {@code item} also waits until {@code condition} holds. */
+    void add(final BooleanSupplier condition, final Item item) {
+        add(new Item() {
+            @Override
+            public boolean isReady() {
+                return condition.getAsBoolean();
+            }
+
+            @Override
+            public void apply() {
+                item.apply();
+            }
+
+            @Override
+            public void drop() {
+                item.drop();
+            }
+        });
+    }
+
+    /** The first item may be ready now. */
+    void resume() {
         if (applyMean == 0) {
             applyAll();
         } else {
@@ -54,17 +85,17 @@ final class ServerApplier {
 
     private void applyOne() {
         applying = false;
-        if (!queue.isEmpty()) {
+        if (isReady()) {
             queue.poll().apply();
             progress.run();
+            applyLater();
         }
-        applyLater();
     }
 
     private void applyAll() {
         if (!applying) {
             applying = true;
-            while (!queue.isEmpty()) {
+            while (isReady()) {
                 queue.poll().apply();
                 progress.run();
             }
@@ -75,9 +106,13 @@ final class ServerApplier {
     /** The server ends in order: it commits what it was given. */
     void drain() {
         applying = true;
-        while (!queue.isEmpty()) {
+        while (isReady()) {
             queue.poll().apply();
         }
+    }
+
+    private boolean isReady() {
+        return !queue.isEmpty() && queue.peek().isReady();
     }
 
     /** What was given is of no use any more. */

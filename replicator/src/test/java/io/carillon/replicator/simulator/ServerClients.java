@@ -13,6 +13,7 @@ import io.carillon.wsrep.WriteSetLayout;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,7 +30,6 @@ final class ServerClients {
     /** Numbers of a server's calls, and none that the one before it had: docs/internals/formats.md, "Provider and sidecar: frames". */
     private static final long CALLS_MAX = 1 << 24;
     private static final byte[] DATABASE = "db".getBytes(StandardCharsets.UTF_8);
-    private static final byte[] TABLE = "t".getBytes(StandardCharsets.UTF_8);
     private static final byte[][] ROW_NAMES = new byte[ReferenceOrder.ROWS][];
 
     static {
@@ -45,12 +45,16 @@ final class ServerClients {
     private final NodeMarks marks;
     private final Xoshiro256 random;
     private final UUID session;
+    private final ServerHost host;
+    private final Tables tables;
     private final int hotRows;
     private final boolean seesTooMuch;
     private final boolean isolatesNothing;
     private final WriteSetBuilder builder = new WriteSetBuilder();
     /** Rows of the writes that wait for their verdict; nobody else of this server may write them. */
     private final Map<Long, int[]> open = new LinkedHashMap<>();
+    /** The set of the tables that each of them names. */
+    private final Map<Long, Integer> named = new HashMap<>();
     private final long[] lockedBy = new long[ReferenceOrder.ROWS];
     /** Large ones that are over for the client: each fragment of them that still waits is rejected by itself. */
     private final Set<Long> over = new HashSet<>();
@@ -69,6 +73,8 @@ final class ServerClients {
     ServerClients(final SimulatedServer server, final ServerHost host, final UUID session) {
         this.server = server;
         this.session = session;
+        this.host = host;
+        tables = host.nodes().ddl().tables();
         order = host.nodes().order();
         marks = host.nodes().marks();
         random = host.random();
@@ -87,16 +93,34 @@ final class ServerClients {
         return open.size();
     }
 
+    /** Tells whether the client of {@code call} has no answer yet. */
+    boolean isOpen(final long call) {
+        return open.containsKey(call);
+    }
+
+    /** The set of the tables that the open {@code call} names. */
+    int tables(final long call) {
+        return named.get(call);
+    }
+
     /** Writes one to four rows that are free. False when the server takes none now. */
     boolean write() {
         final byte[] data = begin(random.chance(0.05) ? random.below(20_000) : random.below(300));
         if (data == null) {
             return false;
         }
-        final int length = builder.build();
-        awaited.add(calls);
-        server.replicator().submit(calls, builder.buffer(), 0, length);
+        submit(calls);
         return true;
+    }
+
+    /** Sends what the builder has, at once or after a DDL statement. */
+    private void submit(final long call) {
+        final byte[] bytes = new byte[builder.build()];
+        builder.buffer().getBytes(0, bytes);
+        server.ddl().clients().send(call, tables(call), () -> {
+            awaited.add(call);
+            server.replicator().submit(call, new UnsafeBuffer(bytes), 0, bytes.length);
+        });
     }
 
     /** Writes rows with so much beside them that it takes several entries; some are given up in the middle. */
@@ -111,7 +135,8 @@ final class ServerClients {
         beingSent.add(calls);
         // As statements that take their time: a view or a whole window may come between two parts.
         final long pauseMean = random.chance(0.5) ? 0 : random.spread(100_000, 1_000_000_000);
-        go(new Large(calls, bytes, 4_000 + random.below(30_000), pauseMean, random.chance(0.15)), WriteSetLayout.HEADER_LENGTH, 0);
+        final Large large = new Large(calls, bytes, 4_000 + random.below(30_000), pauseMean, random.chance(0.15));
+        server.ddl().clients().send(calls, tables(calls), () -> go(large, WriteSetLayout.HEADER_LENGTH, 0));
     }
 
     /** Goes on with a large one at {@code at}, in the part {@code number}, as long as nobody said that it is over. */
@@ -149,25 +174,46 @@ final class ServerClients {
 
     /** A statement in total order isolation, which changes rows as they are at its place in the order. */
     void writeIsolated(final Xoshiro256 chances) {
-        if (!server.isOpen() || open.size() >= OPEN_MAX) {
+        if (!takesIsolated()) {
             return;
         }
         final int[] rows = new int[1 + chances.below(3)];
-        final long[] read = new long[rows.length];
         for (int i = 0; i < rows.length; i++) {
             rows[i] = (i == 0 ? chances.below(ReferenceOrder.ROWS) : rows[i - 1] + 1) % ReferenceOrder.ROWS;
-            read[i] = RowData.WHATEVER;
+        }
+        isolate(newCall(), rows, rows, chances.below(300));
+    }
+
+    /** Sends a long DDL statement. Returns its call, or 0 when the server takes none now. */
+    long alterTable() {
+        if (!takesIsolated()) {
+            return 0;
         }
         final long call = newCall();
+        final DdlStatement statement = host.nodes().ddl().draw(call, host.nodes().count());
+        isolate(call, tables.rows(statement.table()), statement.rows(), 0);
+        return call;
+    }
+
+    private boolean takesIsolated() {
+        return server.isOpen() && open.size() < OPEN_MAX && !server.ddl().clients().refuses(Tables.ALL);
+    }
+
+    /** Sends a statement that locks the tables of the rows {@code locked}, and replaces {@code rows}. */
+    private void isolate(final long call, final int[] locked, final int[] rows, final int filler) {
+        final long[] read = new long[rows.length];
+        Arrays.fill(read, RowData.WHATEVER);
         builder.begin(WriteSetFlags.TRX_START | WriteSetFlags.TRX_END | WriteSetFlags.ISOLATION);
         builder.ids(call, 1).lastSeen(server.table().seqno());
-        builder.key(isolatesNothing ? KeyType.SHARED : KeyType.EXCLUSIVE, DATABASE, TABLE);
-        final byte[] data = RowData.encode(rows, read, chances.below(300));
+        for (final int row : locked) {
+            builder.key(isolatesNothing ? KeyType.SHARED : KeyType.EXCLUSIVE, DATABASE, tables.nameOf(row));
+        }
+        final byte[] data = RowData.encode(rows, read, filler);
         builder.data(new UnsafeBuffer(data), 0, data.length);
         open.put(call, new int[0]);
         isolated.add(call);
-        awaited.add(call);
-        server.replicator().submit(call, builder.buffer(), 0, builder.build());
+        named.put(call, Tables.ALL);
+        submit(call);
     }
 
     /** Locks rows and begins a write set of the next call; its data, or null. */
@@ -176,24 +222,28 @@ final class ServerClients {
             return null;
         }
         final int[] rows = freeRows(1 + random.below(4));
-        if (rows.length == 0) {
+        int set = tables.setOf(rows);
+        if (rows.length == 0 || server.ddl().clients().refuses(set)) {
             return null;
         }
         final long call = newCall();
         final long[] read = new long[rows.length];
         builder.begin(WriteSetFlags.TRX_START | WriteSetFlags.TRX_END | (unshielded ? WriteSetFlags.UNSHIELDED : 0)
             | (random.chance(0.03) ? WriteSetFlags.PA_UNSAFE : 0) | (random.chance(0.05) ? WriteSetFlags.IMPLICIT_DEPS : 0));
-        builder.ids(call, 1).lastSeen(seesTooMuch ? order.seqno() : server.table().seqno());
         for (int i = 0; i < rows.length; i++) {
             lockedBy[rows[i]] = call;
             read[i] = server.table().version(rows[i]);
-            builder.key(random.chance(0.5) ? KeyType.EXCLUSIVE : KeyType.UPDATE, DATABASE, TABLE, ROW_NAMES[rows[i]]);
+            builder.key(random.chance(0.5) ? KeyType.EXCLUSIVE : KeyType.UPDATE, DATABASE, tables.nameOf(rows[i]), ROW_NAMES[rows[i]]);
         }
         if (random.chance(0.4)) {
             // A row that is only referred to, as a foreign key does.
-            builder.key(random.chance(0.5) ? KeyType.REFERENCE : KeyType.SHARED, DATABASE, TABLE,
-                ROW_NAMES[random.below(ReferenceOrder.ROWS)]);
+            final KeyType type = random.chance(0.5) ? KeyType.REFERENCE : KeyType.SHARED;
+            final int row = random.below(ReferenceOrder.ROWS);
+            builder.key(type, DATABASE, tables.nameOf(row), ROW_NAMES[row]);
+            set |= tables.setOf(row);
         }
+        builder.ids(call, 1).lastSeen(seesTooMuch ? order.seqno() : server.ddl().lastSeen(set));
+        named.put(call, set);
         open.put(call, rows);
         final byte[] data = RowData.encode(rows, read, filler);
         builder.data(new UnsafeBuffer(data), 0, data.length);
@@ -217,6 +267,7 @@ final class ServerClients {
     }
 
     private void unlock(final long call) {
+        named.remove(call);
         final int[] rows = open.remove(call);
         if (rows != null) {
             for (final int row : rows) {
@@ -259,7 +310,7 @@ final class ServerClients {
         }
     }
 
-    /** The verdict of {@code call} came, and the server ended before it told its client. */
+    /** The client of {@code call} is told no outcome. */
     void lost(final long call) {
         unlock(call);
     }

@@ -24,17 +24,23 @@ final class ServerFeed {
     private final int feedMax;
     private final ServerApplier applier;
     private final ServerClients clients;
+    private final ServerDdl ddl;
+    private final DdlWorkload workload;
     private final LargeData large = new LargeData();
     private long given;
     private boolean isFed;
     private boolean isPrimary;
+    /** The set of the tables that the sidecar has named for the next write set. */
+    private int named = Tables.ALL;
 
     ServerFeed(final NodeProcess process, final ServerHost host, final UUID session, final ServerApplier applier,
-        final ServerClients clients) {
+        final ServerClients clients, final ServerDdl ddl) {
         this.process = process;
         this.session = session;
         this.applier = applier;
         this.clients = clients;
+        this.ddl = ddl;
+        workload = host.nodes().ddl();
         order = host.nodes().order();
         marks = host.nodes().marks();
         table = host.table();
@@ -79,6 +85,7 @@ final class ServerFeed {
     void stops() {
         isFed = false;
         applier.drop();
+        ddl.forget();
     }
 
     /** Its data is what a snapshot brought. */
@@ -113,7 +120,12 @@ final class ServerFeed {
         final ReferenceOrder.Step expected = order.at(seqno);
         Check.that(session.equals(expected.session()) && call == expected.call(), "a verdict is that of the call", call, expected.call());
         clients.answered(call);
-        applier.add(new ServerApplier.Item() {
+        if (commit && workload.sentBy(call) != null) {
+            applier.add(ddl.turn(workload.sentBy(call), seqno, call));
+            return;
+        }
+        final int tables = commit ? clients.tables(call) : Tables.NONE;
+        applier.add(() -> ddl.letsPass(tables), new ServerApplier.Item() {
             @Override
             public void apply() {
                 table.commit(seqno, commit, call, expected.rows());
@@ -127,6 +139,10 @@ final class ServerFeed {
         });
     }
 
+    void names(final DirectBuffer names, final int offset, final int length) {
+        named = Tables.named(names, offset, length);
+    }
+
     void writeSet(final long seqno, final long dependsOn, final int flags, final boolean certified, final UUID origin, final long trxId,
         final long dataLength, final DirectBuffer data, final int offset, final int length) {
         next(seqno);
@@ -134,19 +150,25 @@ final class ServerFeed {
         final ReferenceOrder.Step expected = order.at(seqno);
         Check.that(origin.equals(expected.session()), "a write set is its origin's", seqno, trxId);
         if (!certified) {
-            applier.add(() -> table.commit(seqno, false, trxId, NO_ROWS));
+            applier.add(() -> ddl.letsPass(Tables.NONE), () -> table.commit(seqno, false, trxId, NO_ROWS));
             return;
         }
         final boolean isIsolated = (flags & WriteSetFlags.ISOLATION) != 0;
         Check.that(isIsolated == expected.isolated(), "a server is told what it executes in isolation (seqno, flags)", seqno, flags);
-        if (length == dataLength) {
-            commitLater(seqno, trxId, data, offset);
+        final int written = workload.tables().setOf(expected.rows());
+        Check.that(named != Tables.ALL && (named & written) == written, "a server is told the tables of a write set", named, written);
+        final int tables = isIsolated ? Tables.ALL : named;
+        named = Tables.ALL;
+        if (workload.sentBy(trxId) != null) {
+            applier.add(ddl.turn(workload.sentBy(trxId), seqno, 0));
+        } else if (length == dataLength) {
+            commitLater(seqno, trxId, tables, data, offset);
         } else {
-            large.begin(dataLength, () -> commitLater(seqno, trxId, large.bytes(), 0));
+            large.begin(dataLength, () -> commitLater(seqno, trxId, tables, large.bytes(), 0));
         }
     }
 
-    private void commitLater(final long seqno, final long call, final DirectBuffer data, final int offset) {
+    private void commitLater(final long seqno, final long call, final int tables, final DirectBuffer data, final int offset) {
         final int[] rows = new int[RowData.count(data, offset)];
         for (int i = 0; i < rows.length; i++) {
             rows[i] = RowData.row(data, offset, i);
@@ -154,7 +176,7 @@ final class ServerFeed {
             final int row = rows[i];
             Check.that(read < seqno, "a writer read what was before", read, row);
         }
-        applier.add(() -> table.commit(seqno, true, call, rows));
+        applier.add(() -> ddl.letsPass(tables), () -> table.commit(seqno, true, call, rows));
     }
 
     void part(final DirectBuffer data, final int offset, final int length) {
@@ -163,7 +185,7 @@ final class ServerFeed {
 
     void skip(final long seqno) {
         next(seqno);
-        applier.add(() -> table.commit(seqno, true, 0, NO_ROWS));
+        applier.add(() -> ddl.letsPass(Tables.NONE), () -> table.commit(seqno, true, 0, NO_ROWS));
     }
 
     void view(final View view, final ViewUse use) {
@@ -197,5 +219,6 @@ final class ServerFeed {
         Check.that(applier.queued() == 0 || isFed, "nothing was given before the position", applier.queued(), seqno);
         given = isFed ? given : seqno;
         isFed = true;
+        ddl.repeat();
     }
 }

@@ -8,6 +8,7 @@ import io.carillon.certification.log.WriteSetLog;
 import io.carillon.group.DurableRingLog;
 import io.carillon.group.Group;
 import io.carillon.group.GroupListener;
+import io.carillon.group.MemberId;
 import io.carillon.group.message.Configuration;
 import io.carillon.group.ring.RingState;
 import io.carillon.group.simulator.NodeProcess;
@@ -40,6 +41,9 @@ final class ServerHost implements SimulatedHost, UpperLayer {
     private SimulatedServer server;
     private int servers;
     private boolean healed;
+    private Group member;
+    /** The highest seqno whose effect, with all before it, the data has ever had. */
+    private long completed = -1;
 
     ServerHost(final SimulatedNodes nodes, final int number, final Durability durability, final Xoshiro256 random) {
         this.nodes = nodes;
@@ -47,7 +51,7 @@ final class ServerHost implements SimulatedHost, UpperLayer {
         this.durability = durability;
         this.random = random;
         files = new NodeFiles(nodes, number, durability, random);
-        table = new ServerTable(nodes.order());
+        table = new ServerTable(nodes.order(), nodes.ddl().tables());
         final long drawn = random.chance(0.5) ? 0 : random.spread(10_000, 20_000_000);
         applyMean = nodes.has(NodeTrouble.SLOW_APPLIERS) ? drawn : 0;
         feedMax = 1 + random.below(random.chance(0.5) ? FEED_MAX : 5);
@@ -63,6 +67,24 @@ final class ServerHost implements SimulatedHost, UpperLayer {
     /** Notes what the server does, for the report of a failure. */
     void tell(final String what, final long a) {
         process.tell(what, a, table.seqno());
+    }
+
+    int number() {
+        return number;
+    }
+
+    /** Tells whether {@code id} is the member that this node's sidecar is now. */
+    boolean is(final MemberId id) {
+        return replicator != null && id.equals(member.self());
+    }
+
+    long completed() {
+        return completed;
+    }
+
+    /** The data has the effect of every seqno up to {@code seqno}. */
+    void completed(final long seqno) {
+        completed = Math.max(completed, seqno);
     }
 
     ServerTable table() {
@@ -156,6 +178,10 @@ final class ServerHost implements SimulatedHost, UpperLayer {
         if (server != null) {
             server.drain();
             server.end();
+            // An outvoted node takes a snapshot. Its data is right here, so it keeps that if nobody could give one.
+            if (server.isOutvoted() && !healed && nodes.othersInSync(number) > 0 && nodes.othersWithData(number) > 1) {
+                table.spoil();
+            }
             server = null;
         }
         replicator = null;
@@ -209,6 +235,7 @@ final class ServerHost implements SimulatedHost, UpperLayer {
 
     @Override
     public GroupListener start(final Group group, final NodeProcess sameProcess, final boolean founds) {
+        member = group;
         final NodeProcess of = process;
         final WriteSetLog opened = files.log();
         replicator = new Replicator(nodes.config(number), Configuration::viewOf, nodes.donors(), index -> {
@@ -248,6 +275,8 @@ final class ServerHost implements SimulatedHost, UpperLayer {
         servers++;
         server = new SimulatedServer(process, replicator, this, nodes.newSession());
         replicator.attach(server.hello("n" + number), server);
+        server.ddl().attached();
+        completed(server.ddl().complete());
         replicator.connect(server.clients().newCall(), "group", founds ? "gcomm://" : "gcomm://somebody", "", founds);
     }
 
@@ -255,14 +284,19 @@ final class ServerHost implements SimulatedHost, UpperLayer {
         if (healed) {
             return;
         }
-        if (server != null && nodes.order().seqno() > 0 && isExpendable()) {
+        crashServer();
+        process.later(loneDeaths.nextNs(), this::serverDiesAlone);
+    }
+
+    /** The server dies and its sidecar does not, if the run allows that now. */
+    void crashServer() {
+        if (!healed && server != null && replicator != null && nodes.order().seqno() > 0 && isExpendable()) {
             nodes.marks().hit(NodeMark.SERVER_DIED_ALONE);
             process.tell("server-dies", table.seqno(), 0);
             replicator.detach();
             serverDies(loneDeaths.unflushed());
             process.later(loneDeaths.downNs(), this::serverComesBack);
         }
-        process.later(loneDeaths.nextNs(), this::serverDiesAlone);
     }
 
     /** What is in no log any more some server must have. */
@@ -309,6 +343,13 @@ final class ServerHost implements SimulatedHost, UpperLayer {
     public void read() {
         if (server != null && nodes.has(NodeTrouble.READS)) {
             server.reads().read();
+        }
+    }
+
+    /** A client that has just had its answer from another node reads here. */
+    void readSoon() {
+        if (server != null) {
+            server.later(0, this::read);
         }
     }
 

@@ -4,20 +4,32 @@
 package io.carillon.replicator.simulator;
 
 import io.carillon.group.Check;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Causal reads of one server's clients. */
 final class ServerReads {
+    /** The highest seqnos of which any client had been told when a read began: of all write sets, and of long DDL that took effect. */
+    private record Asked(long acknowledged, long ddl) {
+    }
+
+    /** A read that the sidecar has answered with {@code seqno}. */
+    private record Waiting(long seqno, long ddl) {
+    }
+
     private final SimulatedServer server;
+    private final SimulatedNodes nodes;
     private final ReferenceOrder order;
     private final NodeMarks marks;
-    /** By call: what every client of all servers had been told of when it was asked. */
-    private final Map<Long, Long> reads = new LinkedHashMap<>();
+    /** By call. */
+    private final Map<Long, Asked> reads = new LinkedHashMap<>();
+    private final List<Waiting> waiting = new ArrayList<>();
 
     ServerReads(final SimulatedServer server, final ServerHost host) {
         this.server = server;
+        nodes = host.nodes();
         order = host.nodes().order();
         marks = host.nodes().marks();
     }
@@ -26,7 +38,7 @@ final class ServerReads {
     void read() {
         if (server.isOpen()) {
             final long call = server.clients().newCall();
-            reads.put(call, order.acknowledged());
+            reads.put(call, new Asked(order.acknowledged(), nodes.answeredDdl()));
             server.replicator().syncPoint(call);
         }
     }
@@ -39,9 +51,31 @@ final class ServerReads {
     }
 
     void answered(final long call, final long seqno) {
-        final Long asked = reads.remove(call);
+        final Asked asked = reads.remove(call);
         Check.that(asked != null, "a read is answered once", call, seqno);
         marks.hit(seqno < 0 ? NodeMark.READ_REFUSED : NodeMark.READ_ANSWERED);
-        Check.that(seqno < 0 || seqno >= asked, "a read sees what was acknowledged before it was asked for", seqno, asked);
+        Check.that(seqno < 0 || seqno >= asked.acknowledged, "a read sees what was acknowledged before it was asked for", seqno,
+            asked.acknowledged);
+        if (seqno >= 0 && nodes.ddl().happens()) {
+            waiting.add(new Waiting(seqno, asked.ddl));
+            goOn();
+        }
+    }
+
+    /** Runs the reads for which the server is far enough. */
+    void goOn() {
+        waiting.removeIf(read -> {
+            final boolean runs = server.ddl().letsRead(read.seqno);
+            if (runs && read.ddl > 0) {
+                final long seen = server.table().version(order.at(read.ddl).rows()[0]);
+                Check.that(seen >= read.ddl, "a causal read sees the DDL whose client had its answer before", seen, read.ddl);
+            }
+            return runs;
+        });
+    }
+
+    /** Tells whether a read waits for the server's appliers or for DDL. */
+    boolean isWaiting() {
+        return !waiting.isEmpty();
     }
 }

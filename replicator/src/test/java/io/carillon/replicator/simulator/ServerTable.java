@@ -6,10 +6,12 @@ package io.carillon.replicator.simulator;
 import io.carillon.group.Check;
 import java.util.UUID;
 
-/** The data of a server, which outlives its processes: what its one table holds as of which seqno. */
+/** The data of a server, which outlives its processes: what its tables hold as of which seqno. */
 final class ServerTable {
     private final ReferenceOrder order;
+    private final Tables tables;
     private long[] versions = new long[ReferenceOrder.ROWS];
+    private DdlRecord record;
     private UUID history;
     private long seqno = -1;
     /** Never lost again. */
@@ -20,8 +22,13 @@ final class ServerTable {
     record Snapshot(UUID history, long seqno, long digest, long[] versions) {
     }
 
-    ServerTable(final ReferenceOrder order) {
+    /** The file {@code carillon.ddl}: a statement that is open, and its table's {@link #definition} from before. */
+    record DdlRecord(DdlStatement statement, long seqno, long definition) {
+    }
+
+    ServerTable(final ReferenceOrder order, final Tables tables) {
         this.order = order;
+        this.tables = tables;
     }
 
     /** History that it is of, or null: it is empty. */
@@ -57,11 +64,54 @@ final class ServerTable {
         if (order.at(next).writes() && commits) {
             digest = ReferenceOrder.mix(digest, call);
             for (final int row : rows) {
+                Check.that(versions[row] == order.version(row, next - 1), "a row is applied to the table that it was written for", next,
+                    versions[row]);
                 versions[row] = next;
                 digest = ReferenceOrder.mix(digest, row);
             }
         }
         compare();
+    }
+
+    /** The DDL statement {@code next} opens: the durable position is beyond it, and its effect is still missing. */
+    void open(final long next) {
+        Check.that(next == seqno + 1, "a server commits in order", next, seqno);
+        seqno = next;
+        flushed = next;
+        digest = order.digest(next);
+    }
+
+    /** The open DDL statement {@code at} commits, and has rebuilt {@code rows}. */
+    void define(final long at, final int[] rows) {
+        for (final int row : rows) {
+            Check.that(versions[row] == order.version(row, at - 1), "DDL finds its table as it is at its place in the order", at,
+                versions[row]);
+            versions[row] = at;
+        }
+    }
+
+    /** Stands for the hash of the table's {@code .frm} file: it changes with DDL, and nothing else changes it while there is a record. */
+    long definition(final int table) {
+        return versions[tables.rows(table)[0]];
+    }
+
+    /** Null: there is none. */
+    DdlRecord record() {
+        return record;
+    }
+
+    /** Writes or removes the record. The redo log is flushed before a removal. */
+    void record(final DdlRecord next) {
+        flushed = next == null && record != null ? seqno : flushed;
+        record = next;
+    }
+
+    /** Every row, and with it every definition, is what it is everywhere; {@code except} is the set of the tables that DDL changes now. */
+    void compareRows(final int except) {
+        for (int row = 0; row < versions.length && history != null; row++) {
+            Check.that((except & tables.setOf(row)) != 0 || versions[row] == order.version(row, seqno),
+                "rows and definitions are equal at equal seqnos (seqno, row)", seqno, row);
+        }
     }
 
     private void compare() {
@@ -80,11 +130,13 @@ final class ServerTable {
         versions = from.versions.clone();
         flushed = seqno;
         compare();
+        compareRows(Tables.NONE);
     }
 
     /** Half of it is replaced, or all of it is gone. */
     void spoil() {
         history = null;
+        record = null;
         seqno = -1;
         flushed = -1;
     }
@@ -103,7 +155,7 @@ final class ServerTable {
         seqno = to;
         digest = order.digest(to);
         for (int row = 0; row < versions.length; row++) {
-            versions[row] = order.version(row, to);
+            versions[row] = versions[row] > to ? order.version(row, to) : versions[row];
         }
         return true;
     }

@@ -107,7 +107,7 @@ final class ServerTransfers {
         gives = true;
         mark = RequestMark.of(request);
         sent = 0;
-        applier.add(() -> snapshots.donate(number, joiner, asker, table.snapshot(), server, code -> {
+        applier.add(() -> !server.ddl().isRunning(), () -> snapshots.donate(number, joiner, asker, table.snapshot(), server, code -> {
             if (donation == donations) {
                 donated(code);
             }
@@ -127,6 +127,7 @@ final class ServerTransfers {
         donations++;
         isCopying = false;
         gives = false;
+        server.votes().forget();
     }
 
     /** A donor's copy arrives, for which server number {@code asker} of this node asked: it has the same address, whoever runs there. */

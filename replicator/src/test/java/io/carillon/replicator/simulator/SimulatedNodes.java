@@ -53,7 +53,10 @@ final class SimulatedNodes implements SimulatedHosts {
     /** Its own chances: older seeds mean what they meant. */
     private final Xoshiro256 operators;
     private final double bootstraps;
+    private final DdlWorkload ddl;
+    private final ObservedVotes votes = new ObservedVotes(hosts.values());
     private long sessions;
+    private long answeredDdl = -1;
 
     SimulatedNodes(final long seed) {
         this(seed, NodeBug.NONE, Set.of());
@@ -77,6 +80,7 @@ final class SimulatedNodes implements SimulatedHosts {
         diskFaults = has(NodeTrouble.DISK_FAULTS) ? drawn : 0;
         operators = Xoshiro256.stream(seed, "operators");
         bootstraps = has(NodeTrouble.BOOTSTRAPS) && operators.chance(0.3) ? operators.nextDouble() : 0;
+        ddl = new DdlWorkload(seed, has(NodeTrouble.LONG_DDL));
         if (!has(NodeTrouble.SNAPSHOT_FAILURES)) {
             snapshots.heal();
         }
@@ -88,6 +92,32 @@ final class SimulatedNodes implements SimulatedHosts {
 
     ReferenceOrder order() {
         return order;
+    }
+
+    DdlWorkload ddl() {
+        return ddl;
+    }
+
+    ObservedVotes votes() {
+        return votes;
+    }
+
+    /** How many nodes there are. */
+    int count() {
+        return hosts.size();
+    }
+
+    /** The client of the long DDL statement {@code seqno} has its answer, and looks for the new table on every node. */
+    void answeredDdl(final long seqno) {
+        if (order.at(seqno).rows().length > 0) {
+            answeredDdl = Math.max(answeredDdl, seqno);
+            hosts.values().forEach(ServerHost::readSoon);
+        }
+    }
+
+    /** The latest long DDL statement whose client was told that it took effect; -1: none. */
+    long answeredDdl() {
+        return answeredDdl;
     }
 
     Snapshots snapshots() {
@@ -185,6 +215,9 @@ final class SimulatedNodes implements SimulatedHosts {
     @Override
     public void stable(final long index, final long seqno, final MemberId origin, final EntryKind kind, final byte[] payload) {
         order.stable(seqno, origin, kind, payload);
+        if (kind == EntryKind.CONTROL && ddl.happens()) {
+            votes.stable(origin, payload);
+        }
     }
 
     @Override
@@ -204,6 +237,7 @@ final class SimulatedNodes implements SimulatedHosts {
             if (host.unsettled() != null) {
                 throw new IllegalStateException("a node is not at rest at the end: " + host.unsettled());
             }
+            host.table().compareRows(Tables.NONE);
         }
     }
 }

@@ -7,9 +7,9 @@ import io.carillon.group.Check;
 import io.carillon.group.simulator.NodeProcess;
 import io.carillon.replicator.NodeSession;
 import io.carillon.replicator.Replicator;
+import io.carillon.wsrep.DdlInGroup;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.NodeState;
-import io.carillon.wsrep.PositionStore;
 import io.carillon.wsrep.RejectReason;
 import io.carillon.wsrep.ReplicatedApplication;
 import io.carillon.wsrep.View;
@@ -32,6 +32,10 @@ final class SimulatedServer implements ReplicatedApplication {
     private final ServerTasks tasks;
     private final ServerApplier applier;
     private final ServerClients clients;
+    private final ServerHost host;
+    private final ServerVotes votes;
+    private final ServerDdl ddl;
+    private final ObservedPositions positions;
     private final ServerFeed feed;
     private final ServerTransfers transfers;
     private final ServerReads reads;
@@ -41,17 +45,22 @@ final class SimulatedServer implements ReplicatedApplication {
     /** Null while its sidecar is dead. */
     private Replicator replicator;
     private NodeState state = NodeState.UNDEFINED;
+    private boolean isOutvoted;
 
     SimulatedServer(final NodeProcess process, final Replicator replicator, final ServerHost host, final UUID session) {
         this.process = process;
         this.replicator = replicator;
         this.session = session;
+        this.host = host;
         order = host.nodes().order();
         table = host.table();
         tasks = new ServerTasks(process);
         applier = new ServerApplier(tasks, host.applyMean(), host.random(), this::progress);
         clients = new ServerClients(this, host, session);
-        feed = new ServerFeed(process, host, session, applier, clients);
+        votes = new ServerVotes(this);
+        ddl = new ServerDdl(this, host, applier, votes);
+        positions = new ObservedPositions(ddl);
+        feed = new ServerFeed(process, host, session, applier, clients, ddl);
         transfers = new ServerTransfers(process, this, host, feed);
         reads = new ServerReads(this, host);
         operator = new ServerOperator(this, host);
@@ -79,9 +88,8 @@ final class SimulatedServer implements ReplicatedApplication {
 
     /** As it says hello to the first sidecar, or to a later one. */
     NodeSession hello(final String name) {
-        return new NodeSession(session, name, name, PositionStore.NONE, position(), feed.given(), feed.isFed() ? table.seqno() : -1,
-            clients.awaited(),
-            false, transfers.gives());
+        return new NodeSession(session, name, name, positions, position(), feed.given(),
+            feed.isFed() ? ddl.complete() : -1, clients.awaited(), false, transfers.gives());
     }
 
     /** Its sidecar died while it lives. False when it does not get over that: it takes a snapshot. */
@@ -103,6 +111,7 @@ final class SimulatedServer implements ReplicatedApplication {
         replicator = other;
         tasks.connected();
         other.attach(hello, this);
+        ddl.attached();
         other.reconnect("group", "gcomm://somebody", "");
         List.copyOf(calls.values()).forEach(Runnable::run);
         reads.askAgain();
@@ -131,6 +140,19 @@ final class SimulatedServer implements ReplicatedApplication {
 
     ServerReads reads() {
         return reads;
+    }
+
+    ServerDdl ddl() {
+        return ddl;
+    }
+
+    ServerVotes votes() {
+        return votes;
+    }
+
+    /** Tells whether it has left because the group had another result of a DDL statement. */
+    boolean isOutvoted() {
+        return isOutvoted;
     }
 
     ServerTable table() {
@@ -162,15 +184,21 @@ final class SimulatedServer implements ReplicatedApplication {
                 .map(member -> member.state() + ", desynced " + member.desyncCount() + " times").findFirst().orElse("no member");
             return "is " + state + ", and for the group " + recorded;
         }
-        return table.seqno() == order.seqno() && applier.queued() == 0 ? null : "has committed " + table.seqno() + " of " + order.seqno();
+        if (table.seqno() != order.seqno() || applier.queued() > 0) {
+            return "has committed " + table.seqno() + " of " + order.seqno();
+        }
+        return reads.isWaiting() ? "has a causal read that waits" : positions.namesNoHistory() ? "has an undecided vote" : ddl.unsettled();
     }
 
     /** The server ends in order: it commits what it was given. */
     void drain() {
+        ddl.finish();
         applier.drain();
     }
 
     private void progress() {
+        host.completed(ddl.complete());
+        reads.goOn();
         if (replicator != null && feed.isFed()) {
             replicator.progress(table.seqno(), applier.queued());
         }
@@ -201,6 +229,16 @@ final class SimulatedServer implements ReplicatedApplication {
     }
 
     @Override
+    public void onNames(final DirectBuffer names, final int offset, final int length) {
+        feed.names(names, offset, length);
+    }
+
+    @Override
+    public void onDdlInGroup(final DdlInGroup now) {
+        ddl.inGroup(now);
+    }
+
+    @Override
     public void onWriteSetPart(final DirectBuffer data, final int offset, final int length) {
         feed.part(data, offset, length);
     }
@@ -212,6 +250,9 @@ final class SimulatedServer implements ReplicatedApplication {
 
     @Override
     public void onView(final View view, final ViewUse use) {
+        if (view.status() == View.Status.PRIMARY && use == ViewUse.CHANGE) {
+            votes.castAgain();
+        }
         feed.view(view, use);
     }
 
@@ -228,6 +269,7 @@ final class SimulatedServer implements ReplicatedApplication {
     @Override
     public void onSynced() {
         process.tell("synced", table.seqno(), feed.given());
+        ddl.synced(replicator.isPrimary());
     }
 
     @Override
@@ -255,11 +297,17 @@ final class SimulatedServer implements ReplicatedApplication {
         calls.remove(call);
         transfers.answered(call);
         operator.answered(call, status);
+        ddl.answered(call, status);
         process.tell("result-" + status + " " + text, call, value);
     }
 
     @Override
     public void onInconsistent(final String reason) {
+        if (host.nodes().votes().explain(reason)) {
+            host.nodes().marks().hit(NodeMark.OUTVOTED);
+            isOutvoted = true;
+            return;
+        }
         // Donors that fail one after the other, or one that runs and whose sidecar comes too late with another log: it ends.
         final boolean isTooLate = transfers.isResumed() && reason.contains("the server is running already");
         final boolean isForeign = transfers.refused(reason);
