@@ -94,7 +94,7 @@ def test_killed_sidecar_is_replaced_while_the_statement_stays_open(nodes, node):
         sales.go_on(count=50)
         nodes.await_healthy()
         until(lambda: [one['state'] for one in shop.ddl_status(nodes, node)[0]['nodes']] == ['passing'] * 3, 'all have reported again')
-        assert nodes.sql(3, 'set wsrep_sync_wait = 15', 'select 1') == ((1,),)
+        assert nodes.sql(2, 'set wsrep_sync_wait = 15', 'select 1') == ((1,),)
         finish(nodes, ddl)
 
 

@@ -7,6 +7,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "feed.h"
+#include "passing.h"
 #include "session/gather.h"
 #include "session/session.h"
 
@@ -15,6 +16,12 @@
 enum { PROGRESS_BYTES = 256 << 10, PROGRESS_SEQNOS = 512, QUEUE_STEP = 8 };
 
 #define ALIVE_PERIOD (100 * MS)
+
+int64_t progress_released(struct provider *p, bool has_heard_of_ddl) {
+    const int64_t released = provider_released(p);
+    const int64_t open = has_heard_of_ddl ? PASSING_NONE_OPEN : p->passing->open; // after it
+    return released < open ? released : open - 1;
+}
 
 void session_progress(struct provider *p, bool always) {
     struct session *s = p->session;
@@ -27,7 +34,7 @@ void session_progress(struct provider *p, bool always) {
     const uint32_t length = runs_backlog(&p->feed->runs, p->feed->length);
     const uint32_t length_told = p->feed->length_told;
     pthread_mutex_unlock(&p->feed->lock);
-    const int64_t released = provider_released(p); // may be less than before: another group, with lower numbers
+    const int64_t released = progress_released(p, s->takes_ddl); // may be less than before: another group, with lower numbers
     const bool queue_changed = length > length_told + QUEUE_STEP || length + QUEUE_STEP < length_told;
     int64_t wanted = atomic_load(&s->wanted);
     const bool awaited = wanted > s->released_sent && released >= wanted;

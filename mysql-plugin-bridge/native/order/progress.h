@@ -6,6 +6,7 @@
 #define CARILLON_PROGRESS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 struct provider;
 
@@ -13,5 +14,7 @@ struct provider;
 void session_progress(struct provider *p, bool always);
 // Something was released, or somebody begins to wait for that: tells it at once where it is enough. Never blocks.
 void session_released(struct provider *p);
+// Up to where the server has everything. For a sidecar that has not heard of an open DDL statement, that is before the statement.
+int64_t progress_released(struct provider *p, bool has_heard_of_ddl);
 
 #endif

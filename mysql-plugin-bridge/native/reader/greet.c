@@ -10,6 +10,7 @@
 #include "grace.h"
 #include "order/feed.h"
 #include "order/passing.h"
+#include "order/progress.h"
 #include "session/calls.h"
 #include "session/child.h"
 #include "session/ddl_report.h"
@@ -57,8 +58,9 @@ static bool build_hello(struct provider *p, struct frame_out *out, int64_t *rele
     struct session *s = p->session;
     wsrep_uuid_t group;
     provider_group(p, &group);
-    *released = provider_released(p);
-    const bool known = *released >= 0;
+    *released = progress_released(p, false);
+    const int64_t position = provider_released(p);
+    const bool known = position >= 0;
     const bool settled = !atomic_load(&p->inconsistent); // or what it was given may still be committed, or not
     pthread_mutex_lock(&p->feed->lock);
     const int64_t received = p->feed->fed ? atomic_load(&s->received) : WSREP_SEQNO_UNDEFINED;
@@ -78,7 +80,7 @@ static bool build_hello(struct provider *p, struct frame_out *out, int64_t *rele
     frame_put_text(out, p->options.for_sidecar);
     pthread_mutex_unlock(&p->options.lock);
     frame_put(out, known ? group.data : p->start.uuid.data, sizeof group.data);
-    frame_put_u64(out, (uint64_t)(!settled ? WSREP_SEQNO_UNDEFINED : known ? *released : p->start.seqno));
+    frame_put_u64(out, (uint64_t)(!settled ? WSREP_SEQNO_UNDEFINED : known ? position : p->start.seqno));
     frame_put_u64(out, (uint64_t)received);
     frame_put_u64(out, (uint64_t)*released);
     const size_t count_at = out->length;

@@ -39,7 +39,8 @@ void ddl_repeat_find(struct provider *p) {
 
 void ddl_repeat_destroy(struct ddl_repeat *repeat) {
     free(repeat->record.memory);
-    *repeat = (struct ddl_repeat){0};
+    repeat->record = (struct ddl_record){0};
+    repeat->state = DDL_RECORD_NONE;
 }
 
 static void end(struct provider *p, struct bytes changed_tables) {

@@ -13,7 +13,7 @@ struct provider;
 
 // One thread at a time uses it: the one that starts the provider, and then whichever has a view or a snapshot.
 struct ddl_repeat {
-    enum ddl_record_state state;
+    _Atomic enum ddl_record_state state; // the status reads it, too
     struct ddl_record record;
     struct ddl_statement statement;
     struct ddl_run run;

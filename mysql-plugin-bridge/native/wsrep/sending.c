@@ -10,6 +10,7 @@
 #include "mariadb/mixed_mariadb.h"
 #include "order/feed.h"
 #include "order/passing.h"
+#include "order/progress.h"
 #include "order/shield.h"
 #include "order/trx.h"
 #include "session/calls.h"
@@ -165,7 +166,7 @@ static enum send_result send_certify(struct provider *p, struct trx *trx, uint32
                                      .previous_seqno = trx->previous_seqno,
                                      .fragment_count = fragments};
     frame_header(head, (uint32_t)length, FRAME_CERTIFY, trx->call.id);
-    put_u64(head + FRAME_HEADER_LENGTH, (uint64_t)provider_released(p));
+    put_u64(head + FRAME_HEADER_LENGTH, (uint64_t)progress_released(p, p->session->takes_ddl));
     ws_write_header(&trx->ws, &header, head + FRAME_HEADER_LENGTH + 8);
     return (may_be_gathered(p, flags, fragments) ? gather_send : session_send)(p, iov, count, &trx->call);
 }

@@ -8,6 +8,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "base/uuid.h"
+#include "ddl_repeat.h"
 #include "order/feed.h"
 #include "order/hold.h"
 #include "order/passing.h"
@@ -82,8 +83,10 @@ static void fill_own(struct provider *p, struct variables *s) {
     pthread_mutex_unlock(&p->lock);
     variables_text(s, "incoming_addresses", addresses);
     pthread_mutex_lock(&p->status->lock);
-    variables_int(s, "local_state", p->status->node_state);
-    variables_text(s, "local_state_comment", strdup(p->status->node_comment));
+    // The sidecar of a stand-in calls it synced at once.
+    const bool lacks_ddl = p->status->node_state == WSREP_MEMBER_SYNCED && p->ddl_repeat->state != DDL_RECORD_NONE;
+    variables_int(s, "local_state", lacks_ddl ? WSREP_MEMBER_JOINED : p->status->node_state);
+    variables_text(s, "local_state_comment", strdup(lacks_ddl ? "Joined" : p->status->node_comment));
     pthread_mutex_unlock(&p->status->lock);
 }
 

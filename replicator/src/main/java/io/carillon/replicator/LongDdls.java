@@ -178,7 +178,8 @@ final class LongDdls {
         final LongDdl is = own.ddl;
         final Report said = reports.isEmpty() ? null : reports.get(node.self());
         if (said == null) {
-            final boolean isAwaited = is.promised() > inGroup.released() || is.seqno() >= 0 && is.seqno() == inGroup.held();
+            final boolean isAwaited = is.promised() > inGroup.released()
+                || inGroup.held() >= 0 && (is.seqno() == inGroup.held() || is.heldClients() > 0);
             return isAwaited || is.phase() != LongDdl.Phase.ENDED;
         }
         return is.seqno() != said.ddl.seqno() || is.phase() != said.ddl.phase() || is.promised() != said.ddl.promised()
