@@ -10,6 +10,7 @@ import io.carillon.jepsen.cluster.GivenCluster;
 import io.carillon.jepsen.cluster.MariaDbCluster;
 import io.carillon.jepsen.cluster.MixedCluster;
 import io.carillon.jepsen.cluster.MySqlCluster;
+import io.carillon.jepsen.ddl.DdlFault;
 import io.carillon.jepsen.environment.ContainerEnvironment;
 import io.carillon.jepsen.environment.Environment;
 import io.carillon.jepsen.environment.LoopbackEnvironment;
@@ -66,6 +67,7 @@ final class RunCommand implements Callable<Integer> {
     private static final Path GALERA = Path.of("libgalera_smm.so");
     private static final long CLOSE_WITHIN_S = 30;
     private static final int KEYS_MAX = 100_000;
+    private static final int BALLAST_ROWS_MAX = 10_000_000;
 
     enum Where { PROCESSES, NAMESPACES, CONTAINERS }
 
@@ -142,12 +144,20 @@ final class RunCommand implements Callable<Integer> {
     @Option(names = "--faults", split = ",", paramLabel = "FAULT", description = "What goes wrong, such as kill,pause,partition.")
     private List<String> faults = List.of();
 
-    @Option(names = "--together", description = "Faults of different kinds may overlap.")
+    @Option(names = "--ballast-rows", paramLabel = "N", defaultValue = "80000", description = "Size of the table that the fault long-ddl"
+        + " alters. Choose it so that most statements take a second or more.")
+    private int ballastRows;
+
+    @Option(names = "--together", description = "Faults of different kinds may overlap. The fault long-ddl always does.")
     private boolean together;
 
     @Option(names = "--minority", description = "Each fault hits less than half of the nodes, and waits until all are back from the last"
         + " one. Without it a fault hits up to all of them.")
     private boolean minority;
+
+    @Option(names = "--in-turn", description = "Each fault waits until all nodes are back from the last one, and may hit all of them."
+        + " Without it nodes that start slowly are down most of the time.")
+    private boolean inTurn;
 
     @Option(names = "--schedule", paramLabel = "FILE", description = "Faults as an earlier run wrote them, instead of --faults.")
     private Path schedule;
@@ -202,12 +212,16 @@ final class RunCommand implements Callable<Integer> {
             NodeClocks clocks = events.includes(Fault::isOfClock) ? new NodeClocks(directory.resolve("clocks"), environment.places())
                 : null;
             Cluster cluster = cluster(new Machines(environment, disks, clocks));
+            Writer ddlLog = events.includes(Fault::isDdl) ? Files.newBufferedWriter(directory.resolve("ddl.log")) : null;
             AutoCloseable calm = Thread::interrupted) { // what is interrupted cannot run the commands that close the others
             cluster.start();
             final TestRun run = new TestRun(cluster, workload, events, clients, seed, TimeUnit.SECONDS.toNanos(seconds),
                 TimeUnit.SECONDS.toNanos(healSeconds));
-            if (minority) {
+            if (minority || inTurn) {
                 run.healBetweenFaults();
+            }
+            if (ddlLog != null) {
+                run.sendDdlBy(new DdlFault(cluster, workload.tables(), ballastRows, seed, new PrintWriter(ddlLog)));
             }
             if (rate != null) {
                 run.limitRate(rate);
@@ -259,6 +273,9 @@ final class RunCommand implements Callable<Integer> {
         if (keys != null && (keys < 2 || keys > KEYS_MAX)) {
             throw new IllegalStateException("--keys " + keys + " is out of range: give 2 to " + KEYS_MAX);
         }
+        if (ballastRows < 1 || ballastRows > BALLAST_ROWS_MAX) {
+            throw new IllegalStateException("--ballast-rows " + ballastRows + " is out of range: give 1 to " + BALLAST_ROWS_MAX);
+        }
         if ((keys != null || declaresReadOnly) && !load.hasStyle()) {
             throw new IllegalStateException("the workload " + load.name().toLowerCase(Locale.ROOT) + " has keys and transactions of its own"
                 + " kind: leave out --keys and --declare-read-only");
@@ -288,6 +305,9 @@ final class RunCommand implements Callable<Integer> {
         if (minority && together) {
             throw new IllegalStateException("faults that overlap may hit a majority: leave out --minority or --together");
         }
+        if (inTurn && together) {
+            throw new IllegalStateException("faults that overlap cannot wait for each other: leave out --in-turn or --together");
+        }
         promises.stream().filter(promise -> Model.named(promise) == null).findFirst().ifPresent(unknown -> {
             throw new IllegalStateException("there is no consistency model '" + unknown + "', but " + Model.all());
         });
@@ -297,6 +317,9 @@ final class RunCommand implements Callable<Integer> {
         });
         if (tested.hosts != null && events.includes(fault -> true)) {
             throw new IllegalStateException("faults need a cluster that the suite has started: leave them out with --hosts");
+        }
+        if (tested.provider == null && events.includes(Fault::isDdl)) {
+            throw new IllegalStateException("the fault long-ddl needs MariaDB servers that the suite starts: give --provider");
         }
         if (tested.mysql != null) {
             MySqlCluster.requireFiles(tested.mysql, DISTRIBUTION);
@@ -391,6 +414,10 @@ final class RunCommand implements Callable<Integer> {
         if (endpoints != null) { // without them errors are what clients have to expect
             out.println("Errors: " + run.tally().text());
         }
+        run.ddlSummary().ifPresent(summary -> {
+            facts.put("long DDL", summary);
+            out.println("Long DDL: " + summary);
+        });
         out.println("While things went wrong " + AnsweredSeconds.of(history));
         Files.writeString(directory.resolve("report.html"), HtmlReport.of(facts, history, findings, run.observations()));
         out.println("Report: " + directory.resolve("report.html"));

@@ -49,6 +49,9 @@ class RunCommandTest {
     @Test
     void aLoadThatCannotBeIsNamed() {
         assertRefused("--embedded --minority --together", "may hit a majority");
+        assertRefused("--embedded --in-turn --together", "cannot wait for each other");
+        assertRefused("--embedded --faults long-ddl", "give --provider");
+        assertRefused("--embedded --ballast-rows 0", "--ballast-rows 0");
         assertRefused("--embedded --rate 0", "--rate 0");
         assertRefused("--embedded --keys 1", "--keys 1");
         assertRefused("--embedded --keys 100001", "--keys 100001");

@@ -59,6 +59,11 @@ public interface Cluster extends AutoCloseable {
     /** Lines of the nodes' logs that no fault explains: crashes, failed assertions, data that differs from the others'. */
     List<String> crashes();
 
+    /** How many lines of the servers' logs have {@code phrase}. */
+    default long countInLogs(final String phrase) {
+        return 0;
+    }
+
     /** Waits until all nodes work together again; throws {@link IllegalStateException} with what one says that does not in time. */
     void awaitHealthy(long withinNs);
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Lines of a node's log that no fault explains: it crashed, or had other data than the others. */
 public final class CrashLines {
     private static final Pattern CRASH = Pattern.compile("got signal |Assertion |AssertionError|Inconsistency detected|Exception in thread"
-        + "|A fatal error has been detected");
+        + "|A fatal error has been detected|MDL BF-BF conflict");
 
     private CrashLines() {
     }

@@ -209,6 +209,11 @@ public final class EndpointCluster implements Cluster {
     }
 
     @Override
+    public long countInLogs(final String phrase) {
+        return servers.countInLogs(phrase);
+    }
+
+    @Override
     public void awaitHealthy(final long withinNs) {
         services().forEach(NodeService::requireRunning);
         servers.awaitHealthy(withinNs);

@@ -188,6 +188,11 @@ public abstract class ServerCluster implements Cluster {
     }
 
     @Override
+    public long countInLogs(final String phrase) {
+        return nodes.stream().mapToLong(node -> node.countInLog(phrase)).sum();
+    }
+
+    @Override
     public void awaitHealthy(final long withinNs) {
         await(nodes.size(), withinNs);
     }

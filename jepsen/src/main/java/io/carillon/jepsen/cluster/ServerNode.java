@@ -8,6 +8,7 @@ import io.carillon.jepsen.environment.Place;
 import io.carillon.jepsen.environment.ShellCommands;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -97,6 +98,14 @@ abstract class ServerNode {
     /** What its logs say that it never should. */
     List<String> crashes() {
         return Stream.of(errors, output).flatMap(log -> CrashLines.of(place.name(), log).stream()).toList();
+    }
+
+    long countInLog(final String phrase) {
+        try (Stream<String> lines = Files.lines(errors, StandardCharsets.ISO_8859_1)) {
+            return lines.filter(line -> line.contains(phrase)).count();
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** What its log says, for people. */

@@ -88,6 +88,18 @@ public final class SqlDatabase implements Database {
         }
     }
 
+    /** A plain connection to the suite's tables, for statements that may take up to {@code answerWithinMs}. */
+    public Connection connectPatiently(final int node, final int answerWithinMs) throws SQLException {
+        final Connection connection = open(node, SCHEMA);
+        try {
+            connection.setNetworkTimeout(Runnable::run, answerWithinMs);
+            return connection;
+        } catch (final SQLException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
     private Refusal refusal(final int node, final SQLException e) {
         return new Refusal(Refusal.Outcome.CLOSED, addresses.get(node) + ": " + e.getErrorCode() + " " + e.getMessage());
     }

@@ -46,7 +46,9 @@ public enum Fault {
     /** Little passes between those nodes and the others. */
     SLOW(null),
     /** Those nodes are 50 milliseconds away from everybody, clients too. */
-    DELAY(null);
+    DELAY(null),
+    /** Clients of those nodes send long DDL statements, one after the other. It overlaps with all other faults. */
+    LONG_DDL(Part.SERVER);
 
     private static final int LOSS_PERCENT = 20;
     private static final int HOUR_S = 3600;
@@ -108,6 +110,11 @@ public enum Fault {
         return this == DELAY;
     }
 
+    /** Tells whether it needs servers and a ballast table. */
+    public boolean isDdl() {
+        return this == LONG_DDL;
+    }
+
     /** Tells whether it is one of the network. */
     public boolean isOfNetwork() {
         return part == null;
@@ -132,6 +139,7 @@ public enum Fault {
             case CLOCK -> nodes.forEach(node -> machines.clocks().set(machines.places().get(node), HOUR_S));
             case DELAY -> nodes.forEach(node -> machines.environment().delay(machines.places().get(node)));
             case PARTITION, ONE_WAY, BRIDGE, MAJORITY_RING, LOSS, SLOW -> nodes.forEach(node -> disturb(machines, node, nodes));
+            case LONG_DDL -> throw new IllegalStateException("DDL is sent by a client, and not done to a cluster");
         }
     }
 
@@ -184,7 +192,7 @@ public enum Fault {
             }
             case PAUSE, PAUSE_SERVER, PAUSE_SIDECAR -> nodes.forEach(node -> cluster.resume(node, part));
             case CLOCK -> nodes.forEach(node -> machines.clocks().set(machines.places().get(node), 0));
-            case PARTITION, ONE_WAY, BRIDGE, MAJORITY_RING, LOSS, SLOW, DELAY -> { }
+            case PARTITION, ONE_WAY, BRIDGE, MAJORITY_RING, LOSS, SLOW, DELAY, LONG_DDL -> { }
         }
     }
 

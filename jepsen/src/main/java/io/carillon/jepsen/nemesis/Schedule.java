@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,7 +22,7 @@ import java.util.stream.IntStream;
 /** Faults with their times and nodes. Its text can be given to a later run. */
 public final class Schedule {
     /** One fault, in milliseconds since the clients began. */
-    record Event(long atMs, long endMs, Fault fault, List<Integer> nodes) {
+    public record Event(long atMs, long endMs, Fault fault, List<Integer> nodes) {
         private static final Pattern TEXT = Pattern.compile("(\\d+)-(\\d+) ms ([a-z-]+) ((?:n\\d+ ?)+)");
 
         static Event of(final String line) {
@@ -38,9 +39,14 @@ public final class Schedule {
             return event;
         }
 
+        /** Its nodes, such as {@code n1 n3}. */
+        public String names() {
+            return nodes.stream().map(node -> "n" + (node + 1)).collect(Collectors.joining(" "));
+        }
+
         @Override
         public String toString() {
-            return atMs + "-" + endMs + " ms " + fault.label() + " " + names(nodes);
+            return atMs + "-" + endMs + " ms " + fault.label() + " " + names();
         }
     }
 
@@ -74,16 +80,29 @@ public final class Schedule {
         }
     }
 
-    /** Faults of these kinds one after the other, with some time between; with {@code together} each kind has a row of its own. */
+    /**
+     * Faults of these kinds one after the other, with some time between; with {@code together} each kind has a row of its own. Long DDL
+     * always has one, and changes nothing in the others.
+     */
     public static Schedule compose(final Random random, final List<Fault> faults, final int nodes, final long lengthMs,
         final boolean together) {
         final List<Event> events = new ArrayList<>();
         // Always the same one: what a majority of disks has had must be on one of the others.
         final List<Integer> replaced = choose(random, Fault.REPLACE, nodes);
-        for (int row = 0; row < (together ? faults.size() : Math.min(1, faults.size())); row++) {
+        final List<Fault> others = faults.stream().filter(fault -> !fault.isDdl()).toList();
+        final List<Supplier<Fault>> rows = new ArrayList<>();
+        if (together) {
+            others.forEach(fault -> rows.add(() -> fault));
+        } else if (!others.isEmpty()) {
+            rows.add(() -> others.get(random.nextInt(others.size())));
+        }
+        if (faults.contains(Fault.LONG_DDL)) {
+            rows.add(() -> Fault.LONG_DDL);
+        }
+        for (final Supplier<Fault> row : rows) {
             long nowMs = LEAST_MS + random.nextInt(VARIES_MS);
             while (nowMs < lengthMs) {
-                final Fault fault = together ? faults.get(row) : faults.get(random.nextInt(faults.size()));
+                final Fault fault = row.get();
                 final long endMs = nowMs + LEAST_MS + random.nextInt(VARIES_MS);
                 events.add(new Event(nowMs, endMs, fault,
                     fault == Fault.REPLACE ? replaced : choose(random, fault, nodes)));
@@ -119,7 +138,7 @@ public final class Schedule {
     public void playInTurn(final Cluster cluster, final BiConsumer<String, String> witness, final BooleanSupplier goesOn)
         throws InterruptedException {
         long lastEndMs = 0;
-        for (final Event event : events.stream().sorted(Comparator.comparingLong(Event::atMs)).toList()) {
+        for (final Event event : otherEvents().stream().sorted(Comparator.comparingLong(Event::atMs)).toList()) {
             final long restMs = Math.max(0, event.atMs - lastEndMs);
             new Schedule(List.of(new Event(restMs, restMs + event.endMs - event.atMs, event.fault, event.nodes))).play(cluster, witness);
             if (!goesOn.getAsBoolean()) {
@@ -135,10 +154,10 @@ public final class Schedule {
         final List<Runnable> acts = new ArrayList<>();
         final List<Long> timesMs = new ArrayList<>();
         final List<Event> open = new ArrayList<>();
-        for (final Event event : events) {
+        for (final Event event : otherEvents()) {
             timesMs.add(event.atMs);
             acts.add(() -> {
-                witness.accept(event.fault.label(), names(event.nodes));
+                witness.accept(event.fault.label(), event.names());
                 open.add(event);
                 event.fault.begin(cluster, event.nodes);
             });
@@ -150,7 +169,7 @@ public final class Schedule {
                     cluster.machines().environment().heal();
                     open.stream().filter(other -> other.fault.isOfNetwork()).forEach(other -> other.fault.begin(cluster, other.nodes));
                 }
-                witness.accept("end-" + event.fault.label(), names(event.nodes));
+                witness.accept("end-" + event.fault.label(), event.names());
             });
         }
         for (final int next : IntStream.range(0, acts.size()).boxed().sorted(Comparator.comparing(timesMs::get)).toList()) {
@@ -162,8 +181,13 @@ public final class Schedule {
         }
     }
 
-    private static String names(final List<Integer> nodes) {
-        return nodes.stream().map(node -> "n" + (node + 1)).collect(Collectors.joining(" "));
+    /** The times of long DDL, in their order. {@link #play} and {@link #playInTurn} leave them out, since a statement takes its time. */
+    public List<Event> ddlEvents() {
+        return events.stream().filter(event -> event.fault.isDdl()).sorted(Comparator.comparingLong(Event::atMs)).toList();
+    }
+
+    private List<Event> otherEvents() {
+        return events.stream().filter(event -> !event.fault.isDdl()).toList();
     }
 
     /** One line for each fault. */

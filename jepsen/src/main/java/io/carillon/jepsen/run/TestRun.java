@@ -9,6 +9,7 @@ import io.carillon.jepsen.cluster.Cluster;
 import io.carillon.jepsen.cluster.NodeView;
 import io.carillon.jepsen.database.Refusal;
 import io.carillon.jepsen.database.Session;
+import io.carillon.jepsen.ddl.DdlFault;
 import io.carillon.jepsen.environment.Waiting;
 import io.carillon.jepsen.history.Operation;
 import io.carillon.jepsen.nemesis.Schedule;
@@ -18,6 +19,7 @@ import io.carillon.jepsen.workload.Task;
 import io.carillon.jepsen.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -39,6 +41,7 @@ public final class TestRun {
     private final AnswerTally tally = new AnswerTally();
     private long intervalNs;
     private boolean healsBetweenFaults;
+    private Optional<DdlFault> ddlFault = Optional.empty();
     private Recorder recorder;
     private String trouble;
     private List<String> crashes = List.of();
@@ -67,12 +70,23 @@ public final class TestRun {
         healsBetweenFaults = true;
     }
 
+    /** The schedule's long DDL is sent by {@code sender}. */
+    public void sendDdlBy(final DdlFault sender) {
+        ddlFault = Optional.of(sender);
+    }
+
+    /** How much long DDL there was, if the schedule has any. */
+    public Optional<String> ddlSummary() {
+        return ddlFault.map(DdlFault::summary);
+    }
+
     /** Lets it all happen. Throws if something is wrong with the suite. */
     public void run() throws InterruptedException {
         cluster.database().createTables(workload.tables().toArray(String[]::new));
         try (Session session = cluster.database().connect(0)) {
             workload.fill(session);
         }
+        ddlFault.ifPresent(DdlFault::prepare);
         awaitEqual();
         cluster.onTablesMade();
         final long startNs = System.nanoTime();
@@ -83,6 +97,7 @@ public final class TestRun {
             all.add(new Client(cluster, workload, recorder, tally, number, clients, seed, intervalNs));
             threads.add(Thread.ofPlatform().name("client-" + number).start(all.get(number)));
         }
+        ddlFault.ifPresent(ddl -> ddl.start(schedule, startNs, recorder::fault));
         try (Observer observer = new Observer(cluster, startNs)) {
             if (healsBetweenFaults) {
                 schedule.playInTurn(cluster, recorder::fault, () -> heals() && System.nanoTime() - startNs < lengthNs);
@@ -92,6 +107,7 @@ public final class TestRun {
             TimeUnit.NANOSECONDS.sleep(trouble != null ? 0 : lengthNs - (System.nanoTime() - startNs));
             observations = observer.all();
         } finally {
+            ddlFault.ifPresent(DdlFault::stop);
             all.forEach(Client::stop);
             for (final Thread thread : threads) {
                 thread.join();
@@ -102,8 +118,12 @@ public final class TestRun {
                 throw client.broken();
             }
         }
+        if (ddlFault.isPresent()) {
+            ddlFault.get().join();
+        }
         try {
             cluster.awaitHealthy(healNs);
+            ddlFault.ifPresent(DdlFault::readEnd);
             awaitEqual();
             recorder.fault(FinalReads.HEALED, null);
             readAll(recorder);
@@ -156,6 +176,7 @@ public final class TestRun {
         final List<Finding> findings = new ArrayList<>();
         findings.add(finding("the nodes come back together", "not-healed", trouble));
         findings.addAll(FinalReads.agreement(history()));
+        ddlFault.ifPresent(ddl -> findings.addAll(ddl.findings()));
         findings.add(finding("no node crashes", "crash", crashes.isEmpty() ? null : String.join("\n", crashes)));
         // To wait for a cluster all the time breaks no promise, and proves none.
         findings.add(finding("clients have answers", "too-few-answers",

@@ -28,6 +28,15 @@ class ScheduleTest {
     }
 
     @Test
+    void longDdlHasARowOfItsOwnAndShiftsNoOtherFault() {
+        final Schedule both = Schedule.compose(new Random(7), List.of(Fault.KILL, Fault.LONG_DDL, Fault.PAUSE), 3, 60_000, false);
+        assertTrue(both.ddlEvents().size() > 5, both::toString);
+        assertEquals(Schedule.compose(new Random(7), List.of(Fault.KILL, Fault.PAUSE), 3, 60_000, false).toString().lines().toList(),
+            both.toString().lines().filter(line -> !line.contains("long-ddl")).toList());
+        assertEquals(both.ddlEvents(), Schedule.parse(both.toString()).ddlEvents());
+    }
+
+    @Test
     void aNetworkIsNeverCutAroundEverybody() {
         final String text = Schedule.compose(new Random(1), List.of(Fault.PARTITION), 3, 10_000_000, false).toString();
         assertTrue(text.lines().count() > 500);
