@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 import pymysql
 
-from consistency import judge
+from consistency import judge, passes
 from consistency.judge import Finding
 from consistency.nodes import Nodes
 from consistency.player import OK, Player
@@ -22,6 +22,8 @@ class Verdict(NamedTuple):
     evidence: list[str]
     answers: dict[int, tuple[int, str]]
     seconds: float
+    # What the logs say of long DDL.
+    ddl_lines: tuple[str, ...] = ()
 
     def __str__(self) -> str:
         return '\n'.join((f'{self.program.name}: {self.finding or "no finding"}', *self.evidence))
@@ -64,7 +66,8 @@ def run(nodes: Nodes, program: Program) -> Verdict:
         if finding.kind not in ('trigger skipped', 'row lost', 'rejected row kept') or not nodes.clean():
             nodes.discard()
         return verdict
-    return Verdict(program, None, [], player.answers, time.monotonic() - began)
+    return Verdict(program, None, [], player.answers, time.monotonic() - began,
+                   tuple(line for log in nodes.logs.values() for line in log.lines(passes.PATTERN)))
 
 
 class Tally:
@@ -73,6 +76,7 @@ class Tally:
     def __init__(self) -> None:
         self.answers: Counter[int] = Counter()
         self.examples: dict[int, str] = {}
+        self.ddl: Counter[str] = Counter()
         self.passed = self.failed = 0
 
     def add(self, verdict: Verdict) -> None:
@@ -80,6 +84,7 @@ class Tally:
         self.failed += bool(verdict.finding)
         self.answers.update(number for number, _ in verdict.answers.values())
         self.examples.update(verdict.answers.values())
+        self.ddl += passes.count(verdict.ddl_lines)
 
     @property
     def share_of_successes(self) -> float:

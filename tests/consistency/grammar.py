@@ -1,13 +1,15 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """Makes a program from a seed: tables with some rows, and then scenes in which the clients of three nodes meet."""
-from consistency import ledger, statements
+from consistency import family, ledger, statements
 from consistency.choices import Choices
 from consistency.program import SETTLE, Program, Step
 from consistency.tables import NAMES, Tables
 
 NODES = (1, 2, 3)
 SCENES = 14
+# For MariaDB, where write sets pass DDL: so many further scenes have writers beside DDL on tables with many rows.
+FAMILY_SCENES = 8
 OPENING = ('CREATE DATABASE other', 'CREATE TABLE ledger (id INT PRIMARY KEY)', 'CREATE TABLE ledger_copy (id INT PRIMARY KEY)',
            'CREATE USER app@localhost', 'GRANT ALL ON test.* TO app@localhost WITH GRANT OPTION')
 # While a client holds this lock, its node applies no DDL, and so nothing after it. MySQL's own clients can still commit.
@@ -18,6 +20,7 @@ class Author:
     def __init__(self, seed: int, server: str) -> None:
         self.choices = Choices(seed, server)
         self.tables = Tables(self.choices)
+        self.family = family.Family(self.choices)
         self.steps: list[Step] = []
         self.entries = 0
 
@@ -117,6 +120,22 @@ class Author:
         self.add(lagging, release, client='backup')
         self.add(origin, *undoing, client='b')
 
+    def writers_beside_ddl(self) -> None:
+        """Each client writes to one table, so a client that the DDL holds back keeps no other table from being written."""
+        self.steps.append(SETTLE)
+        writes = {(self.choices.choice(NODES), table): [self.family.write(table) for _ in range(self.choices.randint(4, 8))]
+                  for table in self.choices.sample(family.TABLES, 5)}
+        early = [writer for writer in writes if self.choices.chance(0.25)]
+        for node, table in early:  # these transactions have rows from before the DDL, and commit while it runs
+            self.add(node, 'BEGIN', writes[node, table].pop(), client=table)
+        for position, node in enumerate(self.shuffled_nodes()[:self.choices.choice((1, 1, 2))]):
+            self.add(node, self.family.definition(), client='migration', is_concurrent=position > 0)
+        for node, table in early:
+            writes[node, table].insert(self.choices.randint(0, len(writes[node, table])), 'COMMIT')
+        for (node, table), sql in writes.items():
+            self.add(node, *sql, client=table, is_concurrent=True)
+        self.add(self.choices.choice(NODES), *(self.entry() for _ in range(6)), client='clerk', is_concurrent=True)
+
 
 def generate(seed: int, server: str) -> Program:
     """`server` is mysql or mariadb."""
@@ -125,4 +144,8 @@ def generate(seed: int, server: str) -> Program:
     scenes = {author.one_client: 5, author.accounts: 1, author.interleaved_transactions: 3, author.race: 3, author.lagging_node: 2}
     for scene in author.choices.choices(list(scenes), list(scenes.values()), k=SCENES):
         scene()
+    if server == 'mariadb':
+        author.add(1, *author.family.create(), client='migration')
+        for _ in range(FAMILY_SCENES):
+            author.writers_beside_ddl()
     return Program(f'{server}-seed-{seed}', tuple(author.steps))

@@ -30,6 +30,8 @@ MYSQL_SETTINGS = {'secure_file_priv': 'NULL', 'local_infile': 'OFF', 'event_sche
                   'innodb_sync_spin_loops': 0, 'loose_innodb_redo_log_capacity': '32M', 'log_bin_trust_function_creators': 'ON'}
 MARIADB_OPTIONS = '--wsrep-mode=STRICT_REPLICATION,REQUIRED_PRIMARY_KEY --character-set-server=utf8mb4 --innodb-log-file-size=32M'
 ANSWER_SECONDS = 60
+# The tables of programs are small. With this threshold their DDL opens nevertheless, often just as it ends.
+PASS_AFTER_MS = 2
 # What a program may have changed beside its databases and accounts. Undoing that is not worth the code, so the nodes are replaced.
 SYSTEM_STATE = ("SELECT table_name, engine FROM information_schema.tables WHERE table_schema = 'mysql' ORDER BY 1",
                 'CHECKSUM TABLE mysql.db, mysql.tables_priv, mysql.columns_priv, mysql.procs_priv, mysql.func, mysql.plugin',
@@ -67,8 +69,8 @@ class Connection:
             self.link.close()
 
 
-def mariadb_cluster(provider: str, place: Path, count: int) -> Cluster:
-    cluster = Cluster(provider, RIG=str(place), BASE=str(BASE), NODES=str(count), POOL='64M', THREADS='4',
+def mariadb_cluster(provider: str, place: Path, count: int, options: str = '') -> Cluster:
+    cluster = Cluster(provider, RIG=str(place), BASE=str(BASE), NODES=str(count), POOL='64M', THREADS='4', OPTS=options,
                       EXTRA=f'{MARIADB_OPTIONS} --secure-file-priv={place}/n1/tmp')
     cluster.do('wipe')
     return cluster
@@ -87,8 +89,8 @@ def saved_mariadb_data(provider: str) -> Path:
 
 
 @contextmanager
-def mariadb_nodes(provider: str, count: int) -> Iterator[Cluster]:
-    cluster = mariadb_cluster(provider, PLACE / provider, count)
+def mariadb_nodes(provider: str, count: int, options: str) -> Iterator[Cluster]:
+    cluster = mariadb_cluster(provider, PLACE / provider, count, options)
     for node in cluster.nodes:
         directory = PLACE / provider / f'n{node}'
         directory.mkdir(parents=True)
@@ -107,8 +109,9 @@ def mariadb_nodes(provider: str, count: int) -> Iterator[Cluster]:
 class Nodes:
     """`admins` has a session of root on each node. It stays open, so that it keeps its privileges whatever a program does to accounts."""
 
-    def __init__(self, kind: str, count: int = 3, **mysql_settings: object) -> None:
+    def __init__(self, kind: str, count: int = 3, pass_after_ms: int = PASS_AFTER_MS, **mysql_settings: object) -> None:
         self.kind, self.numbers, self.settings = kind, range(1, count + 1), {**MYSQL_SETTINGS, **mysql_settings}
+        self.pass_after_ms = pass_after_ms
         self.running = ExitStack()
         self.is_started = False
         self.admins: dict[int, Connection] = {}
@@ -132,8 +135,10 @@ class Nodes:
         PLACE.mkdir(parents=True, exist_ok=True)
         if self.kind == 'mysql':
             servers = running_group(PLACE / 'mysql', BASE, len(self.numbers), **self.settings)
+        elif self.kind == 'mariadb':
+            servers = mariadb_nodes('carillon', len(self.numbers), f'carillon.ddl.pass_after=PT{self.pass_after_ms / 1000:.3f}S')
         else:
-            servers = mariadb_nodes('carillon' if self.kind == 'mariadb' else 'galera', len(self.numbers))
+            servers = mariadb_nodes('galera', len(self.numbers), '')
         self.cluster = self.running.enter_context(servers)
         for node in self.numbers:
             self.admins[node] = self.connect(node, 'root')
@@ -234,7 +239,7 @@ class Nodes:
         """The errors with which each node has left, or else its latest ones. MariaDB also logs each DDL that fails on all nodes."""
         found = []
         for node, log in self.logs.items():
-            lines = log.lines(r'\[ERROR\]|got signal|Assertion')
-            end = next((index + 1 for index, line in enumerate(lines) if re.search('Inconsistency|got signal', line)), len(lines))
+            lines = log.lines(r'\[ERROR\]|got signal|Assertion|BF-BF')
+            end = next((index + 1 for index, line in enumerate(lines) if re.search('Inconsistency|got signal|BF-BF', line)), len(lines))
             found += [f'n{node}: {line[:600]}' for line in lines[:end][-3:]]
         return found

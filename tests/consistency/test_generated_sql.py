@@ -37,6 +37,7 @@ def run_seeds(nodes, seconds):
         require_no_finding(verdict)
         tally.add(verdict)
     assert tally.share_of_successes > SUCCESSES_MIN, str(tally)
+    return tally
 
 
 class TestMysql:
@@ -66,7 +67,7 @@ class TestMysql:
 @pytest.mark.long
 def test_seeded_programs_leave_mariadb_nodes_equal():
     with Nodes('mariadb') as nodes:
-        run_seeds(nodes, 60)
+        assert run_seeds(nodes, 60).ddl['passed'] > 0
 
 
 @pytest.mark.long
