@@ -220,5 +220,5 @@ def start(cluster, *nodes):
 def require_clean(cluster):
     cluster.await_healthy()
     report = check.run(cluster)
-    assert report['result'] == 'equal', report
+    assert report['result'] == 'equal', {name: value for name, value in report.items() if name != 'nodes'}
     assert not any(has_record(cluster, node) for node in cluster.nodes)

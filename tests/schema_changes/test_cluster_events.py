@@ -62,9 +62,9 @@ def test_donor_is_a_node_that_has_ended_the_statement(nodes):
 def test_backup_waits_for_the_statement_and_has_it(nodes, place):
     with Sales(nodes) as sales, ThreadPoolExecutor() as pool:
         ddl = shop.begin_open(nodes, COLUMN)
-        backup = pool.submit(subprocess.run, ['mariadb-backup', '--no-defaults', '--backup', '--galera-info', '-uroot', '-S', nodes.socket(2),
-                                              f'--datadir={shop.data_directory(nodes, 2)}', f'--target-dir={place}/backup'],
-                             check=True, capture_output=True)
+        command = ['mariadb-backup', '--no-defaults', '--backup', '--galera-info', '-uroot', '-S', nodes.socket(2),
+                   f'--datadir={shop.data_directory(nodes, 2)}', f'--target-dir={place}/backup']
+        backup = pool.submit(subprocess.run, command, check=True, capture_output=True)
         until(lambda: shop.status(nodes, 2, 'wsrep_local_state_comment') == 'Donor/Desynced', 'the backup asks for a pause', 60)
         sales.go_on(1, 3, count=100)
         assert not backup.done()

@@ -113,6 +113,7 @@ def test_loss_of_power(place):
         for one in disks.values():
             subprocess.run(['chattr', '+D', one.path('data')], check=True)  # the server does not sync the names of its tables' files
         cluster.up()
+        os.sync()  # rsync does not sync the files of a snapshot
         for victims in VICTIMS.values():
             crash_at_each_point(cluster, victims, lose_power)
     finally:

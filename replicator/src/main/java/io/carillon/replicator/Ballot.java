@@ -118,9 +118,12 @@ final class Ballot {
         }
     }
 
-    /** A member for which a vote on skipping waits may have lost its server, or have asked for a snapshot. */
+    /**
+     * A member for which a vote waits may have lost its server, or have asked for a snapshot. Or one that has voted counts only now, since
+     * it has reported its data. Earlier versions count again only with the next vote or view, and all members must decide alike.
+     */
     void statesMayHaveChanged() {
-        final List<Long> rounds = votes.openForSkipping();
+        final Iterable<Long> rounds = node.state.protocol() >= SkippedWriteSets.SINCE ? votes.open() : List.of();
         votes.evaluate(rounds, node.state.members(), node.config.votePolicy());
         rounds.forEach(this::decide);
         compareAwaited();

@@ -107,11 +107,6 @@ public final class Votes {
         evaluate(open(), members, policy);
     }
 
-    /** The open rounds in which a member has voted {@link #SKIPS}. */
-    public List<Long> openForSkipping() {
-        return open.isEmpty() ? List.of() : open.keySet().stream().filter(seqno -> open.get(seqno).containsValue(SKIPS)).toList();
-    }
-
     /** Decides those of the open {@code rounds} that need nobody any more. */
     public void evaluate(final Iterable<Long> rounds, final List<MemberState> members, final int policy) {
         for (final long seqno : rounds) {
