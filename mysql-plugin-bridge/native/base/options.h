@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-// No option, but the way by which `carillon check` asks for a hold.
+// No option, but the way by which `carillon check` asks for a hold, and `carillon alter` for a lease.
 #define HOLD_OPTION "carillon.hold"
 
 struct options {

@@ -52,6 +52,7 @@ struct provider {
     struct calls *calls;
     struct allowlist *peers;
     struct health *health;
+    struct lease *lease;
     struct mixed *mixed;
     struct spill_place *spills;
     struct feed *feed;

@@ -6,6 +6,7 @@
 #include "health.h"
 
 #include "base/frames.h"
+#include "base/lease.h"
 #include "base/log_encryption.h"
 #include "base/park.h"
 #include "base/provider.h"
@@ -103,7 +104,11 @@ static void tell(struct provider *p) {
     struct session *s = p->session;
     uint8_t frame[FRAME_HEADER_LENGTH + 8];
     uint32_t known;
-    const uint32_t set = health_read(&known);
+    uint32_t set = health_read(&known);
+    if (lease_is_held(p->lease, 0)) {
+        known |= FRAME_HEALTH_LEASED | FRAME_HEALTH_LEASE_DRAINS;
+        set |= FRAME_HEALTH_LEASED | (lease_is_held(p->lease, LEASE_DRAINS) ? FRAME_HEALTH_LEASE_DRAINS : 0);
+    }
     if (set & FRAME_HEALTH_ACCEPTS) { // its plugins are loaded, and not yet unloaded
         log_encryption_ask_mariadb(p);
     }

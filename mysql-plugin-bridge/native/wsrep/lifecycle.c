@@ -5,6 +5,7 @@
 
 #include "api.h"
 #include "base/frames.h"
+#include "base/lease.h"
 #include "base/park.h"
 #include "base/provider.h"
 #include "ddl_repeat.h"
@@ -49,6 +50,7 @@ struct provider_with_parts {
     struct calls calls;
     struct allowlist peers;
     struct health health;
+    struct lease lease;
     struct mixed mixed;
     struct spill_place spills;
     struct feed feed;
@@ -78,6 +80,7 @@ static struct provider *allocate(void) {
     p->calls = &all->calls;
     p->peers = &all->peers;
     p->health = &all->health;
+    p->lease = &all->lease;
     p->mixed = &all->mixed;
     p->spills = &all->spills;
     p->feed = &all->feed;
@@ -104,6 +107,7 @@ void provider_destroy(struct provider *p) {
     feed_destroy(p->feed);
     trx_table_destroy(p->trxs);
     allowlist_destroy(p->peers);
+    lease_destroy(p->lease);
     option_display_destroy(p->display);
     watch_destroy(p->watch);
     hold_destroy(p->hold);
@@ -156,6 +160,7 @@ struct provider *provider_create(const struct wsrep_init_args *args) {
     pthread_mutex_init(&p->startup->lock, NULL);
     trx_table_init(p->trxs);
     allowlist_init(p->peers);
+    lease_init(p->lease);
     option_display_init(p->display);
     watch_init(p->watch);
     hold_init(p->hold);

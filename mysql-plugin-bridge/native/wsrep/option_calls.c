@@ -4,6 +4,7 @@
 // The server reads and sets the provider's options.
 #include "api.h"
 #include "base/frames.h"
+#include "base/lease.h"
 #include "base/park.h"
 #include "base/provider.h"
 #include "mariadb/local_query.h"
@@ -41,10 +42,10 @@ char *provider_options_get(wsrep_t *w) {
     return copy;
 }
 
-// A request for a hold is no option, and the sidecar never sees it. It only comes the same way, and must come alone.
+// A request for a hold or a lease is no option, and the sidecar never sees it. It only comes the same way, and must come alone.
 static wsrep_status_t request_hold(struct provider *p, const char *text, const char *request) {
-    if (!options_has_one(text) || !hold_request(p, request)) {
-        provider_log(p, WSREP_LOG_INFO, "No option was set: only carillon check sets " HOLD_OPTION);
+    if (!options_has_one(text) || !(hold_request(p, request) || lease_request(p->lease, request))) {
+        provider_log(p, WSREP_LOG_INFO, "No option was set: only carillon check and carillon alter set " HOLD_OPTION);
         return WSREP_NODE_FAIL;
     }
     return WSREP_OK;

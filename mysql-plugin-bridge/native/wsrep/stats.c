@@ -5,6 +5,7 @@
 // whose values replace the provider's own of the same name and whose further names follow at the end.
 #include "api.h"
 #include "base/frames.h"
+#include "base/lease.h"
 #include "base/park.h"
 #include "base/provider.h"
 #include "base/uuid.h"
@@ -132,6 +133,10 @@ struct wsrep_stats_var *provider_stats_get(wsrep_t *w) {
     const int64_t open_ddl = p->passing->open;
     if (open_ddl != PASSING_NONE_OPEN) {
         variables_any(s, strdup("open_ddl"), WSREP_VAR_INT64, NULL, (uint64_t)open_ddl);
+    }
+    char *lease = lease_status(p->lease);
+    if (lease) {
+        variables_any(s, strdup("lease"), WSREP_VAR_STRING, lease, 0);
     }
     char *waiters = debug_sync_waiters(&p->debug_sync);
     if (waiters) {

@@ -9,6 +9,7 @@
 #include "ddl_waits.h"
 #include "long_ddl.h"
 #include "mariadb/batch_proof.h"
+#include "mariadb/leased_table.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/hold.h"
@@ -60,6 +61,9 @@ wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection,
                                          const wsrep_buf_t *action, size_t count, uint32_t flags, wsrep_trx_meta_t *meta) {
     struct provider *p = provider_of(w);
     meta_undefined(meta);
+    if (!has_plugin() && !leased_table_admits(p->lease, connection, keys, keys_num)) {
+        return WSREP_SIZE_EXCEEDED; // the server takes that for final, and leaves the client the reason
+    }
     struct toi *toi = calloc(1, sizeof *toi);
     struct trx *trx = toi ? trx_new(p, UINT64_MAX, false) : NULL;
     if (!trx || !collect(p, trx, keys, keys_num, action, count)) {

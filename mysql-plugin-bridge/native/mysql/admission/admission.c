@@ -5,6 +5,7 @@
 
 #include "base/park.h"
 #include "extensions.h"
+#include "leased_names.h"
 #include "mysql/apply/blockers.h"
 #include "mysql/commit/evaluation.h"
 #include "mysql/node/node.h"
@@ -126,6 +127,10 @@ static bool admit_ddl(THD *thread, const struct audit_query *query, enum stateme
     *session_value(thread, SESSION_SAW_EMPTY_TABLE_AT) = 0;
     struct text names = {0};
     names_of_ddl(kind, statement, database, &names);
+    if (!leased_names_allow(&names)) {
+        text_free(&names);
+        return false;
+    }
     turn_take(thread, query->command, &names);
     text_free(&names);
     const bool ok = kind != STATEMENT_TABLE || table_hazards_allow(thread, statement, database);

@@ -5,6 +5,7 @@
 
 #include "catalog.h"
 #include "ddl_session.h"
+#include "mysql/admission/leased_names.h"
 #include "mysql/admission/long_keys.h"
 #include "mysql/admission/turns.h"
 #include "mysql/apply/annotation.h"
@@ -116,6 +117,8 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
     }
     if (names.failed || fields.failed || annotation.failed) {
         refuse(changes, ER_ERROR_DURING_COMMIT, "Cannot find what the statement touches: the server shuts down, or memory ran out");
+    } else if (!leased_names_allow(&names)) { // the lease may have begun while the statement ran
+        changes->error = ER_ERROR_DURING_COMMIT;
     } else {
         keys_add_definition(&changes->keys, &names);
         changes->is_definition = true;

@@ -1,0 +1,35 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "leased_table.h"
+
+#include <dlfcn.h>
+#include <stdio.h>
+
+enum { ER_ERROR_DURING_COMMIT = 1180 }; // the one that the server does not replace by its own
+
+static void copy_name(char name[LEASE_NAME_BYTES], wsrep_buf_t part) {
+    snprintf(name, LEASE_NAME_BYTES, "%.*s", (int)part.len, part.len ? (const char *)part.ptr : "");
+}
+
+// A key of a whole database is let through: dropping or altering a database does the same whatever indexes its tables have.
+bool leased_table_admits(struct lease *lease, wsrep_conn_id_t connection, const wsrep_key_t *keys, size_t count) {
+    for (size_t i = 0; i < count; i++) {
+        if (keys[i].key_parts_num < 2) {
+            continue;
+        }
+        char database[LEASE_NAME_BYTES];
+        char table[LEASE_NAME_BYTES];
+        copy_name(database, keys[i].key_parts[0]);
+        copy_name(table, keys[i].key_parts[1]);
+        if (lease_refuses(lease, connection, database, table)) {
+            void (*raise_error)(unsigned error, const char *format, unsigned long flags, ...);
+            *(void **)&raise_error = dlsym(RTLD_DEFAULT, "my_printf_error");
+            if (raise_error) {
+                raise_error(ER_ERROR_DURING_COMMIT, LEASE_REFUSAL, 0, database, table);
+            }
+            return false;
+        }
+    }
+    return true;
+}
