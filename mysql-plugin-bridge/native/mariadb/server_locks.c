@@ -100,6 +100,8 @@ static bool known(void) {
 
 void *server_thread(void) { return known() ? server.current() : NULL; }
 
+uint64_t server_connection(const void *thread) { return server.id_of(thread); }
+
 void *server_own_thread(uint64_t connection) {
     void *thread = known() ? server.find((long long)connection, false) : NULL;
     if (thread) {

@@ -19,6 +19,7 @@ struct lock_holder {
 
 // The calling thread, as the server knows it; NULL: it is none of the server's, or that does not export what is needed here.
 void *server_thread(void);
+uint64_t server_connection(const void *thread);
 // The thread object of `connection`, which is the caller's own; NULL: the server does not show it.
 void *server_own_thread(uint64_t connection);
 // Whether the calling thread has a metadata lock on this table, or the server does not show that.

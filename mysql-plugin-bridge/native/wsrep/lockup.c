@@ -185,6 +185,19 @@ static void look_at(void *thread, void *argument) {
     }
 }
 
+// DDL of the method RSU aborts nobody. It would wait for the metadata locks of commits that themselves wait for the end of its pause. These
+// give back their locks, and are replayed after the pause.
+static void clear_way_of_pauser(struct provider *p) {
+    void *pauser = p->watch->pauser;
+    struct lock_holder holders[LOCK_HOLDERS_MAX];
+    const int count = server_lock_holders(pauser, holders, LOCK_HOLDERS_MAX);
+    for (int i = 0; i < count; i++) {
+        if (transaction_behind(p, holders[i].connection, monitor_reached(&p->apply)) == TRX_CERTIFIED) {
+            server_abort_holder(pauser, holders[i].connection);
+        }
+    }
+}
+
 static bool look_at_turn(struct provider *p, struct lockup *lockup, int64_t turn) {
     struct look look = {.p = p, .blocked = {.lockup = lockup, .turn = turn}};
     const bool stands = turn == lockup->turn;
@@ -207,6 +220,7 @@ static bool look_at_turn(struct provider *p, struct lockup *lockup, int64_t turn
 
 // An open DDL statement has given its turn back, but may wait for a lock all the same.
 bool lockup_look(struct provider *p) {
+    clear_way_of_pauser(p);
     struct watch *watch = p->watch;
     const int64_t open = p->passing->open;
     if (open != PASSING_NONE_OPEN && watch->lockup.turn == open) {

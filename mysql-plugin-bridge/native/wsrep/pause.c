@@ -15,6 +15,7 @@
 #include "session/calls.h"
 #include "session/session.h"
 #include "session/status.h"
+#include "watch.h"
 
 #define PAUSE_PATIENCE SECOND
 
@@ -134,12 +135,15 @@ wsrep_seqno_t provider_pause(wsrep_t *w) {
     ddl_await_end(p);
     if (seqno < 0) {
         order_go_on(p); // it has no place in any order: the server takes that for a failure, and does not resume
+    } else {
+        watch_pause(p, true);
     }
     return seqno;
 }
 
 wsrep_status_t provider_resume(wsrep_t *w) {
     batch_proof_forget_tables(provider_of(w)->batch_proof); // DDL of the method RSU runs during a pause
+    watch_pause(provider_of(w), false);
     order_go_on(provider_of(w));
     return WSREP_OK;
 }

@@ -4,6 +4,7 @@
 // Who works for the order in this server, and the thread that looks whether they do.
 #include "watch.h"
 
+#include "base/lease.h"
 #include "base/park.h"
 #include "base/provider.h"
 #include "lockup.h"
@@ -32,7 +33,7 @@ static void *watch_main(void *argument) {
     struct watch *watch = p->watch;
     pthread_mutex_lock(&watch->lock);
     while (!watch->stop) {
-        const int64_t next = now_ns() + (watch->tois ? LOOK_PERIOD_ALONE : LOOK_PERIOD);
+        const int64_t next = now_ns() + (watch->tois || watch->pauser ? LOOK_PERIOD_ALONE : LOOK_PERIOD);
         const struct timespec ts = {.tv_sec = next / SECOND, .tv_nsec = next % SECOND};
         pthread_cond_timedwait(&watch->wake, &watch->lock, &ts);
         if (!watch->stop && !lockup_look(p)) {
@@ -95,6 +96,18 @@ void watch_call_appliers(struct provider *p) {
         monitor_interrupt(&p->apply, &applier->waiter);
     }
     pthread_mutex_unlock(&watch->lock);
+}
+
+void watch_pause(struct provider *p, bool is_paused) {
+    struct watch *watch = p->watch;
+    void *thread = is_paused ? server_thread() : NULL;
+    const bool is_of_lease = thread && lease_is_held_by(p->lease, server_connection(thread));
+    pthread_mutex_lock(&watch->lock);
+    watch->pauser = is_of_lease ? thread : NULL;
+    pthread_mutex_unlock(&watch->lock);
+    if (is_of_lease) {
+        pthread_cond_signal(&watch->wake);
+    }
 }
 
 void watch_add(struct provider *p, struct toi *toi) {

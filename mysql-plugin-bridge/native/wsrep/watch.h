@@ -60,6 +60,7 @@ struct watch {
     struct applier *appliers;
     struct toi *tois;
     struct lockup lockup;
+    void *pauser; // the server's thread that runs the DDL of `carillon alter` during its pause, or NULL
     struct lockup lockup_of_ddl; // of the statement that write sets pass
 };
 
@@ -71,6 +72,8 @@ void watch_enter(struct provider *p, struct applier *applier);
 void watch_leave(struct provider *p, struct applier *applier);
 // Those that wait for other write sets look for what was given to them early.
 void watch_call_appliers(struct provider *p);
+// The calling thread has paused the node, or resumes it.
+void watch_pause(struct provider *p, bool is_paused);
 // An own statement that is executed alone, from its place in the order to its end.
 void watch_add(struct provider *p, struct toi *toi);
 // NULL: the connection has none.
