@@ -254,6 +254,11 @@ public final class Replicator implements ReplicationEngine {
         }
     }
 
+    /** Whether {@code carillon alter} holds a lease on the application's server, and whether that lease {@code drains} it. */
+    public void leased(final boolean isHeld, final boolean drains) {
+        node.drains.leased(isHeld, drains);
+    }
+
     private void tellOthers() {
         if (!node.lifecycle.is(NodePhase.CLOSED)) {
             node.group.info(node.local.info());

@@ -58,6 +58,7 @@ final class ReplicatorStatus {
         sink.add(Metric.CERT_INTERVAL, certifier.statistics().interval());
         addMembers(sink);
         missed.addTo(sink);
+        node.drains.addTo(sink);
     }
 
     /** Starts averages and extremes anew. */

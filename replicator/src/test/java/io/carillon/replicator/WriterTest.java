@@ -56,6 +56,43 @@ final class WriterTest {
         assertWriter(b, cluster.joined("d"));
     }
 
+    private static void lease(final ToyServer of, final boolean drains) {
+        of.replicator.leased(drains, drains);
+        of.tick(1);
+    }
+
+    @Test
+    void aLeaseDrainsItsNodeUntilItEnds() {
+        lease(a, true);
+        cluster.settle();
+        assertWriter(b, a, b, c);
+        assertTrue(member(c, a).isDraining());
+        lease(a, false);
+        cluster.settle();
+        assertFalse(member(c, a).isDraining());
+    }
+
+    @Test
+    void aLeaseThatEndsBeforeItsDrainIsOrderedLeavesNoDrain() {
+        lease(a, true);
+        lease(a, false);
+        cluster.settle();
+        assertFalse(member(c, a).isDraining());
+    }
+
+    @Test
+    void theDrainOfAnOperatorOutlastsALease() {
+        drain(c, a, true);
+        lease(a, true);
+        lease(b, true);
+        cluster.settle();
+        drain(b, b, true);
+        lease(a, false);
+        lease(b, false);
+        cluster.settle();
+        assertTrue(member(c, a).isDraining() && member(c, b).isDraining());
+    }
+
     @Test
     void whoComesBackComesLast() {
         cluster.isolate(a.group);

@@ -42,6 +42,7 @@ public enum Metric {
     EVS_STATE(Kind.TEXT, Unit.NONE, "OPERATIONAL, or GATHER before the first view"),
     GCOMM_UUID(Kind.TEXT, Unit.NONE, "This node in views and in mysql.wsrep_cluster_members"),
     GMCAST_SEGMENT(Kind.TEXT, Unit.NONE, "gmcast.segment"),
+    LEASED_NODE(Kind.TEXT, Unit.NONE, "While carillon alter runs: whether this node is the writer, is drained, and has room for its log"),
     IST_RECEIVE_STATUS(Kind.TEXT, Unit.NONE, "Part of the missed write sets that is applied"),
     IST_RECEIVE_SEQNO_START(Kind.GAUGE, Unit.NONE, "First of the missed write sets"),
     IST_RECEIVE_SEQNO_CURRENT(Kind.GAUGE, Unit.NONE, "Last of them that is applied"),

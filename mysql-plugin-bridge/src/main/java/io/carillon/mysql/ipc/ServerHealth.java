@@ -21,6 +21,8 @@ public record ServerHealth(int known, int set) {
     private static final int REJECTS = 8;
     private static final int DONOR_REJECTS = 16;
     private static final int OFFLINE = 32;
+    private static final int LEASED = 64;
+    private static final int LEASE_DRAINS = 128;
 
     private static final Map<Integer, String> VARIABLES = new TreeMap<>(Map.of(ACCEPTS, "mysqld_server_started", READY, "wsrep_ready",
         READ_ONLY, "read_only", REJECTS, "wsrep_reject_queries", DONOR_REJECTS, "wsrep_sst_donor_rejects_queries"));
@@ -56,6 +58,16 @@ public record ServerHealth(int known, int set) {
     /** {@code offline_mode}, which only MySQL has: it admits no client but administrators. */
     public boolean isOffline() {
         return (known & set & OFFLINE) != 0;
+    }
+
+    /** {@code carillon alter} holds a lease on it. */
+    public boolean isLeased() {
+        return (known & set & LEASED) != 0;
+    }
+
+    /** That lease asks endpoints to send their clients to other servers. */
+    public boolean isDrainedByLease() {
+        return (known & set & LEASE_DRAINS) != 0;
     }
 
     /** Names of the variables that this server does not show. */

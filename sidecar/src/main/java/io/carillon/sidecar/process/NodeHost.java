@@ -289,6 +289,7 @@ final class NodeHost implements SessionHost {
         @Override
         public void health(final ServerHealth said) {
             health.heard(said);
+            node.replicator().leased(said.isLeased(), said.isDrainedByLease());
             look();
         }
 
