@@ -77,14 +77,15 @@ public final class CheckMain implements Callable<Integer> {
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
 
-    /** The launcher passes the word "check" first. */
+    /** The launcher passes the word "check" or "alter" first. */
     public static void main(final String[] arguments) {
         System.setProperty("mariadb.logging.disable", "true"); // the driver would print each error that the check handles
-        final CommandLine commandLine = new CommandLine(new CheckMain()).setCaseInsensitiveEnumValuesAllowed(true)
-            .setExpandAtFiles(false).setParameterExceptionHandler((wrong, all) -> {
+        final boolean alters = arguments.length > 0 && arguments[0].equals("alter");
+        final CommandLine commandLine = new CommandLine(alters ? new AlterMain() : new CheckMain())
+            .setCaseInsensitiveEnumValuesAllowed(true).setExpandAtFiles(false).setParameterExceptionHandler((wrong, all) -> {
                 System.err.println("carillon: " + (Arrays.stream(all).anyMatch(each -> each.matches("-p.*|--password.*"))
                     ? "other users can read a command line. Put the password into an option file, or use --ask-password"
-                    : wrong.getMessage() + ". See carillon check --help"));
+                    : wrong.getMessage() + ". See " + wrong.getCommandLine().getCommandName() + " --help"));
                 return CommandLine.ExitCode.USAGE;
             });
         System.exit(commandLine.execute(Arrays.copyOfRange(arguments, Math.min(1, arguments.length), arguments.length)));
@@ -128,7 +129,7 @@ public final class CheckMain implements Callable<Integer> {
         }
     }
 
-    private static void requireWithin(final String option, final int value, final int highest) {
+    static void requireWithin(final String option, final int value, final int highest) {
         if (value < 1 || value > highest) {
             throw new IllegalArgumentException(option + " is " + value + ", and must be from 1 to " + highest);
         }

@@ -63,6 +63,10 @@ public final class Findings {
         unchecked.add(new Unchecked(what, reason));
     }
 
+    public List<String> reasonsOfUnchecked() {
+        return unchecked.stream().map(each -> each.what() + ": " + each.reason()).toList();
+    }
+
     /** Says what is left out on purpose. */
     public void note(final String text) {
         notes.add(text);

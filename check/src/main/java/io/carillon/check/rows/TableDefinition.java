@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * @param text the statement.
  * @param engine as the server spells it; SEQUENCE for a sequence.
  */
-record TableDefinition(String text, String engine) {
+public record TableDefinition(String text, String engine) {
     static final String SEQUENCE = "SEQUENCE";
 
     /** Unknown database, unknown table. */
@@ -26,7 +26,7 @@ record TableDefinition(String text, String engine) {
     private static final Pattern OPTIONS = Pattern.compile("(?md)^(\\) (?:/\\*!.*?\\*/ )*?ENGINE=(\\w+))(?: AUTO_INCREMENT=\\d+)?(.*)");
 
     /** Empty if the node has no such table. */
-    static Optional<TableDefinition> read(final Server node, final TableName table) throws StepFailure {
+    public static Optional<TableDefinition> read(final Server node, final TableName table) throws StepFailure {
         try {
             final ResultRow row = node.query("SHOW CREATE TABLE " + table.quoted()).getFirst();
             if (row.values().containsKey("create view")) {

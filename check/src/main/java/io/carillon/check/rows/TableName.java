@@ -7,7 +7,7 @@ import io.carillon.check.server.Quoting;
 
 /** A table and its database. */
 public record TableName(String database, String name) {
-    String quoted() {
+    public String quoted() {
         return Quoting.identifier(database) + '.' + Quoting.identifier(name);
     }
 

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One server and the check's session on it. One thread at a time runs queries; {@link #watch} is called beside that thread. */
@@ -83,6 +84,32 @@ public final class Server {
     /** The collation that a definition means if it names only the character set. */
     public String defaultCollation(final String characterSet) {
         return defaultCollations.getOrDefault(characterSet, characterSet);
+    }
+
+    /** The value of CONNECTION_ID(). */
+    public long sessionId() {
+        return sessionId;
+    }
+
+    /** Opens a further session on this very server. Fails if the server was restarted, or is no ready node. */
+    public Server anotherSession() throws StepFailure {
+        final Server other = new Server(address, account);
+        other.name = name;
+        other.version = version;
+        other.history = history;
+        other.identity = identity;
+        other.defaultCollations.putAll(defaultCollations);
+        other.connect();
+        return other;
+    }
+
+    /** From now on a query of this session fails if the server does not answer within the account's timeout. */
+    public void limitWaitForAnswers() throws StepFailure {
+        try {
+            Objects.requireNonNull(session).setNetworkTimeout(Runnable::run, (int) account.timeout().toMillis());
+        } catch (final SQLException failure) {
+            throw new StepFailure(this, failure);
+        }
     }
 
     void nameByAddress() {

@@ -15,7 +15,8 @@ import picocli.CommandLine.Command;
     subcommands = {SidecarCommand.class, ArbitratorCommand.class, StatusCommand.class, RingCommand.class, ConflictsCommand.class,
         BlackBoxCommand.class, BootstrapCommand.class, RestartCommand.class, DrainCommand.class, OptionsCommand.class, SetCommand.class,
         DemoCommand.class, DemoNodeCommand.class, Commands.EndpointCommand.class, Commands.VersionCommand.class, SelfTestCommand.class,
-        ConfirmLossCommand.class, DecryptCommand.class, Commands.CheckEntry.class, CommandLine.HelpCommand.class})
+        ConfirmLossCommand.class, DecryptCommand.class, Commands.CheckEntry.class, Commands.AlterEntry.class,
+        CommandLine.HelpCommand.class})
 public final class Commands implements Callable<Integer> {
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
@@ -59,6 +60,15 @@ public final class Commands implements Callable<Integer> {
         @Override
         public Integer call() throws IOException {
             throw new IOException("bin/carillon runs the check: lib/carillon-check-*.jar");
+        }
+    }
+
+    /** {@code carillon alter}, for the list of commands: the launcher runs another program for it. */
+    @Command(name = "alter", description = "Changes the indexes of a table, or rebuilds it, node after node while clients write to it.")
+    static final class AlterEntry implements Callable<Integer> {
+        @Override
+        public Integer call() throws IOException {
+            throw new IOException("bin/carillon runs this command: lib/carillon-check-*.jar");
         }
     }
 
