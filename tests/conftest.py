@@ -122,7 +122,7 @@ def machines(machine_network, place):
 
 
 def pytest_configure():
-    pytest.register_assert_rewrite('replication.check_scenarios')
+    pytest.register_assert_rewrite('replication.check_scenarios', 'replication.alter_scenarios')
     # As with Ctrl-C, the fixtures stop their servers and no further test runs.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
 

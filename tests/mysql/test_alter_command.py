@@ -1,0 +1,51 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""`carillon alter` on MySQL nodes."""
+import shutil
+
+import pytest
+
+from replication.alter_scenarios import ADD, AlterScenarios, blocked, indexed_nodes, inserting
+from rig import alter
+
+pytestmark = pytest.mark.long  # three more MySQL servers take most of a minute to start
+
+
+class TestAlter(AlterScenarios):
+    steps = (('changing', 1), ('catching up', 1), ('done', 1), ('changing', 3), ('done', 3))
+    administrator = 'system_variables_admin'
+
+    @pytest.fixture
+    def nodes(self, shared_mysql_group):
+        return shared_mysql_group
+
+    @staticmethod
+    def kill(nodes, node):
+        nodes.kill(node)
+
+    @staticmethod
+    def table_id(nodes, node):
+        return nodes.sql(node, "select table_id from information_schema.innodb_tables where name = 'shop/t'")[0][0]
+
+    @staticmethod
+    def replace_by_snapshot(nodes, node, donor):
+        nodes.stop(node)
+        shutil.rmtree(nodes.directory(node))
+        nodes.start(node, f'--wsrep-sst-donor=n{donor}')
+        nodes.await_healthy()
+
+    def resume_without_n2(self, nodes):
+        assert 'would keep the old definition' in alter.run(nodes, ADD, status=alter.REFUSED)
+        assert 'Run the command again when an absent node is back' in alter.run(nodes, '--allow-absent-nodes', ADD)
+        nodes.start(2)
+        nodes.await_healthy()
+        assert indexed_nodes(nodes) == [1, 3]
+        alter.run(nodes, ADD)
+
+    def test_the_statement_is_repeated_when_it_has_blocked_an_applier(self, nodes):
+        with inserting(nodes, [nodes.connect(1)]) as inserters, alter.running(nodes, ADD) as run:
+            with blocked(nodes, 2):
+                assert 'Lock wait timeout' not in run.await_line('n2: repeating the statement')
+            run.finish()
+        assert (indexed_nodes(nodes), inserters[0].errors) == ([1, 2, 3], [])
+        nodes.require_same_gtids()
