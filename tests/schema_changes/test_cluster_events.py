@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from rig import LogTail, check, joiner, until
+from rig import LogTail, alter, check, joiner, until
 from schema_changes import shop
 from schema_changes.shop import BEGINS, COLUMN, Client, Sales
 
@@ -82,6 +82,13 @@ def test_check_waits_for_the_statement(nodes):
     assert 'still runs the DDL statement' in str(report)
     finish(nodes, ddl)
     shop.require_clean(nodes)
+
+
+def test_alter_command_waits_for_the_statement(nodes):
+    with shop.open_ddl(nodes, COLUMN):
+        said = alter.run(nodes, '--timeout', '2', 'create index by_name on shop.item (name)', status=alter.STOPPED)
+    assert 'still runs a long DDL statement' in said
+    assert 'by_name' not in ''.join(shop.definition(nodes, node) for node in nodes.nodes)
 
 
 @pytest.mark.parametrize('node', (1, 3))

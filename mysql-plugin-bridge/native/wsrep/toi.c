@@ -61,9 +61,6 @@ wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection,
                                          const wsrep_buf_t *action, size_t count, uint32_t flags, wsrep_trx_meta_t *meta) {
     struct provider *p = provider_of(w);
     meta_undefined(meta);
-    if (!has_plugin() && !leased_table_admits(p->lease, connection, keys, keys_num)) {
-        return WSREP_SIZE_EXCEEDED; // the server takes that for final, and leaves the client the reason
-    }
     struct toi *toi = calloc(1, sizeof *toi);
     struct trx *trx = toi ? trx_new(p, UINT64_MAX, false) : NULL;
     if (!trx || !collect(p, trx, keys, keys_num, action, count)) {
@@ -78,7 +75,11 @@ wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection,
     trx->state = TRX_REPLICATING;
     toi->connection_id = connection;
     toi->trx = trx;
-    const wsrep_status_t status = certify_send(p, trx, trx->flags);
+    wsrep_status_t status = ddl_hold_back(p, trx, trx->flags); // first, since a lease may begin meanwhile
+    if (status == WSREP_OK && !has_plugin() && !leased_table_admits(p->lease, connection, keys, keys_num)) {
+        status = WSREP_SIZE_EXCEEDED; // the server takes that for final, and leaves the client the reason
+    }
+    status = status == WSREP_OK ? certify_send(p, trx, trx->flags) : status;
     if (status != WSREP_OK) {
         free(toi);
         trx_release(p, trx);

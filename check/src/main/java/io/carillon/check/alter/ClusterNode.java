@@ -135,6 +135,11 @@ final class ClusterNode {
         return state().equals("Synced");
     }
 
+    /** A causal read does not wait for such a statement. */
+    boolean runsLongDdl() throws StepFailure {
+        return !status(server, "wsrep_open_ddl").isEmpty();
+    }
+
     String lastCommitted() throws StepFailure {
         return status(server, "wsrep_last_committed");
     }

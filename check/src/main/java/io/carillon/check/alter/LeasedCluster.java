@@ -138,6 +138,7 @@ final class LeasedCluster implements AutoCloseable {
             await(() -> node.isSynced() ? Optional.empty() : Optional.of(node.name() + " is " + node.state() + ", not Synced"));
             await(() -> routing(node).isLogFull() ? Optional.of("the disk of " + node.name() + "'s log is almost full") : Optional.empty());
             node.server().catchUp();
+            await(() -> node.runsLongDdl() ? Optional.of(node.name() + " still runs a long DDL statement") : Optional.empty());
         }
     }
 
