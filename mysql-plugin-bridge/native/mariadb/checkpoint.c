@@ -14,7 +14,9 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
-enum { ENGINE_MYISAM = 9, ENGINE_INNODB = 12, LAST_SLOT_SEARCHED = 50, CANDIDATES_MAX = 8 };
+enum { ENGINE_MYISAM = 9, ENGINE_INNODB = 12, CANDIDATES_MAX = 8 };
+// It is slot 35 in MariaDB 10.11, and 53 in 11.8. The many functions for transactions stand before the first of these.
+enum { FIRST_SLOT = 30, LAST_SLOT = 60 };
 
 // No function of a handlerton has more arguments, so each can be called as one of this type.
 typedef void *engine_function(void *, void *, void *, void *, void *, void *);
@@ -99,8 +101,7 @@ static void find_slot(void) {
     }
     void **innodb = engine(NULL, ENGINE_INNODB);
     void **myisam = engine(NULL, ENGINE_MYISAM);
-    // From the end, since the many functions for transactions stand at the beginning.
-    for (int slot = LAST_SLOT_SEARCHED; innodb && myisam && slot > 0 && server.candidate < CANDIDATES_MAX; slot--) {
+    for (int slot = FIRST_SLOT; innodb && myisam && slot <= LAST_SLOT && server.candidate < CANDIDATES_MAX; slot++) {
         if (is_candidate(innodb, myisam, slot)) {
             if (probe((_Atomic(engine_function *) *)&innodb[slot], server.candidate)) {
                 server.slot = (_Atomic(engine_function *) *)&innodb[slot];

@@ -18,7 +18,7 @@ struct counted_string {
 static struct {
     const char *(*set_state)(void *thread, const char *state, const char *function, const char *file, unsigned line);
     int (*kill_level)(const void *thread);
-    void *(*find_variable)(void *thread, const char *name, size_t length, bool raises_error);
+    void *(*find_variable)(void *thread, const char *name, size_t length, bool raises_error, bool has_lock);
     long long (*value_of)(void *variable, bool *is_null, void *thread, int scope, const struct counted_string *base);
     void (*raise_error)(unsigned error, const char *format, unsigned long flags, ...);
 } server;
@@ -26,7 +26,8 @@ static struct {
 static void look_up(void) {
     *(void **)&server.set_state = dlsym(RTLD_DEFAULT, "set_thd_proc_info");
     *(void **)&server.kill_level = dlsym(RTLD_DEFAULT, "thd_kill_level");
-    *(void **)&server.find_variable = dlsym(RTLD_DEFAULT, "_Z12find_sys_varP3THDPKcmb");
+    void *since_11 = dlsym(RTLD_DEFAULT, "_Z12find_sys_varP3THDPKcmbb");
+    *(void **)&server.find_variable = since_11 ? since_11 : dlsym(RTLD_DEFAULT, "_Z12find_sys_varP3THDPKcmb"); // without the last argument
     *(void **)&server.value_of = dlsym(RTLD_DEFAULT, "_ZN7sys_var7val_intEPbP3THD13enum_var_typePK25st_mysql_const_lex_string");
     *(void **)&server.raise_error = dlsym(RTLD_DEFAULT, "my_printf_error");
 }
@@ -52,7 +53,7 @@ bool waiting_client_is_killed(const struct waiting_client *client) { return clie
 int64_t waiting_client_timeout(const struct waiting_client *client) {
     static const char name[] = "lock_wait_timeout";
     const bool can_ask = client->thread && server.find_variable && server.value_of;
-    void *variable = can_ask ? server.find_variable(client->thread, name, sizeof name - 1, false) : NULL;
+    void *variable = can_ask ? server.find_variable(client->thread, name, sizeof name - 1, false, false) : NULL;
     bool is_null = false;
     return variable ? server.value_of(variable, &is_null, client->thread, SCOPE_SESSION, &(struct counted_string){0}) : DEFAULT_TIMEOUT;
 }
