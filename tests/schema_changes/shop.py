@@ -16,7 +16,7 @@ from rig import ROOT, Cluster, check, until
 
 ROWS = 1000
 INDEX = 'create index by_name on item (name)'
-COLUMN = 'alter table item add column colour int not null default 7, algorithm = copy'
+COLUMN = 'alter table item add column colour int not null default 7, algorithm = copy, lock = shared'
 # Where a statement can be stopped: docs/internals/long-ddl.md.
 BEGINS, COMMITTED, ENDED, RECORDED = (f'carillon_ddl_{point}' for point in ('begins', 'committed', 'ended', 'recorded'))
 HELD, AWAITS_RELEASE = 'Waiting for DDL to end on all nodes', 'Waiting for DDL to end on the other nodes'

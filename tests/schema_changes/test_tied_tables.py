@@ -42,7 +42,7 @@ def create(cluster):
 def test_only_writers_of_tied_tables_are_held_back(shared_cluster):
     create(shared_cluster)
     for changed, held in HELD_BY.items():
-        with shop.open_ddl(shared_cluster, f'alter table {changed} force, algorithm = copy'):
+        with shop.open_ddl(shared_cluster, f'alter table {changed} force, algorithm = copy, lock = shared'):
             writers = {table: Client(shared_cluster, 2, f'update {table} set n = n + 1 where {"n" if table == "log" else "id"} = 2')
                        for table in TABLES}
             until(lambda writers=writers: sum(one.is_alive() for one in writers.values()) == len(shop.clients_in(shared_cluster, 2, HELD)),

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code carillon status}: asks a running sidecar how it is. */
-@Command(name = "status", description = "Shows members, states, ring, positions and queues of a running node.",
+@Command(name = "status", description = "Shows members, states, long DDL, ring, positions and queues of a running node.",
     mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
     private static final int NOT_PRIMARY = 1;
