@@ -1,6 +1,8 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """Which write sets pass a long DDL statement, who waits for it, and what they see afterwards."""
+from concurrent.futures import ThreadPoolExecutor
+
 import pytest
 
 from rig import LogTail, until
@@ -80,22 +82,52 @@ def test_writers_of_the_table_wait_until_all_nodes_have_ended(nodes):
 
 def test_kill_timeout_and_brute_force_end_the_wait(nodes):
     with open_ddl(nodes, INDEX):
-        killed = Client(nodes, 2, 'begin', 'update item set stock = 1 where id = 1', 'commit')
-        await_held(nodes, 2)
-        nodes.sql(2, f'kill query {shop.clients_in(nodes, 2, HELD)[0]}')
-        assert killed.result() in (1213, 1317)
+        update = 'update item set stock = 1 where id = 1'
+        for statements in (('begin', update, 'commit'), (update,), ('create table later (id int)',)):
+            killed = Client(nodes, 2, *statements)
+            await_held(nodes, 2)
+            nodes.sql(2, f'kill query {shop.clients_in(nodes, 2, HELD)[0]}')
+            assert killed.result() in (1213, 1317)
 
         for statement in ('update item set stock = 1 where id = 2', 'create table later (id int)'):
             impatient = Client(nodes, 2, 'set lock_wait_timeout = 1', statement)
             assert impatient.result() == 1213
-            assert 'has waited for lock_wait_timeout (1 s) for a DDL statement' in impatient.message
+            assert 'has waited lock_wait_timeout for a DDL statement' in impatient.message
 
         victim = Client(nodes, 2, 'begin', 'insert into sale values (1)', 'update item set stock = 1 where id = 3', 'commit')
         await_held(nodes, 2)
         nodes.sql(3, 'insert into shop.sale values (1)')
         assert victim.result() == 1213
+    assert nodes.sql(1, "show tables from shop like 'later'") == ()
     assert nodes.sql(1, 'select sum(stock), (select count(*) from shop.sale) from shop.item') == ((0, 1),)
     shop.require_clean(nodes)
+
+
+def test_transaction_that_fails_certification_stops_nobody(nodes):
+    before_applying = 'apply_monitor_slave_enter_sync'
+    with Sales(nodes) as sales, nodes.connect(2, database='shop') as late, late.cursor() as cursor:
+        cursor.execute('begin')
+        cursor.execute('update item set stock = 1 where id = 1')
+        nodes.option(2, 'carillon.ddl.pass_after', 'PT0.001S')
+        for node in (1, 3):
+            shop.stop_at(nodes, node, BEGINS)
+        shop.stop_at(nodes, 2, before_applying, BEGINS)
+        ddl = Client(nodes, 1, INDEX)
+        until(lambda: shop.is_open(nodes, 1), 'the statement is ordered')
+        failures = shop.status(nodes, 2, 'wsrep_local_cert_failures')
+        with ThreadPoolExecutor() as pool:
+            commit = pool.submit(cursor.execute, 'commit')
+            until(lambda: shop.status(nodes, 2, 'wsrep_local_cert_failures') != failures, 'the transaction has failed')
+            shop.stop_at(nodes, 2, BEGINS)
+            nodes.option(2, 'signal', before_applying)
+            try:
+                assert commit.exception(30).args[0] == 1213
+                sales.go_on()
+            finally:
+                for node in nodes.nodes:
+                    shop.go_on(nodes, node)
+        assert ddl.result() == 0
+    nodes.option(2, 'carillon.ddl.pass_after', 'PT0.2S')
 
 
 def test_causal_read_after_the_answer_waits_for_a_node_that_hangs(nodes):

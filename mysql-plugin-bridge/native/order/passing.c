@@ -129,7 +129,7 @@ static bool must_wait(const struct passing *passing, struct ddl_waiter *waiter) 
     case DDL_WAIT_TO_SEND: return is_held(passing, waiter);
     case DDL_WAIT_TO_COMMIT: return passing->open < waiter->seqno && !may_pass(passing, waiter);
     case DDL_WAIT_TO_READ: return passing->open <= waiter->seqno && passing->open != passing->in_group.unanswered;
-    case DDL_WAIT_FOR_END: return passing->open <= waiter->seqno && passing->open != PASSING_NONE_OPEN;
+    case DDL_WAIT_FOR_END: return passing->open != PASSING_NONE_OPEN;
     case DDL_WAIT_FOR_RELEASE: return passing->in_group.released < waiter->seqno;
     }
     return false;

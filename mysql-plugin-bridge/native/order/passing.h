@@ -23,7 +23,7 @@ enum ddl_wait {
     DDL_WAIT_TO_SEND,    // a write set of this server that has not been sent
     DDL_WAIT_TO_COMMIT,  // the write set `seqno`
     DDL_WAIT_TO_READ,    // a causal read that must see `seqno`
-    DDL_WAIT_FOR_END,    // of a statement up to `seqno`
+    DDL_WAIT_FOR_END,    // of any open statement
     DDL_WAIT_FOR_RELEASE // of the statement `seqno`
 };
 

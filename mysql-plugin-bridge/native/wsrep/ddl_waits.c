@@ -27,11 +27,14 @@ static struct ddl_waiter waiter_of_client(const struct trx *trx, uint32_t flags,
         .purpose = purpose, .seqno = trx->seqno, .connection = trx->connection_id, .names = names, .is_plain = is_plain};
 }
 
-// The server retries a statement after TRX_FAIL, and leaves the client the error after SIZE_EXCEEDED.
-static wsrep_status_t time_out(int64_t seconds) {
+// The server retries a statement after TRX_FAIL, even one that was killed. After SIZE_EXCEEDED it leaves the client the error.
+static wsrep_status_t fail_for_good(uint32_t flags, const char *cause) {
+    if (!(flags & (WSREP_FLAG_TRX_END | WSREP_FLAG_ISOLATION))) {
+        return WSREP_TRX_FAIL; // no client sees an error that is raised while a fragment is sent
+    }
     char message[200];
-    snprintf(message, sizeof message, "The transaction has waited for lock_wait_timeout (%lld s) for a DDL statement that the cluster "
-             "runs, see 'carillon status'; try restarting transaction", (long long)seconds);
+    snprintf(message, sizeof message, "%s for a DDL statement that the cluster runs, see 'carillon status'; try restarting transaction",
+             cause);
     waiting_client_fail(message);
     return WSREP_SIZE_EXCEEDED;
 }
@@ -40,17 +43,18 @@ static wsrep_status_t hold(struct provider *p, struct trx *trx, uint32_t flags, 
     struct waiting_client client;
     waiting_client_begin(&client, trx->connection_id, "Waiting for DDL to end on all nodes");
     ddl_report_held(p, 1);
-    const int64_t seconds = waiting_client_timeout(&client);
-    const int64_t deadline = now_ns() + seconds * SECOND;
+    const int64_t deadline = now_ns() + waiting_client_timeout(&client) * SECOND;
     wsrep_status_t status = WSREP_OK;
     while (status == WSREP_OK && passing_must_wait(p->passing, waiter)) {
-        if (trx_must_abort(trx) || waiter->must_give_way || waiting_client_is_killed(&client)) {
+        if (trx_must_abort(trx) || waiter->must_give_way) {
             status = WSREP_TRX_FAIL;
+        } else if (waiting_client_is_killed(&client)) {
+            // A brute-force abort kills the victim's statement, too, and may have come just now.
+            status = trx_must_abort(trx) ? WSREP_TRX_FAIL : fail_for_good(flags, "The transaction was killed while it waited");
         } else if (!p->primary || p->closing) {
             status = p->inconsistent ? WSREP_NODE_FAIL : WSREP_CONN_FAIL;
         } else if (now_ns() >= deadline) {
-            // No client sees an error that is raised while a fragment is sent.
-            status = flags & (WSREP_FLAG_TRX_END | WSREP_FLAG_ISOLATION) ? time_out(seconds) : WSREP_TRX_FAIL;
+            status = fail_for_good(flags, "The transaction has waited lock_wait_timeout");
         } else {
             passing_sleep(waiter, now_ns() + LOOK_PERIOD);
         }
@@ -149,11 +153,11 @@ static bool await_until(struct provider *p, enum ddl_wait purpose, int64_t seqno
     return true;
 }
 
-bool ddl_await_for_read(struct provider *p, int64_t seqno, bool is_causal, int64_t deadline) {
-    return is_none_open(p) || await_until(p, is_causal ? DDL_WAIT_TO_READ : DDL_WAIT_FOR_END, seqno, deadline);
+bool ddl_await_for_read(struct provider *p, int64_t seqno, int64_t deadline) {
+    return is_none_open(p) || await_until(p, DDL_WAIT_TO_READ, seqno, deadline);
 }
 
-void ddl_await_end(struct provider *p) { await_until(p, DDL_WAIT_FOR_END, INT64_MAX, PARK_FOREVER); }
+void ddl_await_end(struct provider *p) { await_until(p, DDL_WAIT_FOR_END, WSREP_SEQNO_UNDEFINED, PARK_FOREVER); }
 
 // A sidecar of an earlier release has made a view that counts as the release.
 static bool await_release(struct provider *p, struct ddl_waiter *waiter, const struct waiting_client *client) {

@@ -65,7 +65,8 @@ wsrep_status_t provider_sync_wait(wsrep_t *w, wsrep_gtid_t *upto, int timeout, w
     if (monitor_wait(&p->apply, &waiter, seqno, deadline) != MONITOR_ENTERED || (has_plugin() && seqno >= atomic_load(&p->lost))) {
         return WSREP_TRX_FAIL;
     }
-    if (!ddl_await_for_read(p, seqno, !upto, deadline)) {
+    // MariaDB names a seqno only to wait for earlier commits, as for a transaction that has failed and has its turn.
+    if (!upto && !ddl_await_for_read(p, seqno, deadline)) {
         return WSREP_TRX_FAIL;
     }
     return out ? provider_last_committed_id(w, out) : WSREP_OK;
