@@ -87,6 +87,9 @@ final class AlterMain implements Callable<Integer> {
             if (abandons ? isDryRun : words.isEmpty()) {
                 throw new IllegalArgumentException(abandons ? "--abandon has no dry run" : "the statement is missing");
             }
+            if (!abandons && words.size() > 1 && words.getFirst().matches("\\p{Alpha}+")) {
+                throw new IllegalArgumentException("put the statement between quotes, as one argument");
+            }
             addresses = login.servers(words.subList(abandons ? 0 : 1, words.size()));
             account = login.account(Duration.ofSeconds(timeoutS));
         } catch (final IllegalArgumentException wrong) {

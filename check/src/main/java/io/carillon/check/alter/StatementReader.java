@@ -85,6 +85,9 @@ public final class StatementReader {
         } else if (sql.skips("OPTIMIZE", "TABLE")) {
             table = table();
             rebuilds = true;
+            if (sql.skips(",")) {
+                throw new Refused("the statement names several tables. Run the command once for each");
+            }
         } else if (sql.skips("DROP", "INDEX")) {
             drop();
             sql.expect("ON");

@@ -17,6 +17,7 @@ import io.carillon.check.server.StepFailure;
  * neither partitions nor all row formats. Nothing that is done to it is replicated or enters the binary log.
  */
 final class TrialCopy implements AutoCloseable {
+    private static final int COMMAND_DENIED = 1142;
     private static final String NAME = "_carillon_alter_trial";
 
     private final Server session;
@@ -83,7 +84,8 @@ final class TrialCopy implements AutoCloseable {
             if (failure.kind() != StepFailure.Kind.REJECTED) {
                 throw failure;
             }
-            throw new Refused("the statement fails on an empty copy of the table on " + failure.getMessage());
+            throw new Refused("the statement fails on an empty copy of the table on " + failure.getMessage()
+                + (failure.errorCode() == COMMAND_DENIED ? ". Grant the account CREATE, ALTER, DROP and INSERT on that database" : ""));
         }
     }
 

@@ -78,6 +78,11 @@ public final class CheckAccount {
         if (address.isSocket()) {
             options.setProperty("localSocket", address.host());
         }
-        return new Driver().connect("jdbc:mariadb://" + (address.isSocket() ? "localhost" : address) + "/", options);
+        try {
+            return new Driver().connect("jdbc:mariadb://" + (address.isSocket() ? "localhost" : address) + "/", options);
+        } catch (final IllegalArgumentException | IndexOutOfBoundsException unreadable) {
+            // The driver throws these for a greeting that is not a server's.
+            throw new SQLException("what listens there is no SQL server. Name the server's port, not that of replication", unreadable);
+        }
     }
 }
