@@ -140,7 +140,8 @@ bool checkpoint_advance(const wsrep_gtid_t *position) {
     struct xid xid = {.format = -1};
     server.get(&xid);
     uint8_t *data = (uint8_t *)xid.data;
-    if (!xid_is_position(&xid) || data[XID_VERSION] != 'f' || memcmp(data + XID_UUID, &position->uuid, sizeof position->uuid) != 0) {
+    if (!xid_is_position(&xid) || data[XID_VERSION] != 'f' ||
+        memcmp(data + XID_UUID, position->uuid.data, sizeof position->uuid.data) != 0) {
         return false;
     }
     put_u64(data + XID_SEQNO, (uint64_t)position->seqno);

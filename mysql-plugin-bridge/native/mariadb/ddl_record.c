@@ -80,7 +80,8 @@ static bool decode(const uint8_t *bytes, size_t length, struct ddl_record *recor
         return false;
     }
     struct frame_in in = {.at = bytes, .end = bytes + length - sizeof(uint64_t)};
-    if (frame_get_u32(&in) != MAGIC || frame_get_u32(&in) != VERSION) {
+    const uint32_t magic = frame_get_u32(&in);
+    if (magic != MAGIC || frame_get_u32(&in) != VERSION) {
         return false;
     }
     frame_get_uuid(&in, &record->position.uuid);

@@ -35,8 +35,12 @@ static void look_up(void) {
 void waiting_client_begin(struct waiting_client *client, uint64_t connection, const char *state) {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, look_up);
+    *client = (struct waiting_client){0};
+    if (!server.set_state || !server.kill_level) {
+        return;
+    }
     // Not the current thread of the server: it sends a fragment under a thread object of its own.
-    *client = (struct waiting_client){.thread = server.set_state && server.kill_level ? server_own_thread(connection) : NULL};
+    client->thread = server_own_thread(connection);
     if (client->thread) {
         client->former_state = server.set_state(client->thread, state, __func__, __FILE__, __LINE__);
     }

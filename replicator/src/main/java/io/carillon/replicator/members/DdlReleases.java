@@ -69,7 +69,7 @@ public final class DdlReleases {
     }
 
     public DdlInGroup shown() {
-        final boolean isUnanswered = promise != null && promise.seqno > released;
-        return new DdlInGroup(unreleased.isEmpty() ? -1 : unreleased.last(), released, isUnanswered ? promise.seqno : -1);
+        final long unanswered = promise != null && promise.seqno > released ? promise.seqno : -1;
+        return new DdlInGroup(unreleased.isEmpty() ? -1 : unreleased.last(), released, unanswered);
     }
 }
