@@ -88,7 +88,8 @@ final class StatementReaderTest {
     void malformedStatementsAreRefused() {
         assertRefused("not closed", "ALTER TABLE `t FORCE", "ALTER TABLE t COMMENT 'a\\'", "ALTER TABLE t FORCE /* x");
         assertRefused("the statement needs", "ALTER TABLE", "ALTER TABLE t ADD INDEX i (a", "ALTER TABLE t ADD INDEX i ()",
-            "OPTIMIZE TABLE t, u", "ALTER TABLE t COMMENT = x", "ALTER TABLE \"t\" FORCE");
+            "ALTER TABLE t COMMENT = x", "ALTER TABLE \"t\" FORCE");
+        assertRefused("several tables", "OPTIMIZE TABLE t, u");
         assertRefused("changes nothing", "ALTER TABLE t");
         assertRefused("UTF-8", "ALTER TABLE gr\uFFFDe FORCE");
         assertTrue(assertThrows(Refused.class, () -> StatementReader.read("OPTIMIZE TABLE t", null)).getMessage().contains("--database"));
