@@ -11,6 +11,7 @@
 #include "reader/reader.h"
 #include "session/session.h"
 
+#include <dlfcn.h>
 #include <signal.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -158,6 +159,9 @@ static void run(struct fuzz *f, uint64_t frames) {
         }
         fuzz_provider_end(f);
         CHECK(atomic_load(&heap) < HEAP_MAX);
+    }
+    // The C library keeps the name of the last symbol that it has not found on the heap, until it is asked for a further error.
+    while (dlerror()) {
     }
 }
 
