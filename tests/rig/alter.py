@@ -15,8 +15,9 @@ class Run:
 
     def __init__(self, cluster: Cluster, *arguments: str) -> None:
         user = [] if '--user' in arguments else ['--user=root']
+        # A shell's background job ignores SIGINT, and so would the command that such a test run starts.
         self.process = subprocess.Popen(
-            [f'{ROOT}/dist/bin/carillon', 'alter', '--defaults-file=/dev/null', *user, *arguments,
+            ['env', '--default-signal=INT', f'{ROOT}/dist/bin/carillon', 'alter', '--defaults-file=/dev/null', *user, *arguments,
              *(cluster.socket(node) for node in cluster.nodes)],
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, bufsize=0)
         self.said = ''
