@@ -46,6 +46,13 @@ def test_the_drain_of_a_killed_command_ends_by_itself(shared_endpoints, nodes):
     assert ([inserter.errors for inserter in inserters], indexed_nodes(nodes)) == ([[], [], []], [1, 2, 3])
 
 
+def test_writers_stay_and_wait_without_a_drain(shared_endpoints, nodes):
+    with inserting(nodes, [endpoint.connect() for endpoint in shared_endpoints]) as inserters:
+        said = alter.run(nodes, '--no-drain', ADD)
+    assert 'draining' not in said
+    assert ([inserter.errors for inserter in inserters], indexed_nodes(nodes)) == ([[], [], []], [1, 2, 3])
+
+
 def test_the_drain_of_an_operator_stays(shared_endpoints, nodes):
     rig.endpoints.drain(nodes, 3)
     alter.run(nodes, ADD)

@@ -6,8 +6,8 @@ import shutil
 
 import pytest
 
-from replication.alter_scenarios import ADD, AlterScenarios, indexed_nodes, is_altering
-from rig import Cluster, alter, until, versions
+from replication.alter_scenarios import ADD, AlterScenarios, blocked, create_shop, indexed_nodes, inserting, is_altering, require_clean
+from rig import Cluster, alter, disk, until, versions
 
 RELEASED = '591c0ef1'
 
@@ -60,6 +60,36 @@ class TestAlter(AlterScenarios):
         assert [self.table_id(nodes, node) for node in nodes.nodes] == tables
 
     @pytest.mark.long
+    def test_a_replica_gets_the_index(self, nodes, lone_server):
+        nodes.sql(1, "create user replica@'127.0.0.1'", "grant replication slave on *.* to replica@'127.0.0.1'")
+        lone_server.sql('set global server_id = 99', 'create database shop charset utf8mb4',
+                        'create table shop.t (id int primary key, a int, b int)')
+        file, position, *_ = nodes.sql(1, 'show master status')[0]
+        lone_server.sql(f"change master to master_host = '127.0.0.1', master_port = {int(nodes.do('base')) + 1}, master_user = 'replica', "
+                        f"master_ssl = 0, master_use_gtid = no, master_log_file = '{file}', master_log_pos = {position}", 'start slave')
+        with inserting(nodes, [nodes.connect(2)]):
+            alter.run(nodes, ADD)
+        file, position, *_ = nodes.sql(1, 'show master status')[0]
+        assert lone_server.sql(f"select master_pos_wait('{file}', {position}, 60) >= 0") == ((1,),)
+        inserted = 'select id from shop.t force index (by_b) where id >= 10000000 order by id'
+        assert lone_server.sql(inserted) == nodes.sql(1, inserted)
+
+    @pytest.mark.long
+    def test_one_address_finds_all_nodes(self, nodes):
+        nodes.sql(1, "create user finder@'127.0.0.1'", "grant all on *.* to finder@'127.0.0.1'")
+        nodes.drained(2)
+        addresses = {node: f'127.0.0.1:{int(nodes.do("base")) + node}' for node in nodes.nodes}
+        command = ('--user', 'finder', ADD, addresses[2])
+        assert 'set wsrep_node_incoming_address' in alter.run(nodes, *command, status=alter.REFUSED)  # they share a host
+        for node, address in addresses.items():
+            nodes.do('stop', node)
+            extra = f'{nodes.settings["EXTRA"]} --wsrep-node-incoming-address={address}'
+            Cluster(nodes.provider, **{**nodes.settings, 'EXTRA': extra}).do('start', node)
+            nodes.await_healthy()
+        said = alter.run(nodes, *command)
+        assert 'shop.t is changed on n1, n2, n3.' in said and indexed_nodes(nodes) == [1, 2, 3]
+
+    @pytest.mark.long
     def test_a_commit_that_waits_for_the_paused_node_gives_way_and_succeeds(self, nodes):
         with nodes.connect(2) as connection, connection.cursor() as cursor:
             cursor.execute('begin')
@@ -96,3 +126,24 @@ class TestAlter(AlterScenarios):
             nodes.do('stop', 3)
             nodes.do('start', 3)
         assert indexed_nodes(nodes) == []
+
+
+@pytest.mark.long
+def test_a_log_whose_disk_fills_up_stops_the_statement(place):
+    nodes = Cluster('carillon', RIG=f'{place}/rig')
+    log_disk = disk.Disk(nodes, 2, 1000, 'data.carillon')
+    try:
+        nodes.up()
+        create_shop(nodes, 1000)
+        with inserting(nodes, [nodes.connect(1)]), blocked(nodes, 2), alter.running(nodes, ADD) as run:
+            until(lambda: is_altering(nodes, 2), 'the statement waits on n2', 60)
+            log_disk.fill_up_to(free_megabytes=80)
+            assert 'the disk of the log is almost full' in run.finish(alter.STOPPED)
+            assert not is_altering(nodes, 2)
+        log_disk.make_room()
+        alter.run(nodes, ADD)
+        assert indexed_nodes(nodes) == [1, 2, 3]
+        require_clean(nodes)
+    finally:
+        nodes.do('down', check=False)
+        log_disk.close()

@@ -11,14 +11,17 @@ DONE, REFUSED, STOPPED = 0, 1, 3
 
 
 class Run:
-    """A running command, with all nodes named, as root unless `arguments` have --user. `said` has what was read of its output."""
+    """
+    A running command, as root unless `arguments` have --user, and with all nodes named unless they have an address. `said` has what was
+    read of its output.
+    """
 
     def __init__(self, cluster: Cluster, *arguments: str) -> None:
         user = [] if '--user' in arguments else ['--user=root']
+        sockets = [] if arguments[-1].startswith('127.0.0.1:') else [cluster.socket(node) for node in cluster.nodes]
         # A shell's background job ignores SIGINT, and so would the command that such a test run starts.
         self.process = subprocess.Popen(
-            ['env', '--default-signal=INT', f'{ROOT}/dist/bin/carillon', 'alter', '--defaults-file=/dev/null', *user, *arguments,
-             *(cluster.socket(node) for node in cluster.nodes)],
+            ['env', '--default-signal=INT', f'{ROOT}/dist/bin/carillon', 'alter', '--defaults-file=/dev/null', *user, *arguments, *sockets],
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, bufsize=0)
         self.said = ''
 

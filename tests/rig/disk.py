@@ -59,6 +59,11 @@ class Disk:
                 except OSError as full:
                     require('No space left' in str(full), str(full))
 
+    def fill_up_to(self, free_megabytes: int) -> None:
+        state = os.statvfs(self.at)
+        with open(self.filler, 'wb') as file:
+            os.posix_fallocate(file.fileno(), 0, state.f_bavail * state.f_frsize - (free_megabytes << 20))
+
     def make_room(self):
         os.remove(self.filler)
 
