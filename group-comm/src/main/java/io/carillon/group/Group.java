@@ -3,10 +3,12 @@
 
 package io.carillon.group;
 
+import io.carillon.wsrep.DataContents;
 import io.carillon.wsrep.NodePhase;
 import java.util.List;
 import java.util.UUID;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Membership of one process in a group, as the layer above uses it.
@@ -30,6 +32,10 @@ public interface Group {
      * continues that history behind its log's base.
      */
     void history(UUID group);
+
+    /** For the next {@link #join}: what a server has whose data was never in a group; null for any other server. */
+    default void withoutHistory(final @Nullable DataContents data) {
+    }
 
     /** For the next {@link #join}: the server kept running while its sidecar was replaced, so this node's state is no old copy. */
     default void serverRanOn() {

@@ -20,6 +20,9 @@ import java.util.UUID;
  */
 public record RingView(UUID group, long epoch, long index, long seqno, long number, boolean primary, String reason,
     List<RingMember> members) {
+    /** The reason of the first view of a group that empty members began. It is stored in logs, and compared. */
+    public static final String FOUNDED_BY_COUNT = "all expected nodes are empty";
+
     public RingView {
         members = List.copyOf(members);
     }

@@ -21,6 +21,7 @@ import io.carillon.replicator.message.ControlCodec;
 import io.carillon.sst.DonorChoice;
 import io.carillon.sst.TransferMessage;
 import io.carillon.wsrep.ClusterView;
+import io.carillon.wsrep.DataContents;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.NodeState;
 import java.util.List;
@@ -80,6 +81,7 @@ public final class Arbitrator implements GroupListener {
     /** Looks for the group at {@code addresses}, for as long as it takes; it never begins one. */
     public void join(final String clusterName, final List<String> addresses) {
         epochAtJoin = group.log().endEpoch();
+        group.withoutHistory(DataContents.NO_SERVER);
         group.join(clusterName, addresses, false, -1, info());
     }
 

@@ -33,6 +33,7 @@ final class Membership {
     private static final int STAND_IN_FACTOR = 4;
     /** How long a node without data that is the only one of its group looks for another one before its server hears of it. */
     private static final long LOOK_AROUND_NS = 2_000_000_000L;
+    private static final long INITIALISATION_POLL_NS = 100_000_000L;
 
     private final ReplicatorContext node;
     private final ViewReader views;
@@ -55,6 +56,7 @@ final class Membership {
     private MemberId idAtJoin = MemberId.NONE;
     private long lookAroundUntilNs;
     private boolean looksAround;
+    private boolean waitsWithoutLimit;
     /** What was delivered when the primary view was lost. */
     private long positionWhenLost;
 
@@ -73,6 +75,10 @@ final class Membership {
         transfer = feed.transfer();
         bootstrap = new Bootstrap(node, views, feed);
         restored = new RestoredData(node, feed, bootstrap::isLogged);
+    }
+
+    void waitsWithoutLimit(final boolean on) {
+        waitsWithoutLimit = on;
     }
 
     /** An application's session begins, or is continued. */
@@ -174,6 +180,7 @@ final class Membership {
         }
         node.group.history(node.progress.position.isDefined() ? node.progress.position.uuid() : null);
         found = this.bootstrap.begin(found);
+        node.group.withoutHistory(node.firstStart.contentsWithoutHistory());
         final long wanted = node.progress.position.isDefined() ? node.progress.position.seqno() + 1 : -1;
         node.saved.connects(node.progress.position);
         node.group.join(clusterName, address.addresses(), found, wanted, node.local.info());
@@ -241,6 +248,14 @@ final class Membership {
         if (!joinView.contains(node.self())) {
             return;
         }
+        final boolean isFounder = node.application != null && !transfer.isAsked() && node.firstStart.beginsHere(joinView, views);
+        if (isFounder && node.firstStart.awaitsInitialisation()) {
+            looksAround = true;
+            lookAroundUntilNs = node.now() + INITIALISATION_POLL_NS;
+            connectDeadlineNs = node.now() + node.config.waitPrimaryNs();
+            return;
+        }
+        found |= isFounder;
         looksAround = joinView.members().size() == 1 && !found && !transfer.isAsked() && !node.progress.position.isDefined()
             && node.now() - lookAroundUntilNs < 0;
         if (looksAround) {
@@ -379,7 +394,7 @@ final class Membership {
 
     /** Time passed, or the application committed more. */
     void tick(final long nowNs) {
-        if (node.group.isObstructed()) {
+        if (waitsWithoutLimit || node.group.isObstructed()) {
             connectDeadlineNs = nowNs + node.config.waitPrimaryNs(); // the missing members, or an operator, must find this node running
         }
         if (node.lifecycle.is(NodePhase.CONNECTING) && isAwaited() && nowNs - connectDeadlineNs >= 0) {

@@ -159,6 +159,21 @@ public final class Replicator implements ReplicationEngine {
         node.config = config;
     }
 
+    /** {@code carillon.min_voters}. */
+    public void minVoters(final int count) {
+        node.minVoters.count(count);
+    }
+
+    /** Tells whether this node is primary, but rejects write sets because of {@code carillon.min_voters}. */
+    public boolean hasTooFewVoters() {
+        return node.minVoters.isMissed();
+    }
+
+    /** Sets whether a server that connects waits for a primary view beyond {@code pc.wait_prim_timeout}. */
+    public void waitsWithoutLimit(final boolean on) {
+        membership.waitsWithoutLimit(on);
+    }
+
     // ---- the application comes and goes
 
     /** An application's session begins, or is continued. Events may come during this call. */

@@ -64,6 +64,8 @@ public final class ReplicatorContext {
     final SkippedWriteSets skipped = new SkippedWriteSets(this);
     final Ballot ballot = new Ballot(this);
     final LastResort lastResort = new LastResort(this);
+    final MinVoters minVoters = new MinVoters(this);
+    final FirstStart firstStart = new FirstStart(this);
     /** Null: no endpoint can run beside this node, as with an embedded store. */
     @Nullable Handover handover;
     /** Little room is left for the log, though all that is not needed here was dropped. */

@@ -7,6 +7,7 @@ import io.carillon.group.MemberId;
 import io.carillon.group.RingLog;
 import io.carillon.group.RingView;
 import io.carillon.group.ViewReader;
+import io.carillon.replicator.members.MemberState;
 import io.carillon.replicator.message.Control;
 import io.carillon.sst.TransferContext;
 import io.carillon.sst.TransferMembers;
@@ -14,8 +15,8 @@ import io.carillon.sst.TransferMessage;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.NodePhase;
 import io.carillon.wsrep.NodeState;
-import io.carillon.wsrep.ReplicatedApplication.ViewUse;
 import io.carillon.wsrep.ReplicatedApplication;
+import io.carillon.wsrep.ReplicatedApplication.ViewUse;
 import io.carillon.wsrep.WsrepStatus;
 import java.util.UUID;
 
@@ -72,6 +73,12 @@ final class TransferSide implements TransferContext {
     @Override
     public long waitPrimaryNs() {
         return node.config.waitPrimaryNs();
+    }
+
+    @Override
+    public boolean awaitsFounder() {
+        final MemberState founder = node.state.member(node.firstStart.founder(views));
+        return founder != null && founder.isEntering();
     }
 
     @Override

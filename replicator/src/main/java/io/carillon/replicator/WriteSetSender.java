@@ -50,6 +50,10 @@ final class WriteSetSender {
             fenced(call);
             return;
         }
+        if (node.minVoters.refuses(flags)) {
+            tooFewVoters(call);
+            return;
+        }
         scratch.putBytes(0, writeSet, offset, length);
         Origin.put(scratch, length, node.local.session.session().getMostSignificantBits(),
             node.local.session.session().getLeastSignificantBits(), call);
@@ -62,9 +66,17 @@ final class WriteSetSender {
     }
 
     private void fenced(final long call) {
+        reject(call, RejectReason.FENCED, "an endpoint has given up its connection");
+    }
+
+    private void tooFewVoters(final long call) {
+        reject(call, RejectReason.TOO_FEW_VOTERS, "fewer members vote than carillon.min_voters");
+    }
+
+    private void reject(final long call, final RejectReason reason, final String text) {
         withdraw(call);
         if (node.openCalls.take(call) && node.application != null) {
-            node.application.onRejected(call, RejectReason.FENCED, "an endpoint has given up its connection");
+            node.application.onRejected(call, reason, text);
         }
     }
 
@@ -153,6 +165,9 @@ final class WriteSetSender {
 
     /** Sends the write sets that wait, as far as the ring takes it. */
     void retry() {
+        if (node.minVoters.isMissed()) {
+            node.offers.drop(waiting -> node.minVoters.refuses(waiting.flags())).forEach(this::tooFewVoters);
+        }
         if (!flow.isHolding(node.now()) && node.fences.areKnown()) {
             node.offers.retryWriteSets();
         }

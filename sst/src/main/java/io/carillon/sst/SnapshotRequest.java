@@ -179,7 +179,7 @@ public final class SnapshotRequest {
      * again soon; where none has, each waits for the others' snapshot.
      */
     private boolean isDataMissing(final long nowNs) {
-        if (node.members().members().stream().anyMatch(TransferMember::hasData)) {
+        if (node.members().members().stream().anyMatch(TransferMember::hasData) || node.awaitsFounder()) {
             noDataSinceNs = NEVER;
             return false;
         }

@@ -46,6 +46,9 @@ public interface TransferContext {
     /** {@code pc.wait_prim_timeout}. */
     long waitPrimaryNs();
 
+    /** Tells whether the group was founded by count, and its founder is a member that has yet to report its data. */
+    boolean awaitsFounder();
+
     // ---- its application
 
     /** Null while it is away. */

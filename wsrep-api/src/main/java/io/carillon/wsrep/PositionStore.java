@@ -49,6 +49,16 @@ public interface PositionStore {
         return Origin.OWN;
     }
 
+    /** What is there now. An application that knows its position has no data without one. */
+    default DataContents contents() {
+        return DataContents.SYSTEM_TABLES;
+    }
+
+    /** This node begins a cluster, and waits for whoever initialises the place of its data. */
+    default void requestInitialisation() {
+        // such a place is never uninitialised
+    }
+
     /** From now on the data that is there is {@link Origin#OWN}. */
     default void adopt() {
         // a store that cannot tell has nothing to note

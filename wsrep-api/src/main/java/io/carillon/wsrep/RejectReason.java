@@ -20,7 +20,9 @@ public enum RejectReason {
     /** It was sent, the primary view was lost, and nothing is known of it. */
     FATE_UNKNOWN(WsrepStatus.WARNING),
     /** It was not ordered and never will be: an endpoint has given up its connection. */
-    FENCED(WsrepStatus.CONN_FAIL);
+    FENCED(WsrepStatus.CONN_FAIL),
+    /** It was not ordered and never will be: fewer members vote than {@code carillon.min_voters}. */
+    TOO_FEW_VOTERS(WsrepStatus.CONN_FAIL);
 
     private final WsrepStatus status;
 

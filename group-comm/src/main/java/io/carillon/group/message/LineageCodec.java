@@ -3,6 +3,7 @@
 
 package io.carillon.group.message;
 
+import io.carillon.wsrep.DataContents;
 import java.util.List;
 
 /** {@link Lineage}, {@link Descent}, {@link Standing} and {@link Obstacle} as parts of protobuf messages. */
@@ -45,14 +46,21 @@ final class LineageCodec {
     }
 
     static RingMessages.Standing message(final Standing standing) {
-        return RingMessages.Standing.newBuilder().setStamp(standing.stamp()).setPatience(standing.patience().ordinal())
-            .setStableSeqno(standing.stableSeqno()).addAllDiverged(standing.diverged())
-            .setFormer(ConfigurationCodec.message(standing.former())).build();
+        final RingMessages.Standing.Builder builder = RingMessages.Standing.newBuilder().setStamp(standing.stamp())
+            .setPatience(standing.patience().ordinal()).setStableSeqno(standing.stableSeqno()).addAllDiverged(standing.diverged())
+            .setFormer(ConfigurationCodec.message(standing.former()));
+        final Emptiness emptiness = standing.emptiness();
+        if (emptiness != null) {
+            builder.setExpected(emptiness.expected()).setData(emptiness.data().ordinal());
+        }
+        return builder.build();
     }
 
     static Standing of(final RingMessages.Standing message) {
         return new Standing(message.getStamp(), constant(Standing.Patience.values(), message.getPatience(), Standing.Patience.LIMITED),
-            message.getStableSeqno(), names(message.getDivergedList()), ConfigurationCodec.of(message.getFormer()));
+            message.getStableSeqno(), names(message.getDivergedList()), ConfigurationCodec.of(message.getFormer()),
+            message.getExpected() <= 0 ? null
+                : new Emptiness(message.getExpected(), constant(DataContents.values(), message.getData(), DataContents.DATABASES)));
     }
 
     static RingMessages.Obstacle message(final Obstacle obstacle) {

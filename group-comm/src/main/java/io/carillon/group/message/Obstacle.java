@@ -22,7 +22,9 @@ public record Obstacle(Kind kind, List<String> names) {
         /** The named members are outside of the ring, and their history has diverged. */
         DIVERGED,
         /** Members of the ring itself have diverged; the next gathering separates them. */
-        MIXED
+        MIXED,
+        /** No member knows a group, but the named members have databases, which a founding by count would discard. */
+        UNREPLICATED_DATA
     }
 
     public Obstacle {
@@ -43,6 +45,9 @@ public record Obstacle(Kind kind, List<String> names) {
             case DIVERGED, MIXED -> "the history of " + who + " has diverged from this node's, and each has commits that the other lacks."
                 + " To keep this node's data, run 'carillon bootstrap --force' here. To keep theirs, stop this server, remove its"
                 + " grastate.dat, and start it while they are primary. The side that loses saves its write sets in a file";
+            case UNREPLICATED_DATA -> "carillon.expect begins no cluster, because " + who + " has databases that were never replicated. To"
+                + " keep them, stop that server and start it with galera_new_cluster or --wsrep-new-cluster. Otherwise empty its data"
+                + " directory";
         };
     }
 }

@@ -5,6 +5,7 @@ package io.carillon.group.message;
 
 import io.carillon.group.MemberId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a member says of its own start in STATE (docs/internals/ring.md, section 12).
@@ -14,8 +15,10 @@ import java.util.List;
  * @param stableSeqno the last seqno of its log that it knows to be stable; -1 when unknown.
  * @param diverged names of the members that it has met, and whose history has diverged from its own.
  * @param former the id that it had until it could not prove its log; {@link MemberId#NONE} if there is none.
+ * @param emptiness null if the member knows a group, is not sure yet, or takes no part in founding by count.
  */
-public record Standing(long stamp, Patience patience, long stableSeqno, List<String> diverged, MemberId former) {
+public record Standing(long stamp, Patience patience, long stableSeqno, List<String> diverged, MemberId former,
+    @Nullable Emptiness emptiness) {
     /** The standing of a member of an older version. */
     public static final Standing UNKNOWN = new Standing(0, Patience.NOT_RESTARTED, -1, List.of(), MemberId.NONE);
 
@@ -35,6 +38,11 @@ public record Standing(long stamp, Patience patience, long stableSeqno, List<Str
 
     public Standing {
         diverged = List.copyOf(diverged);
+    }
+
+    /** The standing of a member that does not call itself empty. */
+    public Standing(final long stamp, final Patience patience, final long stableSeqno, final List<String> diverged, final MemberId former) {
+        this(stamp, patience, stableSeqno, diverged, former, null);
     }
 
     /** Tells whether the member knows its state from its disk only, which may be an old copy. */

@@ -301,6 +301,11 @@ public final class GroupGate implements LinkGate {
         return peer != null && peer.isRefused && isPresent(nowNs, peer);
     }
 
+    /** Tells whether this node, or a node with which it has lately shaken hands, is of a group. */
+    public boolean knowsGroup(final long nowNs) {
+        return !claimed(situation.get()).equals(NONE) || present(nowNs).anyMatch(peer -> peer.claim != null && !peer.claims(NONE));
+    }
+
     /** This node has been in a primary view during this stay, so it is not the process that came second with its id. */
     public void onPrimary() {
         wasPrimary = true;

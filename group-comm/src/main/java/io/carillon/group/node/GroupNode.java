@@ -31,6 +31,7 @@ import io.carillon.group.transport.Mesh;
 import io.carillon.group.transport.PeerAddress;
 import io.carillon.group.transport.SegmentedMesh;
 import io.carillon.group.transport.TransportConfig;
+import io.carillon.wsrep.DataContents;
 import io.carillon.wsrep.NodePhase;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -63,6 +64,7 @@ public final class GroupNode implements Group {
     private final RingJournal journal;
     private final RingReporter reporter;
     private final MeshSettings meshes;
+    private final EmptyNode empty;
     private final FormerMembers formerMembers = new FormerMembers();
     private final Runnable passEnd = this::endPass;
     private RingConfig ringConfig;
@@ -75,6 +77,7 @@ public final class GroupNode implements Group {
     private boolean ignoresSplitBrain;
     private boolean ignoresQuorum;
     private int isolation;
+    private int minVoters;
     private OutagePolicy outagePolicy = OutagePolicy.NO_WAIT;
     private LossListener losses = LossListener.NOBODY;
     /** This process, or the server beside it, was in a primary view: the state is no old copy. */
@@ -99,6 +102,7 @@ public final class GroupNode implements Group {
         this.loop = loop;
         this.ringConfig = ringConfig;
         meshes = new MeshSettings(loop, transportConfig);
+        empty = new EmptyNode(loop);
         this.log = log;
         this.store = store;
         this.failed = failed;
@@ -154,6 +158,30 @@ public final class GroupNode implements Group {
         outagePolicy = policy;
         if (membership != null) {
             membership.call(ring -> ring.outagePolicy(policy));
+        }
+    }
+
+    /** {@code carillon.expect}, for the next {@link #join}; 0: this node takes no part in founding by count. */
+    public void expect(final int count) {
+        empty.expect(count);
+    }
+
+    @Override
+    public void withoutHistory(final @Nullable DataContents data) {
+        empty.data(data);
+    }
+
+    /** What an empty node waits for before it begins a group, for an operator; null for any other node. */
+    public @Nullable String foundingWaitsFor() {
+        return empty.waitsFor(links().stream().filter(link -> link.state() == LinkStatus.State.UP).map(LinkStatus::member).distinct()
+            .count());
+    }
+
+    /** {@code carillon.min_voters}; at once. */
+    public void minVoters(final int count) {
+        minVoters = count;
+        if (membership != null) {
+            membership.call(ring -> ring.minVoters(count));
         }
     }
 
@@ -285,9 +313,11 @@ public final class GroupNode implements Group {
             ring.history(history);
             ring.process(MemberId.create().lsb() | 1, !ranOn);
             ring.outagePolicy(outagePolicy);
+            ring.minVoters(minVoters);
             ring.start(loop.nowNs(), found, wantedSeqno, info);
         });
         mesh.start(seeds);
+        empty.begin(m);
         primaryWait.begin(loop);
     }
 
@@ -381,6 +411,7 @@ public final class GroupNode implements Group {
         if (membership != null) {
             membership.end();
             membership = null;
+            empty.end();
             primaryWait.end();
             events.clear();
         }

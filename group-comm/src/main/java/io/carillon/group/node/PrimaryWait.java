@@ -64,8 +64,11 @@ final class PrimaryWait {
             said.add("connected to " + String.join(", ", linked));
         }
         final Obstacle obstacle = node.obstacle();
+        final String founding = node.foundingWaitsFor();
         if (obstacle != null) {
             said.add(obstacle.text());
+        } else if (founding != null) {
+            said.add(founding);
         } else if (!missing.isEmpty()) {
             said.add("waiting for voting members " + String.join(", ", missing) + " (not connected): start them");
         } else if (!wasEverInGroup() && (linked.isEmpty() || isInViewWith(linked.size()))) {

@@ -80,7 +80,7 @@ final class Committer {
         final Overrides word = machine.word();
         final long epoch = epochAfter(machine.promisedEpoch, word);
         final ControlMessage.Install install =
-            RingDecision.decide(epoch, List.of(state(epoch)), machine.gatherer.reason().text(), machine.rules);
+            RingDecision.decide(epoch, List.of(state(epoch, List.of(machine.self))), machine.gatherer.reason().text(), machine.rules);
         final Obstacle contradiction = machine.outage.obstacleAlone();
         looks = install.primary() && looksAround();
         if (install.primary() && !looks && contradiction == null) {
@@ -133,7 +133,7 @@ final class Committer {
     void onCommit(final Peer peer, final ControlMessage.Commit commit) {
         if (machine.phase() == Phase.COMMIT && commit.epoch() == machine.promisedEpoch && representative.equals(peer.id)) {
             if (persisted) {
-                machine.transmitter.sendControl(peer, state(commit.epoch()));
+                machine.transmitter.sendControl(peer, state(commit.epoch(), members));
             }
             return;
         }
@@ -154,12 +154,12 @@ final class Committer {
             founding = false;
             install(Founding.install(machine));
         } else if (isRepresentative()) {
-            states.put(machine.self, state(machine.promisedEpoch));
+            states.put(machine.self, state(machine.promisedEpoch, members));
             decide();
         } else {
             final Peer peer = machine.peers.of(representative);
             if (peer != null) {
-                machine.transmitter.sendControl(peer, state(machine.promisedEpoch));
+                machine.transmitter.sendControl(peer, state(machine.promisedEpoch, members));
             }
         }
     }
@@ -169,14 +169,15 @@ final class Committer {
         return epoch >= 0 && epoch - machine.promisedEpoch < PROMISE_AHEAD_MAX;
     }
 
-    private ControlMessage.State state(final long epoch) {
+    private ControlMessage.State state(final long epoch, final List<MemberId> among) {
         final LogTail tail = machine.tail;
         final RingMember member = new RingMember(machine.self, machine.config.name(), machine.config.weight(), machine.info,
             machine.config.speaks());
         return new ControlMessage.State(epoch, member, tail.end(), tail.log().endSeqno(), tail.stable(),
             tail.table(), tail.isFirstProvenStable(), tail.proven(), machine.word(), machine.config.rotation().rotates(),
             machine.history == null ? Configuration.NO_GROUP : machine.history, machine.appliedSeqno,
-            machine.countedIn, machine.keepsSince, tail.proves() ? null : machine.awaited, machine.outage.state());
+            machine.countedIn, machine.keepsSince, tail.proves() ? null : machine.awaited,
+            machine.outage.state(machine.founding.state(among)));
     }
 
     void onState(final Peer peer, final ControlMessage.State state) {

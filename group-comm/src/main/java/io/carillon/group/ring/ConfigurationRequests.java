@@ -25,6 +25,7 @@ final class ConfigurationRequests {
     private final RingMachine machine;
     private int ownWish = NONE;
     private int votingWeight;
+    private int minVoters;
     private boolean leaving;
     /** In this ring: the record of it may be ordered by now. */
     private boolean askedToLeave;
@@ -36,6 +37,10 @@ final class ConfigurationRequests {
     ConfigurationRequests(final RingMachine machine) {
         this.machine = machine;
         this.votingWeight = machine.config.weight();
+    }
+
+    void minVoters(final int count) {
+        minVoters = count;
     }
 
     boolean isLeaving() {
@@ -73,7 +78,7 @@ final class ConfigurationRequests {
 
     void leave() {
         final boolean alone = machine.ring == null || machine.ring.membersLeft() == 1;
-        if (alone || !machine.isOperational() || machine.weight() > 0 && !othersVote()) {
+        if (alone || !machine.isOperational() || machine.weight() > 0 && (!othersVote() || voters() <= minVoters)) {
             machine.close(alone && machine.isOperational());
             return;
         }
@@ -81,6 +86,21 @@ final class ConfigurationRequests {
         ownWish = RingPacket.REQUEST_LEAVE;
         askedNs = Long.MIN_VALUE;
         leaveByNs = machine.nowNs + machine.config.installNs();
+    }
+
+    private long voters() {
+        return machine.tail.configurations().latest().members().stream().filter(member -> member.weight() > 0).count();
+    }
+
+    /** A voter that the group cannot spare stays in the configuration, so that the others do not commit without it. */
+    private void keepMinVoters(final Configuration latest) {
+        long voters = voters();
+        for (final RingMember member : latest.members()) {
+            final int slot = machine.ring.slotOf(member.id());
+            if (member.weight() > 0 && (wanted[slot] == RingPacket.REQUEST_LEAVE || wanted[slot] == 0) && voters-- <= minVoters) {
+                wanted[slot] = NONE;
+            }
+        }
     }
 
     private boolean othersVote() {
@@ -193,6 +213,7 @@ final class ConfigurationRequests {
     }
 
     private void order(final Configuration latest) {
+        keepMinVoters(latest);
         final List<RingMember> members = new ArrayList<>(latest.members().size());
         final List<String> reasons = new ArrayList<>();
         boolean left = false;

@@ -5,6 +5,7 @@ package io.carillon.group.ring;
 
 import io.carillon.group.message.Configuration;
 import io.carillon.group.message.ControlMessage;
+import io.carillon.group.message.Emptiness;
 import io.carillon.group.message.GatherReason;
 import io.carillon.group.message.Obstacle;
 import io.carillon.group.message.Standing;
@@ -62,10 +63,10 @@ final class OutageWait {
     }
 
     /** What this member says in the STATE that it makes now. */
-    Standing state() {
+    Standing state(final @Nullable Emptiness emptiness) {
         stated = patience();
         return stamp == 0 ? Standing.UNKNOWN
-            : new Standing(stamp, stated, machine.tail.stableSeqno(), machine.divergence.names(), machine.former());
+            : new Standing(stamp, stated, machine.tail.stableSeqno(), machine.divergence.names(), machine.former(), emptiness);
     }
 
     private Standing.Patience patience() {

@@ -8,6 +8,7 @@ import io.carillon.group.MemberId;
 import io.carillon.group.RingLog;
 import io.carillon.group.RingMember;
 import io.carillon.group.message.Configuration;
+import io.carillon.group.message.Emptiness;
 import io.carillon.group.message.GatherReason;
 import io.carillon.group.message.Obstacle;
 import io.carillon.group.message.Overrides;
@@ -58,6 +59,20 @@ public final class RingCore {
     /** Sets how a restarted member waits for the others after a total outage; at once. */
     public void outagePolicy(final OutagePolicy policy) {
         machine.outage.policy(policy);
+    }
+
+    /**
+     * Lets this member begin a group with other empty members; null: it must not, as long as its owner has heard of a group or waits for an
+     * answer.
+     */
+    public void emptiness(final long nowNs, final @Nullable Emptiness emptiness) {
+        enter(nowNs);
+        machine.founding.offer(emptiness);
+    }
+
+    /** While this member holds the token, it orders no leave after which fewer members would vote. */
+    public void minVoters(final int count) {
+        machine.wishes.minVoters(count);
     }
 
     /** Why the present ring is not primary; null if it is, or if it merely lacks a majority. */
@@ -150,6 +165,7 @@ public final class RingCore {
             machine.committer.onTimer();
             machine.installer.onTimer();
             machine.outage.onTimer();
+            machine.founding.onTimer();
             machine.token.onTimer();
             machine.rotation.onTimer();
             machine.offers.onTimer();
@@ -171,6 +187,7 @@ public final class RingCore {
         deadline = Math.min(deadline, machine.committer.deadlineNs());
         deadline = Math.min(deadline, machine.installer.deadlineNs());
         deadline = Math.min(deadline, machine.outage.deadlineNs());
+        deadline = Math.min(deadline, machine.founding.deadlineNs());
         deadline = Math.min(deadline, machine.token.deadlineNs());
         deadline = Math.min(deadline, machine.rotation.deadlineNs());
         deadline = Math.min(deadline, machine.offers.deadlineNs());

@@ -5,6 +5,7 @@ package io.carillon.group.ring;
 
 import io.carillon.group.MemberId;
 import io.carillon.group.RingMember;
+import io.carillon.group.RingView;
 import io.carillon.group.message.Configuration;
 import io.carillon.group.message.ControlMessage;
 import io.carillon.group.message.Electorate;
@@ -60,8 +61,8 @@ final class RingDecision {
                 primaries++;
             }
         }
-        if (primaries == 0 && decision.overrides.bootstrap() && decision.groups().isEmpty()) {
-            return decision.founded(epoch);
+        if (decision.groups().isEmpty()) {
+            return decision.withoutHistory(epoch, reason);
         }
         // Two histories that could each go on must never be mixed: an operator has to choose.
         return primaries == 1 ? primary : decision.notPrimary(epoch, primaries > 1 ? "two groups of different history meet" : reason);
@@ -282,19 +283,27 @@ final class RingDecision {
             || overrides.ignoreSplitBrain() && known.stream().allMatch(electorate -> electorate.hasHalf(present));
     }
 
-    /** An operator bootstraps members of which none has a history: a new group. */
-    private ControlMessage.Install founded(final long epoch) {
-        ControlMessage.State winner = null;
-        for (final ControlMessage.State state : states) {
-            winner = winner == null && state.overrides().bootstrap() ? state : winner;
+    /** No member has a history: they begin a group if an operator says so, or if enough of them are empty. */
+    private ControlMessage.Install withoutHistory(final long epoch, final String reason) {
+        final ControlMessage.State told = states.stream().filter(state -> state.overrides().bootstrap()).findFirst().orElse(null);
+        if (told != null) {
+            return founded(epoch, told, "primary by an operator's word");
         }
+        final FoundingDecision byCount = new FoundingDecision(states);
+        final ControlMessage.State founder = byCount.founder();
+        obstacle = byCount.obstacle();
+        return founder == null ? notPrimary(epoch, reason) : founded(epoch, founder, RingView.FOUNDED_BY_COUNT);
+    }
+
+    /** A new group, in which {@code winner} is the only voter. */
+    private ControlMessage.Install founded(final long epoch, final ControlMessage.State winner, final String reason) {
         final List<RingMember> members = new ArrayList<>(states.size());
         for (final ControlMessage.State state : states) {
             members.add(state.member().withWeight(state == winner ? Math.max(state.member().weight(), 1) : 0));
         }
         final MemberId id = winner.member().id();
         final Configuration view = new Configuration(epoch, winner.logEnd() + 1, Founding.groupOf(id, epoch), 1, epoch,
-            "primary by an operator's word", members, List.of(), List.of());
+            reason, members, List.of(), List.of());
         return new ControlMessage.Install(epoch, true, id, winner.logEnd(), winner.endSeqno(), winner.table(), view,
             rotates());
     }

@@ -41,6 +41,7 @@ final class RingMachine {
     final Committer committer;
     final Installer installer;
     final OutageWait outage;
+    final FoundingWait founding;
     final Divergence divergence;
 
     long nowNs;
@@ -104,6 +105,7 @@ final class RingMachine {
         this.committer = new Committer(this);
         this.installer = new Installer(this);
         this.outage = new OutageWait(this);
+        this.founding = new FoundingWait(this);
         this.divergence = new Divergence(this);
     }
 

@@ -9,6 +9,7 @@ import io.carillon.group.MemberId;
 import io.carillon.group.MemoryLog;
 import io.carillon.group.RingView;
 import io.carillon.group.message.Configuration;
+import io.carillon.group.message.Emptiness;
 import io.carillon.group.message.Obstacle;
 import io.carillon.group.node.GroupGate;
 import io.carillon.group.ring.RingConfig;
@@ -19,6 +20,7 @@ import io.carillon.group.ring.TraceEvent;
 import io.carillon.group.ring.TrafficClass;
 import io.carillon.group.simulator.WriteLedger.History;
 import io.carillon.group.transport.CloneDetector;
+import io.carillon.wsrep.DataContents;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
@@ -46,6 +48,8 @@ final class Machine implements RingEffects, LossListener {
     long life;
     long writesAcknowledged;
     long timesNotPrimary;
+    /** {@code carillon.expect}. */
+    int expected;
 
     private final OldStateRun run;
     private final Set<Long> ownWrites = new HashSet<>();
@@ -115,6 +119,14 @@ final class Machine implements RingEffects, LossListener {
             core = null;
             life++;
             run.links().stopped(this);
+        }
+    }
+
+    /** As {@code EmptyNode} does. */
+    void reviewEmptiness() {
+        if (isRunning() && expected > 0 && disk.dataGroup == null) {
+            final boolean isSure = !gate.knowsGroup(run.now()) && run.links().hasAllListed(this);
+            call(ring -> ring.emptiness(run.now(), isSure ? new Emptiness(expected, DataContents.SYSTEM_TABLES) : null));
         }
     }
 

@@ -43,6 +43,12 @@ final class MachineLinks {
         lists[machine.number][other.number] = true;
     }
 
+    /** Tells whether every address of {@code machine} has a link. */
+    boolean hasAllListed(final Machine machine) {
+        return machines.stream()
+            .allMatch(other -> other == machine || !lists[machine.number][other.number] || connection[machine.number][other.number] != 0);
+    }
+
     void lag(final Machine machine, final long delayNs) {
         lagNs[machine.number] = delayNs;
     }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * One deterministic run in which states go back to earlier copies, are copied to a second machine or emptied, and a stranger appears
@@ -79,9 +80,21 @@ public final class OldStateRun {
 
     /** Runs {@code seed} with rings from {@code cores}; the names of the rare paths that it took. Throws {@link SimulationFailure}. */
     public static Set<String> run(final long seed, final CoreFactory cores) {
+        return run(seed, cores, OldStateRun::episodes);
+    }
+
+    /** The same for a group that is founded by count. */
+    public static Set<String> runFounding(final long seed, final CoreFactory cores) {
+        return run(seed, cores, run -> {
+            run.tick(false);
+            new FoundingFaults(run, run.clone, Xoshiro256.stream(seed, "founding")).run();
+        });
+    }
+
+    private static Set<String> run(final long seed, final CoreFactory cores, final Consumer<OldStateRun> story) {
         final OldStateRun run = new OldStateRun(seed, cores);
         try {
-            run.episodes();
+            story.accept(run);
         } catch (final RuntimeException | AssertionError e) {
             throw new SimulationFailure(e.getMessage() + "\n  replay with -Dcarillon.old.seed=" + run.seed + "\n"
                 + String.join("\n", run.notes.subList(Math.max(0, run.notes.size() - NOTES_SHOWN), run.notes.size())), e);
@@ -115,6 +128,7 @@ public final class OldStateRun {
     /** Every 100 ms a client writes, machines dial, and logs may be purged. */
     private void tick(final boolean purges) {
         machines.get(random.below(machines.size())).write(++writes);
+        machines.forEach(Machine::reviewEmptiness);
         if (writes % 2 == 0) {
             links.dial();
         }
@@ -215,7 +229,7 @@ public final class OldStateRun {
             && stranger.core.stableConfiguration().members().size() == 1, "a stranger keeps its own group");
     }
 
-    private static void require(final boolean holds, final String rule) {
+    static void require(final boolean holds, final String rule) {
         if (!holds) {
             throw new GroupHistory.Violated(rule);
         }
@@ -333,7 +347,7 @@ public final class OldStateRun {
         until(forNs, () -> false);
     }
 
-    private boolean until(final long forNs, final BooleanSupplier condition) {
+    boolean until(final long forNs, final BooleanSupplier condition) {
         final long endNs = now + forNs;
         while (events.element().atNs() <= endNs) {
             final Event event = events.remove();

@@ -143,6 +143,8 @@ public final class GroupMember implements LogRetention, AutoCloseable {
         group.overrides(settings.options().bool("pc.ignore_sb"), settings.options().bool("pc.ignore_quorum"));
         group.ringConfig(settings.ring());
         group.outagePolicy(settings.outagePolicy());
+        group.expect(settings.expected());
+        group.minVoters(settings.minVoters());
         group.transportConfig(settings.transport());
         log.retain(settings.options().durationNs("carillon.log.retention"));
         group.segment((int) settings.options().integer("gmcast.segment"));

@@ -169,6 +169,8 @@ public final class Node implements AutoCloseable {
 
     private void configureReplicator() {
         replicator.configure(settings.replicator());
+        replicator.minVoters(settings.minVoters());
+        replicator.waitsWithoutLimit(settings.waitsWithoutLimit());
         replicator.autoEvict((int) settings.options().count("evs.auto_evict"), settings.options().durationNs("evs.delayed_keep_period"));
         replicator.conflicts().logging(settings.options().bool("cert.log_conflicts"));
         replicator.certifier().optimisticApply(settings.options().bool("cert.optimistic_pa"));

@@ -189,6 +189,19 @@ public final class NodeSettings {
         return new TokenRotation("rotate".equals(options.text("carillon.ring.token")), window, personal, accelerated, holdNs);
     }
 
+    int expected() {
+        return (int) options.integer("carillon.expect");
+    }
+
+    public int minVoters() {
+        return (int) options.integer("carillon.min_voters");
+    }
+
+    /** Nodes that all start alike must find each other running, whenever the last of them comes. */
+    boolean waitsWithoutLimit() {
+        return expected() > 0 && !options.isSet("pc.wait_prim_timeout");
+    }
+
     OutagePolicy outagePolicy() {
         return new OutagePolicy(options.durationNs("carillon.outage_wait"), options.bool("carillon.outage_wait_for_all"));
     }

@@ -73,7 +73,8 @@ public final class NodeReport extends Report {
         final Map<String, String> settings = new TreeMap<>();
         List.of("carillon.log.durability", "carillon.ring.stability", "carillon.ring.token")
             .forEach(name -> settings.put(name, options.text(name)));
-        List.of("gcs.vote_policy", "repl.max_ws_size").forEach(name -> settings.put(name, Long.toString(options.integer(name))));
+        List.of("carillon.min_voters", "gcs.vote_policy", "repl.max_ws_size")
+            .forEach(name -> settings.put(name, Long.toString(options.integer(name))));
         List.of("carillon.ddl.passing", "pc.ignore_quorum", "pc.ignore_sb")
             .forEach(name -> settings.put(name, options.bool(name) ? "yes" : "no"));
         return settings;

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -132,7 +133,7 @@ public abstract class Report {
             return stoppedBecause() + ". This node has left the cluster: restart its server";
         }
         final Obstacle obstacle = member.group().obstacle();
-        return obstacle == null ? "" : obstacle.text();
+        return obstacle != null ? obstacle.text() : Objects.requireNonNullElse(member.group().foundingWaitsFor(), "");
     }
 
     final LogKeys logKeys() {

@@ -44,7 +44,20 @@ record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMem
     }
 
     private boolean hasWritableServer() {
-        return sample.isPrimary() && members.stream().anyMatch(SeenMember::takesWrites);
+        return sample.isPrimary() && !hasTooFewVoters() && members.stream().anyMatch(SeenMember::takesWrites);
+    }
+
+    long voters() {
+        return members.stream().filter(member -> member.ring().weight() > 0).count();
+    }
+
+    /** {@code carillon.min_voters} of this node. */
+    int minVoters() {
+        return Integer.parseInt(sample.settings().getOrDefault("carillon.min_voters", "1"));
+    }
+
+    boolean hasTooFewVoters() {
+        return sample.isPrimary() && voters() < minVoters();
     }
 
     boolean takesWrites() {
@@ -59,7 +72,7 @@ record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMem
         final int all = members.stream().mapToInt(member -> member.ring().weight()).sum();
         final int failures = failuresWithMajority(members.stream().filter(member -> !member.isSilent())
             .map(member -> member.ring().weight()).toList(), all);
-        return (int) Math.min(failures, members.stream().filter(SeenMember::isSpare).count() - 1);
+        return (int) Math.min(Math.min(failures, voters() - minVoters()), members.stream().filter(SeenMember::isSpare).count() - 1);
     }
 
     /** How many of the members with these weights may fail at once, the heaviest first, so that more than half of {@code all} remain. */
@@ -84,6 +97,9 @@ record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMem
         }
         if (!sample.isPrimary()) {
             return node + " has no majority, and takes no writes.";
+        }
+        if (hasTooFewVoters()) {
+            return "The cluster has a majority, but too few voting members to take writes.";
         }
         if (!hasWritableServer()) {
             return "The cluster has a majority, but no server that takes writes.";

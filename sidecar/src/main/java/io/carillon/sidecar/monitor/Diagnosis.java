@@ -130,7 +130,7 @@ final class Diagnosis {
         final boolean isDonor = facts.members().stream().anyMatch(joiner -> facts.donorOf(joiner).orElse(null) == member);
         final String appliers = "Check its disks and processors. More appliers (wsrep_slave_threads) may help. This shows what they do:";
         if (member.isTooSlow()) {
-            add(Level.WARNING, "too-slow", name, name + " applies write sets too slowly, so the others wait for it no longer.", appliers,
+            add(Level.WARNING, "too-slow", name, name + " applies write sets too slowly, so the others no longer wait for it.", appliers,
                 commands(name).sql("SHOW PROCESSLIST"));
         } else if (report != null && report.slowsWriters()) {
             add(Level.WARNING, "flow-control", name, name + " applies write sets more slowly than they come, and slows all writers.",
@@ -204,8 +204,15 @@ final class Diagnosis {
             add(Level.ERROR, "all-draining", "", "Every server that takes writes is draining, so endpoints have none for their clients.",
                 "Give one of them clients again:", undrain(writable.getFirst().name()));
         }
-        final long voters = facts.members().stream().filter(member -> member.ring().weight() > 0).count();
-        if (facts.takesWrites() && facts.failuresSurvived() == 0 && facts.missing().isEmpty()
+        final long voters = facts.voters();
+        if (facts.hasTooFewVoters()) {
+            add(Level.ERROR, "too-few-voters", "", "Writes are rejected: the number of voting members is " + voters
+                + ", and carillon.min_voters is " + facts.minVoters() + ".", "Start more nodes. To write without them, run on each node:",
+                "carillon set carillon.min_voters=" + voters);
+        } else if (voters > 2 && voters == facts.minVoters()) {
+            add(Level.WARNING, "no-redundancy", "", "The cluster has as many voting members as carillon.min_voters, so writes stop if one"
+                + " of them fails.", "Add a node, or lower the option.", "");
+        } else if (facts.takesWrites() && facts.failuresSurvived() == 0 && facts.missing().isEmpty()
             && facts.members().stream().allMatch(member -> member.isSpare() || member.isArbitrator())) {
             add(Level.WARNING, "no-redundancy", "", voters == 1 ? "The cluster has only one voting member."
                 : voters == 2 ? "The cluster has two voting members, so one crash can leave it without a majority."

@@ -128,7 +128,7 @@ final class NodeHealth {
         final String silence = silence();
         hangs = SERVER_HANGS.equals(silence);
         final String unready = silence != null ? silence : node.whyUnready(said, options.bool(WHEN_READ_ONLY));
-        publish(new HealthChecks(silence != null ? silence : trouble(node.isActive(), node.state(), said, options),
+        publish(new HealthChecks(silence != null ? silence : trouble(node, said, options),
             hangs ? silence : node.whyStopped(), unready, unready != null ? unready : node.whyNotWriter(),
             hangs ? ServerCondition.HUNG : silence != null ? ServerCondition.STARTING : condition(said, node.state())));
     }
@@ -162,15 +162,15 @@ final class NodeHealth {
         return silentNs < SILENCE_NS ? null : SERVER_HANGS;
     }
 
-    private static String trouble(final boolean isPrimary, final NodeState state, final ServerHealth server,
-        final ProviderOptions options) {
+    private static String trouble(final NodeStanding node, final ServerHealth server, final ProviderOptions options) {
+        final NodeState state = node.state();
         if (!server.accepts()) {
             return "The server starts or stops.";
         }
         if (!server.replicates()) {
             return UNREPLICATED;
         }
-        if (!isPrimary) {
+        if (!node.isActive()) {
             return "It is not in the primary component.";
         }
         if (state == NodeState.DONOR && !options.bool(WHEN_DONOR)) {
@@ -191,7 +191,7 @@ final class NodeHealth {
         if (server.rejectsQueries()) {
             return "The server rejects queries (wsrep_reject_queries).";
         }
-        return server.isReadOnly() && !options.bool(WHEN_READ_ONLY) ? "The server is read-only." : null;
+        return options.bool(WHEN_READ_ONLY) ? null : node.whyNoWrites(server);
     }
 
     /** Why the server takes no clients, in a sentence; null: it takes them. */

@@ -3,6 +3,8 @@
 
 package io.carillon.sidecar.process;
 
+import io.carillon.group.message.Obstacle;
+import io.carillon.group.node.GroupNode;
 import io.carillon.mysql.ipc.ServerHealth;
 import io.carillon.replicator.Replicator;
 import io.carillon.replicator.members.MemberState;
@@ -11,6 +13,7 @@ import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.NodeState;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,16 +24,26 @@ import org.jspecify.annotations.Nullable;
  * @param isInSync whether it has caught up, and has at most given a snapshot or been desynced since.
  * @param missingVoters for whom it waits, if it has no majority.
  * @param stoppedBecause why it has left the cluster for good; empty if it has not.
+ * @param obstacle why it is not primary, where missing voters do not explain it; else empty.
+ * @param hasTooFewVoters whether it rejects writes because of {@code carillon.min_voters}.
  */
 record NodeStanding(boolean isActive, NodeState state, ClusterView view, boolean isInSync, List<String> missingVoters,
-    String stoppedBecause) {
+    String stoppedBecause, String obstacle, boolean hasTooFewVoters) {
+    static final String TOO_FEW_VOTERS = "Fewer members vote than carillon.min_voters, so writes are rejected.";
     static NodeStanding of(final Node node) {
         final Replicator replicator = node.replicator();
         final ClusterView view = replicator.view();
         final boolean isInSync = replicator.members().stream()
             .anyMatch(member -> member.id().equals(node.group().self()) && member.inSyncSince() >= 0);
         return new NodeStanding(replicator.isPrimary(), replicator.state(), view, isInSync,
-            view.isPrimary() ? List.of() : node.group().missingVoters(), replicator.stoppedBecause());
+            view.isPrimary() ? List.of() : node.group().missingVoters(), replicator.stoppedBecause(),
+            view.isPrimary() ? "" : obstacleOf(node.group()), replicator.hasTooFewVoters());
+    }
+
+    private static String obstacleOf(final GroupNode group) {
+        final Obstacle obstacle = group.obstacle();
+        return obstacle != null && obstacle.kind() != Obstacle.Kind.AWAITED ? obstacle.text()
+            : Objects.requireNonNullElse(group.foundingWaitsFor(), "");
     }
 
     @Nullable String whyStopped() {
@@ -65,12 +78,19 @@ record NodeStanding(boolean isActive, NodeState state, ClusterView view, boolean
         if (self != null && self.isDraining()) {
             return "The node is draining.";
         }
-        return server.isReadOnly() && !mayBeReadOnly ? "The server is read-only." : null;
+        return mayBeReadOnly ? null : whyNoWrites(server);
+    }
+
+    @Nullable String whyNoWrites(final ServerHealth server) {
+        return server.isReadOnly() ? "The server is read-only." : hasTooFewVoters ? TOO_FEW_VOTERS : null;
     }
 
     private @Nullable String whyNotInSync() {
         if (!stoppedBecause.isEmpty()) {
             return whyStopped();
+        }
+        if (!obstacle.isEmpty()) {
+            return "The node waits: " + obstacle + ".";
         }
         if (!view.isPrimary()) {
             return missingVoters.isEmpty() ? "The node has no majority, and waits for a primary view."

@@ -3,6 +3,8 @@
 
 package io.carillon.sidecar.state;
 
+import io.carillon.certification.Origin;
+import io.carillon.wsrep.DataContents;
 import io.carillon.wsrep.PositionStore;
 import io.carillon.wsrep.SavedPosition;
 import io.carillon.wsrep.grastate.GrastateFile;
@@ -37,6 +39,16 @@ public final class StampedPositions implements PositionStore {
             return Origin.OWN;
         }
         return BACKUP_INFO.stream().map(dataDirectory::resolve).anyMatch(Files::exists) ? Origin.BACKUP : Origin.REPLACED;
+    }
+
+    @Override
+    public DataContents contents() {
+        return DataDirectoryContents.of(dataDirectory);
+    }
+
+    @Override
+    public void requestInitialisation() {
+        DataDirectoryContents.requestInitialisation(dataDirectory);
     }
 
     @Override

@@ -185,6 +185,7 @@ final class ProviderOptionTable {
         add(dynamic("carillon.ddl.pass_after", DURATION, null));
         add(dynamic("carillon.ddl.passing", BOOL, null));
         add(fixed("carillon.dir", TEXT, null));
+        add(fixed("carillon.expect", INTEGER, null).within(0, 255));
         add(fixed("carillon.fate_timeout", DURATION, null));
         add(dynamic("carillon.gather", BOOL, null));
         add(fixed("carillon.http", TEXT, null));
@@ -196,6 +197,7 @@ final class ProviderOptionTable {
         add(fixed("carillon.log.key_file", TEXT, null));
         add(fixed("carillon.log.key_version", INTEGER, null).within(1, 255));
         add(dynamic("carillon.log.retention", DURATION, null));
+        add(dynamic("carillon.min_voters", INTEGER, null).within(1, 255));
         add(dynamic("carillon.mixed_writer", BOOL, null));
         add(dynamic("carillon.outage_wait", DURATION, null));
         add(dynamic("carillon.outage_wait_for_all", BOOL, null));

@@ -42,6 +42,8 @@ public final class ProviderOptions {
         Map.entry("carillon.log.key_version", "1"),
         Map.entry("carillon.log.retention", "PT1M"),
         Map.entry("carillon.mixed_writer", "yes"),
+        Map.entry("carillon.expect", "0"),
+        Map.entry("carillon.min_voters", "1"),
         Map.entry("carillon.outage_wait", "PT40S"),
         Map.entry("carillon.outage_wait_for_all", "no"),
         Map.entry("carillon.ring.accelerated_window", "15"),
