@@ -66,7 +66,7 @@ def test_database_that_was_never_replicated_stops_the_founding(empty_nodes, plac
     Cluster('carillon', **{**nodes.settings, 'INITIAL': file.name}).do('launch', 2)
     nodes.do('launch', 1)
     nodes.do('launch', 3)
-    await_unready(nodes, 1, 'n2 has databases that were never replicated')
+    await_unready(nodes, 1, 'databases that were never replicated on n2')
     nodes.do('stop', 2)
     nodes.do('start', 2, 'bootstrap')
     nodes.await_healthy(PATIENCE_S)

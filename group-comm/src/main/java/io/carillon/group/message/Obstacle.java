@@ -45,9 +45,9 @@ public record Obstacle(Kind kind, List<String> names) {
             case DIVERGED, MIXED -> "the history of " + who + " has diverged from this node's, and each has commits that the other lacks."
                 + " To keep this node's data, run 'carillon bootstrap --force' here. To keep theirs, stop this server, remove its"
                 + " grastate.dat, and start it while they are primary. The side that loses saves its write sets in a file";
-            case UNREPLICATED_DATA -> "carillon.expect begins no cluster, because " + who + " has databases that were never replicated. To"
-                + " keep them, stop that server and start it with galera_new_cluster or --wsrep-new-cluster. Otherwise empty its data"
-                + " directory";
+            case UNREPLICATED_DATA -> "carillon.expect begins no cluster, because there are databases that were never replicated on " + who
+                + ". To keep those of one server, stop it, and start it with galera_new_cluster or --wsrep-new-cluster. Otherwise empty"
+                + " the data directories";
         };
     }
 }

@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Tells a server's data directory as it is installed from one with databases. Both MariaDB and MySQL keep a directory for each. */
-public final class DataDirectoryContents {
+final class DataDirectoryContents {
     /** The sidecar of a founder makes this file in an uninitialised data directory, and {@code carillon run} answers it. */
-    public static final String INITIALISATION_REQUEST = "carillon.initialise";
-    public static final String SYSTEM_DATABASE = "mysql";
+    static final String INITIALISATION_REQUEST = "carillon.initialise";
+    private static final String SYSTEM_DATABASE = "mysql";
     private static final Set<String> INSTALLED = Set.of(SYSTEM_DATABASE, "performance_schema", "sys", "lost+found");
 
     private DataDirectoryContents() {
@@ -41,7 +41,8 @@ public final class DataDirectoryContents {
     /** The servers encode a dot or a # in the name of a database, so a directory with one is their own, or a snapshot's. */
     private static boolean isDatabase(final Path directory) throws IOException {
         final String name = directory.getFileName().toString();
-        if (INSTALLED.contains(name) || name.contains(".") || name.startsWith("#")) {
+        final boolean isStateDirectory = Files.exists(directory.resolve("lock")); // carillon.dir may be a link here
+        if (INSTALLED.contains(name) || name.contains(".") || name.startsWith("#") || isStateDirectory) {
             return false;
         }
         if (!name.equals("test")) {

@@ -1,0 +1,53 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.sidecar.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.carillon.wsrep.DataContents;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DataDirectoryContentsTest {
+    @TempDir
+    private Path place;
+
+    private DataContents with(final String... names) throws IOException {
+        final Path data = Files.createTempDirectory(place, "data");
+        final Path state = Files.createTempDirectory(place, "state");
+        Files.createFile(state.resolve("lock"));
+        Files.createSymbolicLink(data.resolve("carillon"), state);
+        for (final String name : names) {
+            Files.createDirectories(data.resolve(name).getParent());
+            Files.createFile(data.resolve(name));
+        }
+        return DataDirectoryContents.of(data);
+    }
+
+    @Test
+    void volumeAsItIsDeliveredHasNothing() throws IOException {
+        assertEquals(DataContents.NOTHING, with("lost+found/x", ".snapshot/x", "grastate.dat"));
+    }
+
+    @Test
+    void installationHasOnlySystemTables() throws IOException {
+        assertEquals(DataContents.SYSTEM_TABLES, with("mysql/db.frm", "sys/db.opt", "test/db.opt", "#innodb_redo/x", "ibdata1"));
+    }
+
+    @Test
+    void anyOtherDatabaseCountsAndSoDoesATableInTest() throws IOException {
+        assertEquals(DataContents.DATABASES, with("mysql/db.frm", "shop/db.opt"));
+        assertEquals(DataContents.DATABASES, with("mysql/db.frm", "test/t.ibd"));
+        assertEquals(DataContents.DATABASES, with("shop/t.ibd"));
+    }
+
+    @Test
+    void firstDataCountsOnlyWhenItsSystemTablesAreInPlace() throws IOException {
+        assertEquals(DataContents.NOTHING, with(DataDirectoryContents.INITIALISATION_REQUEST, "shop/t.ibd"));
+        assertEquals(DataContents.DATABASES, with(DataDirectoryContents.INITIALISATION_REQUEST, "shop/t.ibd", "mysql/db.frm"));
+    }
+}
