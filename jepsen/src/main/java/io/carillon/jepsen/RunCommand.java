@@ -4,6 +4,7 @@
 package io.carillon.jepsen;
 
 import io.carillon.jepsen.checker.Model;
+import io.carillon.jepsen.cluster.AddressCluster;
 import io.carillon.jepsen.cluster.Cluster;
 import io.carillon.jepsen.cluster.EndpointCluster;
 import io.carillon.jepsen.cluster.GivenCluster;
@@ -100,6 +101,10 @@ final class RunCommand implements Callable<Integer> {
     @Option(names = "--endpoints", paramLabel = "WRITERS", description = "Clients connect through a Carillon endpoint beside each server,"
         + " with these writers: ${COMPLETION-CANDIDATES}. Sidecars outlive their servers, and faults leave endpoints running.")
     private EndpointCluster.Writers endpoints;
+
+    @Option(names = "--address", description = "Clients connect to a writer address that 'carillon address' moves, and its holders are"
+        + " watched. Needs --where namespaces.")
+    private boolean movesAddress;
 
     @Option(names = "--login", defaultValue = "user=root", paramLabel = "OPTIONS", description = "For --hosts: options of the JDBC"
         + " address, such as 'user=me'. With a password, write the whole option into a file and give '@FILE': others can see what a command"
@@ -199,6 +204,10 @@ final class RunCommand implements Callable<Integer> {
         requirePossibleLoad();
         if (endpoints != null) {
             requirePossibleEndpoints(events);
+        }
+        if (movesAddress
+            && (tested.provider == null || endpoints != null || where != Where.NAMESPACES || events.includes(Fault::isOfDisk))) {
+            throw new IllegalStateException("--address needs --provider and --where namespaces, without --endpoints and faults of disks");
         }
         requirePossible(events);
         Directories.empty(directory);
@@ -382,6 +391,9 @@ final class RunCommand implements Callable<Integer> {
         if (tested.mysql != null) {
             return new MySqlCluster(machines, directory, tested.mysql.toAbsolutePath(), DISTRIBUTION, settings, session);
         }
+        if (movesAddress) {
+            return new AddressCluster(machines, directory, tested.provider.toAbsolutePath(), settings, session);
+        }
         if (endpoints != null) {
             return new EndpointCluster(machines, directory, tested.provider.toAbsolutePath(), settings, session, endpoints);
         }
@@ -417,6 +429,10 @@ final class RunCommand implements Callable<Integer> {
         run.ddlSummary().ifPresent(summary -> {
             facts.put("long DDL", summary);
             out.println("Long DDL: " + summary);
+        });
+        run.addressSummary().ifPresent(summary -> {
+            facts.put("address", summary);
+            out.println("Address: " + summary);
         });
         out.println("While things went wrong " + AnsweredSeconds.of(history));
         Files.writeString(directory.resolve("report.html"), HtmlReport.of(facts, history, findings, run.observations()));

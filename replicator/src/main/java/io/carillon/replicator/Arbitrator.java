@@ -11,6 +11,7 @@ import io.carillon.group.MemberId;
 import io.carillon.group.RingLog;
 import io.carillon.group.RingView;
 import io.carillon.group.ViewReader;
+import io.carillon.replicator.members.AddressPlan;
 import io.carillon.replicator.members.GroupState;
 import io.carillon.replicator.members.MemberInfo;
 import io.carillon.replicator.members.MemberState;
@@ -176,6 +177,7 @@ public final class Arbitrator implements GroupListener {
             case Control.Ddl c -> state.ddl(from, c);
             case Control.Drain c -> state.drain(c.member(), c.on());
             case Control.Serves c -> state.serves(from, c);
+            case Control.Addresses c -> state.addresses(from, new AddressPlan(c.plan()));
             case Control.ReadOnly c -> state.readOnly(from, c.on());
             case Control.Term c -> state.term(from, c);
             case Control.Transfer(TransferMessage.StateRequest c) -> {

@@ -93,6 +93,7 @@ final class GroupEventHandler implements GroupListener {
 
     @Override
     public void onBarrier(final long barrier, final long index) {
+        node.addresses.onBarrier(barrier, index);
         if (node.application != null) {
             node.syncPoints.onBarrier(barrier, index);
         }
@@ -141,6 +142,7 @@ final class GroupEventHandler implements GroupListener {
             node.syncPoints.answerStable();
             flow.measure(feed.backlog(), node.now());
         }
+        node.addresses.step();
         transfer.donation().announce();
         ownState.announce(feed.isCaughtUp());
         node.ddl.announce();

@@ -119,7 +119,7 @@ final class LocalMember {
         final MemberState self = node.isActive() ? node.state.member(node.self()) : null;
         final RoutingFacts routing = new RoutingFacts(reach.endpoint(), isDraining, reach.isLost(), self == null ? -1 : self.inSyncSince(),
             self == null ? MemberId.NONE : node.state.writer(), reach.isReadOnly(),
-            node.handover != null && node.handover.term().claims());
+            node.handover != null && node.handover.term().claims(), node.addresses.plan());
         return new MemberInfo(session.session(), session.name(), session.incoming(), state, desyncCount, node.config.segment(),
             node.progress.released, writeRate, node.progress.stateCursor, server, routing, product).encode();
     }

@@ -3,7 +3,6 @@
 
 package io.carillon.replicator;
 
-import io.carillon.group.MemberId;
 import io.carillon.group.RingMember;
 import io.carillon.group.RingView;
 import io.carillon.replicator.members.MemberState;
@@ -251,6 +250,9 @@ final class LocalStateAnnouncer {
         } else if (self.isReadOnly() != node.local.reach.isReadOnly() && node.state.protocol() >= Control.Term.SINCE) {
             servesUnderWay = true;
             node.send(new Control.ReadOnly(node.local.reach.isReadOnly()), SubmissionQueue.NOBODY);
+        } else if (!self.addresses().equals(node.addresses.plan()) && node.state.protocol() >= Control.Term.SINCE) {
+            servesUnderWay = true;
+            node.send(new Control.Addresses(node.addresses.plan().code()), SubmissionQueue.NOBODY);
         }
     }
 
@@ -289,7 +291,8 @@ final class LocalStateAnnouncer {
     }
 
     private static boolean isAboutServing(final Control control) {
-        return control instanceof Control.Serves || control instanceof Control.Drain || control instanceof Control.ReadOnly;
+        return control instanceof Control.Serves || control instanceof Control.Drain || control instanceof Control.ReadOnly
+            || control instanceof Control.Addresses;
     }
 
     private static boolean isAboutState(final Control control) {

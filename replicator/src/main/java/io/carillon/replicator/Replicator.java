@@ -255,6 +255,16 @@ public final class Replicator implements ReplicationEngine {
         tellOthers();
     }
 
+    /** {@code carillon address} asks which moving addresses this node may hold. */
+    public void addresses(final AddressQuestion question, final AddressQuestion.Answer answer) {
+        node.addresses.ask(question, answer);
+    }
+
+    /** {@code carillon address} has closed its connection. */
+    public void addressesGone() {
+        node.addresses.gone();
+    }
+
     /** The application stands still, or does not. Endpoints do without one that did until it has committed what it missed. */
     public void standsStill(final boolean on) {
         if (node.local.reach.silent(on, node.progress.stableSeqno)) {

@@ -65,6 +65,7 @@ public final class ReplicatorContext {
     final Ballot ballot = new Ballot(this);
     final LastResort lastResort = new LastResort(this);
     final MinVoters minVoters = new MinVoters(this);
+    final MovingAddresses addresses = new MovingAddresses(this);
     final FirstStart firstStart = new FirstStart(this);
     /** Null: no endpoint can run beside this node, as with an embedded store. */
     @Nullable Handover handover;

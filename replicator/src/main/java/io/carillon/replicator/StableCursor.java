@@ -7,6 +7,7 @@ import io.carillon.group.LogEntry;
 import io.carillon.group.MemberId;
 import io.carillon.group.RingView;
 import io.carillon.group.ViewReader;
+import io.carillon.replicator.members.AddressPlan;
 import io.carillon.replicator.members.MemberState;
 import io.carillon.replicator.message.Control;
 import io.carillon.replicator.submission.SubmissionQueue;
@@ -150,6 +151,7 @@ final class StableCursor {
             }
             case Control.Drain c -> node.drains.ordered(c, own);
             case Control.Serves c -> node.state.serves(from, c);
+            case Control.Addresses c -> node.state.addresses(from, new AddressPlan(c.plan()));
             case Control.ReadOnly c -> node.state.readOnly(from, c.on());
             case Control.Term c -> {
                 counted = node.state.term(from, c);

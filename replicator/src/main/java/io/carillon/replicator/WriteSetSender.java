@@ -137,11 +137,15 @@ final class WriteSetSender {
         } else {
             sendQueue.sample(node.offers.waitingCount());
             final long now = node.now();
-            final long originSeq = node.offers.offer(tag, kind, scratch, 0, length, flow.isHolding(now) || !node.fences.areKnown());
+            final long originSeq = node.offers.offer(tag, kind, scratch, 0, length, isHolding(now));
             if (originSeq >= 0 && kind == EntryKind.WRITE_SET) {
                 latency.offered(originSeq, now);
             }
         }
+    }
+
+    private boolean isHolding(final long nowNs) {
+        return flow.isHolding(nowNs) || !node.fences.areKnown() || node.addresses.holdsWrites(nowNs);
     }
 
     /** Forgets the fragments of {@code call}, here and in the group. */
@@ -168,7 +172,7 @@ final class WriteSetSender {
         if (node.minVoters.isMissed()) {
             node.offers.drop(waiting -> node.minVoters.refuses(waiting.flags())).forEach(this::tooFewVoters);
         }
-        if (!flow.isHolding(node.now()) && node.fences.areKnown()) {
+        if (!isHolding(node.now())) {
             node.offers.retryWriteSets();
         }
     }

@@ -24,8 +24,13 @@ public interface Cluster extends AutoCloseable {
     /** What clients see. */
     Database database();
 
-    /** The same through the endpoint beside each node, if clients are to use these. What one node has, only {@link #database} shows. */
+    /** The same through endpoints or a moving address, if clients are to use these. What one node has, only {@link #database} shows. */
     default Optional<Database> endpoints() {
+        return Optional.empty();
+    }
+
+    /** Who watches the moving address, if there is one. */
+    default Optional<AddressWatch> addressWatch() {
         return Optional.empty();
     }
 

@@ -26,8 +26,15 @@ final class NodeService {
     /** Runs {@code program role arguments}; its log stands beside that of the server with {@code directory}. */
     NodeService(final Machines machines, final Place place, final Path directory, final Path program, final String role,
         final List<String> arguments) {
+        this(machines, place, directory, List.of(), program, role, arguments);
+    }
+
+    /** The same with {@code privileges}, which are options of {@code setpriv}. */
+    NodeService(final Machines machines, final Place place, final Path directory, final List<String> privileges, final Path program,
+        final String role, final List<String> arguments) {
         name = "the " + role + " of " + place.name();
-        command = machines.command(place, Stream.of(AS_MYSQL, List.of(program.toString(), role), arguments).flatMap(List::stream).toList());
+        command = machines.command(place,
+            Stream.of(AS_MYSQL, privileges, List.of(program.toString(), role), arguments).flatMap(List::stream).toList());
         log = ServerSettings.log(directory).resolveSibling(place.name() + "." + role);
     }
 

@@ -8,8 +8,9 @@ import java.util.stream.IntStream;
 
 /** Processes in network namespaces, joined by a bridge: each node has a network card, and all ports, of its own. */
 public final class NamespaceEnvironment extends FilteredEnvironment {
+    /** A node's address is this, and its number from 1. */
+    public static final String SUBNET = "10.77.0.";
     private static final String BRIDGE = "carillon-j";
-    private static final String SUBNET = "10.77.0.";
 
     public NamespaceEnvironment(final int nodes) {
         final List<Place> places = IntStream.rangeClosed(1, nodes).mapToObj(nth -> new Place("n" + nth, SUBNET + nth,

@@ -5,6 +5,7 @@ package io.carillon.jepsen.run;
 
 import io.carillon.jepsen.checker.Anomaly;
 import io.carillon.jepsen.cluster.AbsentNodes;
+import io.carillon.jepsen.cluster.AddressWatch;
 import io.carillon.jepsen.cluster.Cluster;
 import io.carillon.jepsen.cluster.NodeView;
 import io.carillon.jepsen.database.Refusal;
@@ -73,6 +74,11 @@ public final class TestRun {
     /** The schedule's long DDL is sent by {@code sender}. */
     public void sendDdlBy(final DdlFault sender) {
         ddlFault = Optional.of(sender);
+    }
+
+    /** What became of the moving address, if there is one. */
+    public Optional<String> addressSummary() {
+        return cluster.addressWatch().map(AddressWatch::summary);
     }
 
     /** How much long DDL there was, if the schedule has any. */
@@ -177,6 +183,9 @@ public final class TestRun {
         findings.add(finding("the nodes come back together", "not-healed", trouble));
         findings.addAll(FinalReads.agreement(history()));
         ddlFault.ifPresent(ddl -> findings.addAll(ddl.findings()));
+        cluster.addressWatch().map(AddressWatch::violations).ifPresent(lines -> findings.add(
+            finding("the address never has two holders that take writes", "two-holders",
+                lines.isEmpty() ? null : String.join("\n", lines))));
         findings.add(finding("no node crashes", "crash", crashes.isEmpty() ? null : String.join("\n", crashes)));
         // To wait for a cluster all the time breaks no promise, and proves none.
         findings.add(finding("clients have answers", "too-few-answers",

@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
 public final class GroupState implements TransferMembers {
     private final DonorChoice donorChoice;
     private final Terms terms = new Terms();
+    private final AddressRule addresses = new AddressRule();
     private RingView view;
     private List<MemberState> members = List.of();
     private MemberId writer = MemberId.NONE;
@@ -49,6 +50,7 @@ public final class GroupState implements TransferMembers {
     private void changed() {
         changes++;
         writer = WriterRule.writer(writer, members);
+        addresses.changed(member(writer), members);
     }
 
     /** A VIEW entry. */
@@ -59,7 +61,10 @@ public final class GroupState implements TransferMembers {
         for (final RingMember member : newView.members()) {
             next.add(new MemberState(member, index));
             next.getLast().isLost &= newView.protocol() >= Control.Drain.SINCE; // else it could not say that it is back
-            next.getLast().isReadOnly &= newView.protocol() >= Control.Term.SINCE; // all members must name the same writer
+            if (newView.protocol() < Control.Term.SINCE) { // all members must name the same writer
+                next.getLast().isReadOnly = false;
+                next.getLast().addresses = AddressPlan.NONE;
+            }
         }
         // A transfer under way outlives the view when both sides do; everything else is said anew by each member.
         for (final MemberState before : members) {
@@ -76,9 +81,17 @@ public final class GroupState implements TransferMembers {
         }
         // The view in which a member leaves in order continues its ring, and repeats what the others said when that ring was formed.
         final boolean continuesRing = view != null && view.epoch() == newView.epoch() && view.group().equals(newView.group());
+        // That is outdated, and would move the writer and its address back and forth. Members of earlier versions go by it all the same.
+        final boolean keepsStates = continuesRing && view.protocol() >= Control.Term.SINCE;
+        for (final MemberState before : keepsStates ? members : List.<MemberState>of()) {
+            final MemberState after = find(next, before.id);
+            if (after != null) {
+                after.continueFrom(before);
+            }
+        }
         view = newView;
         members = List.copyOf(next);
-        writer = WriterRule.lastKnown(members);
+        writer = keepsStates ? writer : WriterRule.lastKnown(members);
         terms.view(index, newView.protocol(),
             members.stream().filter(member -> continuesRing ? terms.isClaimedBy(member.id) : member.info.routing().claimsTerm())
                 .map(MemberState::id).collect(Collectors.toSet()));
@@ -94,19 +107,9 @@ public final class GroupState implements TransferMembers {
             final MemberState after = new MemberState(before == null ? member
                 : new RingMember(member.id(), member.name(), member.weight(), before.info.encode(), member.speaks()), index);
             if (before != null) {
-                after.state = before.state;
-                after.isSlow = before.isSlow;
-                after.desyncCount = before.desyncCount;
-                after.released = before.released;
-                after.asOf = before.asOf;
+                after.continueFrom(before);
                 after.donatesTo = before.donatesTo;
                 after.donor = before.donor;
-                after.inSyncSince = before.inSyncSince;
-                after.isDraining = before.isDraining;
-                after.endpoint = before.endpoint;
-                after.clients = before.clients;
-                after.isLost = before.isLost;
-                after.isReadOnly = before.isReadOnly;
                 after.runsDdl = before.runsDdl;
             }
             next.add(after);
@@ -274,6 +277,20 @@ public final class GroupState implements TransferMembers {
             state.isReadOnly = on;
             changed();
         }
+    }
+
+    /** {@code member} can hold the moving addresses of {@code plan}. */
+    public void addresses(final MemberId member, final AddressPlan plan) {
+        final MemberState state = member(member);
+        if (state != null) {
+            state.addresses = plan;
+            changed();
+        }
+    }
+
+    /** See {@link AddressRule#assignments}. */
+    public List<AddressRule.Assignment> addresses() {
+        return addresses.assignments();
     }
 
     /**

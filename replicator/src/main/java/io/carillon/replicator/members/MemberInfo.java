@@ -79,13 +79,22 @@ public record MemberInfo(UUID session, String name, String incoming, NodeState s
         final ByteArrayOutputStream all = new ByteArrayOutputStream();
         all.writeBytes(server.encode());
         all.writeBytes(routing.encode());
-        all.writeBytes(product.isEmpty() ? new byte[0] : new FlatWriter().str(product).copy());
+        if (!routing.addresses().isNone()) {
+            all.writeBytes(new FlatWriter().str(product).i32(routing.addresses().code()).copy());
+        } else if (!product.isEmpty()) {
+            all.writeBytes(new FlatWriter().str(product).copy());
+        }
         return all.toByteArray();
     }
 
     private static String productOf(final byte[] later, final int offset) {
         return later.length <= offset ? ""
             : printable(new FlatReader().wrap(new UnsafeBuffer(later), offset, later.length - offset).str(PRODUCT_MAX));
+    }
+
+    private static AddressPlan addressesOf(final byte[] later, final int offset) {
+        return later.length < offset + Integer.BYTES ? AddressPlan.NONE
+            : new AddressPlan(new FlatReader().wrap(new UnsafeBuffer(later), offset, Integer.BYTES).i32());
     }
 
     /** Reads a member's bytes; a member that says nothing readable counts as one without a server. */
@@ -109,10 +118,13 @@ public record MemberInfo(UUID session, String name, String incoming, NodeState s
             final byte[] later = TwoPartInfo.second(member.info());
             final RoutingFacts routing = later.length <= ServerFacts.LENGTH ? RoutingFacts.UNKNOWN
                 : RoutingFacts.of(later, ServerFacts.LENGTH);
+            final int productOffset = ServerFacts.LENGTH + routing.encode().length;
+            final String product = productOf(later, productOffset);
+            final AddressPlan addresses = addressesOf(later, productOffset + new FlatWriter().str(product).length());
             final boolean known = state <= NodeState.ERROR.code() && desyncCount >= 0 && writeRate >= 0;
             return known
                 ? new MemberInfo(session, name, incoming, NodeState.of(state), desyncCount, segment, released, writeRate, asOf,
-                    ServerFacts.of(later), routing, productOf(later, ServerFacts.LENGTH + routing.encode().length))
+                    ServerFacts.of(later), routing.with(addresses), product)
                 : unknown(member);
         } catch (final FlatReader.Malformed e) {
             return unknown(member);

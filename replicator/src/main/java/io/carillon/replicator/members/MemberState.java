@@ -29,6 +29,7 @@ public final class MemberState implements TransferMember {
     int clients = -1;
     boolean isLost;
     boolean isReadOnly;
+    AddressPlan addresses;
     boolean runsDdl;
     /** Whom it gives a snapshot, or {@link MemberId#NONE}. */
     MemberId donatesTo = MemberId.NONE;
@@ -51,6 +52,23 @@ public final class MemberState implements TransferMember {
         endpoint = routing.endpoint();
         isLost = routing.isLost();
         isReadOnly = routing.isReadOnly();
+        addresses = routing.addresses();
+    }
+
+    /** Takes over all that the order has said of this member since its ring was formed. */
+    void continueFrom(final MemberState before) {
+        state = before.state;
+        isSlow = before.isSlow;
+        desyncCount = before.desyncCount;
+        released = before.released;
+        asOf = before.asOf;
+        inSyncSince = before.inSyncSince;
+        isDraining = before.isDraining;
+        endpoint = before.endpoint;
+        clients = before.clients;
+        isLost = before.isLost;
+        isReadOnly = before.isReadOnly;
+        addresses = before.addresses;
     }
 
     /** A member as it says of itself in a view. */
@@ -111,6 +129,10 @@ public final class MemberState implements TransferMember {
     /** Whether its server has {@code read_only} set. */
     public boolean isReadOnly() {
         return isReadOnly;
+    }
+
+    public AddressPlan addresses() {
+        return addresses;
     }
 
     @Override

@@ -19,16 +19,21 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param writer by its knowledge; {@link MemberId#NONE}: nobody, or it does not know.
  * @param isReadOnly whether its server has {@code read_only} set.
  * @param claimsTerm whether a term of it may have begun, and may not have ended ({@link Terms}).
+ * @param addresses the moving addresses that it can hold. {@link MemberInfo} encodes them, since they came later than its other fields.
  */
 public record RoutingFacts(String endpoint, boolean isDraining, boolean isLost, long inSyncSince, MemberId writer, boolean isReadOnly,
-    boolean claimsTerm) {
+    boolean claimsTerm, AddressPlan addresses) {
     /** Of a member that says nothing. */
-    public static final RoutingFacts UNKNOWN = new RoutingFacts("", false, false, -1, MemberId.NONE, false, false);
+    public static final RoutingFacts UNKNOWN = new RoutingFacts("", false, false, -1, MemberId.NONE, false, false, AddressPlan.NONE);
 
     private static final int DRAINING = 1;
     private static final int LOST = 2;
     private static final int READ_ONLY = 4;
     private static final int CLAIMS_TERM = 8;
+
+    RoutingFacts with(final AddressPlan plan) {
+        return new RoutingFacts(endpoint, isDraining, isLost, inSyncSince, writer, isReadOnly, claimsTerm, plan);
+    }
 
     byte[] encode() {
         final int flags = (isDraining ? DRAINING : 0) | (isLost ? LOST : 0) | (isReadOnly ? READ_ONLY : 0) | (claimsTerm ? CLAIMS_TERM : 0);
@@ -42,7 +47,7 @@ public record RoutingFacts(String endpoint, boolean isDraining, boolean isLost, 
             final String endpoint = in.str(ControlCodec.ENDPOINT_MAX);
             final int flags = in.u8();
             return new RoutingFacts(endpoint, (flags & DRAINING) != 0, (flags & LOST) != 0, in.i64(), new MemberId(in.i64(), in.i64()),
-                (flags & READ_ONLY) != 0, (flags & CLAIMS_TERM) != 0);
+                (flags & READ_ONLY) != 0, (flags & CLAIMS_TERM) != 0, AddressPlan.NONE);
         } catch (final FlatReader.Malformed absent) {
             return UNKNOWN;
         }

@@ -27,7 +27,9 @@ final class WriterRule {
         // Other endpoints reach a server only through the one beside it.
         final List<MemberState> reached = preferring(member -> !member.endpoint.isEmpty(), fit);
         // Where all servers are read-only, clients still read, and a write gets the server's own error.
-        final List<MemberState> candidates = preferring(member -> !member.isReadOnly, reached);
+        final List<MemberState> writable = preferring(member -> !member.isReadOnly, reached);
+        // The writer address is where the writer is.
+        final List<MemberState> candidates = preferring(member -> !member.addresses.isNone(), writable);
         if (candidates.stream().anyMatch(member -> member.id.equals(before))) {
             return before;
         }
@@ -38,7 +40,7 @@ final class WriterRule {
         return members.stream().anyMatch(wanted) ? members.stream().filter(wanted).toList() : members;
     }
 
-    private static boolean isFit(final MemberState member) {
+    static boolean isFit(final MemberState member) {
         return member.inSyncSince >= 0 && !member.isDraining && !member.isLost;
     }
 

@@ -86,6 +86,14 @@ public sealed interface Control {
         }
     }
 
+    /** The sender can hold the moving addresses of {@code plan}, the code of an {@link io.carillon.replicator.members.AddressPlan}. */
+    record Addresses(int plan) implements Control {
+        @Override
+        public int since() {
+            return Term.SINCE;
+        }
+    }
+
     /**
      * A step of the sender's term as the writer ({@link io.carillon.replicator.members.Terms}).
      *

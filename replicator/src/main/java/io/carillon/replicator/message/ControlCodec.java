@@ -50,6 +50,7 @@ public final class ControlCodec {
     private static final int READ_ONLY = 24;
     private static final int DDL = 25;
     private static final int DDL_RELEASE = 26;
+    private static final int ADDRESSES = 27;
     /** The same of a member of version 1, which does not say which life. */
     private static final int EVICT_ANY = 17;
 
@@ -71,6 +72,7 @@ public final class ControlCodec {
             case Control.Serves c -> out.u8(SERVES).str(c.endpoint()).i32(c.clients()).u8(c.isLost() ? 1 : 0);
             case Control.Fence c -> connections(out.u8(FENCE).uuid(c.session()), c.connections());
             case Control.Term c -> out.u8(TERM).u8(c.step().ordinal()).i64(c.number()).i64(c.asOf());
+            case Control.Addresses c -> out.u8(ADDRESSES).i32(c.plan());
             case Control.ReadOnly c -> out.u8(READ_ONLY).u8(c.on() ? 1 : 0);
             case Control.Ddl c -> ddl(out.u8(DDL).i64(c.asOf()), c.ddl());
             case Control.DdlRelease c -> out.u8(DDL_RELEASE).i64(c.seqno());
@@ -120,6 +122,7 @@ public final class ControlCodec {
             case SERVES -> new Control.Serves(in.str(ENDPOINT_MAX), in.i32(), in.u8() != 0);
             case FENCE -> new Control.Fence(in.uuid(), connections());
             case TERM -> new Control.Term(step(), in.i64(), in.i64());
+            case ADDRESSES -> new Control.Addresses(in.i32());
             case READ_ONLY -> new Control.ReadOnly(in.u8() != 0);
             case DDL -> new Control.Ddl(in.i64(), ddl());
             case DDL_RELEASE -> new Control.DdlRelease(in.i64());

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
         BlackBoxCommand.class, BootstrapCommand.class, RestartCommand.class, DrainCommand.class, OptionsCommand.class, SetCommand.class,
         DemoCommand.class, DemoNodeCommand.class, Commands.EndpointCommand.class, Commands.VersionCommand.class, SelfTestCommand.class,
         ConfirmLossCommand.class, DecryptCommand.class, Commands.CheckEntry.class, Commands.AlterEntry.class,
-        Commands.DoctorEntry.class,
+        Commands.DoctorEntry.class, AddressCommand.class, Commands.RunEntry.class,
         CommandLine.HelpCommand.class})
 public final class Commands implements Callable<Integer> {
     @CommandLine.Spec
@@ -79,6 +79,15 @@ public final class Commands implements Callable<Integer> {
         @Override
         public Integer call() throws IOException {
             throw new IOException("bin/carillon runs this command: lib/carillon-doctor-*.jar");
+        }
+    }
+
+    /** {@code carillon run}, for the list of commands: the launcher runs a script for it. */
+    @Command(name = "run", description = "Runs a node or an endpoint as the command of a container, by the variables of MariaDB's image.")
+    static final class RunEntry implements Callable<Integer> {
+        @Override
+        public Integer call() throws IOException {
+            throw new IOException("bin/carillon runs this command: libexec/run/main");
         }
     }
 

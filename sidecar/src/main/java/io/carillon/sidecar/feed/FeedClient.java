@@ -5,8 +5,10 @@ package io.carillon.sidecar.feed;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.carillon.replicator.AddressQuestion;
 import io.carillon.replicator.OutcomeAnswer;
 import io.carillon.replicator.WriteSetOutcomes;
+import io.carillon.replicator.members.AddressPlan;
 import io.carillon.replicator.message.Control;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -47,6 +49,7 @@ final class FeedClient extends SimpleChannelInboundHandler<ByteBuf> {
     private int served;
     private int questions;
     private int searches;
+    private boolean asksForAddresses;
     private @Nullable Future<?> looks;
     private int silentLooks;
 
@@ -66,6 +69,9 @@ final class FeedClient extends SimpleChannelInboundHandler<ByteBuf> {
     public void channelInactive(final ChannelHandlerContext from) {
         if (looks != null) {
             looks.cancel(false);
+        }
+        if (asksForAddresses) {
+            server.addressesGone();
         }
         server.closed(this);
     }
@@ -163,7 +169,12 @@ final class FeedClient extends SimpleChannelInboundHandler<ByteBuf> {
             server.released(asked.path("released").asLong(), withinNs, is -> answer(FeedLines.released(number, is)));
         } else if (asked.has("alive")) {
             questions++;
-            server.alive(() -> answer(FeedLines.alive(number)));
+            server.alive(() -> answer(FeedLines.alive(number, server.certified())));
+        } else if (asked.has("addresses")) {
+            questions++;
+            asksForAddresses = true;
+            server.addresses(new AddressQuestion(number, new AddressPlan(asked.path("addresses").asInt()),
+                asked.path("releasedAfter").asLong(Long.MIN_VALUE)), this::answer);
         } else if (asked.has("fates")) {
             fates(number, asked, withinNs);
         } else if (asked.has("changes")) {

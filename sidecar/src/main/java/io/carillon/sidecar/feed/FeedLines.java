@@ -38,8 +38,8 @@ final class FeedLines {
         return (document + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    static byte[] view(final ClusterView view) {
-        final ObjectNode line = MAPPER.createObjectNode();
+    static byte[] view(final ClusterView view, final long certified) {
+        final ObjectNode line = MAPPER.createObjectNode().put("certified", certified);
         // An endpoint that knows no terms sends statements to the writer at once, so it is told of none that may not take them.
         final ObjectNode body = line.putObject("view").put("history", view.history().toString()).put("number", view.number())
             .put("primary", view.isPrimary()).put("writer", view.presentWriter());
@@ -67,8 +67,8 @@ final class FeedLines {
         return line(answer(question).put("released", isReleased));
     }
 
-    static byte[] alive(final long question) {
-        return line(answer(question).put("alive", true));
+    static byte[] alive(final long question, final long certified) {
+        return line(answer(question).put("alive", true).put("certified", certified));
     }
 
     static byte[] fates(final long question, final WriteSetOutcomes outcomes) {
@@ -103,6 +103,12 @@ final class FeedLines {
         if (!seqnos.equals(TableChanges.Seqnos.NONE)) {
             to.add(seqnos.first()).add(seqnos.last());
         }
+    }
+
+    static byte[] assigned(final long question, final List<Long> assignedNs) {
+        final ObjectNode answer = answer(question);
+        assignedNs.forEach(answer.putArray("assignedNs")::add);
+        return line(answer);
     }
 
     static byte[] failure(final long question, final String why) {

@@ -7,6 +7,7 @@ import io.carillon.group.transport.EngineLoop;
 import io.carillon.group.transport.LoopTimer;
 import io.carillon.mysql.ipc.UnixSocketFile;
 import io.carillon.mysql.ipc.UnixSocketTransport;
+import io.carillon.replicator.AddressQuestion;
 import io.carillon.replicator.OutcomeAnswer;
 import io.carillon.replicator.WriteSetOutcomes;
 import io.carillon.replicator.message.Control;
@@ -43,8 +44,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class FeedServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FeedServer.class);
-    private static final String NAME = "endpoint.sock";
-    private static final int CLIENTS_MAX = 16;
+    /** The socket's name in the state directory. */
+    public static final String NAME = "endpoint.sock";
+    /** Each pod of an application may have an endpoint without a server. */
+    private static final int CLIENTS_MAX = 2048;
     private static final int LINE_LENGTH_MAX = 4096;
     /** Between two looks whether the engine hangs, which cannot tell. */
     private static final long LOOK_NS = 500_000_000L;
@@ -54,6 +57,7 @@ public final class FeedServer implements AutoCloseable {
     private final EngineLoop loop = EngineLoop.start("carillon-feed");
     private final Path path;
     private final FeedSource source;
+    private final SharedPositions positions;
     private final ReleasedWaits waits;
     private final LoopTimer waitsEnd = loop.timer(this::lookAtWaits);
     private final LoopTimer looks = loop.timer(this::look);
@@ -74,6 +78,7 @@ public final class FeedServer implements AutoCloseable {
     private FeedServer(final Path path, final SharedPositions positions, final FeedSource source) {
         this.path = path;
         this.source = source;
+        this.positions = positions;
         waits = new ReleasedWaits(positions, source::wantReleased);
     }
 
@@ -156,7 +161,7 @@ public final class FeedServer implements AutoCloseable {
         final ClusterView view = source.view();
         if (view != shown) {
             shown = view;
-            viewLine = FeedLines.view(view);
+            viewLine = FeedLines.view(view, certified());
             clients.forEach(client -> client.view(viewLine));
         }
         final String why = source.trouble();
@@ -243,6 +248,29 @@ public final class FeedServer implements AutoCloseable {
                 execute(() -> answer.unknown(why));
             }
         });
+    }
+
+    /** {@code answer} gets the line for the asker. */
+    void addresses(final AddressQuestion question, final Consumer<byte[]> answer) {
+        source.addresses(question, new AddressQuestion.Answer() {
+            @Override
+            public void assigned(final List<Long> assignedNs) {
+                execute(() -> answer.accept(FeedLines.assigned(question.number(), assignedNs)));
+            }
+
+            @Override
+            public void refused(final String why) {
+                execute(() -> answer.accept(FeedLines.failure(question.number(), why)));
+            }
+        });
+    }
+
+    void addressesGone() {
+        source.addressesGone();
+    }
+
+    long certified() {
+        return positions.certified();
     }
 
     UUID history() {

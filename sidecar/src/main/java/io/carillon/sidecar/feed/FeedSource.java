@@ -4,6 +4,7 @@
 package io.carillon.sidecar.feed;
 
 import io.carillon.certification.conflict.CommittedWriteSets;
+import io.carillon.replicator.AddressQuestion;
 import io.carillon.replicator.OutcomeAnswer;
 import io.carillon.replicator.message.Control;
 import io.carillon.wsrep.ClusterView;
@@ -36,4 +37,10 @@ public interface FeedSource {
 
     /** Other members' endpoints reach this server at {@code address}, empty: they cannot; and it has so many clients of endpoints. */
     void serves(String address, int clients);
+
+    /** As {@link io.carillon.replicator.Replicator#addresses}; {@code answer} hears on whichever thread. */
+    void addresses(AddressQuestion question, AddressQuestion.Answer answer);
+
+    /** Whoever asked for addresses has closed its connection. */
+    void addressesGone();
 }

@@ -6,6 +6,7 @@ package io.carillon.sidecar.process;
 import io.carillon.certification.conflict.CommittedWriteSets;
 import io.carillon.group.transport.EngineLoop;
 import io.carillon.mysql.ipc.ProviderServer;
+import io.carillon.replicator.AddressQuestion;
 import io.carillon.replicator.OutcomeAnswer;
 import io.carillon.replicator.Replicator;
 import io.carillon.replicator.message.Control;
@@ -81,6 +82,16 @@ final class NodeFeed implements FeedSource {
     @Override
     public void serves(final String address, final int clients) {
         execute(() -> replicator.serves(address, clients));
+    }
+
+    @Override
+    public void addresses(final AddressQuestion question, final AddressQuestion.Answer answer) {
+        execute(() -> replicator.addresses(question, answer));
+    }
+
+    @Override
+    public void addressesGone() {
+        execute(replicator::addressesGone);
     }
 
     private void execute(final Runnable task) {

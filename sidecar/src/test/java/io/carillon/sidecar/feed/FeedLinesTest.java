@@ -19,7 +19,7 @@ final class FeedLinesTest {
     @CsvSource({"OPEN, a, b", "CLOSING, '', b", "VACANT, '', b", "UNSUPPORTED, b, ''"})
     void writerNamesOnlyAMemberThatTakesStatements(final WriterTerm.Phase phase, final String writer, final String next) throws Exception {
         final ClusterView view = new ClusterView(new UUID(1, 2), 3, true, List.of(), "b", new WriterTerm(phase, 9, "a"));
-        final JsonNode line = FeedLines.read(FeedLines.view(view)).path("view");
+        final JsonNode line = FeedLines.read(FeedLines.view(view, -1)).path("view");
         assertEquals(writer, line.path("writer").asText());
         assertEquals(next, line.path("term").path("next").asText());
     }
