@@ -20,7 +20,8 @@ public final class StatusPage {
         status.path("listens").forEach(address -> listens.add(address.asText()));
         out.append("endpoint  version ").append(text(status, "version")).append(", process ").append(text(status, "pid")).append(", ")
             .append(status.path("draining").asBoolean() ? "DRAINING: takes no new clients" : "listens at " + listens).append('\n');
-        out.append("node      ").append(or(text(status, "node"), "unknown: its sidecar has not answered")).append("  ")
+        out.append("node      ").append(or(text(status, "node"), status.path("primary").asBoolean() ? "none beside this endpoint"
+            : "unknown: no sidecar has answered")).append("  ")
             .append(text(status, "state")).append(status.path("primary").asBoolean() ? "  primary" : "  NOT PRIMARY").append('\n');
         out.append("writer    ").append(or(text(status, "writer"), "none: writes wait")).append("\nmembers\n");
         for (final JsonNode member : status.path("members")) {

@@ -6,6 +6,7 @@ package io.carillon.endpoint.cluster;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.carillon.service.process.ListenAddress;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.SessionGroup;
@@ -41,7 +42,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The cluster by the word of the sidecar with a state directory. The sidecar may be started later, end, or be replaced: this end connects
  * again for ever, and repeats what it has no answer to. As long as the sidecar shows no primary view, another member's does
- * ({@link FeedLoan}), so that clients go on at other servers when this one dies.
+ * ({@link FeedLoan}), so that clients go on at other servers when this one dies. An endpoint without a server always listens to another
+ * member's sidecar, which it finds by its {@link Seeds}.
  */
 public final class ClusterFeed implements ClusterSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFeed.class);
@@ -76,7 +78,8 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
         }
     }
 
-    private final Path directory;
+    /** Null for an endpoint without a server. */
+    private final @Nullable Path directory;
     private final MultiThreadIoEventLoopGroup thread = new MultiThreadIoEventLoopGroup(1,
         new DefaultThreadFactory("endpoint-feed", true), EpollIoHandler.newFactory());
     private final EventLoop loop = thread.next();
@@ -85,9 +88,12 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
     private volatile @Nullable String trouble = AWAY;
     private volatile @Nullable SharedPositions positions;
     private volatile @Nullable TermSeats seats;
+    /** What the lender has certified, for an endpoint without a server. */
+    private volatile long lentCertified = -1;
 
     // On the loop:
-    private final KnownEndpoints known;
+    private final @Nullable KnownEndpoints known;
+    private final @Nullable Seeds seeds;
     private final FeedLoan loan;
     private final FateQuestions fates = new FateQuestions(this::askFates);
     private final ChangeQuestions changes = new ChangeQuestions(this::askChanges);
@@ -104,15 +110,30 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
 
     /** Connects to the sidecar with {@code stateDirectory} as soon as it is there. */
     public ClusterFeed(final Path stateDirectory) {
-        directory = stateDirectory.toAbsolutePath().normalize();
-        known = new KnownEndpoints(directory);
+        final Path absolute = stateDirectory.toAbsolutePath().normalize();
+        directory = absolute;
+        known = new KnownEndpoints(absolute);
+        seeds = null;
         loan = new FeedLoan(loop, known::addresses, this::look);
-        openGate(); // other endpoints may come before the sidecar has answered
+        openGate(absolute); // other endpoints may come before the sidecar has answered
         loop.execute(() -> {
             connect();
-            look();
-            tellerChanged();
+            begin();
         });
+    }
+
+    /** For an endpoint without a server: listens to the sidecar behind one of the endpoints at {@code addresses}. */
+    public ClusterFeed(final List<ListenAddress> addresses) {
+        directory = null;
+        known = null;
+        seeds = new Seeds(addresses);
+        loan = new FeedLoan(loop, seeds::addresses, this::look);
+        loop.execute(this::begin);
+    }
+
+    private void begin() {
+        look();
+        tellerChanged();
     }
 
     /** Where the sidecar with {@code stateDirectory} listens for endpoints. */
@@ -146,7 +167,7 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
     @Override
     public long certified() {
         final SharedPositions shared = positions;
-        return shared == null ? -1 : shared.certified();
+        return shared == null ? lentCertified : shared.certified();
     }
 
     @Override
@@ -235,21 +256,24 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
     /** Ends the connections; whoever waits for an answer gets none. */
     @Override
     public void close() {
-        known.close();
+        if (known != null) {
+            known.close();
+        }
         thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
     // ---- the feed's thread: connections
 
     private void connect() {
-        if (thread.isShuttingDown()) {
+        final Path state = directory;
+        if (state == null || thread.isShuttingDown()) {
             return;
         }
         final SidecarFeed feed = new SidecarFeed(loop, this::heard);
         new Bootstrap().group(loop).channel(EpollDomainSocketChannel.class).handler(feed.handler())
-            .connect(new DomainSocketAddress(socket(directory).toString())).addListener((final ChannelFuture connected) -> {
+            .connect(new DomainSocketAddress(socket(state).toString())).addListener((final ChannelFuture connected) -> {
                 if (connected.isSuccess()) {
-                    connected(feed, connected.channel());
+                    connected(feed, connected.channel(), state);
                 } else {
                     LOG.debug("no sidecar at {}", directory, connected.cause());
                     loop.schedule(this::connect, CONNECT_AGAIN_MS, TimeUnit.MILLISECONDS);
@@ -258,26 +282,26 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
     }
 
     /** The sidecar is there, perhaps another one than before. */
-    private void connected(final SidecarFeed feed, final Channel channel) {
+    private void connected(final SidecarFeed feed, final Channel channel, final Path state) {
         own = feed;
         feed.begin(new Connected(channel));
         try {
-            positions = SharedPositions.open(directory);
+            positions = SharedPositions.open(state);
         } catch (final IOException e) {
             positions = null;
             LOG.warn("This endpoint cannot tell what becomes of a COMMIT whose server dies: {}", e.toString());
         }
-        openGate();
+        openGate(state);
         tellServes();
         tellSessions();
     }
 
-    private void openGate() {
-        if (!TermGate.isIn(directory)) {
+    private void openGate(final Path state) {
+        if (!TermGate.isIn(state)) {
             return; // no sidecar has run yet, or only one of an earlier version
         }
         try {
-            final TermGate gate = TermGate.open(directory);
+            final TermGate gate = TermGate.open(state);
             final TermSeats before = seats;
             seats = before != null && before.areOf(gate) ? before : new TermSeats(gate);
         } catch (final IOException e) {
@@ -299,13 +323,18 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
     private void look() {
         final SidecarFeed before = teller;
         teller = choose();
+        if (seeds != null && teller != null) {
+            lentCertified = teller.certified(); // before the view, which it must not be behind
+        }
         final ClusterView latest = latest();
         final String whyNot = own == null || own.view() == null ? AWAY : own.trouble();
         if (!latest.equals(view) || !Objects.equals(whyNot, trouble)) {
             view = latest;
             trouble = whyNot;
             if (latest.isPrimary()) {
-                known.learn(latest);
+                if (known != null) {
+                    known.learn(latest);
+                }
                 sayWhoTells();
             }
             listeners.forEach(Runnable::run);
@@ -357,13 +386,19 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
         }
         return teller == own ? told : new ClusterView(told.history(), told.number(), told.isPrimary(), told.members().stream()
             .map(member -> new ClusterMember(member.id(), member.session(), member.name(), member.incoming(), member.segment(),
-                member.weight(), member.state(), member.comment(), member.id().equals(known.node()), member.endpoint(),
-                member.isDraining(), member.isLost(), member.product(), member.isReadOnly()))
+                member.weight(), member.state(), member.comment(), known != null && member.id().equals(known.node()),
+                member.endpoint(), member.isDraining(), member.isLost(), member.product(), member.isReadOnly()))
             .toList(), told.writer(), told.term());
     }
 
     private void sayWhoTells() {
-        if (teller == own) {
+        if (seeds != null) {
+            if (isOutageSaid || !isLoanSaid) {
+                LOG.info("The endpoint has found the cluster, through {}", loan.lender());
+            }
+            isOutageSaid = false;
+            isLoanSaid = true;
+        } else if (teller == own) {
             if (isOutageSaid || isLoanSaid) {
                 LOG.info("The sidecar answers again");
             }
@@ -376,10 +411,13 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
     }
 
     private void sayOutage() {
-        if (!isOutageSaid) {
-            isOutageSaid = true;
+        if (!isOutageSaid && directory != null) {
             LOG.warn("The sidecar does not answer at {}: this endpoint holds its clients until it does", socket(directory));
+        } else if (!isOutageSaid && seeds != null) {
+            LOG.warn("No endpoint at {} has a node with a majority: this endpoint holds its clients until one has. Last try: {}", seeds,
+                loan.failure().isEmpty() ? seeds.failure() : loan.failure());
         }
+        isOutageSaid = true;
     }
 
     // ---- the feed's thread: to sidecars

@@ -37,6 +37,7 @@ final class FeedLoan {
     private @Nullable Future<?> limit;
     private @Nullable Future<?> pause;
     private String lender = "";
+    private String failure = "";
     /** Whose turn is next; whoever failed comes last. */
     private int turn;
     private int asked;
@@ -92,6 +93,11 @@ final class FeedLoan {
         return lender;
     }
 
+    /** Why the last member that was asked lends no feed; empty if none was asked. */
+    String failure() {
+        return failure;
+    }
+
     private static boolean isPrimary(final SidecarFeed feed) {
         final ClusterView view = feed.view();
         return view != null && view.isPrimary();
@@ -121,6 +127,7 @@ final class FeedLoan {
                 tried.begin(opened.getNow());
             } else if (tried == feed) {
                 LOG.debug("no feed through {}", lender, opened.cause());
+                failure = String.valueOf(opened.cause().getMessage());
                 giveUp();
             }
         });
@@ -130,6 +137,7 @@ final class FeedLoan {
         limit = loop.schedule(() -> {
             if (tried == feed) {
                 LOG.debug("no primary view through {}", lender);
+                failure = "the endpoint at " + lender + " shows no synced node in a primary view";
                 giveUp();
             }
         }, PATIENCE_MS << Math.min(rounds, DOUBLED_MAX), TimeUnit.MILLISECONDS);

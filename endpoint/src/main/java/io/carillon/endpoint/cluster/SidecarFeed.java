@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +57,7 @@ final class SidecarFeed extends SimpleChannelInboundHandler<ByteBuf> {
     private boolean isEnded;
     private @Nullable ClusterView view;
     private @Nullable String trouble;
+    private long certified = -1;
 
     /** {@code changed} hears of each change of what the methods here say. */
     SidecarFeed(final EventLoop loop, final Consumer<SidecarFeed> changed) {
@@ -87,6 +89,11 @@ final class SidecarFeed extends SimpleChannelInboundHandler<ByteBuf> {
     /** Why its server takes no clients; null: it does. */
     @Nullable String trouble() {
         return trouble;
+    }
+
+    /** The last seqno that it has said to be certified; -1: it has not said any. */
+    long certified() {
+        return certified;
     }
 
     /** Whether it certifies what is ordered now. A sidecar does that only as fast as its server takes the write sets. */
@@ -164,7 +171,9 @@ final class SidecarFeed extends SimpleChannelInboundHandler<ByteBuf> {
         if (line.has("trouble")) {
             trouble = line.path("trouble").textValue();
         }
-        if (speaksAgain || line.has("view") || line.has("trouble")) {
+        final long before = certified;
+        certified = line.path("certified").asLong(before);
+        if (speaksAgain || line.has("view") || line.has("trouble") || certified != before) {
             changed.accept(this);
         }
         final Consumer<JsonNode> answer = line.has("answer") ? questions.remove(line.path("answer").asLong()) : null;

@@ -94,6 +94,11 @@ public final class EncryptedLink implements ServerLink {
     }
 
     @Override
+    public void describe(final String session) {
+        link.describe(session);
+    }
+
+    @Override
     public long term() {
         return link.term();
     }

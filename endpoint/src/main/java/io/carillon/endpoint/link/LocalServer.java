@@ -29,6 +29,8 @@ public final class LocalServer {
     /** How long {@link ServerLink#awaitReleased} holds bytes back, unless somebody knows better. */
     public static final long RELEASE_MS = 10_000;
 
+    /** As whom this process connects to the server's socket. */
+    static final String SYSTEM_USER = System.getProperty("user.name");
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_MS = 5;
     /** Bytes of one read. Applications mix short answers with long ones, which would take several reads after each short one. */

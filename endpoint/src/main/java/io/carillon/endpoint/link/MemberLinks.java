@@ -32,20 +32,27 @@ public final class MemberLinks implements ServerLinks, PeerFeeds {
     private final LocalServer server;
     private final @Nullable PeerTls tls;
     private final PeerStream.Limits limits;
+    private final @Nullable String serverUser;
     private final Map<EventLoop, LinkReserve> reserves = new ConcurrentHashMap<>();
 
-    /** {@code tls} has the certificate that other endpoints want to see. */
-    public MemberLinks(final LocalServer server, final PeerTls tls) {
-        this(server, tls, PeerStream.Limits.DEFAULT);
-    }
-
-    /** Without TLS, for tests and demonstrations: reaches other endpoints at loopback addresses only. */
+    /** Beside a server, and without TLS, for tests and demonstrations: reaches other endpoints at loopback addresses only. */
     public MemberLinks(final LocalServer server) {
         this(server, null, PeerStream.Limits.DEFAULT);
     }
 
+    /** {@code serverUser} is null beside a server; else it is the system user as whom the members' endpoints must run. */
+    public MemberLinks(final LocalServer server, final @Nullable PeerTls tls, final @Nullable String serverUser) {
+        this(server, tls, PeerStream.Limits.DEFAULT, serverUser);
+    }
+
     MemberLinks(final LocalServer server, final @Nullable PeerTls tls, final PeerStream.Limits limits) {
+        this(server, tls, limits, null);
+    }
+
+    private MemberLinks(final LocalServer server, final @Nullable PeerTls tls, final PeerStream.Limits limits,
+        final @Nullable String serverUser) {
         NativeLibraries.check();
+        this.serverUser = serverUser;
         this.server = server;
         this.tls = tls;
         this.limits = limits;
@@ -63,7 +70,7 @@ public final class MemberLinks implements ServerLinks, PeerFeeds {
             ready.use(handler, opened);
         } else {
             resolve(member.endpoint(), loop, opened,
-                address -> PeerLink.open(PeerStream.Purpose.SERVER, address, tls, loop, handler, opened, limits));
+                address -> PeerLink.open(PeerStream.Purpose.SERVER, address, tls, loop, handler, opened, limits, serverUser));
         }
         return opened;
     }
@@ -72,7 +79,7 @@ public final class MemberLinks implements ServerLinks, PeerFeeds {
     public Future<PeerFeeds.Stream> open(final String hostAndPort, final EventLoop loop, final ChannelHandler handler) {
         final Promise<PeerFeeds.Stream> opened = loop.newPromise();
         resolve(hostAndPort, loop, opened,
-            address -> PeerLink.open(PeerStream.Purpose.FEED, address, tls, loop, handler, opened, limits));
+            address -> PeerLink.open(PeerStream.Purpose.FEED, address, tls, loop, handler, opened, limits, serverUser));
         return opened;
     }
 
@@ -90,7 +97,8 @@ public final class MemberLinks implements ServerLinks, PeerFeeds {
             .map(ClusterMember::endpoint).toList();
         for (final String endpoint : reserve.keepOnly(others)) {
             // What fails here fails again for the session that needs it, which tells why.
-            resolve(endpoint, loop, loop.newPromise(), address -> reserve.add(endpoint, PeerLink.reserve(address, tls, loop, limits)));
+            resolve(endpoint, loop, loop.newPromise(),
+                address -> reserve.add(endpoint, PeerLink.reserve(address, tls, loop, limits, serverUser)));
         }
     }
 

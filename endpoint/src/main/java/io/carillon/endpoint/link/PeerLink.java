@@ -15,6 +15,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.unix.Limits;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Promise;
 import java.net.ConnectException;
@@ -34,6 +35,8 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
     private static final int CONNECT_MS = 1000;
 
     private final InetSocketAddress address;
+    /** Set by an endpoint without a server: the system user that it keeps clients from logging in as. */
+    private final @Nullable String serverUser;
     private ChannelHandler handler;
     private Promise<? super PeerLink> opened;
     private boolean hasGreeted;
@@ -44,8 +47,9 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
     private boolean isClosedByServer;
 
     private PeerLink(final Purpose purpose, final InetSocketAddress address, final ChannelHandler handler,
-        final Promise<? super PeerLink> opened, final Limits limits) {
+        final Promise<? super PeerLink> opened, final Limits limits, final @Nullable String serverUser) {
         super(limits, purpose);
+        this.serverUser = serverUser;
         this.address = address;
         this.handler = handler;
         this.opened = opened;
@@ -53,8 +57,8 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
 
     /** Connects to the endpoint at {@code address}, as {@link ServerLinks#open}; without TLS if {@code tls} is null. */
     static void open(final Purpose purpose, final InetSocketAddress address, final @Nullable PeerTls tls, final EventLoop loop,
-        final ChannelHandler handler, final Promise<? super PeerLink> opened, final Limits limits) {
-        connect(new PeerLink(purpose, address, handler, opened, limits), address, tls, loop);
+        final ChannelHandler handler, final Promise<? super PeerLink> opened, final Limits limits, final @Nullable String serverUser) {
+        connect(new PeerLink(purpose, address, handler, opened, limits, serverUser), address, tls, loop);
     }
 
     /** Gives {@code link} a connection to the endpoint at {@code address}, or tells it why there is none. */
@@ -80,8 +84,10 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
     }
 
     /** Connects for a {@link LinkReserve}. */
-    static PeerLink reserve(final InetSocketAddress address, final @Nullable PeerTls tls, final EventLoop loop, final Limits limits) {
-        final PeerLink link = new PeerLink(Purpose.RESERVE, address, new ChannelInboundHandlerAdapter(), loop.newPromise(), limits);
+    static PeerLink reserve(final InetSocketAddress address, final @Nullable PeerTls tls, final EventLoop loop, final Limits limits,
+        final @Nullable String serverUser) {
+        final PeerLink link = new PeerLink(Purpose.RESERVE, address, new ChannelInboundHandlerAdapter(), loop.newPromise(), limits,
+            serverUser);
         connect(link, address, tls, loop);
         return link;
     }
@@ -132,6 +138,11 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
             isClosedByServer = true;
         } else if (kind == REFUSED) {
             refuse(text);
+            channel().close();
+        } else if (kind == OPENED && serverUser != null && !serverUser.equals(text)) {
+            // A client that gave the name of that endpoint's user would be let in without a password.
+            refuse(text.isEmpty() ? "it is of an earlier version, and takes no endpoints without a server: upgrade it"
+                : "it runs as user " + text + ", and server_user is " + serverUser + " here: set server_user = " + text);
             channel().close();
         } else if (kind == OPENED && !opened.isSuccess()) {
             channel().pipeline().addLast(handler);
@@ -192,6 +203,13 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
         if (term != 0) {
             term = 0;
             notice(LEAVES, "");
+        }
+    }
+
+    @Override
+    public void describe(final String session) {
+        if (serverUser != null) {
+            notice(SESSION, session);
         }
     }
 

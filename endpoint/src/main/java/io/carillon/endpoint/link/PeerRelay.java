@@ -10,6 +10,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.netty.channel.unix.Limits;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
@@ -33,6 +34,8 @@ final class PeerRelay extends PeerStream {
 
     /** Set on a connection once the peer has said what it is for. */
     static final AttributeKey<Purpose> PURPOSE = AttributeKey.valueOf(PeerRelay.class, "purpose");
+    /** Set on a connection of an endpoint without a server: see {@link ServerLink#describe}. */
+    static final AttributeKey<String> GUEST = AttributeKey.valueOf(PeerRelay.class, "guest");
 
     private final LocalServer server;
     private final Function<String, List<String>> sessions;
@@ -95,7 +98,7 @@ final class PeerRelay extends PeerStream {
     private void begin(final LocalLink opened) {
         link = opened;
         opened.whenBehind(() -> notice(BEHIND, ""));
-        notice(OPENED, "");
+        notice(OPENED, LocalServer.SYSTEM_USER);
         resume();
     }
 
@@ -131,6 +134,8 @@ final class PeerRelay extends PeerStream {
             link.joinTerm(Long.parseLong(text));
         } else if (link != null && kind == LEAVES) {
             link.leaveTerm();
+        } else if (link != null && kind == SESSION) {
+            channel().attr(GUEST).set(text);
         }
         if (isAsked || kind != WANTS) {
             return; // a sign of life, or of a later version

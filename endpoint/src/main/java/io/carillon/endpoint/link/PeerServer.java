@@ -17,8 +17,11 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +46,7 @@ public final class PeerServer implements AutoCloseable {
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final Channel listener;
     private volatile Function<String, List<String>> sessions = question -> List.of();
+    private volatile Consumer<String> guestLeft = session -> { };
 
     /** Listens at {@code address} for whoever shows a member's certificate. Port 0 takes a free one. */
     public PeerServer(final InetSocketAddress address, final LocalServer server, final PeerTls tls, final EventLoopGroup loops)
@@ -98,7 +102,10 @@ public final class PeerServer implements AutoCloseable {
                 strangers.decrementAndGet();
             }
         };
-        channel.closeFuture().addListener(closed -> known.run());
+        channel.closeFuture().addListener(closed -> {
+            known.run();
+            Optional.ofNullable(channel.attr(PeerRelay.GUEST).get()).ifPresent(guestLeft);
+        });
         connections.add(channel);
         if (tls != null) {
             channel.pipeline().addLast(tls.newHandler(channel.alloc(), false));
@@ -116,6 +123,16 @@ public final class PeerServer implements AutoCloseable {
     /** {@code its} answers other endpoints' questions about the sessions here, in short lines, on any thread. */
     public void answers(final Function<String, List<String>> its) {
         sessions = its;
+    }
+
+    /** The sessions that endpoints without a server have at the server here, as they have described them. */
+    public List<String> guests() {
+        return connections.stream().map(channel -> channel.attr(PeerRelay.GUEST).get()).filter(Objects::nonNull).toList();
+    }
+
+    /** {@code listener} hears of each such session whose connection closes, on any thread. */
+    public void onGuestLeft(final Consumer<String> listener) {
+        guestLeft = listener;
     }
 
     /** Where it listens. */

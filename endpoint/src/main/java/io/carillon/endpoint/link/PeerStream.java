@@ -45,7 +45,7 @@ abstract class PeerStream extends ByteToMessageDecoder {
     static final long BEHIND = -2;
     /** Nothing but a sign of life. */
     static final long ALIVE = -3;
-    /** From the server: its endpoint has a connection to it. */
+    /** From the server: its endpoint has a connection to it, as the system user whom the bytes name. */
     static final long OPENED = -4;
     /** From the server: its endpoint has none, and the bytes say why. */
     static final long REFUSED = -5;
@@ -59,6 +59,8 @@ abstract class PeerStream extends ByteToMessageDecoder {
     static final long JOINS = -9;
     /** To the server: the connection leaves the term. */
     static final long LEAVES = -10;
+    /** From an endpoint without a server: the session that uses this connection ({@link ServerLink#describe}). */
+    static final long SESSION = -11;
 
     /** What a connection is for. */
     enum Purpose {

@@ -46,6 +46,13 @@ public interface ServerLink {
     /** The term that the connection has joined; 0: none. */
     long term();
 
+    /**
+     * Says which session uses this connection. Nobody can ask an endpoint without a server for its sessions, so the endpoint beside the
+     * server answers for it.
+     */
+    default void describe(final String session) {
+    }
+
     /** Of a link that has ended: tells whether the server closed it, and not the network or another endpoint. */
     boolean isClosedByServer();
 

@@ -15,6 +15,8 @@ public enum EndpointOption {
     WRITERS("WHICH", "one", "`one`: all clients use one server, which the group chooses; `all`: clients use this machine's server"),
     SERVER("PATH", "/run/mysqld/mysqld.sock", "Unix socket of this machine's server"),
     STATE("DIR", "", "state directory of the node's sidecar; without it that of the only node on this machine"),
+    SEEDS("LIST", "", "run without a server, and find the cluster at the endpoints of these hosts; a name stands for all its addresses"),
+    SERVER_USER("NAME", "mysql", "with `seeds`: the system user as whom the nodes' endpoints run"),
     PEERS("ADDRESS", ":4569", "address for endpoints of other nodes; `off`: none"),
     ADVERTISE("ADDRESS", "", "where they find it; without it the host of `wsrep_node_incoming_address` and the port of `peers`"),
     PEER_CERT("FILE", "", "certificate for other endpoints; without it the node's `socket.ssl_cert`"),

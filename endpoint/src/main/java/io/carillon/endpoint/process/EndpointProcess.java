@@ -6,13 +6,16 @@ package io.carillon.endpoint.process;
 import io.carillon.endpoint.cluster.ClusterFeed;
 import io.carillon.endpoint.link.NativeLibraries;
 import io.carillon.endpoint.process.EndpointSettings.PeerFiles;
+import io.carillon.service.process.ListenAddress;
 import io.carillon.service.process.SystemdNotice;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +50,10 @@ public final class EndpointProcess {
         final Path state = settings.stateDirectory();
         checkOpenFiles();
         final PeerFiles certificates = settings.peerTls() != null ? settings.peerTls() : NodeCertificates.PACKAGED.find();
-        try (ClusterFeed feed = new ClusterFeed(state);
+        if (!settings.hasServer()) {
+            prepareWithoutServer(state, certificates);
+        }
+        try (ClusterFeed feed = settings.hasServer() ? new ClusterFeed(state) : new ClusterFeed(settings.seeds());
             RunningEndpoint endpoint = new RunningEndpoint(settings, feed, state, certificates)) {
             endpoint.open();
             endpoint.announceTo(feed::serves);
@@ -58,8 +64,8 @@ public final class EndpointProcess {
             Runtime.getRuntime().addShutdownHook(new Thread(this::terminated, "endpoint-shutdown"));
             HangUpSignal.runs(endpoint::reread);
             service.ready();
-            LOG.info("Endpoint {} (process {}) of the node in {} listens at {}", version(), ProcessHandle.current().pid(), state,
-                String.join(", ", endpoint.listens()));
+            LOG.info("Endpoint {} (process {}) {} listens at {}", version(), ProcessHandle.current().pid(),
+                settings.hasServer() ? "of the node in " + state : "without a server", String.join(", ", endpoint.listens()));
             stopped.join();
             service.stopping(settings.drainTimeoutMs() + END_MS);
             endpoint.drain();
@@ -68,6 +74,18 @@ public final class EndpointProcess {
             ended.complete(null);
         }
         return 0;
+    }
+
+    private void prepareWithoutServer(final Path state, final @Nullable PeerFiles certificates) throws IOException {
+        if (certificates == null && !settings.seeds().stream().allMatch(ListenAddress::isLoopback)) {
+            throw new IOException("an endpoint with seeds needs a certificate of the cluster's CA: set peer_cert, peer_key and peer_ca");
+        }
+        try {
+            Files.createDirectories(state);
+        } catch (final IOException e) {
+            throw new IOException("the directory " + state + " for the endpoint's admin socket cannot be made (" + e
+                + "): name another one with --state", e);
+        }
     }
 
     private void checkOpenFiles() throws IOException {

@@ -8,9 +8,11 @@ import io.carillon.endpoint.link.AddressRanges;
 import io.carillon.service.http.HttpSecrets;
 import io.carillon.service.process.ListenAddress;
 import io.carillon.service.process.StateDirectories;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -31,15 +33,18 @@ import org.jspecify.annotations.Nullable;
  * @param clientTls null: a self-signed certificate is shown, if TLS is offered.
  * @param metrics null: nobody is to ask.
  * @param http null: nobody is to ask.
+ * @param seeds empty: the endpoint runs beside a server.
  */
 public record EndpointSettings(@Nullable ListenAddress listen, @Nullable ListenAddress listenReads, @Nullable Path listenSocket,
     boolean oneWriter, Path server, @Nullable Path state, @Nullable ListenAddress peers, @Nullable ListenAddress advertise,
     @Nullable PeerFiles peerTls, boolean offersTls, @Nullable KeyFiles clientTls, AddressRanges proxyNetworks, int connectionsMax,
     long holdMs, boolean replays, long drainTimeoutMs, @Nullable ListenAddress metrics, @Nullable ListenAddress http,
-    HttpSecrets httpSecrets) {
+    HttpSecrets httpSecrets, List<ListenAddress> seeds, String serverUser) {
     /** Read where the command line names no other file. */
     public static final Path USUAL_FILE = Path.of("/etc/carillon/endpoint.conf");
     private static final String CHOICE = "--state DIR, or state = DIR in the configuration file";
+    /** For the admin socket of an endpoint without a server; the packaged unit makes it. */
+    private static final Path RUNTIME_DIRECTORY = Path.of("/run/carillon-endpoint");
     private static final int CLIENTS_MAX = 1_000_000;
     /** In a node's state directory: what its sidecar opens for endpoints, and what is there before it runs. */
     private static final String[] OF_SIDECARS = {"endpoint.sock", "node.state"};
@@ -69,13 +74,45 @@ public record EndpointSettings(@Nullable ListenAddress listen, @Nullable ListenA
         if (listen == null && listenReads == null && socket == null) {
             throw values.bad(EndpointOption.LISTEN, "clients need an address: listen, listen_reads or listen_socket", null);
         }
+        final List<ListenAddress> seeds = seeds(values);
+        final Path state = seeds.isEmpty() || values.has(EndpointOption.STATE) ? values.path(EndpointOption.STATE) : RUNTIME_DIRECTORY;
         return new EndpointSettings(listen, listenReads, socket, isOneWriter(values),
-            values.read(EndpointOption.SERVER, Path::of), values.path(EndpointOption.STATE), values.address(EndpointOption.PEERS),
+            values.read(EndpointOption.SERVER, Path::of), state, seeds.isEmpty() ? values.address(EndpointOption.PEERS) : null,
             advertise(values), peerTls(values), values.yes(EndpointOption.SSL), clientTls(values),
             networks(values),
             values.number(EndpointOption.CONNECTIONS_MAX, 1, CLIENTS_MAX), values.ms(EndpointOption.HOLD),
             values.yes(EndpointOption.REPLAY), values.ms(EndpointOption.DRAIN_TIMEOUT), values.address(EndpointOption.METRICS),
-            values.address(EndpointOption.HTTP), httpSecrets(values));
+            values.address(EndpointOption.HTTP), httpSecrets(values), seeds,
+            seeds.isEmpty() ? System.getProperty("user.name") : values.text(EndpointOption.SERVER_USER));
+    }
+
+    private static List<ListenAddress> seeds(final OptionValues values) {
+        final List<ListenAddress> seeds = values.read(EndpointOption.SEEDS,
+            text -> Stream.of(text.split("[,\\s]+")).filter(seed -> !seed.isEmpty()).map(EndpointSettings::seed).toList());
+        if (!seeds.isEmpty() && !isOneWriter(values)) {
+            throw values.bad(EndpointOption.WRITERS, "that needs a server beside the endpoint: remove either writers or seeds", null);
+        }
+        return seeds;
+    }
+
+    private static ListenAddress seed(final String text) {
+        final boolean isBareIpv6 = !text.startsWith("[") && NetUtil.isValidIpV6Address(text);
+        final String host = isBareIpv6 ? "[" + text + "]" : text;
+        final String expected = "hosts with commas between, each as HOST, HOST:PORT or [IPV6]:PORT";
+        try {
+            final ListenAddress seed = ListenAddress.parse(host.matches(".*:[0-9]+") ? host : host + EndpointOption.PEERS.standard());
+            if (!seed.isWildcard() && seed.port() != 0) {
+                return seed;
+            }
+        } catch (final IllegalArgumentException e) {
+            throw new IllegalArgumentException(expected, e);
+        }
+        throw new IllegalArgumentException(expected);
+    }
+
+    /** Tells whether the endpoint runs beside a server. */
+    boolean hasServer() {
+        return seeds.isEmpty();
     }
 
     private static HttpSecrets httpSecrets(final OptionValues values) {

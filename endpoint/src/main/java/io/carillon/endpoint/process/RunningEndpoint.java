@@ -74,7 +74,6 @@ final class RunningEndpoint implements EndpointControl, AutoCloseable {
     private static final int LOOPS_MAX = 4;
     private static final String EVERYBODY = "rw-rw-rw-";
     private static final String OWNER = "rw-------";
-    private static final String SYSTEM_USER = System.getProperty("user.name");
     private static final long END_MS = 2000;
     private static final long LOOK_MS = 200;
     private static final long DRAINED_LOOK_NS = 10_000_000;
@@ -119,10 +118,10 @@ final class RunningEndpoint implements EndpointControl, AutoCloseable {
             : new TlsFiles("ssl", settings.clientTls().certificate(), settings.clientTls().key(), aside.next());
         final SslContext selfSigned = clientTls == null && settings.offersTls() ? SelfSignedCertificate.newContext() : null;
         // Clients of an endpoint that reaches nobody would wait for the writer, unless that is here.
-        oneWriter = settings.oneWriter() && (peerTls != null || isForThisMachine(settings.peers()));
-        links = peerTls == null ? new MemberLinks(server) : new MemberLinks(server, peerTls);
+        oneWriter = settings.oneWriter() && (peerTls != null || isForThisMachine(settings.peers()) || !settings.hasServer());
+        links = new MemberLinks(server, peerTls, settings.hasServer() ? null : settings.serverUser());
         sessions = new ClientSessions(new SessionSettings(oneWriter, settings.replays(), settings.holdMs(),
-            settings.connectionsMax(), SYSTEM_USER, Boolean.getBoolean("carillon.endpoint.moves_always")), cluster, links,
+            settings.connectionsMax(), settings.serverUser(), Boolean.getBoolean("carillon.endpoint.moves_always")), cluster, links,
             clientTls == null ? () -> selfSigned : clientTls);
         final int processors = Runtime.getRuntime().availableProcessors();
         final BooleanSupplier polls = processors > 1 ? sessions.loneClient()::isAwaited : () -> false;
@@ -134,7 +133,7 @@ final class RunningEndpoint implements EndpointControl, AutoCloseable {
     void open() throws IOException {
         openPeers();
         if (peers != null) {
-            peers.answers(sessions::numbered);
+            sessions.answerAt(peers);
         }
         forOperators.unix(state.resolve(ControlClient.SOCKET), OWNER, aside, new ControlListener(this));
         openHttp();
@@ -255,7 +254,7 @@ final class RunningEndpoint implements EndpointControl, AutoCloseable {
         final InetSocketAddress bound = listening.address();
         final InetSocketAddress own = bound.getAddress().isAnyLocalAddress()
             ? new InetSocketAddress(InetAddress.getLoopbackAddress(), bound.getPort()) : bound;
-        Rehearsal.begin(SYSTEM_USER, cluster, links, NetUtil.toSocketAddressString(own), loops.next()).addListener(over -> {
+        Rehearsal.begin(settings.serverUser(), cluster, links, NetUtil.toSocketAddressString(own), loops.next()).addListener(over -> {
             if (over.isSuccess()) {
                 LOG.info("The endpoint has rehearsed {} moves of a session", over.getNow());
             } else {

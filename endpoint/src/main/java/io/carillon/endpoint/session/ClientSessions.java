@@ -6,6 +6,8 @@ package io.carillon.endpoint.session;
 import io.carillon.endpoint.cluster.ClusterSource;
 import io.carillon.endpoint.cluster.Routing;
 import io.carillon.endpoint.command.ReplayBudget;
+import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.link.PeerServer;
 import io.carillon.endpoint.link.ProxyHeader;
 import io.carillon.endpoint.link.ServerLinks;
 import io.carillon.endpoint.login.AccountSecrets;
@@ -147,6 +149,12 @@ public final class ClientSessions {
         return false;
     }
 
+    /** Answers the questions for sessions that come to {@code peers}. */
+    public void answerAt(final PeerServer peers) {
+        peers.answers(this::numbered);
+        directory.answerFor(peers);
+    }
+
     /** Tells another endpoint which sessions here have that number. */
     public List<String> numbered(final String number) {
         return directory.here(Long.parseLong(number)).stream().map(SessionNumber::line).toList();
@@ -252,7 +260,15 @@ public final class ClientSessions {
 
     void opened(final ClientSession session) {
         open.add(session);
+        describe(session, session.server());
         session.loop().execute(session::look);
+    }
+
+    /** {@code session} uses {@code server} from now on. */
+    void describe(final ClientSession session, final ServerConnection server) {
+        if (cluster.view().self() == null) {
+            server.link().describe(SessionNumber.of(session.status(), server).line());
+        }
     }
 
     void closed(final ClientSession session) {

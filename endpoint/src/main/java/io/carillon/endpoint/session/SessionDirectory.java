@@ -5,6 +5,7 @@ package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.cluster.ClusterSource;
 import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.link.PeerServer;
 import io.carillon.endpoint.link.ServerLinks;
 import io.carillon.wsrep.ClusterMember;
 import io.netty.channel.EventLoop;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +34,7 @@ final class SessionDirectory {
     private static final long ENDED_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int ENDED_MAX = 4096;
 
-    private record Ended(SessionStatus session, long atNs) {
+    private record Ended(SessionNumber session, long atNs) {
     }
 
     private final Collection<ClientSession> open;
@@ -41,6 +43,7 @@ final class SessionDirectory {
     private final ArrayDeque<Ended> ended = new ArrayDeque<>();
     /** Also of members that have left, until they fail to answer: an endpoint keeps its clients when its own server dies. */
     private final Set<String> endpoints = ConcurrentHashMap.newKeySet();
+    private volatile Supplier<List<String>> guests = List::of;
 
     SessionDirectory(final Collection<ClientSession> open, final ClusterSource cluster, final ServerLinks links) {
         this.open = open;
@@ -55,11 +58,21 @@ final class SessionDirectory {
             .map(ClusterMember::endpoint).toList();
     }
 
-    synchronized void ended(final ClientSession session) {
+    void ended(final ClientSession session) {
+        ended(SessionNumber.of(session.status(), null));
+    }
+
+    private synchronized void ended(final SessionNumber session) {
         if (ended.size() == ENDED_MAX) {
             ended.remove();
         }
-        ended.add(new Ended(session.status(), System.nanoTime()));
+        ended.add(new Ended(session, System.nanoTime()));
+    }
+
+    /** Answers for the sessions that endpoints without a server have behind {@code peers}, too. */
+    void answerFor(final PeerServer peers) {
+        guests = peers::guests;
+        peers.onGuestLeft(line -> ended(SessionNumber.read(line).left()));
     }
 
     /** Those of this endpoint. */
@@ -71,9 +84,11 @@ final class SessionDirectory {
                 found.add(SessionNumber.of(session.status(), server));
             }
         }
+        guests.get().stream().map(SessionNumber::read).filter(guest -> guest.announced() == number || guest.present() == number)
+            .forEach(found::add);
         synchronized (this) {
-            ended.stream().filter(one -> one.session.id() == number && System.nanoTime() - one.atNs < ENDED_NS)
-                .forEach(one -> found.add(SessionNumber.of(one.session, null)));
+            ended.stream().filter(one -> one.session.announced() == number && System.nanoTime() - one.atNs < ENDED_NS)
+                .forEach(one -> found.add(one.session));
         }
         return found;
     }
@@ -97,6 +112,6 @@ final class SessionDirectory {
             all = all.thenCombine(lines, (known, more) -> Stream.concat(known.stream(), more.stream().map(SessionNumber::read)).distinct()
                 .toList());
         }
-        return all;
+        return all.thenApply(found -> found.stream().filter(one -> !one.isTraceOf(found)).toList());
     }
 }

@@ -5,6 +5,7 @@ package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.command.ServerConnection;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 record SessionNumber(long announced, UUID server, long present, UUID owner) {
     static final UUID NOWHERE = new UUID(0, 0);
+    /** As {@code present}: a session of an endpoint without a server has left this one's server, to move or to end. */
+    private static final long LEFT = -1;
     private static final int FIELDS = 4;
 
     /** Of a session that is at {@code server}. */
@@ -41,6 +44,15 @@ record SessionNumber(long announced, UUID server, long present, UUID owner) {
     /** For another endpoint. */
     String line() {
         return announced + " " + server + " " + present + " " + owner;
+    }
+
+    SessionNumber left() {
+        return new SessionNumber(announced, NOWHERE, LEFT, owner);
+    }
+
+    /** Tells whether this is only the trace of a session of which {@code others} know more. */
+    boolean isTraceOf(final List<SessionNumber> others) {
+        return present == LEFT && others.stream().anyMatch(other -> other.present != LEFT && other.left().equals(this));
     }
 
     boolean isAt(final UUID member, final long number) {

@@ -274,6 +274,7 @@ final class SessionRoute {
     /** The session goes on at {@code to}; {@code from} is null where that is gone. */
     void changed(final @Nullable ServerConnection from, final ServerConnection to) {
         needsWriter = false;
+        sessions.describe(session, to);
         if (from != null) {
             admission.leave(from);
         }
