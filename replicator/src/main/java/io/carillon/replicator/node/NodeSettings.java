@@ -199,7 +199,7 @@ public final class NodeSettings {
 
     /** Nodes that all start alike must find each other running, whenever the last of them comes. */
     boolean waitsWithoutLimit() {
-        return expected() > 0 && !options.isSet("pc.wait_prim_timeout");
+        return expected() > 0 && !options.isGiven("pc.wait_prim_timeout");
     }
 
     OutagePolicy outagePolicy() {

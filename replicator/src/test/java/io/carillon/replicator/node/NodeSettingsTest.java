@@ -46,6 +46,15 @@ final class NodeSettingsTest {
     }
 
     @Test
+    void aNodeThatExpectsOthersWaitsWithoutLimitUnlessOneIsGiven() throws OptionException {
+        final NodeSettings settings = settings("10.0.0.7", "", "carillon.expect=3");
+        settings.connect();
+        assertTrue(settings.waitsWithoutLimit());
+        assertFalse(settings("10.0.0.7", "", "carillon.expect=3;pc.wait_prim_timeout=PT30S").waitsWithoutLimit());
+        assertFalse(settings("10.0.0.7", "", "").waitsWithoutLimit());
+    }
+
+    @Test
     void aLargerCacheIsALongerLog() throws OptionException {
         assertEquals(1L << 30, settings("10.0.0.7", "", "").log().retainLength());
         assertEquals(1L << 30, settings("10.0.0.7", "", "gcache.size=64M").log().retainLength());

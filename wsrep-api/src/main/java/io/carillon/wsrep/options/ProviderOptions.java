@@ -8,6 +8,7 @@ import io.carillon.wsrep.options.ProviderOption.Type;
 import io.carillon.wsrep.text.SavedText;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +84,7 @@ public final class ProviderOptions {
     private static final Set<String> LEFT_AS_SAID = Set.of("pc.announce_timeout", "pc.wait_prim", "pc.wait_prim_timeout");
 
     private final SortedMap<String, String> values = new TreeMap<>();
+    private final Set<String> given = new HashSet<>();
     private boolean connected;
 
     public ProviderOptions() {
@@ -97,6 +99,7 @@ public final class ProviderOptions {
     public Map<String, String> initialise(final String text) throws OptionException {
         final Map<String, String> named = parse(text, false);
         values.putAll(named);
+        given.addAll(named.keySet());
         return named;
     }
 
@@ -173,7 +176,12 @@ public final class ProviderOptions {
         values.remove(name);
     }
 
-    /** Tells whether the option has a value of its own. */
+    /** Tells whether the operator has named the option for the node's start. */
+    public boolean isGiven(final String name) {
+        return given.contains(name);
+    }
+
+    /** Tells whether the option has a value, which may be its default. */
     public boolean isSet(final String name) {
         return values.containsKey(name);
     }
