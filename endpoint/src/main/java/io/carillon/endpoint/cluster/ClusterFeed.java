@@ -27,9 +27,11 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -107,6 +109,7 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
     private @Nullable Future<?> outage;
     private boolean isOutageSaid;
     private boolean isLoanSaid;
+    private final Set<String> saidFailures = new HashSet<>();
 
     /** Connects to the sidecar with {@code stateDirectory} as soon as it is there. */
     public ClusterFeed(final Path stateDirectory) {
@@ -396,6 +399,7 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
             if (isOutageSaid || !isLoanSaid) {
                 LOG.info("The endpoint has found the cluster, through {}", loan.lender());
             }
+            saidFailures.clear();
             isOutageSaid = false;
             isLoanSaid = true;
         } else if (teller == own) {
@@ -413,9 +417,14 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
     private void sayOutage() {
         if (!isOutageSaid && directory != null) {
             LOG.warn("The sidecar does not answer at {}: this endpoint holds its clients until it does", socket(directory));
-        } else if (!isOutageSaid && seeds != null) {
-            LOG.warn("No endpoint at {} has a node with a majority: this endpoint holds its clients until one has. Last try: {}", seeds,
-                loan.failure().isEmpty() ? seeds.failure() : loan.failure());
+        } else if (seeds != null) {
+            // The first reason is often that a try is under way, and the one that the operator needs comes later.
+            final String why = loan.failure().isEmpty() ? seeds.failure() : loan.failure();
+            if (saidFailures.add(why)) {
+                LOG.warn("No endpoint at {} has a node with a majority: this endpoint holds its clients until one has. Last try: {}", seeds,
+                    why);
+            }
+            outage = loop.schedule(this::sayOutage, OUTAGE_MS, TimeUnit.MILLISECONDS);
         }
         isOutageSaid = true;
     }

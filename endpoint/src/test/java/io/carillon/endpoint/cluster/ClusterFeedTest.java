@@ -158,7 +158,7 @@ final class ClusterFeedTest {
             while (!line.contains("answer")) {
                 line = lines.readLine();
             }
-            assertEquals("{\"answer\":7,\"alive\":true}", line);
+            assertTrue(line.startsWith("{\"answer\":7,\"alive\":true,\"certified\":"), line);
         }
     }
 
