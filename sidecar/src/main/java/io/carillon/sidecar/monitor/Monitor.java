@@ -32,6 +32,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -140,7 +141,9 @@ public final class Monitor implements AutoCloseable {
     /** What the admin socket answers: this class {@link #REQUEST}, and {@code others} the rest. */
     public Function<String, String> answering(final AdminRequests others) {
         return request -> !request.equals(REQUEST) ? others.answer(request) : status().orTimeout(ANSWER_MS, TimeUnit.MILLISECONDS)
-            .exceptionally(failure -> MonitorJson.write(Map.of("error", "no overview could be made: " + failure))).join();
+            .exceptionally(failure -> MonitorJson.write(Map.of("error", "no overview could be made: " + (failure instanceof TimeoutException
+                ? "the sidecar has not finished it within " + ANSWER_MS / 1000 + " s. Check the machine's load, and retry" : failure))))
+            .join();
     }
 
     @Override
