@@ -1,0 +1,132 @@
+# shellcheck shell=bash disable=SC2154 # settings.sh sets them
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# Runs a server and the endpoint beside it, until the server exits or the container is told to stop.
+
+DRAIN_S=15
+server='' endpoint='' is_stopping='' is_up='' certificate=''
+
+# A volume that Docker has made for root is given to user mysql, as in MariaDB's image.
+become_mysql() {
+    if [ "$(id -u)" = 0 ]; then
+        find /var/lib/mysql/ "$RUNTIME" ! -user mysql -exec chown -h mysql: {} +
+        exec setpriv --reuid=mysql --regid=mysql --init-groups "$CARILLON" run mariadbd "$@"
+    fi
+    [ "$(id -un 2>/dev/null)" = mysql ] ||
+        fail "this container runs as user $(id -u), but snapshots and endpoints log in as system user mysql: run it as user $(id -u mysql)"
+}
+
+answer_founder() {
+    [ -e "$datadir/carillon.initialise" ] && [ ! -d "$datadir/mysql" ] || return 0
+    make_first_data &
+    local making=$!
+    while is_running $making && [ -z "$is_stopping" ]; do
+        pause 0.1
+    done
+    if [ -n "$is_stopping" ]; then
+        kill -TERM $making 2>/dev/null || true
+    elif await $making; then
+        finish_first_start
+    else
+        say "ERROR: the first start has failed, and the cluster has no data yet. Correct the cause above, and start this container again"
+        kill -TERM "$server"
+        await "$server" || true
+        exit 1
+    fi
+}
+
+# The endpoint needs the sidecar's directory, whose name the provider chooses.
+keep_endpoint_running() {
+    local state
+    if is_running "$endpoint"; then
+        return
+    elif [ -n "$endpoint" ]; then
+        wait "$endpoint" || [ $? != 2 ] || fail "the endpoint refuses its options: correct CARILLON_ENDPOINT_OPTIONS"
+        say "The endpoint has exited, and is started again"
+    fi
+    for state in "$datadir.carillon/endpoint.sock" /var/lib/carillon/*/endpoint.sock; do
+        if [ -S "$state" ]; then
+            "$CARILLON" endpoint --state="${state%/*}" "${endpoint_options[@]}" &
+            endpoint=$!
+            return
+        fi
+    done
+}
+
+# The series of the server that has written the system tables, such as 10.11. A snapshot may lack the file that says it.
+data_series() {
+    local file version
+    for file in "$datadir"/{mariadb,mysql}_upgrade_info; do
+        if [ -s "$file" ]; then
+            cut -d. -f1,2 "$file"
+            return
+        fi
+    done
+    version=$(od --address-radix=n --format=u4 --skip-bytes=51 --read-bytes=4 "$datadir/mysql/global_priv.frm")
+    echo "$((version / 10000)).$((version / 100 % 100))"
+}
+
+upgrade_if_due() {
+    local series
+    series=$(mariadbd --version | sed 's/.* Ver \([0-9]*\.[0-9]*\).*/\1/')
+    if [ "$(data_series)" != "$series" ]; then
+        say "The system tables are of MariaDB $(data_series): running mariadb-upgrade"
+        mariadb-upgrade --no-defaults --socket="$SOCKET" --user=mysql --skip-write-binlog --silent ||
+            say "ERROR: mariadb-upgrade has failed. Run it in this container when the cause above is gone"
+    fi
+}
+
+# Sidecar and endpoint notice new certificates by themselves, but the server does not.
+follow_certificate() {
+    local now
+    [ -n "$tls" ] && now=$(cksum <"$tls/tls.crt") || return 0
+    if [ -z "$certificate" ] || [ "$now" = "$certificate" ] || run_sql <<<'FLUSH LOCAL SSL;'; then
+        certificate=$now
+    fi
+}
+
+# The endpoint goes last, since sessions of other endpoints reach the server through it.
+stop_node() {
+    if [ -n "$is_up" ] && [ ${#nodes[@]} -gt 0 ]; then
+        say "Draining $node_name"
+        timeout $((DRAIN_S + 10)) "$CARILLON" drain --timeout $DRAIN_S -- "$node_name" >&2 ||
+            say "The server stops although it is not drained"
+    fi
+    kill -TERM "$server" 2>/dev/null || true
+}
+
+run_node() {
+    local status=0
+    become_mysql "$@"
+    read_first_start_variables
+    configure_node "$@"
+    finish_first_start
+    follow_certificate
+    # In the image this name is a link to the runtime directory.
+    mkdir -p "$(readlink -m /var/lib/carillon)"
+    rm -f "$SOCKET" "$SOCKET.lock"
+    trap 'is_stopping=yes' TERM INT
+    mariadbd "${server_arguments[@]}" &
+    server=$!
+    while is_running $server && [ -z "$is_stopping" ]; do
+        keep_endpoint_running
+        if [ -n "$is_up" ]; then
+            follow_certificate
+            pause 2
+        elif [ -S "$SOCKET" ] && timeout 5 mariadb --no-defaults --socket="$SOCKET" --user=mysql --execute='DO 1' 2>/dev/null; then
+            is_up=yes
+            upgrade_if_due &
+        else
+            answer_founder
+            pause 0.2
+        fi
+    done
+    [ -z "$is_stopping" ] || stop_node
+    await $server || status=$?
+    if is_running "$endpoint"; then
+        kill -TERM "$endpoint"
+        await "$endpoint" || true
+    fi
+    return $status
+}

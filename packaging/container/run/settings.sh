@@ -1,0 +1,170 @@
+# shellcheck shell=bash
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# Turns the container's variables into the options of the server, the provider and the endpoint.
+
+prepare_runtime() {
+    [ -w "$RUNTIME" ] && [ -w /tmp ] ||
+        fail "$RUNTIME and /tmp must be writable. With a read-only root, mount a tmpfs or an emptyDir on each of them"
+    rm -rf "$RUNTIME"/{my.cnf,http-token,carillon,endpoint}
+    # The server and its tools read my.cnf in this directory after the files in /etc/mysql.
+    export MARIADB_HOME=$RUNTIME
+}
+
+# Sets `nodes` to the hosts of CARILLON_NODES.
+read_nodes() {
+    local list=${CARILLON_NODES:-}
+    list=${list#gcomm://}
+    [[ $list != *[^][[:alnum:][:space:],.:_-]* ]] || fail "CARILLON_NODES is '$list': expected host names with commas between"
+    read -r -d '' -a nodes <<<"${list//,/ }" || true
+}
+
+# Sets `tls` to the directory of the certificates, or to nothing.
+read_tls() {
+    local file
+    tls=${CARILLON_TLS_DIR:-/etc/carillon/tls}
+    if [ "$tls" = none ] || { [ ${#nodes[@]} = 0 ] && [ -z "${CARILLON_TLS_DIR:-}" ] && [ ! -e "$tls/tls.crt" ]; }; then
+        tls=
+        return
+    fi
+    for file in tls.crt tls.key ca.crt; do
+        [ -r "$tls/$file" ] || fail "user $(id -un) cannot read $tls/$file. Mount tls.crt, tls.key and ca.crt there, or name their" \
+            "directory in CARILLON_TLS_DIR; 'carillon run secrets DIR' makes them. CARILLON_TLS_DIR=none runs a cluster without encryption"
+    done
+}
+
+# Without a token of the operator's, only the health checks can be used from outside of the container.
+http_token_file() {
+    if [ -z "${CARILLON_HTTP_TOKEN_FILE:-}" ] && [ ! -e "$RUNTIME/http-token" ]; then
+        (umask 077 && random_word >"$RUNTIME/http-token")
+    fi
+    echo "${CARILLON_HTTP_TOKEN_FILE:-$RUNTIME/http-token}"
+}
+
+# Sets `endpoint_options` to what every endpoint of a container gets, and then to CARILLON_ENDPOINT_OPTIONS.
+read_endpoint_options() {
+    local given
+    endpoint_options=(--http=":$ENDPOINT_HTTP_PORT" --http-token-file="$(http_token_file)")
+    [ -z "$tls" ] || endpoint_options+=(--peer-cert="$tls/tls.crt" --peer-key="$tls/tls.key" --peer-ca="$tls/ca.crt"
+        --ssl-cert="$tls/tls.crt" --ssl-key="$tls/tls.key")
+    read -r -d '' -a given <<<"${CARILLON_ENDPOINT_OPTIONS:-}" || true
+    add_endpoint_options "${given[@]}"
+}
+
+# A later option replaces an earlier one, which the endpoint would refuse as a repetition.
+add_endpoint_options() {
+    local option index
+    for option in "$@"; do
+        for index in "${!endpoint_options[@]}"; do
+            [[ $option != --* || ${endpoint_options[index]} != "${option%%=*}="* ]] || unset 'endpoint_options[index]'
+        done
+        endpoint_options+=("$option")
+    done
+}
+
+run_endpoint_alone() {
+    case ${1:-} in status | sessions | drain | kill) exec "$CARILLON" endpoint "$@" ;; esac
+    read_nodes
+    [ ${#nodes[@]} -gt 0 ] || fail "set CARILLON_NODES to the host names of the nodes, or to one name for them all"
+    prepare_runtime
+    read_tls
+    read_endpoint_options
+    # A port in the list is that of replication.
+    nodes=("${nodes[@]%:4567}")
+    # There the commands look for the admin socket.
+    add_endpoint_options --seeds="${nodes[*]}" --state="$RUNTIME/carillon" --drain-timeout=20s "$@"
+    exec "$CARILLON" endpoint "${endpoint_options[@]}"
+}
+
+# server_option NAME: its last value in the operator's option files and arguments.
+server_option() {
+    { my_print_defaults --mysqld && printf '%s\n' "${server_arguments[@]}"; } | sed -n "s/^--\(loose[-_]\)\?${1//_/[-_]}=//p" | tail -1
+}
+
+own_address() {
+    local address=${CARILLON_NODE_ADDRESS:-$(server_option wsrep_node_address)}
+    [ -n "$address" ] || read -r address _ <<<"$(hostname -I)"
+    [ -n "$address" ] || fail "this container has no IP address: set CARILLON_NODE_ADDRESS"
+    if [[ $address == *:*:* && $address != \[* ]]; then
+        address="[$address]"
+    fi
+    echo "$address"
+}
+
+read_expected() {
+    variable CARILLON_EXPECT
+    # One name may stand for many nodes, and a count that is too low could begin two clusters.
+    [ -n "$CARILLON_EXPECT" ] || [ ${#nodes[@]} != 1 ] ||
+        fail "CARILLON_NODES has only one name, so set CARILLON_EXPECT to the number of nodes"
+    expected=${CARILLON_EXPECT:-$((${#nodes[@]} > 0 ? ${#nodes[@]} : 1))}
+    [[ $expected =~ ^(0|[1-9][0-9]{0,2})$ ]] || fail "CARILLON_EXPECT is '$expected': expected the number of nodes"
+}
+
+# The operator's options come last, so they win. Durability is disk, since a container may restart on another machine.
+provider_options() {
+    local options=("carillon.expect=$expected" "carillon.min_voters=$((expected >= 3 ? 2 : 1))" "carillon.dir=$datadir/carillon"
+        carillon.log.durability=disk "carillon.http=0.0.0.0:$NODE_HTTP_PORT" "carillon.http.token_file=$(http_token_file)")
+    [ -z "$tls" ] || options+=(socket.ssl=yes "socket.ssl_cert=$tls/tls.crt" "socket.ssl_key=$tls/tls.key" "socket.ssl_ca=$tls/ca.crt")
+    [ ${#nodes[@]} -gt 0 ] || options+=(gmcast.listen_addr=tcp://127.0.0.1:4567)
+    options+=("$(server_option wsrep_provider_options)" "${CARILLON_OPTIONS:-}")
+    local IFS=';'
+    echo "${options[*]}"
+}
+
+# option_line NAME VALUE: quoted, so that the value stays text.
+option_line() {
+    local value=${2//\\/\\\\}
+    value=${value//\"/\\\"}
+    printf '%s = "%s"\n' "$1" "${value//$'\n'/ }"
+}
+
+tls_options() {
+    if [ -z "$(server_option ssl_cert)" ]; then
+        option_line ssl_cert "$tls/tls.crt"
+        option_line ssl_key "$tls/tls.key"
+    fi
+    printf '[sst]\nencrypt = 3\nssl-mode = VERIFY_CA\n'
+    option_line tcert "$tls/tls.crt"
+    option_line tkey "$tls/tls.key"
+    option_line tca "$tls/ca.crt"
+}
+
+# Writes the option file, and sets `datadir`, `node_name` and `server_arguments`.
+configure_node() {
+    local address cluster_name options members argument
+    server_arguments=("$@")
+    prepare_runtime
+    : "${CARILLON_NODES:=$(server_option wsrep_cluster_address)}"
+    read_nodes
+    read_tls
+    read_expected
+    datadir=$(server_option datadir)
+    datadir=${datadir:-/var/lib/mysql}
+    datadir=${datadir%/}
+    [ -w "$datadir" ] || fail "user $(id -un) cannot write to the data directory $datadir: give the volume to user and group $(id -u)"
+    node_name=${CARILLON_NODE_NAME:-$(server_option wsrep_node_name)}
+    node_name=${node_name:-$HOSTNAME}
+    cluster_name=${CARILLON_CLUSTER_NAME:-$(server_option wsrep_cluster_name)}
+    address=127.0.0.1
+    [ ${#nodes[@]} = 0 ] || address=$(own_address)
+    members=$(IFS=, && echo "${nodes[*]:-127.0.0.1}")
+    options=$(provider_options)
+    {
+        echo '[mariadb]'
+        option_line wsrep_cluster_name "${cluster_name:-carillon}"
+        option_line wsrep_cluster_address "gcomm://$members"
+        option_line wsrep_node_name "$node_name"
+        option_line wsrep_node_address "$address"
+        option_line wsrep_provider_options "$options"
+        [ -z "$tls" ] || tls_options
+    } >"$RUNTIME/my.cnf.new"
+    mv "$RUNTIME/my.cnf.new" "$RUNTIME/my.cnf"
+    # The file has merged this argument with the certificates, which the argument alone would switch off.
+    server_arguments=()
+    for argument in "$@"; do
+        [[ $argument == --wsrep[-_]provider[-_]options=* ]] || server_arguments+=("$argument")
+    done
+    read_endpoint_options
+    [ ${#nodes[@]} -gt 0 ] || add_endpoint_options --peers=127.0.0.1:4569
+}
