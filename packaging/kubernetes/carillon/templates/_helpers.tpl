@@ -1,0 +1,122 @@
+{{- /*
+Copyright 2026 The Carillon authors
+SPDX-License-Identifier: Apache-2.0
+*/ -}}
+
+{{- /* The name of the StatefulSet and of the service for applications. It leaves room for suffixes in labels of 63 characters. */}}
+{{- define "carillon.name" -}}
+{{- if gt (len .Release.Name) 40 }}{{ fail "the name of the release must have at most 40 characters" }}{{ end -}}
+{{ .Release.Name }}
+{{- end }}
+
+{{- define "carillon.domain" -}}
+{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{- define "carillon.release" -}}
+app.kubernetes.io/name: carillon
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "carillon.labels" -}}
+{{ include "carillon.release" . }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+{{- end }}
+
+{{- define "carillon.nodes" -}}
+{{ include "carillon.release" . }}
+app.kubernetes.io/component: node
+{{- end }}
+
+{{- define "carillon.endpoints" -}}
+{{ include "carillon.release" . }}
+app.kubernetes.io/component: endpoint
+{{- end }}
+
+{{- define "carillon.passwords" -}}
+{{ .Values.existingSecret | default (include "carillon.name" .) }}
+{{- end }}
+
+{{- define "carillon.tls" -}}
+{{- if eq .Values.tls.source "secret" -}}
+{{ required "tls.source is secret, so name it in tls.existingSecret" .Values.tls.existingSecret }}
+{{- else if .Values.tls.existingSecret -}}
+{{ fail "tls.existingSecret is set, so set tls.source=secret" }}
+{{- else -}}
+{{ include "carillon.name" . }}-tls
+{{- end -}}
+{{- end }}
+
+{{- /* The names under which clients may verify the certificate, with blanks between. */}}
+{{- define "carillon.hosts" -}}
+{{- range list (include "carillon.name" .) (printf "%s-reads" (include "carillon.name" .)) -}}
+{{ . }} {{ . }}.{{ $.Release.Namespace }} {{ . }}.{{ $.Release.Namespace }}.svc {{ . }}.{{ include "carillon.domain" $ }}{{ " " }}
+{{- end -}}
+localhost
+{{- end }}
+
+{{- /* What the pods of nodes and endpoints share. They pass the pod security level "restricted", and have no token for the API. */}}
+{{- define "carillon.pod" -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 999
+  runAsGroup: 999
+  fsGroup: 999
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
+nodeSelector: {{ toJson .Values.nodeSelector }}
+tolerations: {{ toJson .Values.tolerations }}
+{{- end }}
+
+{{- define "carillon.container" -}}
+image: {{ printf "%s:%s" .Values.image.repository (toString .Values.image.tag) | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+terminationMessagePolicy: FallbackToLogsOnError
+# Commands, so that the pod's events show why it is not ready. Liveness does not depend on being synced.
+readinessProbe:
+  exec: {command: [carillon, run, ready]}
+  periodSeconds: 3
+  timeoutSeconds: 10
+  failureThreshold: 2
+livenessProbe:
+  exec: {command: [carillon, run, live]}
+  periodSeconds: 15
+  timeoutSeconds: 10
+  failureThreshold: 4
+{{- end }}
+
+{{- /* The name of the headless service has all nodes' addresses, so that scaling changes no pod. */}}
+{{- define "carillon.env" -}}
+- {name: CARILLON_NODES, value: {{ include "carillon.name" . }}-nodes.{{ include "carillon.domain" . }}}
+- {name: CARILLON_HTTP_TOKEN_FILE, value: /etc/carillon/secrets/http-token}
+{{- end }}
+
+{{- /* No Secret is mounted by subPath, which would hide new certificates from running pods. */}}
+{{- define "carillon.mounts" -}}
+- {name: run, mountPath: /run/mysqld}
+- {name: tmp, mountPath: /tmp}
+- {name: tls, mountPath: /etc/carillon/tls, readOnly: true}
+- {name: secrets, mountPath: /etc/carillon/secrets, readOnly: true}
+{{- end }}
+
+{{- define "carillon.volumes" -}}
+- {name: run, emptyDir: {}}
+- {name: tmp, emptyDir: {}}
+- {name: tls, secret: {secretName: {{ include "carillon.tls" . | quote }}, defaultMode: 288}}
+{{- end }}

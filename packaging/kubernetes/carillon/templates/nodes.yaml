@@ -1,0 +1,113 @@
+{{- /*
+Copyright 2026 The Carillon authors
+SPDX-License-Identifier: Apache-2.0
+*/ -}}
+{{- $name := include "carillon.name" . }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}
+  labels: {{- include "carillon.labels" . | nindent 4 }}
+data:
+  # In a file and not in the pods' variables, so that scaling restarts nothing. A pod reads it when it starts.
+  expect: {{ .Values.replicas | quote }}
+  my.cnf: {{ printf "[mariadb]\n%s\n" .Values.config | quote }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {{- include "carillon.labels" . | nindent 4 }}
+spec:
+  replicas: {{ .Values.replicas }}
+  serviceName: {{ $name }}-nodes
+  # No pod is ready without a majority, so none may wait for another one to be ready.
+  podManagementPolicy: Parallel
+  minReadySeconds: 5
+  selector:
+    matchLabels: {{- include "carillon.nodes" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "carillon.nodes" . | nindent 8 }}
+      annotations: {{ merge (dict "checksum/config" (sha256sum .Values.config)) .Values.podAnnotations | toJson }}
+    spec:
+      {{- include "carillon.pod" . | nindent 6 }}
+      # A drain takes 15 seconds at most, and InnoDB may have much to flush.
+      terminationGracePeriodSeconds: 300
+      affinity:
+        podAntiAffinity:
+          {{- if eq .Values.spreading "required" }}
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {{- include "carillon.nodes" . | nindent 18 }}
+          {{- end }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: {{ . }}
+                labelSelector:
+                  matchLabels: {{- include "carillon.nodes" $ | nindent 20 }}
+            {{- end }}
+      containers:
+        - name: node
+          {{- include "carillon.container" . | nindent 10 }}
+          resources: {{ toJson .Values.resources }}
+          ports:
+            - {name: server, containerPort: 3306}
+            - {name: reads, containerPort: 3308}
+            - {name: replication, containerPort: 4567}
+            - {name: sidecar-http, containerPort: 9200}
+            - {name: endpoint-http, containerPort: 9308}
+          env:
+            {{- include "carillon.env" . | nindent 12 }}
+            - {name: CARILLON_CLUSTER_NAME, value: {{ quote $name }}}
+            - {name: CARILLON_NODE_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: CARILLON_NODE_ADDRESS, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            - {name: CARILLON_EXPECT_FILE, value: /etc/mysql/conf.d/expect}
+            - {name: CARILLON_OPTIONS, value: {{ replace "$" "$$" .Values.options | quote }}}
+            - {name: MARIADB_ROOT_PASSWORD_FILE, value: /etc/carillon/secrets/root-password}
+            - {name: MARIADB_DATABASE, value: {{ replace "$" "$$" .Values.database | quote }}}
+            {{- with .Values.user }}
+            - {name: MARIADB_USER, value: {{ replace "$" "$$" . | quote }}}
+            - {name: MARIADB_PASSWORD_FILE, value: /etc/carillon/secrets/password}
+            {{- end }}
+            {{- range .Values.env }}
+            - {{ toJson . }}
+            {{- end }}
+          volumeMounts:
+            {{- include "carillon.mounts" . | nindent 12 }}
+            # Not the volume's root, where snapshots would meet lost+found.
+            - {name: data, mountPath: /var/lib/mysql, subPath: mysql}
+            - {name: config, mountPath: /etc/mysql/conf.d, readOnly: true}
+            {{- if .Values.initScriptsConfigMap }}
+            - {name: scripts, mountPath: /docker-entrypoint-initdb.d, readOnly: true}
+            {{- end }}
+      volumes:
+        {{- include "carillon.volumes" . | nindent 8 }}
+        - {name: secrets, secret: {secretName: {{ include "carillon.passwords" . | quote }}, defaultMode: 288}}
+        - {name: config, configMap: {name: {{ $name }}}}
+        {{- with .Values.initScriptsConfigMap }}
+        - {name: scripts, configMap: {name: {{ quote . }}}}
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+        labels: {{- include "carillon.nodes" . | nindent 10 }}
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources: {requests: {storage: {{ .Values.storage.size }}}}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $name }}-nodes
+  labels: {{- include "carillon.labels" . | nindent 4 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{- include "carillon.nodes" . | nindent 6 }}

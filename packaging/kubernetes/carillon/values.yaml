@@ -1,0 +1,75 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# docs/kubernetes.md explains these values, and values.schema.json checks them.
+
+# Build the image yourself, and push it to your registry: docs/containers.md.
+image:
+  repository: carillon
+  tag: latest
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# Database nodes. Choose an odd number.
+replicas: 3
+
+# Made at the first start only. Empty: no database, or no user.
+database: app
+user: app
+# A Secret of your own, with the keys root-password, password and http-token. Empty: the chart makes random ones.
+existingSecret: ''
+# A ConfigMap with scripts for the first start, as in /docker-entrypoint-initdb.d of MariaDB's image.
+initScriptsConfigMap: ''
+
+# Lines of the section [mariadb] in my.cnf. A change restarts the nodes one after the other.
+config: |
+  innodb_buffer_pool_size = 256M
+# Provider options, as in wsrep_provider_options.
+options: ''
+# More variables for the nodes' containers.
+env: []
+
+# Beside the buffer pool, allow 1.5 GB for the server, its sidecar and its endpoint.
+resources:
+  requests: {cpu: 250m, memory: 1Gi}
+
+storage:
+  # For the data and for the log of write sets, which takes 1 GB and more.
+  size: 10Gi
+  # Empty: the cluster's default class.
+  className: ''
+
+tls:
+  # generated: the chart makes a CA and a certificate. secret: existingSecret has them. cert-manager: issuerRef issues them.
+  source: generated
+  # With generated: a higher number signs a new certificate with the same CA.
+  revision: 1
+  # With secret: it has the keys tls.crt, tls.key and ca.crt.
+  existingSecret: ''
+  # With cert-manager: an issuer of a CA that signs nothing else. Empty: the chart makes such an issuer.
+  issuerRef: {}
+
+# preferred: nodes share a machine only if there is no other. required: never.
+spreading: preferred
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+priorityClassName: ''
+clusterDomain: cluster.local
+
+# Applications connect to these pods, which keep their sessions while nodes restart.
+endpoints:
+  replicas: 2
+  # As on the command line of carillon endpoint, such as --hold=30s.
+  options: []
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+
+service:
+  type: ClusterIP
+  annotations: {}
+
+metrics:
+  # Needs the Prometheus Operator.
+  podMonitor: false
+  labels: {}
