@@ -48,6 +48,7 @@
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.33.1</protobuf.version>
+    <protoc.classifier>linux-x86_64</protoc.classifier>
     <slf4j.version>2.0.20</slf4j.version>
     <tlatools.version>1.1.0</tlatools.version>
     <uplot.version>1.6.30</uplot.version>
@@ -72,7 +73,9 @@
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-check</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-doctor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
+      <!-- Native libraries are named for both processors, so that our jars are the same on both. build/assemble-dist takes one kind. -->
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-28</version><classifier>linux_amd64</classifier></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-28</version><classifier>linux_aarch64</classifier></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-codec-haproxy</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>${netty.version}</version>
@@ -84,9 +87,13 @@
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-x86_64</classifier></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-aarch_64</classifier></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId><version>${netty-tcnative.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${netty-tcnative.version}</version><classifier>linux-x86_64</classifier>
         <!-- The same for every other platform. -->
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${netty-tcnative.version}</version><classifier>linux-aarch_64</classifier>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-pkitesting</artifactId><version>${netty.version}</version></dependency>
@@ -94,6 +101,7 @@
       <dependency><groupId>net.openhft</groupId><artifactId>zero-allocation-hashing</artifactId><version>${zero-allocation-hashing.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>us.bpsm</groupId><artifactId>edn-java</artifactId><version>0.7.1</version></dependency>
+      <!-- Despite its name, this jar has the library for arm64, too. -->
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>11.8.1</version><classifier>linux64</classifier></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>2.0.5</version></dependency>
       <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>4.0.0</version></dependency>
@@ -152,7 +160,7 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>0.6.1</version>
           <configuration>
-            <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:linux-x86_64</protocArtifact>
+            <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${protoc.classifier}</protocArtifact>
             <!-- Otherwise every build compiles every module anew. -->
             <checkStaleness>true</checkStaleness>
           </configuration>
@@ -190,4 +198,12 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>on-arm64</id>
+      <activation><os><arch>aarch64</arch></os></activation>
+      <properties><protoc.classifier>linux-aarch_64</protoc.classifier></properties>
+    </profile>
+  </profiles>
 </project>

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -21,9 +22,6 @@ import java.util.stream.IntStream;
  */
 final class OlderGlibc {
     private static final String NEWER_VERSION = "GLIBC_2.38";
-    private static final String FIRST_VERSION = "GLIBC_2.2.5";
-    /** The ELF hash of {@link #FIRST_VERSION}. */
-    private static final int FIRST_VERSION_HASH = 0x09691a75;
     private static final String VARIANT_PREFIX = "__isoc23_";
     private static final Set<String> IN_FIRST_VERSION = Set.of("fmod", "fmodf", "fscanf", "sscanf", "vfscanf", "vsscanf", "strtol",
         "strtoll", "strtoul", "strtoull", "strtoimax", "strtoumax");
@@ -31,20 +29,31 @@ final class OlderGlibc {
     // The layouts are those of elf(5), for 64 bits.
     private static final int MAGIC = 0x464c457f;
     private static final int MACHINE_AMD64 = 62;
+    private static final int MACHINE_ARM64 = 183;
     private static final int SECTION_SYMBOLS = 11;
     private static final int SECTION_NEEDED_VERSIONS = 0x6ffffffe;
     private static final int SECTION_SYMBOL_VERSIONS = 0x6fffffff;
     private static final int HEADER_BYTES = 64;
     private static final int SYMBOL_BYTES = 24;
 
+    /** The first version of glibc for each processor. */
+    private static final Map<Integer, Version> FIRST_VERSIONS = Map.of(MACHINE_AMD64, new Version("GLIBC_2.2.5", 0x09691a75),
+        MACHINE_ARM64, new Version("GLIBC_2.17", 0x06969197));
+
+    /** A version of symbols, and the ELF hash of its name. */
+    private record Version(String name, int hash) {
+    }
+
     private record Section(int type, int offset, int size, int link, int entries) {
     }
 
     private final ByteBuffer file;
+    private final Version firstVersion;
     private final List<Section> sections;
 
-    private OlderGlibc(final ByteBuffer file) {
+    private OlderGlibc(final ByteBuffer file, final Version firstVersion) {
         this.file = file;
+        this.firstVersion = firstVersion;
         final int first = (int) file.getLong(40);
         sections = IntStream.range(0, file.getShort(60)).map(nth -> first + nth * HEADER_BYTES)
             .mapToObj(at -> new Section(file.getInt(at + 4), (int) file.getLong(at + 24), (int) file.getLong(at + 32), file.getInt(at + 40),
@@ -55,8 +64,9 @@ final class OlderGlibc {
     public static void main(final String[] paths) throws IOException {
         for (final String path : paths) {
             final ByteBuffer file = ByteBuffer.wrap(Files.readAllBytes(Path.of(path))).order(ByteOrder.LITTLE_ENDIAN);
-            final boolean isProgram = file.limit() >= HEADER_BYTES && file.getInt(0) == MAGIC && file.getShort(18) == MACHINE_AMD64;
-            if (isProgram && new OlderGlibc(file).rebind()) {
+            final boolean isProgram = file.limit() >= HEADER_BYTES && file.getInt(0) == MAGIC;
+            final Version firstVersion = isProgram ? FIRST_VERSIONS.get((int) file.getShort(18)) : null;
+            if (firstVersion != null && new OlderGlibc(file, firstVersion).rebind()) {
                 Files.write(Path.of(path), file.array());
             }
         }
@@ -99,9 +109,9 @@ final class OlderGlibc {
                 file.putInt(symbol, oldName);
             }
         }
-        final int firstVersion = names().indexOf(FIRST_VERSION + '\0');
-        file.putInt(version, FIRST_VERSION_HASH).putInt(version + 8, firstVersion);
-        return firstVersion >= 0;
+        final int versionName = names().indexOf(firstVersion.name() + '\0');
+        file.putInt(version, firstVersion.hash()).putInt(version + 8, versionName);
+        return versionName >= 0;
     }
 
     private Section section(final int type) {

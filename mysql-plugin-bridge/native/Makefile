@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 #
 # make: build/libcarillon.so and build/libcarillon_mysql.so.  make test: unit tests under ASan and UBSan, the threads under TSan.
-# make asan, make tsan: the library so built.
+# make asan, make tsan: the library so built.  make CC=aarch64-linux-gnu-gcc OUT=build/arm64: both libraries for another processor.
 CC ?= gcc
+OUT := build
 FOLDERS := base write_set mariadb session order reader wsrep
 SOURCES := $(wildcard $(FOLDERS:%=%/*.c))
 PLUGIN_SOURCES := $(wildcard mysql/*.c mysql/*/*.c)
@@ -15,24 +16,25 @@ MYSQL_TESTS := $(patsubst test/%.c,build/asan/%,$(wildcard test/mysql/test_*.c t
 MYSQL_TESTED := $(filter-out mysql/plugin.c mysql/node/shown.c mysql/admission/admission.c,$(MYSQL_SOURCES)) \
 	test/mysql/fake_server.c test/mysql/samples.c test/fake_sidecar.c test/fake_answers.c
 WARN := -Wall -Wextra -Werror -Wshadow -Wstrict-prototypes -Wno-clobbered
-CFLAGS_ALL := -std=c11 -D_GNU_SOURCE -fPIC -fvisibility=hidden -pthread -I. $(WARN) $(CFLAGS)
+# char is signed on amd64 and unsigned on arm64. Nodes of both kinds are in one group, and must read statements and names alike.
+CFLAGS_ALL := -std=c11 -D_GNU_SOURCE -fsigned-char -fPIC -fvisibility=hidden -pthread -I. $(WARN) $(CFLAGS)
 LDFLAGS_ALL := -shared -pthread -Wl,-z,nodelete -Wl,-z,now -Wl,-z,relro -Wl,-z,noexecstack -Wl,--no-undefined $(LDFLAGS)
 ASAN := -O1 -g -fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer
 TSAN := -O1 -g -fsanitize=thread -fno-omit-frame-pointer
 
 .PHONY: all asan tsan tests test circles clean
 .SECONDARY:
-all: build/libcarillon.so build/libcarillon_mysql.so
+all: $(OUT)/libcarillon.so $(OUT)/libcarillon_mysql.so
 asan: build/asan/libcarillon.so
 tsan: build/tsan/libcarillon.so
 
-build/libcarillon.so: $(SOURCES:%.c=build/release/%.o)
+$(OUT)/libcarillon.so: $(SOURCES:%.c=$(OUT)/release/%.o)
 	$(CC) $(LDFLAGS_ALL) -o $@ $^
-build/release/%.o: %.c Makefile
+$(OUT)/release/%.o: %.c Makefile
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS_ALL) -O2 -g -MMD -MP -c -o $@ $<
 
-build/libcarillon_mysql.so: $(MYSQL_SOURCES:%.c=build/release/%.o)
+$(OUT)/libcarillon_mysql.so: $(MYSQL_SOURCES:%.c=$(OUT)/release/%.o)
 	$(CC) $(LDFLAGS_ALL) -o $@ $^
 
 build/asan/libcarillon.so: $(SOURCES:%.c=build/asan/%.o)
@@ -96,4 +98,4 @@ circles: $(patsubst %.c,build/release/%.o,$(SOURCES) $(PLUGIN_SOURCES))
 clean:
 	rm -rf build
 
--include $(wildcard build/*/*/*.d build/*/*/*/*.d)
+-include $(wildcard $(OUT)/*/*/*.d $(OUT)/*/*/*/*.d)

@@ -23,7 +23,7 @@ public final class NativeLibraries {
 
     private static IllegalStateException unusable(final String name, final Throwable cause) {
         return new IllegalStateException("The native library for " + name + " cannot be loaded: " + FailureReason.of(cause)
-            + ". The endpoint runs on Linux on amd64, and unpacks the library into " + System.getProperty("java.io.tmpdir")
+            + ". The endpoint runs on Linux on amd64 or arm64, and unpacks the library into " + System.getProperty("java.io.tmpdir")
             + ", which must not be mounted with 'noexec'; -Djava.io.tmpdir names another directory", cause);
     }
 }

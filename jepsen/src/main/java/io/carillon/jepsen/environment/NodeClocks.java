@@ -13,7 +13,8 @@ import java.util.List;
 
 /** A clock for each node, by libfaketime: it can jump. As on a real machine, intervals are measured by another one that cannot. */
 public final class NodeClocks implements AutoCloseable {
-    private static final Path LIBRARY = Path.of("/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1");
+    private static final String PROCESSOR = System.getProperty("os.arch").replace("amd64", "x86_64");
+    private static final Path LIBRARY = Path.of("/usr/lib/" + PROCESSOR + "-linux-gnu/faketime/libfaketimeMT.so.1");
 
     private static final String PRELOAD = "preload";
     private static final Path SYSTEM_PRELOAD = Path.of("/etc/ld.so.preload");
