@@ -69,6 +69,8 @@ void monitor_reset(struct monitor *monitor, int64_t seqno);
 // Lets nobody in whose need is `limit` or more; INT64_MAX opens it.
 void monitor_limit(struct monitor *monitor, int64_t limit);
 
-static inline int64_t monitor_reached(struct monitor *monitor) { return atomic_load_explicit(&monitor->reached, memory_order_acquire); }
+// Callers announce that they wait, and then look here; whoever leaves stores here, and then looks for them (gather.c, progress.c). One of
+// the two must see the other, so this load may not overtake the caller's store. On newer arm64 processors an acquiring load may.
+static inline int64_t monitor_reached(struct monitor *monitor) { return atomic_load(&monitor->reached); }
 
 #endif

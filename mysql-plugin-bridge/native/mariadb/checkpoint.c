@@ -38,6 +38,10 @@ static _Thread_local struct {
 } guard;
 
 static void *intercept(int candidate, void *a, void *b, void *c, void *d, void *e, void *f) {
+    // The server has read the slot with a plain load. On arm64 the load of the original could overtake that one, and find NULL.
+#ifndef __SANITIZE_THREAD__ // it knows no fences
+    atomic_thread_fence(memory_order_acquire);
+#endif
     return !guard.may_write || guard.may_write(guard.argument) ? server.originals[candidate](a, b, c, d, e, f) : NULL;
 }
 

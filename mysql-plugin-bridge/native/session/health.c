@@ -32,12 +32,13 @@ static struct variable find_variable(const char *name) {
     return (struct variable){at, found ? ((const ElfW(Sym) *)entry)->st_size : 0};
 }
 
+// Acquiring, since callers go on to read what the server has set up before it said that it has started.
 static bool read_variable(struct variable variable, uint64_t *value) {
     const void *at = variable.at;
     switch (variable.width) {
-    case 1: *value = __atomic_load_n((const uint8_t *)at, __ATOMIC_RELAXED); return true;
-    case 4: *value = __atomic_load_n((const uint32_t *)at, __ATOMIC_RELAXED); return true;
-    case 8: *value = __atomic_load_n((const uint64_t *)at, __ATOMIC_RELAXED); return true;
+    case 1: *value = __atomic_load_n((const uint8_t *)at, __ATOMIC_ACQUIRE); return true;
+    case 4: *value = __atomic_load_n((const uint32_t *)at, __ATOMIC_ACQUIRE); return true;
+    case 8: *value = __atomic_load_n((const uint64_t *)at, __ATOMIC_ACQUIRE); return true;
     default: return false;
     }
 }

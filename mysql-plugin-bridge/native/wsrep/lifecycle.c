@@ -39,6 +39,7 @@
 #include "write_set/spill.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 // One allocation holds a provider and the parts that it points to.
 struct provider_with_parts {
@@ -68,10 +69,12 @@ struct provider_with_parts {
 };
 
 static struct provider *allocate(void) {
-    struct provider_with_parts *all = calloc(1, sizeof *all);
+    // The shards of transactions are aligned to cache lines, which is more than calloc promises, and the compiler may rely on it.
+    struct provider_with_parts *all = aligned_alloc(_Alignof(struct provider_with_parts), sizeof *all);
     if (!all) {
         return NULL;
     }
+    memset(all, 0, sizeof *all);
     struct provider *p = &all->provider;
     p->display = &all->display;
     p->session = &all->session;
