@@ -11,6 +11,13 @@
 
 struct server server;
 
+// server_abi.h has offsets within the server's structures, which were found and tested on amd64 only. A wrong one could lose rows.
+#ifdef __x86_64__
+static const bool is_amd64 = true;
+#else
+static const bool is_amd64 = false;
+#endif
+
 // Before 8.0.27 a clone stops all data definition at its donor, and so its appliers.
 static const struct series known[] = {{80027, 80099, 40, 64}, {80400, 80499, 96, 160}};
 
@@ -140,6 +147,10 @@ static bool finds_variables(void) {
 }
 
 bool server_bind(void *plugin) {
+    if (!is_amd64) {
+        server_log(WSREP_LOG_ERROR, "Carillon's plugin for MySQL runs only on amd64: use MariaDB on this machine, or a machine with amd64");
+        return false;
+    }
     const char *version = dlsym(RTLD_DEFAULT, "server_version");
     server.plugin = plugin;
     server.version_text = version ? version : "of unknown version";
