@@ -59,8 +59,12 @@ final class GaleraMoveCheck implements Examination {
             advice.error("Percona XtraDB Cluster's server cannot load Carillon.",
                 "Move to stock MySQL, as the page mysql.md describes.", "");
         }
-        if (!server.variable("version_compile_machine").equals("x86_64")) {
-            advice.error("The server is built for " + server.variable("version_compile_machine") + ", and Carillon's package for amd64.",
+        final String processor = server.variable("version_compile_machine");
+        if (!processor.matches("x86_64|aarch64")) {
+            advice.error("The server is built for " + processor + ", and Carillon's packages are for amd64 and arm64.",
+                "Move to machines with one of these processors first.", "");
+        } else if (processor.equals("aarch64") && !server.variable("version").contains("MariaDB")) {
+            advice.error("The server is a MySQL for arm64, and Carillon's plugin for MySQL runs only on amd64.",
                 "Move to machines with amd64 first.", "");
         }
         if (server.hasVariable("wsrep_ssl_mode") && !server.variable("wsrep_ssl_mode").equals("PROVIDER")) {
