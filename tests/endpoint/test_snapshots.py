@@ -16,6 +16,7 @@ from rig.async_client import IN_TRANSACTION, AsyncClient
 from rig.endpoints import drain, writer
 
 REFUSED = 1213
+LOST_VALUE = 1644
 FIX = 'select v from common.a'
 BEGIN = ('begin', FIX)
 CHANGE = ('update b set v = 11 where id = 1',)
@@ -120,6 +121,22 @@ KILL = {
     'a table of that name elsewhere': Story(OLD, others=('create database elsewhere', 'create table elsewhere.b (id int primary key)',
                                                          'insert into elsewhere.b values (1)', 'drop database elsewhere')),
 }
+# Under READ COMMITTED the transaction has read the rows that the others then change.
+HAS_READ = (f'set session {COMMITTED}', 'begin', ALL)
+KILL.update({
+    'committed reads': Story(NEW, before=HAS_READ),
+    'committed reads that differ twice': Story(NEW, before=(*HAS_READ, FIX, ('select v from b where id = ?', [1]))),
+    'committed reads for once': Story(NEW, before=(f'set {COMMITTED}', 'begin', ALL)),
+    'committed reads without autocommit': Story(NEW, before=(f'set session {COMMITTED}', 'set autocommit = 0', ALL)),
+    'committed reads, then a write': Story([11, 21], ('update b set v = 21 where id = 2', 'commit', ALL), before=HAS_READ),
+    'committed reads, then their count': Story(LOST_VALUE, 'select found_rows()', ('delete from b where id = 1',), HAS_READ),
+    'committed reads and a write': Story(REFUSED, before=(*HAS_READ, 'update b set v = 21 where id = 2')),
+    'committed reads and a lock': Story(REFUSED, before=(*HAS_READ, f'{SECOND} for update')),
+    'committed reads and a view': Story(REFUSED, before=(*HAS_READ, 'select v from outer_view'), setup=VIEW),
+    'committed reads with a warning': Story(REFUSED, before=(*HAS_READ[:2], "select v + '1x' from b")),
+    'repeatable reads': Story(REFUSED, FIX, before=('begin', ALL)),
+    'repeatable reads for once': Story(REFUSED, FIX, before=(HAS_READ[0], 'set transaction isolation level repeatable read', 'begin', ALL)),
+})
 READER = {
     'the table has changed': Story(REFUSED, before=('start transaction read only', FIX)),
     'another row has changed': Story([20], SECOND, before=('start transaction read only', FIX)),
@@ -157,12 +174,13 @@ class Session:
             assert bool(answer.error) == (statement[0] == '!'), f'{statement}: {answer}'
 
     async def read(self):
-        """The first column of the last answer, or the first error, after which the session must go on without a transaction."""
+        """The first column of the last answer, or the first error, after which the session must go on; after 1213 without a transaction."""
         for statement in [self.story.read] if isinstance(self.story.read, str) else self.story.read:
             answer = await self.send(statement)
             if answer and answer.error:
                 after = await self.client.query('do 1')
-                return answer.error if not after.error and not after.results[0].status & IN_TRANSACTION else (answer, after)
+                goes_on = not after.error and bool(after.results[0].status & IN_TRANSACTION) == (answer.error == LOST_VALUE)
+                return answer.error if goes_on else (answer, after)
         return [row[0] for row in answer.rows]
 
 

@@ -336,9 +336,14 @@ public final class Leftovers {
         rowCount = told.rowCount;
         if (!isSame) {
             overwriteKey(told.key);
-            foundRows = UNKNOWN;
-            displaced |= FOUND_ROWS;
+            loseFoundRows();
         }
+    }
+
+    /** The server has counted other rows than the client got. */
+    public void loseFoundRows() {
+        foundRows = UNKNOWN;
+        displaced |= FOUND_ROWS;
     }
 
     // ---- the endpoint's own queries

@@ -157,7 +157,7 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
         if (session.journal().isEmpty()) {
             goOn();
         } else {
-            new TransactionReplay(session, turn, this).begin();
+            new TransactionReplay(session, turn, this).afterFailover();
         }
     }
 

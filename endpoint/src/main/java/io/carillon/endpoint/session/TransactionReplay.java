@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Gives a server the commands of the open transaction once more, one after the other, and compares each answer with what the client was
- * told. Begins anew where that meets a conflict.
+ * told. Begins anew where that meets a conflict. After a failover, {@link CommittedReads} may find other rows.
  *
  * <p><b>Threading:</b> the client's event loop.
  */
@@ -44,6 +44,9 @@ final class TransactionReplay {
     private final String characteristics;
     private final Outcome outcome;
     private int attempts;
+    private boolean isAfterFailover;
+    /** The transaction is one of {@link CommittedReads}, and a query has found other rows than the client got. */
+    private boolean hasOtherRows;
 
     /** {@code turn}: what {@link ClientSession#hold} gave. */
     TransactionReplay(final ClientSession session, final int turn, final Outcome outcome) {
@@ -55,8 +58,13 @@ final class TransactionReplay {
         server = session.server();
     }
 
-    /** On a connection that has no transaction open. */
-    void begin() {
+    /** At the session's next server, which has no transaction open. */
+    void afterFailover() {
+        isAfterFailover = true;
+        begin();
+    }
+
+    private void begin() {
         final List<Command> all = new ArrayList<>(commands);
         all.addAll(session.repeating());
         if (!all.isEmpty()) {
@@ -89,6 +97,9 @@ final class TransactionReplay {
         }
         if (nth == commands.size()) {
             session.leftovers().replayed(true);
+            if (hasOtherRows) {
+                session.leftovers().loseFoundRows();
+            }
             session.snapshot().replayed(commands, turn, outcome::same, this::differs);
             return;
         }
@@ -112,9 +123,26 @@ final class TransactionReplay {
             server.end("it answers with error " + done.errorCode);
         } else if (Conflicts.isConflict(done.errorCode) && attempts < ATTEMPTS_MAX) {
             afterConflict(attempts);
+        } else if (isAfterFailover && CommittedReads.differInRowsOnly(commands.get(nth), done)) {
+            foundOtherRows(nth);
         } else {
             differs("statement " + (nth + 1) + (done.errorCode == 0 ? " has another result" : " gets error " + done.errorCode));
         }
+    }
+
+    private void foundOtherRows(final int nth) {
+        if (hasOtherRows) {
+            next(nth + 1);
+            return;
+        }
+        CommittedReads.recognize(session, commands, mayDiffer -> {
+            if (session.isTurn(turn) && mayDiffer) {
+                hasOtherRows = true;
+                next(nth + 1);
+            } else if (session.isTurn(turn)) {
+                differs("statement " + (nth + 1) + " has another result");
+            }
+        });
     }
 
     private void differs(final String why) {

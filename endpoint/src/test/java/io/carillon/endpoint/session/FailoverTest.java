@@ -83,12 +83,13 @@ final class FailoverTest {
     void anOpenTransactionThatReadsSomethingElseIsAConflict() throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             bed.server(2).answers(READ, MockAnswer.rows("another"));
+            bed.server(2).answers(SnapshotGuard.ISOLATION, MockAnswer.row("tx_isolation", "REPEATABLE-READ"));
             client.query("BEGIN");
             client.query(READ);
             bed.dies(1);
             assertEquals(SessionClient.CONFLICT, client.query(WRITE));
             assertEquals("[1]", client.query("SELECT 1"));
-            assertEquals(login("BEGIN", READ, "ROLLBACK", "SELECT 1"), bed.server(2).received());
+            assertEquals(login("BEGIN", READ, SnapshotGuard.ISOLATION, "ROLLBACK", "SELECT 1"), bed.server(2).received());
         }
     }
 

@@ -106,6 +106,18 @@ final class SnapshotGuardTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"READ-COMMITTED, SELECT 1, true", "REPEATABLE-READ, SELECT 1, false", "SERIALIZABLE, SELECT 1, false",
+        "READ-COMMITTED, SELECT v FROM a FOR UPDATE, false", "READ-COMMITTED, UPDATE a SET v = 1, false"})
+    void onlyCommittedReadsMayFindOtherRows(final String level, final String second, final boolean goesOn) throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.server(2).answers(SnapshotGuard.ISOLATION, MockAnswer.row("tx_isolation", level));
+            bed.server(2).answers(CHANGED, MockAnswer.rows("2"));
+            replay(bed, client, "BEGIN", CHANGED, second);
+            assertEquals(goesOn ? "ok" : SessionClient.CONFLICT, client.query("COMMIT"));
+        }
+    }
+
     /** The server has rolled the transaction back, and only the endpoint's own query was told. */
     @Test
     void aConflictDuringTheCheckReachesTheClient() throws Exception {
