@@ -446,7 +446,12 @@ final class SqlTokens {
         return to;
     }
 
-    /** The same as a text, with a character for each byte. */
+    /** Where the text goes on behind the last token. */
+    int position() {
+        return Math.min(at, end);
+    }
+
+    /** The last word, number, name or string as a text, with a character for each byte. */
     String content() {
         return new String(text, from, to - from, StandardCharsets.ISO_8859_1);
     }

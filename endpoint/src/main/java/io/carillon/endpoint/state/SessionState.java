@@ -14,6 +14,7 @@ import io.carillon.endpoint.sql.SqlEffect;
 import io.carillon.endpoint.sql.SqlEffects;
 import io.carillon.endpoint.sql.SqlScanner;
 import io.carillon.endpoint.sql.SqlTraits;
+import io.carillon.endpoint.sql.SqlUserLiterals;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -265,6 +266,7 @@ public final class SessionState implements SessionChanges {
         if (text != null && command.isStatement() && command.errorCode != PARSE_ERROR) {
             correctReport(command, text);
         }
+        final boolean keptLiterals = keepLiteralsBesideSettings(command);
         if (!reported.isEmpty()) {
             reported.forEach(this::keep);
             reported.clear();
@@ -274,7 +276,9 @@ public final class SessionState implements SessionChanges {
         }
         if (command.isStatement() && (command.errorCode != PARSE_ERROR || command.has(SqlTraits.MULTIPLE))) {
             noteUnreported(command);
-            noteAssignments(command);
+            if (!keptLiterals) {
+                noteAssignments(command);
+            }
             noteEffects(command, text);
         }
         option = command.type == CommandType.SET_OPTION && command.errorCode == 0 ? command.packet : option;
@@ -347,12 +351,29 @@ public final class SessionState implements SessionChanges {
         final String text = packet != null && packet.length <= LITERAL_LENGTH_MAX ? Texts.statement(packet) : null;
         if (command.traits == SqlTraits.SETS_ROLE && text != null) {
             role = text;
-        } else if (command.has(SqlTraits.SETS_LITERALS) && text != null && literals.size() < LITERALS_MAX) {
-            literals.remove(text);
-            literals.add(text);
-        } else {
+        } else if (!command.has(SqlTraits.SETS_LITERALS) || !keepLiterals(text)) {
             unknown = command.has(SqlTraits.SETS_ROLE) ? "role" : "user variable";
         }
+    }
+
+    /** The server has read these literals before it applied the settings, so they come first for {@link #keep}, too. */
+    private boolean keepLiteralsBesideSettings(final Command command) {
+        final byte[] packet = command.packet;
+        if ((command.traits & ~SqlTraits.IMPLICIT_COMMIT) != (SqlTraits.SETS_USER_VARIABLE | SqlTraits.SETS_SESSION)
+            || command.type != CommandType.QUERY || command.errorCode != 0 || packet == null || packet.length > LITERAL_LENGTH_MAX) {
+            return false;
+        }
+        final String text = Texts.statement(packet);
+        return text != null && keepLiterals(SqlUserLiterals.of(text));
+    }
+
+    private boolean keepLiterals(final @Nullable String text) {
+        if (text == null || literals.size() >= LITERALS_MAX) {
+            return false;
+        }
+        literals.remove(text);
+        literals.add(text);
+        return true;
     }
 
     private void noteEffects(final Command command, final byte @Nullable [] text) {

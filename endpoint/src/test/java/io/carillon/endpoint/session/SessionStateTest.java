@@ -205,6 +205,32 @@ final class SessionStateTest {
         assertEquals("command 21 of the protocol", state.pinnedWhileAlive());
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        SET @a='a,b', wait_timeout=10                                 | SET  @a='a,b'
+        SET wait_timeout=GREATEST(1, 10),@a=1,autocommit=1,@b:=NULL;  | SET @a=1,@b:=NULL
+        SET @a=@@wait_timeout, wait_timeout=10                        |
+        SET @a='ä', wait_timeout=10                                   |
+        SET @a=1, @b=@a, wait_timeout=10                              |
+        SET @a=1, wait_timeout=(@b:=10)                               |
+        SET @a=1, wait_timeout=f()                                    |
+        SET @a=1 /*!40101 , @b=2, wait_timeout=10 */                  |
+        SET STATEMENT a=1, b=2 FOR SET @a=RAND(), wait_timeout=10     |
+        SET @a=1, wait_timeout=10; SET @b=2                           |
+        !SET @a=1, wait_timeout='long'                                |
+        """)
+    void keepsLiteralsBesideSettings(final String statement, final String kept) {
+        run(statement, "wait_timeout", "10");
+        assertEquals(kept == null ? List.of() : List.of(kept), state.literals());
+        assertEquals(kept == null, state.pinned() != null);
+    }
+
+    @Test
+    void doesNotRepeatALiteralInTheCharacterSetThatItsOwnStatementHasSet() {
+        run("SET NAMES latin1, @a = 'x'", "character_set_client", "latin1");
+        assertEquals("user variable", state.pinned());
+    }
+
     @Test
     void doesNotRepeatALiteralInAnotherCharacterSet() {
         run("SET @a = 'ä'");
