@@ -120,7 +120,8 @@ final class Committer {
         states.clear();
         persisted = false;
         installed = false;
-        deadlineNs = machine.nowNs + machine.config.installNs();
+        // Only the representative knows whose STATE is missing, so it must give up first. Otherwise the others would blame it.
+        deadlineNs = machine.nowNs + machine.config.installNs() + (isRepresentative() ? 0 : machine.config.quickSuspectNs());
         repeatAtNs = machine.nowNs + 2 * machine.config.joinNs();
         machine.trace(TraceEvent.COMMIT, epoch, agreed.size(), isRepresentative() ? 1 : 0);
         machine.catchUp.onPromise();
