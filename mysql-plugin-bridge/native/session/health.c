@@ -111,6 +111,10 @@ static void tell(struct provider *p) {
         known |= FRAME_HEALTH_LEASED | FRAME_HEALTH_LEASE_DRAINS;
         set |= FRAME_HEALTH_LEASED | (lease_is_held(p->lease, LEASE_DRAINS) ? FRAME_HEALTH_LEASE_DRAINS : 0);
     }
+    if (atomic_load(&p->inconsistent)) { // a sidecar that has taken another's place cannot know it otherwise
+        known |= FRAME_HEALTH_HAS_LEFT;
+        set |= FRAME_HEALTH_HAS_LEFT;
+    }
     if (set & FRAME_HEALTH_ACCEPTS) { // its plugins are loaded, and not yet unloaded
         log_encryption_ask_mariadb(p);
     }

@@ -24,6 +24,7 @@ public record ServerHealth(int known, int set) {
     private static final int LEASED = 64;
     private static final int LEASE_DRAINS = 128;
     private static final int REPLICATES = 256;
+    private static final int HAS_LEFT = 512;
 
     private static final Map<Integer, String> VARIABLES = new TreeMap<>(Map.of(ACCEPTS, "mysqld_server_started", READY, "wsrep_ready",
         READ_ONLY, "read_only", REJECTS, "wsrep_reject_queries", DONOR_REJECTS, "wsrep_sst_donor_rejects_queries"));
@@ -74,6 +75,11 @@ public record ServerHealth(int known, int set) {
     /** That lease asks endpoints to send their clients to other servers. */
     public boolean isDrainedByLease() {
         return (known & set & LEASE_DRAINS) != 0;
+    }
+
+    /** It has left the cluster, as with inconsistent data, and does not come back without a restart. */
+    public boolean hasLeft() {
+        return (known & set & HAS_LEFT) != 0;
     }
 
     /** Names of the variables that this server does not show. */

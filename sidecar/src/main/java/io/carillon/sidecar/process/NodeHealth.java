@@ -129,7 +129,7 @@ final class NodeHealth {
         hangs = SERVER_HANGS.equals(silence);
         final String unready = silence != null ? silence : node.whyUnready(said, options.bool(WHEN_READ_ONLY));
         publish(new HealthChecks(silence != null ? silence : trouble(node, said, options),
-            hangs ? silence : node.whyStopped(), unready, unready != null ? unready : node.whyNotWriter(),
+            hangs ? silence : node.whyStopped(said), unready, unready != null ? unready : node.whyNotWriter(),
             hangs ? ServerCondition.HUNG : silence != null ? ServerCondition.STARTING : condition(said, node.state())));
     }
 

@@ -46,7 +46,12 @@ record NodeStanding(boolean isActive, NodeState state, ClusterView view, boolean
             : Objects.requireNonNullElse(group.foundingWaitsFor(), "");
     }
 
-    @Nullable String whyStopped() {
+    /** A sidecar that was started after its server had left the cluster learns that only from the server. */
+    @Nullable String whyStopped(final ServerHealth server) {
+        return stoppedBecause.isEmpty() && server.hasLeft() ? "The node has left the cluster: the server's log says why." : whyStopped();
+    }
+
+    private @Nullable String whyStopped() {
         return stoppedBecause.isEmpty() ? null : "The node has left the cluster: " + stoppedBecause + ".";
     }
 

@@ -209,6 +209,10 @@ final class NodeHealthTest {
         health.look(new NodeStanding(false, NodeState.UNDEFINED, ClusterView.NONE, false, List.of(), "it has lost a vote", "", false),
             options);
         assertEquals("The node has left the cluster: it has lost a vote.", health.checks().live());
+        final int hasLeft = 512;
+        health.heard(new ServerHealth(ALL | hasLeft, SERVES | hasLeft));
+        troubleAs(NodeState.UNDEFINED);
+        assertEquals("The node has left the cluster: the server's log says why.", health.checks().live());
         health.detached();
         assertNull(health.checks().live());
         nowNs += NodeHealth.SILENCE_NS;
