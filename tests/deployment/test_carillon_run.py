@@ -53,7 +53,8 @@ def test_first_start_makes_the_accounts_and_sigterm_stops_the_node(container, sh
                                  '--innodb-log-file-size=8M'], stdout=output, stderr=output)
 
     def inside(*command):
-        return subprocess.run(['nsenter', f'--target={node.pid}', '--mount', '--net', *command], capture_output=True, text=True, check=False)
+        return subprocess.run(['nsenter', f'--target={node.pid}', '--mount', '--net', *command], capture_output=True, text=True,
+                              check=False)
 
     def is_ready():
         assert node.poll() is None, log.read_text()

@@ -53,6 +53,7 @@ run_sql() { { echo "SET sql_mode = 'NO_BACKSLASH_ESCAPES';" && cat; } | mariadb 
     --binary-mode --default-character-set=utf8mb4 --skip-print-query-on-error "$@"; }
 
 # Scripts that were written for MariaDB's image call this function.
+# shellcheck disable=SC2120
 docker_process_sql() {
     MYSQL_PWD=$MARIADB_ROOT_PASSWORD mariadb --protocol=socket --socket="$SOCKET" --user=root --comments \
         ${MARIADB_DATABASE:+"--database=$MARIADB_DATABASE"} "$@"

@@ -21,12 +21,12 @@ ask() {
 probe() {
     local port=$NODE_HTTP_PORT status=0
     [ -e "$RUNTIME/my.cnf" ] || port=$ENDPOINT_HTTP_PORT
-    ask $port "/$1" || status=$?
+    ask "$port" "/$1" || status=$?
     if [ $status = $REFUSED ]; then
         # A server may recover from a crash for long before it starts its sidecar, and a restart would not help it.
         echo "The container starts."
         [ "$1" = live ]
-    elif [ $status = 0 ] && [ "$1" = ready ] && [ $port = "$NODE_HTTP_PORT" ]; then
+    elif [ $status = 0 ] && [ "$1" = ready ] && [ "$port" = "$NODE_HTTP_PORT" ]; then
         # Other endpoints reach the server only through the endpoint beside it.
         ask "$ENDPOINT_HTTP_PORT" /live >/dev/null || { echo "The node's endpoint starts." && return 1; }
     else

@@ -15,7 +15,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.unix.Limits;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Promise;
 import java.net.ConnectException;

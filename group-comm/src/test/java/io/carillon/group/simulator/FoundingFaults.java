@@ -6,7 +6,6 @@ package io.carillon.group.simulator;
 import io.carillon.group.message.Configuration;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -23,7 +22,7 @@ final class FoundingFaults {
     private final Machine spare;
     private final Xoshiro256 random;
     /** The group of each disk that has had one. */
-    private final Map<MachineDisk, UUID> groups = new IdentityHashMap<>();
+    private final IdentityHashMap<MachineDisk, UUID> groups = new IdentityHashMap<>();
 
     FoundingFaults(final OldStateRun run, final Machine spare, final Xoshiro256 random) {
         this.run = run;

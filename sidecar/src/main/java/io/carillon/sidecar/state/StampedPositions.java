@@ -3,7 +3,6 @@
 
 package io.carillon.sidecar.state;
 
-import io.carillon.certification.Origin;
 import io.carillon.wsrep.DataContents;
 import io.carillon.wsrep.PositionStore;
 import io.carillon.wsrep.SavedPosition;
