@@ -110,8 +110,8 @@ run_node() {
     mariadbd "${server_arguments[@]}" &
     server=$!
     while is_running $server && [ -z "$is_stopping" ]; do
-        keep_endpoint_running
         if [ -n "$is_up" ]; then
+            keep_endpoint_running # not earlier, or it would probe the server of the first start
             follow_certificate
             pause 2
         elif [ -S "$SOCKET" ] && timeout 5 mariadb --no-defaults --socket="$SOCKET" --user=mysql --execute='DO 1' 2>/dev/null; then
