@@ -81,6 +81,9 @@ public interface Group {
     /** See {@link io.carillon.group.ring.RingCore#info}. */
     void info(byte[] info);
 
+    /** See {@link io.carillon.group.ring.RingCore#watch}. */
+    void watch(MemberId member);
+
     /** Leaves in order; {@link GroupListener#onLeft} follows. {@link #join} may be called again. */
     void leave();
 

@@ -3,6 +3,7 @@
 
 package io.carillon.replicator;
 
+import io.carillon.group.MemberId;
 import io.carillon.replicator.members.AddressLease;
 import io.carillon.replicator.members.AddressPlan;
 import io.carillon.replicator.members.AddressRule;
@@ -146,6 +147,8 @@ final class MovingAddresses {
             awaitedSeqno = UNKNOWN;
         }
         seen = assignments;
+        // A writer that is idle holds no token, and the ring would miss it only after evs.suspect_timeout.
+        node.group.watch(assignments.isEmpty() ? MemberId.NONE : assignments.getFirst().holder());
         sinceNs.keySet().retainAll(assignments);
         assignments.stream().filter(each -> each.holder().equals(node.self())).forEach(each -> sinceNs.putIfAbsent(each, node.now()));
     }

@@ -201,6 +201,11 @@ final class FakeGroup implements Group {
     }
 
     @Override
+    public void watch(final MemberId member) {
+        // This group has no clock, and suspects nobody.
+    }
+
+    @Override
     public void info(final byte[] newInfo) {
         info = newInfo;
     }

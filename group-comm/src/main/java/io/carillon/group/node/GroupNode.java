@@ -400,6 +400,13 @@ public final class GroupNode implements Group {
     }
 
     @Override
+    public void watch(final MemberId member) {
+        if (membership != null) {
+            membership.call(ring -> ring.watch(member));
+        }
+    }
+
+    @Override
     public void leave() {
         if (membership != null) {
             membership.call(ring -> ring.leave(loop.nowNs()));

@@ -3,15 +3,22 @@
 
 package io.carillon.group.ring;
 
+import io.carillon.group.MemberId;
 import io.carillon.group.message.GatherReason;
 
 /** Keepalives, silence and own pauses (docs/internals/ring.md, section 9). */
 final class Liveness {
     private final RingMachine machine;
     private boolean[] heardLately = {};
+    private MemberId watched = MemberId.NONE;
 
     Liveness(final RingMachine machine) {
         this.machine = machine;
+    }
+
+    /** See {@link RingCore#watch}. */
+    void watch(final MemberId member) {
+        watched = member;
     }
 
     private boolean isMember(final Peer peer) {
@@ -73,7 +80,7 @@ final class Liveness {
         if (isMember(peer) && machine.ring.primary && silentNs >= quickNs(peer)) {
             final StabilityHorizon horizon = machine.ring.horizon;
             // Every voter stops a token that goes round.
-            final boolean stops = peer.slot == machine.ring.holder
+            final boolean stops = peer.slot == machine.ring.holder || peer.id.equals(watched)
                 || machine.ring.weights[peer.slot] > 0 && (machine.ring.rotates || !horizon.canStabilise(heardLately(true)));
             if (stops && (horizon.canBePrimary(heardLately(true)) || horizon.canBePrimary(heardLately(false)))) {
                 return quickNs(peer);

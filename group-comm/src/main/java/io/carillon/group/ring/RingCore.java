@@ -70,6 +70,11 @@ public final class RingCore {
         machine.founding.offer(emptiness);
     }
 
+    /** Clients wait for {@code member} alone, so its silence is judged as soon as the holder's. {@link MemberId#NONE}: for nobody. */
+    public void watch(final MemberId member) {
+        machine.liveness.watch(member);
+    }
+
     /** While this member holds the token, it orders no leave after which fewer members would vote. */
     public void minVoters(final int count) {
         machine.wishes.minVoters(count);

@@ -68,6 +68,19 @@ class FrozenProcessTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyAWatchedMemberIsMissedAsSoonAsTheHolder(final boolean isWatched) {
+        final PartitionedGroup group = group(3, false);
+        holdAt(group, 0);
+        if (isWatched) {
+            group.everybody().forEach(node -> group.node(node).core().watch(group.node(2).self()));
+        }
+        group.killMachine(2);
+        group.run(S);
+        assertEquals(isWatched, group.isPrimary(Set.of(0, 1)));
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {2, 3, 5, 7})
     void aFreezeOfEverybodyOrOfAllButOneChangesNoView(final int nodes) {
         final PartitionedGroup group = group(nodes, true);

@@ -257,6 +257,13 @@ final class HostedApplication implements Application {
         }
 
         @Override
+        public void watch(final MemberId member) {
+            if (isMember) {
+                node.core().watch(member);
+            }
+        }
+
+        @Override
         public void info(final byte[] info) {
             if (isMember) {
                 node.core().info(node.local(), info);

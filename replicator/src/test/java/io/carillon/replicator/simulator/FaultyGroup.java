@@ -104,6 +104,11 @@ final class FaultyGroup implements Group {
     }
 
     @Override
+    public void watch(final MemberId member) {
+        group.watch(member);
+    }
+
+    @Override
     public void info(final byte[] info) {
         group.info(info);
     }
