@@ -87,6 +87,11 @@ final class FailStopStorage implements Storage {
     }
 
     @Override
+    public Path locationOf(final Path directory) {
+        return files.locationOf(directory);
+    }
+
+    @Override
     public boolean isAlmostFull(final Path directory) {
         return files.isAlmostFull(directory);
     }

@@ -40,6 +40,11 @@ public interface Storage {
     /** Nanoseconds since a file was written last, by the machine's clock. */
     long ageNs(Path path) throws IOException;
 
+    /** A directory of this machine on the disk that has the files of {@code directory}. */
+    default Path locationOf(final Path directory) {
+        return directory;
+    }
+
     /** Tells whether the file system of {@code directory} has little room left. */
     boolean isAlmostFull(Path directory);
 

@@ -308,6 +308,11 @@ public final class WriteSetLog implements DurableRingLog, AutoCloseable {
         }
     }
 
+    /** See {@link Storage#locationOf}. */
+    public Path locationOf(final Path stateDirectory) {
+        return files.storage().locationOf(stateDirectory);
+    }
+
     /** Tells whether the log's file system has little room left. */
     public boolean isAlmostFull() {
         return files.storage().isAlmostFull(files.directory());

@@ -32,8 +32,10 @@ final class DiskCheck implements Examination {
                 + " start.", "Give it that directory:",
                 "install -d -o " + user + " -g " + user + " -m 700 " + ShellWord.of(state.toString()));
         }
-        final FileStore store = Files.getFileStore(place);
         final FileStore data = Files.getFileStore(existing(node.dataDirectory()));
+        // A state directory within the data directory is a link to a place for sockets, and the log's files lie beside that link.
+        final boolean isWithData = node.dataDirectory().toAbsolutePath().normalize().equals(state.toAbsolutePath().normalize().getParent());
+        final FileStore store = isWithData ? data : Files.getFileStore(place);
         if (isInMemory(store) && !isInMemory(data) && node.named().containsKey("carillon.dir")) {
             advice.warning(state + " is in memory (" + store.type() + "). A reboot would lose the log that is kept there.",
                 "Name a directory on a disk in wsrep_provider_options:", "carillon.dir=/var/lib/carillon");

@@ -38,9 +38,11 @@ public record NodeSample(NodeStatus status, ClusterView view, RingReport ring, L
     /**
      * The node's log of write sets.
      *
+     * @param directory the node's state directory.
+     * @param location where the files are: there, or in the data directory.
      * @param reachNs for at least this long it has all write sets.
      */
-    public record Log(Path directory, boolean isDiskAlmostFull, long reachNs) {
+    public record Log(Path directory, Path location, boolean isDiskAlmostFull, long reachNs) {
     }
 
     /** False before the node has joined, and after it has left. Its last view is outdated then. */

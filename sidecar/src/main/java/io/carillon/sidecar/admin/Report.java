@@ -85,7 +85,8 @@ public abstract class Report {
         final TlsSecurity tls = member.tls();
         return new NodeSample(status(), cluster, member.group().report(), member.group().absentPeers(), member.group().otherGroupsNode(),
             stoppedBecause(), counts(), progress(), latestConflicts(),
-            new NodeSample.Log(directory(), member.log().isAlmostFull(), member.log().reachNs()), tls == null ? null : tls.expiry(),
+            new NodeSample.Log(directory(), member.log().locationOf(directory()), member.log().isAlmostFull(), member.log().reachNs()),
+            tls == null ? null : tls.expiry(),
             sharedSettings());
     }
 

@@ -32,7 +32,7 @@ record MemberReport(String version, ServerCondition server, String stoppedBecaus
     record Disks(String logDirectory, long logFreeBytes, boolean isLogAlmostFull, long logReachSeconds, String dataDirectory,
         long dataFreeBytes, long dataTotalBytes) {
         static Disks of(final NodeSample.Log log, final long watchedReachNs, final @Nullable Path data) {
-            return new Disks(log.directory().toString(), log.directory().toFile().getUsableSpace(), log.isDiskAlmostFull(),
+            return new Disks(log.location().toString(), log.location().toFile().getUsableSpace(), log.isDiskAlmostFull(),
                 TimeUnit.NANOSECONDS.toSeconds(Math.max(log.reachNs(), watchedReachNs)), data == null ? "" : data.toString(),
                 data == null ? -1 : data.toFile().getUsableSpace(), data == null ? -1 : data.toFile().getTotalSpace());
         }

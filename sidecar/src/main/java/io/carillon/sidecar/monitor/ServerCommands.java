@@ -11,10 +11,21 @@ import java.nio.file.Path;
 
 /** What an operator types on a node's machine to handle its database server. */
 record ServerCommands(String start, String restart, String log, String client) {
+    /** {@code carillon run} sets this variable. */
+    private static final String CONTAINER = "CARILLON_CONTAINER";
+
     /** Nodes of one cluster are run alike, so this node tells how the others are. */
     static ServerCommands of(final NodeSample sample, final String node) {
         final boolean isMySql = sample.status().members().stream().anyMatch(member -> MemberInfo.isStockMySql(member.server()));
         final String client = isMySql ? "mysql" : "mariadb";
+        if (System.getenv(CONTAINER) != null) {
+            final String name = ShellWord.of(node);
+            // Kubernetes starts pods by itself, and their events say what prevents that.
+            return System.getenv("KUBERNETES_SERVICE_HOST") != null
+                ? new ServerCommands("kubectl describe pod " + name, "kubectl delete pod " + name, "kubectl logs " + name, client)
+                : new ServerCommands("docker compose start " + name, "docker compose restart " + name, "docker compose logs " + name,
+                    client);
+        }
         final Path state = sample.log().directory();
         if (!Quickstart.runs(state)) {
             return new ServerCommands("systemctl start " + client, "systemctl restart " + client, "journalctl -e -u " + client, client);

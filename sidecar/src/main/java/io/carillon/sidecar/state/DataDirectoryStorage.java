@@ -102,6 +102,11 @@ final class DataDirectoryStorage implements Storage {
     }
 
     @Override
+    public Path locationOf(final Path place) {
+        return data.path();
+    }
+
+    @Override
     public boolean isAlmostFull(final Path place) {
         return FILES.isAlmostFull(data.path());
     }
