@@ -49,7 +49,7 @@ identified() {
 }
 
 # Runs the statements on its input as the account that needs no password.
-run_sql() { { echo "SET sql_mode = 'NO_BACKSLASH_ESCAPES';" && cat; } | mariadb --no-defaults --socket="$SOCKET" --user=mysql \
+run_sql() { { echo "SET sql_mode = 'NO_BACKSLASH_ESCAPES';" && cat; } | mariadb "${AS_MYSQL[@]}" \
     --binary-mode --default-character-set=utf8mb4 --skip-print-query-on-error "$@"; }
 
 # Scripts that were written for MariaDB's image call this function.
@@ -116,12 +116,14 @@ make_first_data() {
     # The scripts need a password that is known.
     [ -z "$MARIADB_RANDOM_ROOT_PASSWORD$MARIADB_ROOT_PASSWORD_HASH" ] || MARIADB_ROOT_PASSWORD=$(random_word)
     mkdir "$new"
+    rm -f "$RUNTIME/first-start.pid"
     mariadb-install-db --auth-root-socket-user=mysql --skip-test-db --skip-name-resolve "${options[@]}" >"$RUNTIME/install.log" 2>&1 ||
         fail "mariadb-install-db has failed: $(cat "$RUNTIME/install.log")"
-    mariadbd "${options[@]}" --skip-networking --socket="$SOCKET" --pid-file="$RUNTIME/first-start.pid" --event-scheduler=DISABLED &
+    mariadbd "${options[@]}" --skip-networking --skip-ssl --socket="$SOCKET" --pid-file="$RUNTIME/first-start.pid" \
+        --event-scheduler=DISABLED &
     first_server=$!
     trap 'kill -KILL $first_server 2>/dev/null' EXIT
-    until run_sql </dev/null 2>/dev/null; do
+    until [ -e "$RUNTIME/first-start.pid" ] && [ -S "$SOCKET" ]; do
         is_running $first_server || fail "the server for the first start has exited; its log is above"
         pause 0.1
     done
@@ -145,5 +147,5 @@ finish_first_start() {
         [ ! -d "$done/mysql" ] || mv "$done/mysql" "$datadir"
         sync --file-system "$datadir"
     fi
-    rm -rf "$done" "$datadir/.first-start" "$datadir/carillon.initialise"
+    rm -rf "$done" "$datadir/.first-start" "$datadir/carillon.initialise" "$MAKES_FIRST_DATA"
 }

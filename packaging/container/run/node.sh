@@ -19,6 +19,7 @@ become_mysql() {
 
 answer_founder() {
     [ -e "$datadir/carillon.initialise" ] && [ ! -d "$datadir/mysql" ] || return 0
+    touch "$MAKES_FIRST_DATA"
     make_first_data &
     local making=$!
     while is_running $making && [ -z "$is_stopping" ]; do
@@ -72,7 +73,7 @@ upgrade_if_due() {
     series=$(mariadbd --version | sed 's/.* Ver \([0-9]*\.[0-9]*\).*/\1/')
     if [ "$(data_series)" != "$series" ]; then
         say "The system tables are of MariaDB $(data_series): running mariadb-upgrade"
-        mariadb-upgrade --no-defaults --socket="$SOCKET" --user=mysql --skip-write-binlog --silent ||
+        mariadb-upgrade "${AS_MYSQL[@]}" --skip-write-binlog --silent ||
             say "ERROR: mariadb-upgrade has failed. Run it in this container when the cause above is gone"
     fi
 }
@@ -114,7 +115,7 @@ run_node() {
             keep_endpoint_running # not earlier, or it would probe the server of the first start
             follow_certificate
             pause 2
-        elif [ -S "$SOCKET" ] && timeout 5 mariadb --no-defaults --socket="$SOCKET" --user=mysql --execute='DO 1' 2>/dev/null; then
+        elif [ -S "$SOCKET" ] && timeout 5 mariadb "${AS_MYSQL[@]}" --execute='DO 1' 2>/dev/null; then
             is_up=yes
             upgrade_if_due &
         else

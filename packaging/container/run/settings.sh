@@ -10,6 +10,7 @@ prepare_runtime() {
     rm -rf "$RUNTIME"/{my.cnf,http-token,carillon,endpoint}
     # The server and its tools read my.cnf in this directory after the files in /etc/mysql.
     export MARIADB_HOME=$RUNTIME
+    export CARILLON_CONTAINER=yes # `carillon status` then advises no systemctl
 }
 
 # Sets `nodes` to the hosts of CARILLON_NODES.
@@ -123,6 +124,8 @@ tls_options() {
     if [ -z "$(server_option ssl_cert)" ]; then
         option_line ssl_cert "$tls/tls.crt"
         option_line ssl_key "$tls/tls.key"
+        # With it the server sends the whole chain. Without that, the client of MariaDB 11.4 and later refuses even the socket.
+        option_line ssl_ca "$tls/ca.crt"
     fi
     printf '[sst]\nencrypt = 3\nssl-mode = VERIFY_CA\n'
     option_line tcert "$tls/tls.crt"
