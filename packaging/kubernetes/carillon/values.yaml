@@ -6,6 +6,7 @@
 # Build the image yourself, and push it to your registry: docs/containers.md.
 image:
   repository: carillon
+  # A digest may follow, as in 1.0@sha256:...
   tag: latest
   pullPolicy: IfNotPresent
   pullSecrets: []
@@ -13,7 +14,7 @@ image:
 # Database nodes. Choose an odd number.
 replicas: 3
 
-# Made at the first start only. Empty: no database, or no user.
+# Made at the first start only. Empty: no database, or no user. The users root and mysql always exist.
 database: app
 user: app
 # A Secret of your own, with the keys root-password, password and http-token. Empty: the chart makes random ones.
@@ -48,12 +49,15 @@ tls:
   existingSecret: ''
   # With cert-manager: an issuer of a CA that signs nothing else. Empty: the chart makes such an issuer.
   issuerRef: {}
+  # More names for the certificate, such as that of a load balancer. With generated, raise the revision after a change.
+  extraHosts: []
 
 # preferred: nodes share a machine only if there is no other. required: never.
 spreading: preferred
 nodeSelector: {}
 tolerations: []
 podAnnotations: {}
+podLabels: {}
 priorityClassName: ''
 clusterDomain: cluster.local
 

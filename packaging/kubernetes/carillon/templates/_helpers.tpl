@@ -6,6 +6,9 @@ SPDX-License-Identifier: Apache-2.0
 {{- /* The name of the StatefulSet and of the service for applications. It leaves room for suffixes in labels of 63 characters. */}}
 {{- define "carillon.name" -}}
 {{- if gt (len .Release.Name) 40 }}{{ fail "the name of the release must have at most 40 characters" }}{{ end -}}
+{{- if not (regexMatch "^[a-z][-a-z0-9]*$" .Release.Name) -}}
+{{ fail "the name of the release is also that of a service, so it must begin with a letter, and have no dot" }}
+{{- end -}}
 {{ .Release.Name }}
 {{- end }}
 
@@ -39,7 +42,9 @@ app.kubernetes.io/component: endpoint
 {{- end }}
 
 {{- define "carillon.tls" -}}
-{{- if eq .Values.tls.source "secret" -}}
+{{- if and .Values.tls.issuerRef (ne .Values.tls.source "cert-manager") -}}
+{{ fail "tls.issuerRef is set, so set tls.source=cert-manager" }}
+{{- else if eq .Values.tls.source "secret" -}}
 {{ required "tls.source is secret, so name it in tls.existingSecret" .Values.tls.existingSecret }}
 {{- else if .Values.tls.existingSecret -}}
 {{ fail "tls.existingSecret is set, so set tls.source=secret" }}
@@ -53,7 +58,7 @@ app.kubernetes.io/component: endpoint
 {{- range list (include "carillon.name" .) (printf "%s-reads" (include "carillon.name" .)) -}}
 {{ . }} {{ . }}.{{ $.Release.Namespace }} {{ . }}.{{ $.Release.Namespace }}.svc {{ . }}.{{ include "carillon.domain" $ }}{{ " " }}
 {{- end -}}
-localhost
+localhost {{ join " " .Values.tls.extraHosts }}
 {{- end }}
 
 {{- /* What the pods of nodes and endpoints share. They pass the pod security level "restricted", and have no token for the API. */}}

@@ -16,7 +16,7 @@ spec:
     matchLabels: {{- include "carillon.endpoints" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "carillon.endpoints" . | nindent 8 }}
+      labels: {{ merge (include "carillon.endpoints" . | fromYaml) .Values.podLabels | toJson }}
       annotations: {{ toJson .Values.podAnnotations }}
     spec:
       {{- include "carillon.pod" . | nindent 6 }}

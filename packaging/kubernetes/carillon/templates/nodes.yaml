@@ -28,7 +28,7 @@ spec:
     matchLabels: {{- include "carillon.nodes" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "carillon.nodes" . | nindent 8 }}
+      labels: {{ merge (include "carillon.nodes" . | fromYaml) .Values.podLabels | toJson }}
       annotations: {{ merge (dict "checksum/config" (sha256sum .Values.config)) .Values.podAnnotations | toJson }}
     spec:
       {{- include "carillon.pod" . | nindent 6 }}
