@@ -16,7 +16,7 @@ import oslo_messaging
 from oslo_config import cfg
 
 PAUSE_S = 0.02
-STOP = '/root/stop-producing'
+STOP = '/var/tmp/stop-producing'
 RPC = oslo_messaging.Target(topic='doubler', server='one')
 
 

@@ -169,7 +169,7 @@ class PeerServerTest {
             socket.getOutputStream().write(wants("SERVER"));
             bed.accept().close();
             final ByteBuffer answer = ByteBuffer.wrap(socket.getInputStream().readAllBytes()).order(ByteOrder.LITTLE_ENDIAN);
-            assertEquals(0, answer.getInt(16));
+            assertEquals(System.getProperty("user.name").length(), answer.getInt(16));
             assertEquals(PeerStream.OPENED, answer.getLong(20));
         }
     }
