@@ -119,8 +119,7 @@ make_first_data() {
     rm -f "$RUNTIME/first-start.pid"
     mariadb-install-db --auth-root-socket-user=mysql --skip-test-db --skip-name-resolve "${options[@]}" >"$RUNTIME/install.log" 2>&1 ||
         fail "mariadb-install-db has failed: $(cat "$RUNTIME/install.log")"
-    mariadbd "${options[@]}" --skip-networking --skip-ssl --socket="$SOCKET" --pid-file="$RUNTIME/first-start.pid" \
-        --event-scheduler=DISABLED &
+    mariadbd "${options[@]}" --skip-networking --socket="$SOCKET" --pid-file="$RUNTIME/first-start.pid" --event-scheduler=DISABLED &
     first_server=$!
     trap 'kill -KILL $first_server 2>/dev/null' EXIT
     until [ -e "$RUNTIME/first-start.pid" ] && [ -S "$SOCKET" ]; do
