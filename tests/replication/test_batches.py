@@ -209,8 +209,9 @@ def test_members_of_a_failed_batch_are_applied_once(cluster):
 def test_node_that_is_killed_within_a_failed_batch_loses_nothing(cluster, point, recovery):
     cluster.settings['RECOVER'] = 'yes' if recovery == 'by the starter' else 'no'
     fail_a_batch(cluster, point)
+    # No log of the group has this insert, so it must outlive the kill by itself. FLUSH ENGINE LOGS does nothing while the setting is 0.
+    change_second_node_only(cluster, 'set global innodb_flush_log_at_trx_commit = 1')
     change_second_node_only(cluster, f'insert into shop.item (id) values ({MISSING_ROW})')
-    change_second_node_only(cluster, 'flush engine logs')
     cluster.do('kill', 2)
     until(lambda: not cluster.do('pid', 2, check=False), 'the server has exited')
     cluster.do('start', 2)
