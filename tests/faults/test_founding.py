@@ -87,6 +87,19 @@ def test_founder_that_is_killed_before_its_server_has_a_position_begins_again(em
 
 
 @pytest.mark.long
+def test_founder_advises_to_wait_for_its_joiners_and_not_to_lower_min_voters(empty_nodes, place):
+    nodes = empty_nodes
+    nodes.settings['OPTS2'] = nodes.settings['OPTS3'] = 'dbug=d,before_send_state_request'
+    for node in nodes.nodes:
+        nodes.do('launch', node)
+    await_unready(nodes, 1, 'Fewer members vote than carillon.min_voters')
+    status = subprocess.run([f'{place}/dist/bin/carillon', 'status', '--dir', f'{place}/n1/data.carillon'], stdout=subprocess.PIPE,
+                            text=True, check=False).stdout
+    assert 'Wait for the nodes that are joining.' in status
+    assert 'carillon set' not in status
+
+
+@pytest.mark.long
 def test_mysql_nodes_that_start_alike_begin_one_cluster(place):
     mysql.install()
     mysql.stage()

@@ -7,6 +7,7 @@ import io.carillon.group.RingReport;
 import io.carillon.sidecar.admin.DdlStatus;
 import io.carillon.sidecar.admin.NodeSample;
 import io.carillon.wsrep.ClusterMember;
+import io.carillon.wsrep.NodeState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -49,6 +50,11 @@ record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMem
 
     long voters() {
         return members.stream().filter(member -> member.ring().weight() > 0).count();
+    }
+
+    long joinersWithoutVote() {
+        return members.stream()
+            .filter(member -> member.ring().weight() == 0 && (member.is(NodeState.JOINER) || member.is(NodeState.UNDEFINED))).count();
     }
 
     /** {@code carillon.min_voters} of this node. */

@@ -206,9 +206,11 @@ final class Diagnosis {
         }
         final long voters = facts.voters();
         if (facts.hasTooFewVoters()) {
+            final boolean areComing = voters + facts.joinersWithoutVote() >= facts.minVoters();
             add(Level.ERROR, "too-few-voters", "", "Writes are rejected: the number of voting members is " + voters
-                + ", and carillon.min_voters is " + facts.minVoters() + ".", "Start more nodes. To write without them, run on each node:",
-                "carillon set carillon.min_voters=" + voters);
+                + ", and carillon.min_voters is " + facts.minVoters() + ".",
+                areComing ? "Wait for the nodes that are joining." : "Start more nodes. To write without them, run on each node:",
+                areComing ? "" : "carillon set carillon.min_voters=" + voters);
         } else if (voters > 2 && voters == facts.minVoters()) {
             add(Level.WARNING, "no-redundancy", "", "The cluster has as many voting members as carillon.min_voters, so writes stop if one"
                 + " of them fails.", "Add a node, or lower the option.", "");

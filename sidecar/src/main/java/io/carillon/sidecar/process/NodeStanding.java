@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 record NodeStanding(boolean isActive, NodeState state, ClusterView view, boolean isInSync, List<String> missingVoters,
     String stoppedBecause, String obstacle, boolean hasTooFewVoters) {
     static final String TOO_FEW_VOTERS = "Fewer members vote than carillon.min_voters, so writes are rejected.";
+
     static NodeStanding of(final Node node) {
         final Replicator replicator = node.replicator();
         final ClusterView view = replicator.view();
