@@ -39,6 +39,12 @@ class TestCheck(CheckScenarios):
         report = check.finish(subprocess.Popen(command, stdout=subprocess.PIPE, text=True))
         assert report['nodes'] and report['notes'] == []
 
+    def test_account_that_may_only_use_the_socket_is_named_as_the_cause(self, nodes):
+        nodes.sql(2, 'create or replace user here@localhost', 'grant all on *.* to here@localhost')
+        command = [word for word in check.command(nodes, '--json', '--user', 'here') if word not in (nodes.socket(1), nodes.socket(3))]
+        report = check.finish(subprocess.Popen(command, stdout=subprocess.PIPE, text=True))
+        assert any('Use an account that may log in at all nodes' in each['reason'] for each in report['unchecked']), report
+
     @pytest.mark.long
     def test_the_check_continues_without_a_server_that_hangs(self, nodes, sql):
         sql('create table big (id int primary key)', f'insert into big select n from {check.numbers(10000)}')

@@ -29,6 +29,9 @@ public final class NodeDiscovery {
     private static final Pattern GLOBAL_GRANT = Pattern.compile("GRANT ([A-Z_, ]+) ON \\*\\.\\* TO .*", Pattern.DOTALL);
     private static final String AUTO = "AUTO";
     private static final String ADVICE = "Name all nodes on the command line, or set wsrep_node_incoming_address on each";
+    private static final String LOGIN_ADVICE = "Use an account that may log in at all nodes from this machine, with its password";
+    /** Access denied, host not allowed, and access denied without a password. */
+    private static final Set<Integer> LOGIN_ERRORS = Set.of(1045, 1130, 1698);
 
     private final CheckAccount account;
     private final Findings findings;
@@ -94,7 +97,9 @@ public final class NodeDiscovery {
         }
         if (identities.size() < inView.size()) {
             reportUnusable(unusable);
-            findings.unchecked(inView.size() - identities.size() + " of " + inView.size() + " nodes", "they were not reached. " + ADVICE);
+            final boolean isRefused = unusable.values().stream().anyMatch(failure -> LOGIN_ERRORS.contains(failure.errorCode()));
+            findings.unchecked(inView.size() - identities.size() + " of " + inView.size() + " nodes",
+                "they were not reached. " + (isRefused ? LOGIN_ADVICE : ADVICE));
         }
         return nodes;
     }
