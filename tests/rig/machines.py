@@ -5,6 +5,8 @@
 Everything is within namespaces of the calling process (`isolate`), so processes, mounts and networks go with it, however it ends.
 """
 import ctypes
+import fcntl
+import functools
 import os
 import shlex
 import shutil
@@ -135,10 +137,21 @@ def chroot(root, *command):
     return run('chroot', root, *command, env=ENVIRONMENT)
 
 
+@functools.cache
+def claim(place: str) -> None:
+    """Locks the directory until this process exits. Another command would delete the disks of the machines that run here."""
+    os.makedirs(place, exist_ok=True)
+    try:
+        fcntl.flock(os.open(place, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        raise Failure(f'another test has its machines in {place}: wait for it, or name another directory in the variable RIG') from None
+
+
 class Machine:
     """Made new, and off until `boot`."""
 
     def __init__(self, place, name, image, address):
+        claim(place)
         self.name = name
         for rest in ('changes', 'work'):
             shutil.rmtree(f'{place}/{name}.{rest}', ignore_errors=True)
