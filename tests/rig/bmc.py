@@ -3,6 +3,7 @@
 """The management controller (BMC) of a machine of machines.py. It switches the power, and speaks as much Redfish as that needs."""
 import base64
 import json
+import socketserver
 import ssl
 import threading
 import time
@@ -86,7 +87,7 @@ class Bmc(ThreadingHTTPServer):
 
     def server_bind(self) -> None:
         """Without the look-up of a host name, which nobody would answer."""
-        self.socket.bind(self.server_address)
+        socketserver.TCPServer.server_bind(self)
 
     def close(self) -> None:
         self.shutdown()
