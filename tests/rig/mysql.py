@@ -21,7 +21,8 @@ BASE = int(os.environ.get('BASE', 26100))
 # Small, so that several servers fit beside each other. Commits survive a killed server, not a loss of power.
 SMALL = {'innodb_buffer_pool_size': '128M', 'loose_innodb_redo_log_capacity': '128M', 'innodb_flush_log_at_trx_commit': 2,
          'sync_binlog': 0, 'innodb_doublewrite': 'OFF', 'innodb_use_native_aio': 'OFF', 'mysqlx': 'OFF', 'skip_name_resolve': 'ON',
-         'max_connections': 300, 'local_infile': 'ON', 'character_set_server': 'utf8mb4', 'collation_server': 'utf8mb4_0900_ai_ci'}
+         'max_connections': 300, 'local_infile': 'ON', 'character_set_server': 'utf8mb4', 'collation_server': 'utf8mb4_0900_ai_ci',
+         'secure_file_priv': 'NULL'}  # the default of Debian's build is a directory that only its package makes
 SMALLEST_REDO_LOG = ('--loose-innodb-redo-log-capacity=8M', '--loose-innodb-log-file-size=4M')  # from 8.0.30 on, and before
 
 Settings = dict[str, object]
@@ -40,7 +41,7 @@ def install() -> None:
 def version() -> str:
     """The version of the server in HOME, such as 8.4.2."""
     said = subprocess.run([HOME / 'bin/mysqld', '--version'], stdout=subprocess.PIPE, text=True, check=True).stdout
-    return said.split(' Ver ')[1].split()[0]
+    return said.split(' Ver ')[1].split()[0].partition('-')[0]  # without what a packager has added
 
 
 def stage() -> None:

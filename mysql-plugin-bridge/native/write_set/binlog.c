@@ -24,6 +24,7 @@ enum column_type {
     TYPE_TIMESTAMP = 17,
     TYPE_DATETIME = 18,
     TYPE_TIME = 19,
+    TYPE_VECTOR = 242,
     TYPE_JSON = 245,
     TYPE_DECIMAL = 246,
     TYPE_ENUM = 247,
@@ -189,6 +190,7 @@ static struct column read_column(enum column_type type, struct reader *metadata)
     }
     case TYPE_VARCHAR: return (struct column){COLUMN_STRING, take_number(metadata, 2) > UINT8_MAX ? 2 : 1, 0};
     case TYPE_CHAR: return read_char(metadata);
+    case TYPE_VECTOR:
     case TYPE_JSON:
     case TYPE_BLOB:
     case TYPE_GEOMETRY: {

@@ -50,6 +50,12 @@ static bool add_account_part(THD *thread, const char *option, const char *name, 
     return ok;
 }
 
+static bool lacks_access(THD *thread, const char *database, const char *routine, enum routine_type type) {
+    const unsigned access = ACCESS_EXECUTE | ACCESS_ALTER_ROUTINE;
+    return server.lacks_access_by_type ? server.lacks_access_by_type(thread, access, database, routine, type, true)
+                                       : server.lacks_routine_access(thread, access, database, routine, type == ROUTINE_PROCEDURE, true);
+}
+
 // After the commit the server grants EXECUTE and ALTER ROUTINE to a creator who lacks them, and logs nothing of that. Whether the creator
 // lacks them depends on the roles that are active in this session, so only the origin can tell.
 static bool add_creator(THD *thread, const struct statement *statement, const char *database, struct text *fields) {
@@ -65,13 +71,12 @@ static bool add_creator(THD *thread, const struct statement *statement, const ch
                              "SELECT @@automatic_sp_privileges AND NOT EXISTS (SELECT 1 FROM information_schema.routines WHERE "
                              "routine_schema = ? AND routine_name = ? AND routine_type = ?)",
                              (const char *[]){its_database, routine, type});
-    if (ok && may_grant && !server.lacks_routine_access) {
+    if (ok && may_grant && !server.lacks_routine_access && !server.lacks_access_by_type) {
         server_raise(ER_NOT_SUPPORTED_YET, "This build of MySQL does not tell Carillon which privileges a routine's creator gets. Set "
                      "automatic_sp_privileges=OFF on all nodes, and grant EXECUTE yourself");
         ok = false;
     }
-    if (ok && may_grant &&
-        server.lacks_routine_access(thread, ACCESS_EXECUTE | ACCESS_ALTER_ROUTINE, its_database, routine, is_procedure, true)) {
+    if (ok && may_grant && lacks_access(thread, its_database, routine, is_procedure ? ROUTINE_PROCEDURE : ROUTINE_FUNCTION)) {
         annotation_add(fields, "routine_type", type);
         annotation_add(fields, "routine_database", its_database);
         annotation_add(fields, "routine", routine);

@@ -19,7 +19,7 @@ static const bool is_amd64 = false;
 #endif
 
 // Before 8.0.27 a clone stops all data definition at its donor, and so its appliers.
-static const struct series known[] = {{80027, 80099, 40, 64}, {80400, 80499, 96, 160}};
+static const struct series known[] = {{80027, 80099, 40, 64}, {80400, 80499, 96, 160}, {90700, 90799, 96, 160}};
 
 static const struct {
     const char *name;
@@ -80,6 +80,7 @@ static const struct {
     {"_Z20check_routine_accessP3THDmPKcPcbb", &server.lacks_routine_access},
     {"_Z20check_routine_accessP3THDjPKcPcbb", &server.lacks_routine_access},
     {"_Z20check_routine_accessP3THDjPKcS2_bb", &server.lacks_routine_access},
+    {"_Z20check_routine_accessP3THDjPKcS2_8Acl_typeb", &server.lacks_access_by_type},
     {"_ZN7sys_var9value_ptrEP3THD13enum_var_typeP16MYSQL_LEX_STRING", &server.computed_value},
     {"_ZN7sys_var9value_ptrEP3THD13enum_var_typeSt17basic_string_viewIcSt11char_traitsIcEE", &server.computed_value},
 };
@@ -156,7 +157,7 @@ bool server_bind(void *plugin) {
     server.version_text = version ? version : "of unknown version";
     server.series = server_series(server.version_text, &server.version);
     if (!server.series) {
-        server_log(WSREP_LOG_ERROR, "Carillon does not know MySQL %s: use 8.0 from 8.0.27 on, or 8.4", server.version_text);
+        server_log(WSREP_LOG_ERROR, "Carillon does not know MySQL %s: use 8.0 from 8.0.27 on, 8.4 or 9.7", server.version_text);
         return false;
     }
     for (size_t i = 0; i < sizeof symbols / sizeof *symbols; i++) {

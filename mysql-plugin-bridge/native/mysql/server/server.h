@@ -84,8 +84,9 @@ struct server {
     char *(*engine_data)(const THD *, const void *engine);
     struct server_text (*query)(THD *); // as the client has sent it
     int (*command_of)(const THD *);
-    // Where it is NULL, routines can be created only with automatic_sp_privileges=OFF.
+    // A server has one of these two. Where both are NULL, routines can be created only with automatic_sp_privileges=OFF.
     bool (*lacks_routine_access)(THD *, unsigned long access, const char *database, const char *name, bool is_procedure, bool is_quiet);
+    bool (*lacks_access_by_type)(THD *, unsigned access, const char *database, const char *name, enum routine_type, bool is_quiet);
 
     void *(*find_variable)(const char *name, size_t length);
     const void *(*session_place)(void *variable, THD *);

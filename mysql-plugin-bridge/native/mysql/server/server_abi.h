@@ -308,6 +308,7 @@ enum { COLLATION_BINARY = 63, COLLATION_UTF8MB4 = 255 };
 // ---- facts of a session
 enum { BINLOG_FORMAT_ROW = 2, BINLOG_OFF = 3, OPTION_IN_TRANSACTION = 1 << 19 | 1 << 20, ISOLATION_REPEATABLE_READ = 2 };
 enum { SEVERITY_WARNING = 1, ACCESS_EXECUTE = 1 << 18, ACCESS_ALTER_ROUTINE = 1 << 24 };
+enum routine_type { ROUTINE_FUNCTION = 1, ROUTINE_PROCEDURE = 2, ROUTINE_LIBRARY = 5 };
 
 // Bits of sql_mode, beside those of lexer.h.
 #define MODE_NO_UNSIGNED_SUBTRACTION (1ULL << 6)

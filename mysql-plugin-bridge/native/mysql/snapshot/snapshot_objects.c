@@ -11,13 +11,18 @@
 #define NAME(value) "'`', REPLACE(" value ", '`', '``'), '`'"
 
 // An event as it was last created or altered. If a client has enabled it on another node since, it is that node's.
-#define EVENT_VERSION "MD5(CONCAT(HEX(event_schema), '.', HEX(event_name), '.', UNIX_TIMESTAMP(last_altered)))"
+#define EVENT_AS_ALTERED "CONCAT(HEX(event_schema), '.', HEX(event_name), '.', UNIX_TIMESTAMP(last_altered))"
 #define EVENT_RUNS_ELSEWHERE "status NOT IN ('ENABLED', 'DISABLED')" // the word for that differs between 8.0 and 8.4
 // Gives two statements. Without the first one last_altered would change, and without the definer the plugin would become that.
 #define SELECT_ALTER_EVENT                                                                                                                 \
     "SELECT CONCAT('SET timestamp = ', UNIX_TIMESTAMP(last_altered)), CONCAT('ALTER DEFINER = ', "                                         \
     NAME("LEFT(definer, CHAR_LENGTH(definer) - LOCATE('@', REVERSE(definer)))") ", '@', " NAME("SUBSTRING_INDEX(definer, '@', -1)")        \
     ", ' EVENT ', " NAME("event_schema") ", '.', " NAME("event_name") ", ' %s') FROM information_schema.events "
+
+// MySQL 9.7 has MD5() only with a component.
+static const char *event_version(void) {
+    return server.version < 90000 ? "MD5(" EVENT_AS_ALTERED ")" : "LEFT(SHA2(" EVENT_AS_ALTERED ", 256), 32)";
+}
 
 // Each field of a row is a statement, and is kept with its zero.
 static void on_statements(void *context, const char *const *fields) {
@@ -79,8 +84,8 @@ static void on_event_version(void *context, const char *const *fields) { text_fo
 
 bool snapshot_note_events(struct sql *sql, const char *directory) {
     struct text versions = {0};
-    bool ok = sql_select(sql, on_event_version, &versions, "SELECT " EVENT_VERSION " FROM information_schema.events "
-                         "WHERE status = 'ENABLED'");
+    bool ok = sql_select(sql, on_event_version, &versions, "SELECT %s FROM information_schema.events WHERE status = 'ENABLED'",
+                         event_version());
     if (ok && (versions.failed || !voucher_write_events(directory, versions.at))) {
         ok = fail(sql, "cannot write carillon.events", errno);
     }
@@ -103,9 +108,9 @@ bool snapshot_settle_events(struct sql *sql, const char *directory) {
     const char *own = noted.at && !noted.failed ? noted.at : "";
     const bool ok = sql_select(sql, on_statements, &statements, SELECT_ALTER_EVENT "WHERE status = 'ENABLED'", "DISABLE ON SLAVE") &&
                     sql_select(sql, on_statements, &statements, SELECT_ALTER_EVENT "WHERE " EVENT_RUNS_ELSEWHERE
-                               " AND LOCATE(" EVENT_VERSION ", '%s')", "ENABLE", own) &&
+                               " AND LOCATE(%s, '%s')", "ENABLE", event_version(), own) &&
                     sql_select(sql, on_event_of_nobody, NULL, "SELECT CONCAT(" NAME("event_schema") ", '.', " NAME("event_name") ") FROM "
-                               "information_schema.events WHERE " EVENT_RUNS_ELSEWHERE " AND NOT LOCATE(" EVENT_VERSION ", '%s')", own) &&
+                               "information_schema.events WHERE " EVENT_RUNS_ELSEWHERE " AND NOT LOCATE(%s, '%s')", event_version(), own) &&
                     snapshot_unlock_schemas(sql, &schemas) && run_locally(sql, &statements) && snapshot_relock_schemas(sql, &schemas);
     text_free(&noted);
     text_free(&statements);

@@ -18,7 +18,7 @@ final class VersionCheck implements Examination {
     private static final Pattern NUMBER = Pattern.compile("(\\d+\\.\\d+)\\.(\\d+)");
     /** By series, the first release that does not pass text from other nodes to a shell. */
     private static final Map<String, Integer> MARIADB = Map.of("10.11", 18, "11.4", 12, "11.8", 8, "12.3", 2);
-    private static final Map<String, Integer> MYSQL = Map.of("8.0", 27, "8.4", 0);
+    private static final Map<String, Integer> MYSQL = Map.of("8.0", 27, "8.4", 0, "9.7", 0);
 
     @Override
     public String subject() {
@@ -54,7 +54,7 @@ final class VersionCheck implements Examination {
         final Integer least = (isMariaDb ? MARIADB : MYSQL).get(series);
         if (least == null && !isMariaDb || isMariaDb && series.matches("5\\.\\d+|10\\.(\\d|10)")) {
             advice.error(has + " is of a series that Carillon does not run on.",
-                "Move to " + (isMariaDb ? "MariaDB 10.11 or later" : "MySQL 8.0 or 8.4") + " first.", "");
+                "Move to " + (isMariaDb ? "MariaDB 10.11 or later" : "MySQL 8.0, 8.4 or 9.7") + " first.", "");
         } else if (least == null) {
             advice.add(Level.NOTE, has + " is of a series that Carillon is not tested with.", "Prefer a long-term release.", "");
         } else if (Integer.parseInt(number.group(2)) < least) {
