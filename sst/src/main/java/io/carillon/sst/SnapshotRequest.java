@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +60,8 @@ public final class SnapshotRequest {
     private boolean isSent;
     private long retryAtNs;
     private long noDataSinceNs = NEVER;
+    /** Since when only members of other versions of MySQL have data. */
+    private long noFitSinceNs = NEVER;
 
     SnapshotRequest(final TransferContext node) {
         this.node = node;
@@ -77,6 +80,7 @@ public final class SnapshotRequest {
         askedAt = asked ? ASKED_BEFORE : NOBODY_ASKED;
         askedIndex = 0;
         noDataSinceNs = NEVER;
+        noFitSinceNs = NEVER;
         former.begin();
     }
 
@@ -108,8 +112,8 @@ public final class SnapshotRequest {
         return donor;
     }
 
-    /** Asks, if it is time to. */
-    void tick(final long nowNs) {
+    /** Asks, if it is time to. Why nobody can give the snapshot, or null. */
+    String tick(final long nowNs) {
         former.tick(nowNs);
         if (awaitsWord && nowNs - wordUntilNs >= 0) {
             LOG.warn("{} has not confirmed within {} s that it gives the snapshot; asking for another donor", donorName,
@@ -118,14 +122,35 @@ public final class SnapshotRequest {
             again(nowNs);
         }
         if (isSent || isGiven || awaitsWord || former.isAny() || !donor.equals(MemberId.NONE) || nowNs - retryAtNs < 0) {
-            return;
+            return null;
         }
-        isSent = true;
         retryAtNs = nowNs + RETRY_NS;
+        final CloneDonors clones = new CloneDonors(node.members().members(), node.self(), donors);
+        if (clones.wouldGetUnfit()) {
+            return awaitFitting(clones, nowNs);
+        }
+        noFitSinceNs = NEVER;
+        isSent = true;
         node.snapshotRequested();
         node.show(NodeState.JOINER, "Joining: requested State Transfer");
-        node.send(new TransferMessage.StateRequest(position.uuid(), position.seqno(), donors, List.copyOf(failed), request),
+        node.send(new TransferMessage.StateRequest(position.uuid(), position.seqno(), donors, passedOver(clones), request),
             TransferContext.NOBODY);
+        return null;
+    }
+
+    /** A donor that has failed is asked again before one that cannot succeed. */
+    private List<MemberId> passedOver(final CloneDonors clones) {
+        return clones.canAvoid(failed) ? Stream.concat(failed.stream(), clones.unfit().stream()).distinct().toList() : clones.unfit();
+    }
+
+    /** A member that fits may be busy, or be about to have data. Why waiting is of no use, or null. */
+    private String awaitFitting(final CloneDonors clones, final long nowNs) {
+        noFitSinceNs = clones.isAnyFitting(true) || noFitSinceNs == NEVER ? nowNs : noFitSinceNs;
+        if (!clones.isAnyFitting(false) || nowNs - noFitSinceNs >= PATIENCE * node.waitPrimaryNs()) {
+            return clones.whyNone();
+        }
+        LOG.info("No member with a fitting version of MySQL can give a snapshot now; asking again in 1 second");
+        return null;
     }
 
     /** Tells whether the request is sent, and may be ordered already: then what comes may be the answer to it. */

@@ -236,7 +236,7 @@ public final class StateTransfer {
             return;
         }
         if (isIn(NodePhase.AWAIT_SNAPSHOT)) {
-            request.tick(nowNs);
+            failIf(request.tick(nowNs));
         } else if (isIn(NodePhase.AWAIT_VERDICTS)) {
             verdicts.tick(nowNs);
         }

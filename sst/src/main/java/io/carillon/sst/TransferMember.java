@@ -4,7 +4,9 @@
 package io.carillon.sst;
 
 import io.carillon.group.MemberId;
+import io.carillon.wsrep.MySqlVersion;
 import io.carillon.wsrep.NodeState;
+import java.util.Optional;
 import java.util.UUID;
 
 /** A member of the group as state transfer sees it: the same on all members at the same place of the order. */
@@ -27,6 +29,11 @@ public interface TransferMember {
     /** Tells whether its server is stock MySQL. Such a one gives snapshots to its like only, and takes them from these. */
     default boolean isStockMySql() {
         return false;
+    }
+
+    /** Of its server, if that is stock MySQL. */
+    default Optional<MySqlVersion> mySqlVersion() {
+        return Optional.empty();
     }
 
     /** Tells whether its server runs a long DDL statement, for which a snapshot would wait. */

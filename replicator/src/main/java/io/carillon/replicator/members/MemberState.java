@@ -6,7 +6,9 @@ package io.carillon.replicator.members;
 import io.carillon.group.MemberId;
 import io.carillon.group.RingMember;
 import io.carillon.sst.TransferMember;
+import io.carillon.wsrep.MySqlVersion;
 import io.carillon.wsrep.NodeState;
+import java.util.Optional;
 import java.util.UUID;
 
 /** A member as the ordered stream says: the same on all members at the same place. */
@@ -193,12 +195,17 @@ public final class MemberState implements TransferMember {
         return released;
     }
 
-    /** Write sets of its server a second, lately, as of the view. */
     @Override
     public boolean isStockMySql() {
         return info.isStockMySql();
     }
 
+    @Override
+    public Optional<MySqlVersion> mySqlVersion() {
+        return MySqlVersion.of(info.product());
+    }
+
+    /** Write sets of its server a second, lately, as of the view. */
     @Override
     public int writeRate() {
         return info.writeRate();
