@@ -82,6 +82,7 @@ enum {
     FRAME_SERVER_TAKES_WANTED = 1,
     FRAME_SERVER_TAKES_OPTIONS = 2,
     FRAME_SERVER_TAKES_DDL = 4,
+    FRAME_SERVER_TAKES_VERSIONS = 8,
     FRAME_CONNECT_AGAIN = 1,
     FRAME_DISCONNECT_GIVES_UP = 1,
     FRAME_REJECTED_LOST = 1,
@@ -102,7 +103,8 @@ enum {
     FRAME_VIEW_CONNECTED = 1,
     FRAME_VIEW_NOT_CHANGED = 2,
     FRAME_VIEW_SYNTHETIC = 4,
-    FRAME_VIEW_MIXED = 8
+    FRAME_VIEW_MIXED = 8,
+    FRAME_VIEW_HAS_VERSIONS = 16
 };
 
 // Builds a frame in memory that grows. Callers check `failed` once at the end (frame_end does).

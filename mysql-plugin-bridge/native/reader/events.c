@@ -76,7 +76,8 @@ bool on_view(struct incoming *f) {
         return false;
     }
     const bool is_mixed = f->flags & FRAME_VIEW_MIXED;
-    f->flags &= (uint16_t)~FRAME_VIEW_MIXED;
+    const bool has_versions = f->flags & FRAME_VIEW_HAS_VERSIONS;
+    f->flags &= (uint16_t)~(FRAME_VIEW_MIXED | FRAME_VIEW_HAS_VERSIONS);
     event->view_flags = f->flags;
     event->seqno = (int64_t)frame_get_u64(&f->in);
     wsrep_uuid_t state;
@@ -93,7 +94,9 @@ bool on_view(struct incoming *f) {
     for (uint32_t i = 0; ok && i < count; i++) {
         ok = read_member(&f->in, &event->view->members[i]);
     }
-    if (!ok || !frame_read(&f->in)) {
+    const int32_t oldest_mysql = has_versions ? (int32_t)frame_get_u32(&f->in) : 0;
+    const int32_t newest_mysql = has_versions ? (int32_t)frame_get_u32(&f->in) : 0;
+    if (!ok || oldest_mysql < 0 || newest_mysql < oldest_mysql || !frame_read(&f->in)) {
         event_free(event);
         return false;
     }
@@ -129,6 +132,8 @@ bool on_view(struct incoming *f) {
     incoming_counted(f, f->length);
     if (primary) {
         mixed_set(f->p, is_mixed);
+        f->p->mixed->oldest_mysql = oldest_mysql;
+        f->p->mixed->newest_mysql = newest_mysql;
     }
     views_read(f->p, event);
     if (f->flags & FRAME_VIEW_NOT_CHANGED && sst_is_asked(f->p)) {

@@ -12,6 +12,8 @@
 struct text;
 
 enum { EVENT_TYPE_OFFSET = 4, EVENT_LENGTH_OFFSET = 9, EVENT_HEADER = 19, ROWS_FLAGS_OFFSET = 25, ROWS_END_STATEMENT = 1 };
+// Further flags of rows. With the last one the server itself has seen to the foreign keys, and has logged the rows of their cascades.
+enum { ROWS_NO_FOREIGN_KEY_CHECKS = 2, ROWS_NO_UNIQUE_CHECKS = 4, ROWS_CASCADES_ARE_LOGGED = 16 };
 enum { NAME_BYTES = 256, COLUMNS_MAX = 4096 };
 
 enum binlog_type {

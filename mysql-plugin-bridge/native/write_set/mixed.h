@@ -22,6 +22,8 @@ enum { MIXED_LANES = 8, MIXED_TABLES_KEPT = 1024, MIXED_REASON_BYTES = 400 };
 
 struct mixed {
     _Atomic bool is_on;
+    _Atomic int oldest_mysql; // among the members of the latest primary view, such as 80402; 0: none, or the sidecar does not say
+    _Atomic int newest_mysql;
     _Atomic uint64_t tables[MIXED_TABLES_KEPT]; // what is known of a table, with the number that the server has for its definition
 };
 

@@ -20,6 +20,7 @@
 #include "strict.h"
 #include "table_hazards.h"
 #include "turns.h"
+#include "upgrade.h"
 #include "virtual_indexes.h"
 #include "write_set/mixed.h"
 #include "wsrep/api.h"
@@ -124,6 +125,9 @@ static bool admit_ddl(THD *thread, const struct audit_query *query, enum stateme
         server_raise(ER_NOT_SUPPORTED_YET, MIXED_NO_DEFINITIONS ". With sql_log_bin=0 a statement runs on this server alone");
         return false;
     }
+    if (!upgrade_allows_ddl(statement, database) || (kind == STATEMENT_ACCOUNT && !upgrade_allows_accounts(statement))) {
+        return false;
+    }
     *session_value(thread, SESSION_SAW_EMPTY_TABLE_AT) = 0;
     struct text names = {0};
     names_of_ddl(kind, statement, database, &names);
@@ -187,6 +191,11 @@ static bool admit(THD *thread, const struct audit_query *query, enum statement_k
     if (kind == STATEMENT_IMPORT && replicates(thread)) {
         server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and IMPORT TABLE makes tables of MyISAM. With sql_log_bin=0 "
                      "the statement runs on this server alone");
+        return false;
+    }
+    if (kind == STATEMENT_MASKING_POLICY && replicates(thread)) {
+        server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate masking policies. With sql_log_bin=0 the statement runs on this "
+                     "server alone");
         return false;
     }
     const bool is_ordinary = kind == STATEMENT_LOCAL || kind == STATEMENT_ROWS || kind == STATEMENT_CONTAINER || kind == STATEMENT_PREPARE;

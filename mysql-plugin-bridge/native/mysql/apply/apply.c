@@ -48,6 +48,18 @@ static bool awaits_another_try(struct sql *sql, int64_t seqno, bool *is_said) {
     return true;
 }
 
+// The origin has checked the foreign keys, and the write set has all rows. But the server puts the rows of a cascade into one event with
+// earlier rows of that table, and they then meet a check before their parent has its new key.
+static bool tries_without_foreign_keys(struct replayer *replayer, const struct sql *sql, int64_t seqno) {
+    if (!replayer->has_logged_cascades || replayer->skips_foreign_keys ||
+        (sql->error != ER_ROW_IS_REFERENCED && sql->error != ER_NO_REFERENCED_ROW)) {
+        return false;
+    }
+    server_log(WSREP_LOG_INFO, "Write set %lld is applied again without checks of foreign keys, after error %u: %s", (long long)seqno,
+               sql->error, sql->message);
+    return replayer->skips_foreign_keys = true;
+}
+
 // A server that shuts down runs no more statements of a plugin. Nothing is wrong with its data: the write set comes again after a start.
 static bool is_left_for_next_start(int64_t seqno) {
     if (!node_is_stopping() && server.session->is_available()) {
@@ -70,7 +82,7 @@ static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
         if (ok) {
             sql_close(sql); // with its locks
         }
-        if (ok || !awaits_another_try(sql, seqno, &is_said)) {
+        if (ok || !(tries_without_foreign_keys(&worker->replayer, sql, seqno) || awaits_another_try(sql, seqno, &is_said))) {
             break;
         }
         replay_undo(&worker->replayer, sql);
@@ -79,6 +91,7 @@ static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
         server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: error %u, %s", (long long)seqno, sql->error, sql->message);
         replay_undo(&worker->replayer, sql);
     }
+    worker->replayer.skips_foreign_keys = false;
     applied_seqno = WSREP_SEQNO_UNDEFINED;
     worker->busy_since = 0;
     return ok;

@@ -214,7 +214,8 @@ bool definition_grant_to_creator(struct sql *sql, const struct text *annotation)
         return false;
     }
     struct text grant = {0};
-    text_format(&grant, "GRANT EXECUTE, ALTER ROUTINE ON %s ", strcmp(values[0], "PROCEDURE") == 0 ? "PROCEDURE" : "FUNCTION");
+    text_format(&grant, "GRANT EXECUTE, ALTER ROUTINE ON %s ",
+                strcmp(values[0], "PROCEDURE") == 0 ? "PROCEDURE" : strcmp(values[0], "LIBRARY") == 0 ? "LIBRARY" : "FUNCTION");
     text_quote(&grant, '`', values[1]);
     text_format(&grant, ".");
     text_quote(&grant, '`', values[2]);

@@ -8,11 +8,12 @@
 #include "mysql/node/position.h"
 #include "mysql/statements/statement.h"
 #include "mysql/statements/table_ddl.h"
+#include "other_series.h"
 
 #include <stdio.h>
 #include <string.h>
 
-enum { PIECE_BYTES = 1 << 20, ROWS_WITHOUT_CHECKS = 2 | 4 }; // of foreign and of unique keys
+enum { PIECE_BYTES = 1 << 20, ROWS_WITHOUT_CHECKS = ROWS_NO_FOREIGN_KEY_CHECKS | ROWS_NO_UNIQUE_CHECKS };
 
 static bool fail(struct sql *sql, const char *message) {
     sql->error = ER_UNKNOWN_ERROR;
@@ -60,9 +61,13 @@ static bool add_rows(struct replayer *replayer, struct sql *sql, struct bytes ev
     if (replayer->maps.length == 0) {
         return fail(sql, "it has rows of no table");
     }
-    // The server reads these flags once for a statement, but a trigger may have changed them.
-    if (piece->length > 0 && !piece->failed && event.length > ROWS_FLAGS_OFFSET &&
-        (piece->at[replayer->last_rows + ROWS_FLAGS_OFFSET] ^ event.at[ROWS_FLAGS_OFFSET]) & ROWS_WITHOUT_CHECKS &&
+    uint8_t flags = event.length > ROWS_FLAGS_OFFSET ? event.at[ROWS_FLAGS_OFFSET] : 0;
+    if (binlog_is_rows(event) && flags & ROWS_CASCADES_ARE_LOGGED) {
+        replayer->has_logged_cascades = true;
+        flags |= replayer->skips_foreign_keys ? ROWS_NO_FOREIGN_KEY_CHECKS : 0;
+    }
+    // The server reads these flags once for a statement, but a trigger or a cascade may have changed them.
+    if (piece->length > 0 && !piece->failed && (piece->at[replayer->last_rows + ROWS_FLAGS_OFFSET] ^ flags) & ROWS_WITHOUT_CHECKS &&
         !end_piece(replayer, sql)) {
         return false;
     }
@@ -72,6 +77,9 @@ static bool add_rows(struct replayer *replayer, struct sql *sql, struct bytes ev
     replayer->last_rows = piece->length;
     if (!binlog_add_rows(piece, event)) {
         return fail(sql, "its rows are cut off");
+    }
+    if (flags & ROWS_NO_FOREIGN_KEY_CHECKS && !piece->failed) {
+        piece->at[replayer->last_rows + ROWS_FLAGS_OFFSET] |= ROWS_NO_FOREIGN_KEY_CHECKS;
     }
     replayer->rows_end = piece->length;
     if (event.at[ROWS_FLAGS_OFFSET] & ROWS_END_STATEMENT) {
@@ -140,6 +148,9 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
     if (!binlog_read_query(event, &query)) {
         return fail(sql, "its statement is cut off");
     }
+    if (!other_series_may_run(sql, &query, &replayer->annotation, seqno)) {
+        return false;
+    }
     replayer->has_defined = true;
     if (!definition_imitate_session(sql, &query) || !imitate_annotation(replayer, sql)) {
         return false;
@@ -160,6 +171,7 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
 
 bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int64_t seqno) {
     replayer->has_defined = false;
+    replayer->has_logged_cascades = false;
     if (!tell_format(replayer, sql) || !tell_of_generated_keys(sql, events)) {
         return false;
     }

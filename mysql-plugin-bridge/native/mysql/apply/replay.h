@@ -11,6 +11,8 @@
 struct replayer {
     uint32_t told_session; // the one that has the description of the format
     bool has_defined;      // the latest write set had a statement
+    bool has_logged_cascades; // its origin has logged whatever its foreign keys have changed
+    bool skips_foreign_keys;  // the caller wants such rows applied without checks of foreign keys
     struct text maps;      // of the origin's statement whose rows come
     struct text piece;     // events for the next BINLOG statement
     size_t last_rows;      // where the piece's last rows event begins, and where it ends

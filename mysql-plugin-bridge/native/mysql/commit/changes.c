@@ -8,6 +8,7 @@
 #include "mysql/admission/leased_names.h"
 #include "mysql/admission/long_keys.h"
 #include "mysql/admission/turns.h"
+#include "mysql/admission/upgrade.h"
 #include "mysql/apply/annotation.h"
 #include "mysql/node/node.h"
 #include "mysql/server/errand.h"
@@ -59,6 +60,10 @@ static bool add_table(struct changes *changes, struct bytes event) {
         refuse(changes, ER_NOT_SUPPORTED_YET, "%s", reason);
         return true;
     }
+    if (!upgrade_allows_rows(map.database, map.name)) {
+        changes->error = ER_NOT_SUPPORTED_YET;
+        return true;
+    }
     struct table *table = catalog_take(&map, reason, sizeof reason);
     if (!table) {
         refuse(changes, ER_ERROR_DURING_COMMIT, "Cannot find the keys of %.64s.%.64s: %.200s", map.database, map.name, reason);
@@ -84,7 +89,7 @@ static bool add_rows(struct changes *changes, struct bytes event) {
         return false;
     }
     const struct text *guided = &changes->guidance.events;
-    if (!guidance_add_rows(&changes->guidance, table, event, changes->position)) {
+    if (!guidance_add_rows(&changes->guidance, table, event, changes->keys.latest, changes->position)) {
         changes->error = ER_NOT_SUPPORTED_YET;
     }
     changes->keys.failed |= guided->failed;
@@ -102,7 +107,7 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
         refuse(changes, ER_NOT_SUPPORTED_YET, "The other nodes could not create a table whose columns are all INVISIBLE. Make one visible");
         return;
     }
-    if (kind == STATEMENT_TABLE && !long_keys_allow(server.current_thread())) {
+    if ((kind == STATEMENT_TABLE && !long_keys_allow(server.current_thread())) || !upgrade_allows_ddl(statement, database)) {
         changes->error = ER_NOT_SUPPORTED_YET;
         return;
     }
@@ -112,6 +117,10 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
     names_of_ddl(kind, statement, database, &names);
     ddl_session_annotate(server.current_thread(), changes->thread_id, kind, statement, database, &fields);
     rewriting_annotate(server.current_thread(), kind, event, &fields);
+    // Without the version an applier runs the statement in any case, as the operator wants who has left strict mode for it.
+    if (!series_find_difference(statement, database, upgrade_versions(), &(struct series_difference){0})) {
+        annotation_add_number(&fields, "server_version", (uint64_t)server.version);
+    }
     if (fields.length > 0) {
         annotation_add_event(&fields, &annotation);
     }

@@ -11,6 +11,8 @@
 
 #include <stdio.h>
 
+#define MAY_GRANT "SELECT @@automatic_sp_privileges AND NOT EXISTS (SELECT 1 FROM information_schema."
+
 static void on_variable(void *fields, const char *const *row) { annotation_add(fields, row[0], row[1]); }
 
 static void on_truth(void *truth, const char *const *row) { *(bool *)truth = *row[0] == '1'; }
@@ -64,19 +66,23 @@ static bool add_creator(THD *thread, const struct statement *statement, const ch
     const char *its_database = NULL;
     const char *routine = NULL;
     bool ok = names_next(&names, &its_database, &routine);
-    const bool is_procedure = statement_creates_procedure(statement);
-    const char *type = is_procedure ? "PROCEDURE" : "FUNCTION";
+    const struct token object = statement_object(statement);
+    const enum routine_type kind = token_is(object, "PROCEDURE ") ? ROUTINE_PROCEDURE
+                                   : token_is(object, "LIBRARY ") ? ROUTINE_LIBRARY
+                                                                  : ROUTINE_FUNCTION;
+    const char *type = kind == ROUTINE_PROCEDURE ? "PROCEDURE" : kind == ROUTINE_LIBRARY ? "LIBRARY" : "FUNCTION";
     bool may_grant = false;
     ok = ok && errand_select(on_truth, &may_grant,
-                             "SELECT @@automatic_sp_privileges AND NOT EXISTS (SELECT 1 FROM information_schema.routines WHERE "
-                             "routine_schema = ? AND routine_name = ? AND routine_type = ?)",
+                             kind == ROUTINE_LIBRARY ? MAY_GRANT "libraries WHERE library_schema = ? AND library_name = ?)"
+                                                     : MAY_GRANT "routines WHERE routine_schema = ? AND routine_name = ? AND "
+                                                                 "routine_type = ?)",
                              (const char *[]){its_database, routine, type});
     if (ok && may_grant && !server.lacks_routine_access && !server.lacks_access_by_type) {
         server_raise(ER_NOT_SUPPORTED_YET, "This build of MySQL does not tell Carillon which privileges a routine's creator gets. Set "
                      "automatic_sp_privileges=OFF on all nodes, and grant EXECUTE yourself");
         ok = false;
     }
-    if (ok && may_grant && lacks_access(thread, its_database, routine, is_procedure ? ROUTINE_PROCEDURE : ROUTINE_FUNCTION)) {
+    if (ok && may_grant && lacks_access(thread, its_database, routine, kind)) {
         annotation_add(fields, "routine_type", type);
         annotation_add(fields, "routine_database", its_database);
         annotation_add(fields, "routine", routine);

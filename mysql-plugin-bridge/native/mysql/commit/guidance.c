@@ -22,14 +22,62 @@ static bool is_of_each_server(const struct table *table) {
     return false;
 }
 
-// A DELETE of several tables also logs those rows of a child that the cascade of its parent has just deleted.
-static bool may_be_gone(const struct guidance *guidance, const struct table *table, struct bytes event) {
-    for (const char *database = NULL, *name = NULL; names_next(&guidance->cascaded, &database, &name);) {
+static bool has_flag(struct bytes event, uint8_t flag) { return event.at[ROWS_FLAGS_OFFSET] & flag; }
+
+static bool is_among(const struct text *names, const struct table *table) {
+    for (const char *database = NULL, *name = NULL; names_next(names, &database, &name);) {
         if (strcmp(database, table->database) == 0 && strcmp(name, table->name) == 0) {
-            return binlog_type(event) == BINLOG_DELETE;
+            return true;
         }
     }
     return false;
+}
+
+// A DELETE of several tables also logs those rows of a child that the cascade of its parent has just deleted. The rows that a cascade logs
+// itself are there; but the rows of the statement can follow them in one event, where a table refers to itself.
+static bool may_be_gone(const struct guidance *guidance, const struct table *table, struct bytes event) {
+    const bool is_of_cascade = has_flag(event, ROWS_CASCADES_ARE_LOGGED) && has_flag(event, ROWS_NO_FOREIGN_KEY_CHECKS);
+    return binlog_type(event) == BINLOG_DELETE && is_among(&guidance->cascaded, table) &&
+           (!is_of_cascade || is_among(&table->cascaded, table));
+}
+
+static bool has_foreign_keys(const struct table *table) {
+    bool has = false;
+    for (size_t i = 0; i < table->key_count; i++) {
+        has |= table->keys[i].role == KEY_PARENT || table->keys[i].role == KEY_REFERENCED;
+    }
+    return has;
+}
+
+// Where cascades are logged the events have all rows, and an applier that checked foreign keys could only differ from the origin: REPLACE
+// deletes a parent without a cascade, and the rows of a cascade can share an event with rows that are checked. A row that gets a parent
+// keeps its check, whose lock on the parent keeps the applier's own clients from deleting that unseen.
+static void drop_needless_checks(struct guidance *guidance, const struct table *table, struct bytes event,
+                                 struct reference_changes changes) {
+    if (!has_flag(event, ROWS_CASCADES_ARE_LOGGED) || has_flag(event, ROWS_NO_FOREIGN_KEY_CHECKS) || changes.refers_anew ||
+        binlog_type(event) == BINLOG_INSERT || !has_foreign_keys(table)) {
+        return;
+    }
+    struct text *events = &guidance->events;
+    if (events->length == 0) {
+        text_add(events, event.at, event.length);
+    }
+    struct bytes rest = {(const uint8_t *)events->at, events->failed ? 0 : events->length};
+    for (struct bytes each; binlog_next(&rest, &each);) {
+        if (binlog_is_rows(each)) {
+            events->at[each.at - (const uint8_t *)events->at + ROWS_FLAGS_OFFSET] |= ROWS_NO_FOREIGN_KEY_CHECKS;
+        }
+    }
+}
+
+// MariaDB checks the foreign keys of all rows of a statement, or of none.
+static bool suits_mariadb(const struct table *table, struct bytes event, struct reference_changes changes) {
+    if (has_flag(event, ROWS_CASCADES_ARE_LOGGED) && changes.leaves_children) {
+        server_raise(ER_NOT_SUPPORTED_YET, "MariaDB cannot follow this server's changes to %s.%s, which foreign keys refer to. While the "
+                     "group has both kinds of server, start this one with innodb_native_foreign_keys=ON", table->database, table->name);
+        return false;
+    }
+    return true;
 }
 
 static void follow_cascades(struct guidance *guidance, const struct table *table, struct bytes event) {
@@ -74,7 +122,8 @@ static void annotate(struct guidance *guidance, const struct evaluation *evaluat
     text_free(&fields);
 }
 
-bool guidance_add_rows(struct guidance *guidance, const struct table *table, struct bytes event, uint64_t position) {
+bool guidance_add_rows(struct guidance *guidance, const struct table *table, struct bytes event, struct reference_changes changes,
+                       uint64_t position) {
     text_clear(&guidance->events);
     struct evaluation evaluation = {0};
     const bool is_known = !guidance->has_expressions || evaluation_at(server.current_thread(), position, &evaluation);
@@ -95,6 +144,9 @@ bool guidance_add_rows(struct guidance *guidance, const struct table *table, str
                        "empty string for another row. Add a primary key, or index a generated column", table->database, table->name)) {
         return false;
     }
+    if (guidance->is_mixed && !suits_mariadb(table, event, changes)) {
+        return false;
+    }
     const bool is_gone = may_be_gone(guidance, table, event);
     if (is_gone && (!table->has_identity || guidance->is_mixed) &&
         !strict_allows("One statement deletes rows of %s.%s and of a parent that cascades to them, so the other nodes may not find the "
@@ -110,6 +162,9 @@ bool guidance_add_rows(struct guidance *guidance, const struct table *table, str
         keyless_add_row_by_row(table, event, &guidance->events);
     } else if (guidance->events.length > 0) {
         text_add(&guidance->events, event.at, event.length);
+    }
+    if (!guidance->is_mixed) {
+        drop_needless_checks(guidance, table, event, changes);
     }
     follow_cascades(guidance, table, event);
     guidance->events.failed |= guidance->cascaded.failed;

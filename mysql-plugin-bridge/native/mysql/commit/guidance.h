@@ -6,6 +6,7 @@
 #define CARILLON_MYSQL_GUIDANCE_H
 
 #include "evaluation.h"
+#include "keys.h"
 #include "table.h"
 
 // Of one write set. It is all zero at first, but for `is_mixed`.
@@ -20,7 +21,8 @@ struct guidance {
 };
 
 // For each rows event, whose position in the transaction's cache is given. False: the transaction is refused, and the client has its error.
-bool guidance_add_rows(struct guidance *guidance, const struct table *table, struct bytes event, uint64_t position);
+bool guidance_add_rows(struct guidance *guidance, const struct table *table, struct bytes event, struct reference_changes changes,
+                       uint64_t position);
 void guidance_free(struct guidance *guidance);
 
 #endif

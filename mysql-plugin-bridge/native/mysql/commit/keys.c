@@ -217,12 +217,15 @@ static bool add_row(struct keys *keys, const struct table *table, enum binlog_ty
         if (changes && after) {
             add_row_key(keys, table, key, after, key_type);
         }
+        keys->latest.refers_anew |= key->role == KEY_PARENT && changes && type != BINLOG_DELETE;
+        keys->latest.leaves_children |= key->role == KEY_REFERENCED && changes && type != BINLOG_INSERT;
         cascades |= type == BINLOG_DELETE ? key->cascades_delete : after && changes && key->cascades_update;
     }
     return cascades;
 }
 
-// No event names the rows that InnoDB changes. Whoever writes to one refers to its parent; but they may be parents themselves.
+// No event names the rows that InnoDB changes. Whoever writes to one refers to its parent; but they may be parents themselves. A cascade
+// that the server logs gets these keys, too.
 static void add_cascade(struct keys *keys, const struct table *table) {
     keys->is_serial = true;
     add_each(keys, &table->cascaded_parents, WSREP_KEY_EXCLUSIVE);
@@ -245,6 +248,7 @@ bool keys_add_rows(struct keys *keys, const struct table *table, struct bytes ev
     keys->failed |= !row;
     bool ok = true;
     bool cascades = false;
+    keys->latest = (struct reference_changes){0};
     while (row && ok && rows.images.length > 0) {
         ok = binlog_read_row(&rows, 0, table->columns, row) && (!after || binlog_read_row(&rows, 1, table->columns, after));
         cascades |= ok && add_row(keys, table, type, row, after);

@@ -9,6 +9,12 @@
 #include "table.h"
 #include "write_set/write_set.h"
 
+// What the rows of an event do to foreign keys.
+struct reference_changes {
+    bool refers_anew;   // a row gets a parent, or another one
+    bool leaves_children; // a row that others may refer to is deleted, or gets another key
+};
+
 struct keys {
     struct write_set *ws;
     bool is_mixed;   // they must also meet MariaDB's
@@ -17,6 +23,7 @@ struct keys {
     bool is_ordered; // it must have begun behind the commit of every earlier writer of its keys, also of this server
     bool is_partial; // a row lacks a column of a key
     bool failed;     // memory ran out
+    struct reference_changes latest; // of the latest event
     struct text scratch;
 };
 

@@ -27,7 +27,7 @@ static const char *const COMMANDS[] = {
          "show_keys show_master_status show_open_tables show_parse_tree show_plugins show_privileges show_procedure_code "
          "show_procedure_status show_processlist show_profile show_profiles show_relaylog_events show_replica_status show_replicas "
          "show_slave_hosts show_slave_status show_status show_storage_engines show_table_status show_tables show_triggers show_variables "
-         "show_warnings "),
+         "show_warnings show_create_library show_library_status show_create_masking_policy "),
     [STATEMENT_ROWS] = "insert insert_select replace replace_select update update_multi delete delete_multi load ",
     [STATEMENT_ROW_EVENTS] = "binlog ",
     [STATEMENT_CONTAINER] = "call_procedure execute_sql ",
@@ -36,6 +36,7 @@ static const char *const COMMANDS[] = {
     [STATEMENT_RESET] = "reset ",
     [STATEMENT_XA_START] = "xa_start ",
     [STATEMENT_IMPORT] = "import ",
+    [STATEMENT_MASKING_POLICY] = "create_masking_policy drop_masking_policy ",
     [STATEMENT_EXTENSION] = "install_plugin uninstall_plugin install_component uninstall_component ",
     [STATEMENT_UNREPLICATED] = "create_server alter_server drop_server ",
     [STATEMENT_MAINTENANCE] = "analyze optimize repair flush alter_instance ",
@@ -43,8 +44,8 @@ static const char *const COMMANDS[] = {
     [STATEMENT_TRIGGER] = "create_trigger drop_trigger ",
     [STATEMENT_DATABASE] = "create_db alter_db drop_db ",
     [STATEMENT_VIEW] = "create_view drop_view ",
-    [STATEMENT_NEW_ROUTINE] = "create_procedure create_function ",
-    [STATEMENT_ROUTINE] = "alter_procedure drop_procedure alter_function drop_function ",
+    [STATEMENT_NEW_ROUTINE] = "create_procedure create_function create_library ",
+    [STATEMENT_ROUTINE] = "alter_procedure drop_procedure alter_function drop_function alter_library drop_library ",
     [STATEMENT_ACCOUNT] = ("create_user alter_user rename_user drop_user set_password alter_user_default_role create_role drop_role "
                            "grant grant_roles revoke revoke_all revoke_roles "),
     [STATEMENT_EVENT] = "create_event alter_event drop_event ",

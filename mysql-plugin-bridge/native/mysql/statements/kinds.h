@@ -18,6 +18,7 @@ enum statement_kind {
     STATEMENT_RESET,        // may reset the GTIDs
     STATEMENT_XA_START,
     STATEMENT_IMPORT,       // makes tables of MyISAM's files
+    STATEMENT_MASKING_POLICY, // is kept by a component of MySQL's Enterprise Edition
     STATEMENT_EXTENSION,    // installs or removes code on this server, which later write sets may need on all
     STATEMENT_UNREPLICATED, // defines what the server never writes to its binary log
     STATEMENT_MAINTENANCE,  // changes no data, and is of use on every node

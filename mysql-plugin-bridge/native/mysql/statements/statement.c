@@ -36,7 +36,7 @@ bool statement_is_maintenance(const struct statement *statement) {
 static struct lexer at_object(const struct statement *statement) {
     struct lexer lexer = lexer_begin(statement);
     lexer_advance(&lexer);
-    if (token_is(lexer.token, "OR ALGORITHM DEFINER SQL AGGREGATE ")) {
+    if (token_is(lexer.token, "OR ALGORITHM DEFINER SQL AGGREGATE MATERIALIZED JSON ")) {
         while (lexer_advance(&lexer) &&
                (!token_is(lexer.token, "EVENT VIEW PROCEDURE FUNCTION TRIGGER ") || token_is(lexer.before, "= @ . "))) {
         }
@@ -65,7 +65,10 @@ bool statement_disables_on_replicas(const struct statement *statement) {
     return false;
 }
 
-bool statement_creates_procedure(const struct statement *statement) { return token_is(at_object(statement).token, "PROCEDURE "); }
+struct token statement_object(const struct statement *statement) {
+    const struct lexer lexer = lexer_begin(statement);
+    return token_is(lexer.token, "TRUNCATE ") ? (struct token){TOKEN_WORD, "TABLE", strlen("TABLE")} : at_object(statement).token;
+}
 
 bool statement_has_words_that_touch(const struct statement *statement) {
     for (struct lexer lexer = lexer_begin(statement); lexer_advance(&lexer);) {

@@ -18,7 +18,8 @@ bool statement_is_maintenance(const struct statement *statement);
 bool statement_schedules_event(const struct statement *statement);
 // As a dump has the events that another node runs.
 bool statement_disables_on_replicas(const struct statement *statement);
-bool statement_creates_procedure(const struct statement *statement);
+// The word by which DDL says what it is about, such as TABLE or PROCEDURE.
+struct token statement_object(const struct statement *statement);
 // Whether only a versioned comment parts two of its words, as in INSERT/*!INTO*/t.
 bool statement_has_words_that_touch(const struct statement *statement);
 // Adds the definition of an event in the form that keeps the scheduler of this server from running it.

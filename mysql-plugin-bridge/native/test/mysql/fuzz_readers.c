@@ -11,6 +11,7 @@
 #include "mysql/server/gtids.h"
 #include "mysql/snapshot/snapshot.h"
 #include "mysql/statements/names.h"
+#include "mysql/statements/series.h"
 #include "mysql/statements/table_ddl.h"
 
 #include <signal.h>
@@ -234,6 +235,8 @@ static void fuzz_statement(void) {
     CHECK(!(ddl.creates && ddl.numbered.kind != TOKEN_END) && !(ddl.creates && statement_changes_gtids(&statement)));
     CHECK(!table_ddl_drops_column(&statement, "absent"));
     text_clear(&text);
+    struct series_difference found;
+    CHECK(!series_find_difference(&statement, "d", (struct version_range){80033, 90704}, &found) || found.word.length > 0);
     statement_add_disabled_event(&statement, &text);
     CHECK(text.length >= statement.length);
     text_free(&text);

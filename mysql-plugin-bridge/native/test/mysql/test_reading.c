@@ -55,8 +55,11 @@ static void columns_of_all_types(void) {
     for (size_t i = 0; i + 1 < COUNT(row); i++) {
         CHECK(row[i].state == VALUE_NULL);
     }
-    map.types = (const uint8_t[]){242}; // a VECTOR of later servers
+    map.types = (const uint8_t[]){242}; // a VECTOR, with the size of its length
+    map.metadata = (struct bytes){(const uint8_t[]){4}, 1};
     map.column_count = 1;
+    CHECK(binlog_read_columns(&map, columns) && columns[0].kind == COLUMN_STRING && columns[0].length_bytes == 4);
+    map.types = (const uint8_t[]){241}; // no server has it
     CHECK(!binlog_read_columns(&map, columns));
 }
 

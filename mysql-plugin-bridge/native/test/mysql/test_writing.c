@@ -219,15 +219,41 @@ static void rows_that_appliers_would_miss(void) {
     text_free(&events);
 }
 
+// Whether the only event of rows is applied without checks of foreign keys, if the server gave it these flags.
+static bool is_unchecked(const char *change, uint8_t flags) {
+    struct text events = {0};
+    add_change(&events, change);
+    struct bytes event;
+    for (struct bytes rest = bytes_of(&events); binlog_next(&rest, &event) && !binlog_is_rows(event);) {
+    }
+    ((uint8_t *)events.at)[event.at - (const uint8_t *)events.at + ROWS_FLAGS_OFFSET] |= flags;
+    client_begin(&client, bytes_of(&events));
+    struct collected c;
+    collect(&c);
+    for (struct bytes rest = {c.ws.data.at, c.ws.data.length}; binlog_next(&rest, &event) && !binlog_is_rows(event);) {
+    }
+    const bool is = event.at[ROWS_FLAGS_OFFSET] & ROWS_NO_FOREIGN_KEY_CHECKS;
+    ws_free(&c.ws);
+    text_free(&events);
+    return is;
+}
+
+static void logged_cascades(void) {
+    const uint8_t logged = ROWS_CASCADES_ARE_LOGGED;
+    CHECK(is_unchecked("-owner 5|0", logged) && is_unchecked("=owner 5|0>6|0", logged) && is_unchecked("=child 1|5>2|5", logged));
+    CHECK(!is_unchecked("+child 1|5", logged) && !is_unchecked("=child 1|4>1|5", logged)); // the applier must lock the parent
+    CHECK(!is_unchecked("-owner 5|0", 0) && !is_unchecked("-t 1|a", logged));
+}
+
 static void creators_of_routines(void) {
     struct text events = {0};
     add_change(&events, "CREATE PROCEDURE p");
     script_rows("SELECT @@automatic_sp_privileges*", "1");
     client_begin(&client, bytes_of(&events));
-    CHECK(data_is(""));
+    CHECK(data_is("server_version=80033 "));
     client_begin(&client, bytes_of(&events));
     client.lacks_routine_access = true;
-    CHECK(data_is("routine_type=PROCEDURE routine_database=d routine=p creator=o'hara creator_host=% "));
+    CHECK(data_is("routine_type=PROCEDURE routine_database=d routine=p creator=o'hara creator_host=% server_version=80033 "));
     text_free(&events);
 }
 
@@ -320,7 +346,8 @@ static void statements_without_rows(void) {
     const struct bytes events = sample(SAMPLE_CREATE_SELECT);
     client_begin(&client, events);
     ran(NULL);
-    CHECK(outcome(0, "") == event_at(events, 4).at - event_at(events, 1).at);
+    const long annotation = EVENT_HEADER + sizeof "\0session" + sizeof "server_version" + sizeof "80033";
+    CHECK(outcome(0, "") == annotation + (event_at(events, 4).at - event_at(events, 1).at));
     CHECK(ran("SELECT variable_name, variable_value FROM performance_schema.variables_by_thread *'); ")); // the dictionary lacks the table
 }
 
@@ -344,6 +371,7 @@ int main(void) {
     definitions();
     sessions_of_rows();
     rows_that_appliers_would_miss();
+    logged_cascades();
     creators_of_routines();
     pieces_that_end_anywhere();
     refusals();

@@ -24,6 +24,7 @@ import io.carillon.replicator.submission.SubmissionQueue;
 import io.carillon.sst.DonorChoice;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.Member;
+import io.carillon.wsrep.MySqlVersion;
 import io.carillon.wsrep.NodePhase;
 import io.carillon.wsrep.NodeState;
 import io.carillon.wsrep.ReplicatedApplication;
@@ -171,7 +172,7 @@ public final class ReplicatorContext {
         }
         final List<MemberInfo> infos = view.members().stream().map(MemberInfo::of).toList();
         return new View(stateId, view.primary() ? view.number() : -1, status, ownIndex, ServerFacts.protocolOf(infos), members,
-            MemberInfo.areMixed(infos));
+            MemberInfo.areMixed(infos), infos.stream().flatMap(info -> MySqlVersion.of(info.product()).stream()).toList());
     }
 
     /** Answers {@code call}, if somebody waits for it. */

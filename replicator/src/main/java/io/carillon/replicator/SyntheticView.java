@@ -47,7 +47,8 @@ final class SyntheticView {
         final Member self = new Member(standIn, node.local.session.name(), node.local.session.incoming());
         add(self);
         final List<Member> all = List.copyOf(members.values());
-        return new View(position, next.number(), View.Status.PRIMARY, all.indexOf(self), shown.protocol(), all, shown.isMixed());
+        return new View(position, next.number(), View.Status.PRIMARY, all.indexOf(self), shown.protocol(), all, shown.isMixed(),
+            shown.mySqlVersions());
     }
 
     private void add(final Member member) {

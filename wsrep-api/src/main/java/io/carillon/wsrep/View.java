@@ -15,8 +15,10 @@ import java.util.List;
  * @param protocol replication protocol version.
  * @param members sorted by id, which grows with the time when the server started.
  * @param isMixed whether it has both stock MySQL and other servers.
+ * @param mySqlVersions of its stock MySQL servers.
  */
-public record View(Gtid stateId, long number, Status status, int ownIndex, int protocol, List<Member> members, boolean isMixed) {
+public record View(Gtid stateId, long number, Status status, int ownIndex, int protocol, List<Member> members, boolean isMixed,
+    List<MySqlVersion> mySqlVersions) {
     /** Codes are those of the wsrep API. */
     public enum Status {
         PRIMARY, NON_PRIMARY, DISCONNECTED
@@ -24,11 +26,12 @@ public record View(Gtid stateId, long number, Status status, int ownIndex, int p
 
     public View {
         members = List.copyOf(members);
+        mySqlVersions = List.copyOf(mySqlVersions);
     }
 
     /** A view whose servers are of one kind. */
     public View(final Gtid stateId, final long number, final Status status, final int ownIndex, final int protocol,
         final List<Member> members) {
-        this(stateId, number, status, ownIndex, protocol, members, false);
+        this(stateId, number, status, ownIndex, protocol, members, false, List.of());
     }
 }

@@ -39,7 +39,7 @@ public enum DefinitionKind {
     /** The definitions as text, by their names. Kinds that belong to no database ignore {@code database}. */
     Map<String, String> read(final Server node, final String database) throws StepFailure {
         final Map<String, List<String>> parts = new TreeMap<>();
-        for (final String query : queries(node.isMariaDb(), literal(database))) {
+        for (final String query : queries(node, literal(database))) {
             for (final ResultRow row : node.query(query)) {
                 parts.computeIfAbsent(row.text("object"), any -> new ArrayList<>()).add(describe(row));
             }
@@ -54,7 +54,8 @@ public enum DefinitionKind {
             .map(column -> column.getKey() + ": " + column.getValue()).collect(Collectors.joining("\n"));
     }
 
-    private List<String> queries(final boolean isMariaDb, final String database) {
+    private List<String> queries(final Server node, final String database) {
+        final boolean isMariaDb = node.isMariaDb();
         return switch (this) {
             case DATABASE -> {
                 final String schema = select("schema_name", "information_schema.schemata", "schema_name", database);
@@ -63,9 +64,7 @@ public enum DefinitionKind {
             }
             case VIEW -> List.of(select("table_name", "information_schema.views", "table_schema", database));
             case TRIGGER -> List.of(select("trigger_name", "information_schema.triggers", "event_object_schema", database));
-            case ROUTINE -> isMariaDb ? List.of(select("name", "mysql.proc", "db", database))
-                : List.of(select("routine_name", "information_schema.routines", "routine_schema", database),
-                    select("specific_name", "information_schema.parameters", "specific_schema", database));
+            case ROUTINE -> isMariaDb ? List.of(select("name", "mysql.proc", "db", database)) : routineQueries(node, database);
             case EVENT -> List.of(select("event_name", "information_schema.events", "event_schema", database));
             case TABLESPACE -> isMariaDb ? List.of()
                 : List.of("SELECT name AS object, encryption FROM information_schema.innodb_tablespaces WHERE space_type = 'General'");
@@ -75,6 +74,14 @@ public enum DefinitionKind {
 
     private static String select(final String name, final String table, final String databaseColumn, final String database) {
         return "SELECT t." + name + " AS object, t.* FROM " + table + " t WHERE t." + databaseColumn + " = " + database;
+    }
+
+    /** The libraries of MySQL 9 count as routines, as they do in its dictionary. */
+    private static List<String> routineQueries(final Server node, final String database) {
+        final String routines = select("routine_name", "information_schema.routines", "routine_schema", database);
+        final String parameters = select("specific_name", "information_schema.parameters", "specific_schema", database);
+        return node.series().startsWith("MySQL 8.") ? List.of(routines, parameters)
+            : List.of(routines, parameters, select("library_name", "information_schema.libraries", "library_schema", database));
     }
 
     private static List<String> accountQueries(final boolean isMariaDb) {

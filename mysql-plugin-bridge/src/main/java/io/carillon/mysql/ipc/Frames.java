@@ -103,6 +103,8 @@ public final class Frames {
     public static final int SERVER_TAKES_OPTIONS = 2;
     /** SERVER flag: the provider knows DDL_IN_GROUP, and names in WRITE_SET. */
     public static final int SERVER_TAKES_DDL = 4;
+    /** SERVER flag: the provider knows versions at the end of VIEW. */
+    public static final int SERVER_TAKES_VERSIONS = 8;
     /** CONNECT flag: the connection broke, and the server takes itself for a member still. */
     public static final int CONNECT_AGAIN = 1;
     /** Of a DISCONNECT: the server cannot go on, and has dropped what it was given and had not committed. */
@@ -125,6 +127,8 @@ public final class Frames {
     public static final int VIEW_SYNTHETIC = 4;
     /** VIEW flag: it has both stock MySQL and other servers. */
     public static final int VIEW_MIXED = 8;
+    /** VIEW flag: it ends with the oldest and the newest version of its stock MySQL servers. */
+    public static final int VIEW_HAS_VERSIONS = 16;
 
     /** Capabilities told with every view: those of Galera 4, bits of the wsrep API. */
     public static final int CAPABILITIES = 0x2d17f;

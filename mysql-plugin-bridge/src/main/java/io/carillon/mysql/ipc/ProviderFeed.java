@@ -6,11 +6,13 @@ package io.carillon.mysql.ipc;
 import io.carillon.wsrep.DdlInGroup;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.Member;
+import io.carillon.wsrep.MySqlVersion;
 import io.carillon.wsrep.NodeState;
 import io.carillon.wsrep.RejectReason;
 import io.carillon.wsrep.ReplicatedApplication;
 import io.carillon.wsrep.View;
 import io.carillon.wsrep.WsrepStatus;
+import java.util.IntSummaryStatistics;
 import java.util.UUID;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -31,6 +33,7 @@ final class ProviderFeed implements ReplicatedApplication {
     private long unfinished;
     private boolean takesGtidDomain;
     private boolean takesDdl;
+    private boolean takesVersions;
     private DdlInGroup ddl = DdlInGroup.NONE;
     /** Of the next write set; a length of -1: it has none. */
     private final ExpandableArrayBuffer names = new ExpandableArrayBuffer();
@@ -185,6 +188,11 @@ final class ProviderFeed implements ReplicatedApplication {
         }
     }
 
+    /** The provider wants to know the versions of MySQL in each view. */
+    void takeVersions() {
+        takesVersions = true;
+    }
+
     @Override
     public void onView(final View view, final ViewUse use) {
         if (view.status() == View.Status.DISCONNECTED) {
@@ -196,11 +204,16 @@ final class ProviderFeed implements ReplicatedApplication {
             case CONNECTED_ONLY -> Frames.VIEW_CONNECTED | Frames.VIEW_NOT_CHANGED;
             case SYNTHETIC -> Frames.VIEW_SYNTHETIC;
         };
-        out.begin(Frames.VIEW, flags | (view.isMixed() ? Frames.VIEW_MIXED : 0), 0)
+        final boolean hasVersions = takesVersions && !view.mySqlVersions().isEmpty();
+        out.begin(Frames.VIEW, flags | (view.isMixed() ? Frames.VIEW_MIXED : 0) | (hasVersions ? Frames.VIEW_HAS_VERSIONS : 0), 0)
             .i64(view.stateId().seqno()).uuid(view.stateId().uuid()).i64(view.number())
             .i32(view.status().ordinal()).i32(Frames.CAPABILITIES).i32(view.ownIndex()).i32(view.protocol()).i32(view.members().size());
         for (final Member member : view.members()) {
             out.uuid(member.id()).str(member.name()).str(member.incoming());
+        }
+        if (hasVersions) {
+            final IntSummaryStatistics versions = view.mySqlVersions().stream().mapToInt(MySqlVersion::number).summaryStatistics();
+            out.i32(versions.getMin()).i32(versions.getMax());
         }
         fed += out.end();
     }

@@ -252,6 +252,9 @@ public final class ProviderSession {
         if ((frame.flags() & Frames.SERVER_TAKES_DDL) != 0) {
             feed.takeDdl();
         }
+        if ((frame.flags() & Frames.SERVER_TAKES_VERSIONS) != 0) {
+            feed.takeVersions();
+        }
         engine.describeProduct(product);
         engine.describe(protocol, gtidDomain, isSure);
     }
