@@ -3,6 +3,7 @@
 """Makes a program from a seed: tables with some rows, and then scenes in which the clients of three nodes meet."""
 from consistency import family, ledger, statements
 from consistency.choices import Choices
+from consistency.kin import Kin
 from consistency.program import SETTLE, Program, Step
 from consistency.tables import NAMES, Tables
 
@@ -21,6 +22,7 @@ class Author:
         self.choices = Choices(seed, server)
         self.tables = Tables(self.choices)
         self.family = family.Family(self.choices)
+        self.kin = Kin(self.choices)
         self.steps: list[Step] = []
         self.entries = 0
 
@@ -102,6 +104,13 @@ class Author:
         for node in self.shuffled_nodes():
             self.add(node, *(self.write() for _ in range(4)), 'COMMIT', is_concurrent=True)
 
+    def cascades(self) -> None:
+        """Each node writes to parents and children, first alone, and then beside the others."""
+        for node in self.shuffled_nodes():
+            self.add(node, self.kin.refill(), self.kin.write(), self.kin.write(), 'COMMIT', client='kin')
+        for node in self.shuffled_nodes():
+            self.add(node, self.kin.write(), self.kin.write(), 'COMMIT', client='kin', is_concurrent=True)
+
     def lagging_node(self) -> None:
         """A node takes writes before it has applied DDL that another node has acknowledged."""
         origin, lagging, _ = self.shuffled_nodes()
@@ -138,10 +147,14 @@ class Author:
 
 
 def generate(seed: int, server: str) -> Program:
-    """`server` is mysql or mariadb."""
+    """`server` is mysql, mysql9 or mariadb."""
     author = Author(seed, server)
     author.opening()
     scenes = {author.one_client: 5, author.accounts: 1, author.interleaved_transactions: 3, author.race: 3, author.lagging_node: 2}
+    if server == 'mysql9':
+        author.add(1, *author.kin.create(), 'COMMIT', client='migration')
+        author.steps.append(SETTLE)
+        scenes[author.cascades] = 5
     for scene in author.choices.choices(list(scenes), list(scenes.values()), k=SCENES):
         scene()
     if server == 'mariadb':

@@ -12,7 +12,7 @@ from pymysql.constants import ER
 from rig import Failure, check, until
 
 from consistency.ledger import Ledger
-from consistency.nodes import Connection, Nodes, quoted
+from consistency.nodes import SYSTEM_SCHEMAS, Connection, Nodes, quoted
 from consistency.program import ENCODING
 
 DROP = re.compile(r'drop\s+(table|view|procedure|function|trigger|user|database|schema)s?\s+(?:if\s+exists\s+)?(.+)',
@@ -146,6 +146,19 @@ def require_clean_check(nodes: Nodes) -> None:
     raise Finding('not judged', f'carillon check has exited with {done.returncode}: {report.get("unchecked") or done.stderr}')
 
 
+def require_same_across_series(nodes: Nodes) -> None:
+    """`carillon check` compares definitions only within a series, since each may print them in its own way."""
+    tables = f"SELECT table_schema, table_name, table_type FROM information_schema.tables WHERE table_schema NOT IN {SYSTEM_SCHEMAS}"
+    require_same(nodes, f'{tables} ORDER BY BINARY table_schema, BINARY table_name')
+    for schema, table, kind in nodes.admins[1].rows(tables):
+        if kind == 'BASE TABLE':
+            compare_table(nodes, f'{quoted(schema)}.{quoted(table)}')
+    for objects in ('routine', 'trigger', 'event'):
+        require_same(nodes, f'SELECT BINARY {objects}_schema, BINARY {objects}_name FROM information_schema.{objects}s '
+                            f'WHERE {objects}_schema NOT IN {SYSTEM_SCHEMAS} ORDER BY 1, 2')
+    require_same(nodes, 'SELECT user, host, plugin, authentication_string, password_expired, account_locked FROM mysql.user ORDER BY 1, 2')
+
+
 def require_ledger(nodes: Nodes, ledger: Ledger) -> None:
     if not ledger.acknowledged:
         return
@@ -173,5 +186,7 @@ def require_sound(nodes: Nodes, ledger: Ledger) -> None:
     if nodes.kind == 'mysql':
         require_same_gtids(nodes)
     require_clean_check(nodes)
+    if nodes.has_several_series:
+        require_same_across_series(nodes)
     require_ledger(nodes, ledger)
     require_first_tries(nodes)

@@ -1,13 +1,14 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """Scratch nodes of MySQL or MariaDB, which serve one program after the other. They are replaced only where a program has broken them."""
+import argparse
 import functools
 import os
 import re
 import shutil
 import signal
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import Any
@@ -16,6 +17,7 @@ import pymysql
 from pymysql.constants import CLIENT
 
 from rig import Cluster, LogTail
+from rig.mysql import SERIES
 from rig.mysql_groups import running_group
 
 from consistency.program import ENCODING
@@ -41,6 +43,13 @@ CONTENTS = (f'SELECT * FROM information_schema.schemata WHERE schema_name NOT IN
             *(f'SELECT COUNT(*) FROM information_schema.{kind}s WHERE {kind}_schema NOT IN {SYSTEM_SCHEMAS}'
               for kind in ('table', 'routine', 'event')),
             'SELECT * FROM mysql.user ORDER BY user, host', SYSTEM_STATE[1])
+
+
+def series_of_nodes(option: str) -> list[str]:
+    series = option.split(',')
+    if len(series) < 2 or not set(series) <= set(SERIES):
+        raise argparse.ArgumentTypeError(f'name two or more nodes, each by one of {", ".join(SERIES)}')
+    return series
 
 
 def quoted(name: str) -> str:
@@ -109,13 +118,18 @@ def mariadb_nodes(provider: str, count: int, options: str) -> Iterator[Cluster]:
 class Nodes:
     """`admins` has a session of root on each node. It stays open, so that it keeps its privileges whatever a program does to accounts."""
 
-    def __init__(self, kind: str, count: int = 3, pass_after_ms: int = PASS_AFTER_MS, **mysql_settings: object) -> None:
-        self.kind, self.numbers, self.settings = kind, range(1, count + 1), {**MYSQL_SETTINGS, **mysql_settings}
-        self.pass_after_ms = pass_after_ms
+    def __init__(self, kind: str, count: int = 3, pass_after_ms: int = PASS_AFTER_MS, series: Sequence[str] = (),
+                 **mysql_settings: object) -> None:
+        self.kind, self.numbers, self.settings = kind, range(1, (len(series) or count) + 1), {**MYSQL_SETTINGS, **mysql_settings}
+        self.pass_after_ms, self.series = pass_after_ms, series
         self.running = ExitStack()
         self.is_started = False
         self.admins: dict[int, Connection] = {}
         self.logs: dict[int, LogTail] = {}
+
+    @property
+    def has_several_series(self) -> bool:
+        return len(set(self.series)) > 1
 
     def __enter__(self) -> 'Nodes':
         return self
@@ -134,7 +148,7 @@ class Nodes:
     def start(self) -> None:
         PLACE.mkdir(parents=True, exist_ok=True)
         if self.kind == 'mysql':
-            servers = running_group(PLACE / 'mysql', BASE, len(self.numbers), **self.settings)
+            servers = running_group(PLACE / 'mysql', BASE, len(self.numbers), self.series, **self.settings)
         elif self.kind == 'mariadb':
             servers = mariadb_nodes('carillon', len(self.numbers), f'carillon.ddl.pass_after=PT{self.pass_after_ms / 1000:.3f}S')
         else:
@@ -154,8 +168,10 @@ class Nodes:
         return Connection(self.cluster.socket(node), user, seconds)
 
     def create_player(self) -> None:
-        self.admins[1].execute('DROP USER IF EXISTS player@localhost; CREATE USER player@localhost; '
-                               'GRANT ALL ON *.* TO player@localhost WITH GRANT OPTION')
+        grant = 'GRANT ALL ON *.* TO player@localhost WITH GRANT OPTION'
+        if self.has_several_series:
+            grant = f"SET GLOBAL wsrep_strict_mode = 'PERMISSIVE'; {grant}; SET GLOBAL wsrep_strict_mode = DEFAULT"
+        self.admins[1].execute(f'DROP USER IF EXISTS player@localhost; CREATE USER player@localhost; {grant}')
         self.player = self.describe_player()
 
     def describe_player(self) -> object:

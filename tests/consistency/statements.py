@@ -38,6 +38,7 @@ SETTINGS = (
     'mysql: SET <sql_require_primary_key|sql_generate_invisible_primary_key|old_alter_table|binlog_rows_query_log_events> = 1',
     "mysql: SET <binlog_format = 'STATEMENT'|binlog_row_value_options = 'PARTIAL_JSON'|binlog_row_metadata = 'FULL'>",
     'mysql: SET <sql_quote_show_create = 0|sql_buffer_result = 1>',
+    'mysql9: SET enable_cascade_triggers = 1',
 )
 
 DEFINER = '<||DEFINER = app@localhost |DEFINER = nobody@localhost >'
@@ -72,6 +73,13 @@ DEFINITIONS = (
     "mysql: CREATE TABLE IF NOT EXISTS `é` <|CHARSET = latin1 |COMMENT 'a\\\\b' >SELECT MAX(id) FROM {t} GROUP BY n ORDER BY MAX(id)",
     "mysql: <PREPARE later FROM 'ALTER TABLE {t} ADD <since TIMESTAMP COMMENT \"é\"|CHECK (id != 99)>'|EXECUTE later|EXECUTE later>",
     'mariadb: <CREATE SEQUENCE IF NOT EXISTS s NOCACHE INCREMENT BY 0|DROP SEQUENCE IF EXISTS s>',
+    "mysql9: <CREATE LIBRARY <|IF NOT EXISTS >l LANGUAGE JAVASCRIPT AS <$$ export const a = \"it's\" $$|'é'>|DROP LIBRARY <|IF EXISTS >l"
+    "|ALTER LIBRARY l COMMENT 'é'>",
+    *["mysql9: CREATE OR REPLACE JSON <|RELATIONAL >DUALITY VIEW dual_v AS SELECT JSON_DUALITY_OBJECT(WITH (INSERT, UPDATE, DELETE) "
+      "'_id': id, 'n': n) FROM {t}"] * 2,
+    'mysql9: CREATE <VIEW IF NOT EXISTS|OR REPLACE MATERIALIZED VIEW> v AS SELECT id, n FROM {t}',
+    'mysql9: <CREATE TABLE IF NOT EXISTS copy (id INT PRIMARY KEY, n INT|ALTER TABLE {u} ADD (link INT> REFERENCES {t}<| (id)>)',
+    "mysql9: <ALTER TABLE {t} ADD digest CHAR(32) AS (MD5(n))|ALTER TABLE {t} /*!90000 ADD extra INT */|CREATE MASKING POLICY m(a) a>",
 )
 
 # Writes by way of the objects that DEFINITIONS create.
@@ -82,6 +90,8 @@ INDIRECT_WRITES = (
     f'<REPLACE INTO scratch (id, n) VALUES ({ID}, 1)|REPLACE INTO {{t}} (id, n) SELECT id, n FROM scratch>',
     f"PREPARE dml FROM 'REPLACE INTO {{t}} (id, n) VALUES (?, 5)'; SET @id = {ID}; EXECUTE dml USING @id",
     f'LOCK TABLES {{t}} WRITE; DELETE FROM {{t}} WHERE id = {ID}; UNLOCK TABLES',
+    f"mysql9: <INSERT INTO dual_v VALUES (JSON_OBJECT('_id', {ID}, 'n', 1))|DELETE FROM dual_v WHERE JSON_VALUE(data, '$._id') = {ID}"
+    f"|UPDATE dual_v SET data = JSON_SET(data, '$.n', {ID}) WHERE JSON_VALUE(data, '$._id') = {ID}>",
 )
 
 USER = '<ann@localhost|ann@localhost|bob>'
@@ -105,6 +115,8 @@ ACCOUNTS = (
     '<CREATE ROLE IF NOT EXISTS|CREATE ROLE|DROP ROLE IF EXISTS> readers',
     f'<GRANT readers TO|GRANT readers TO|REVOKE readers FROM> <{USER}|app@localhost>',
     f'mysql: SET DEFAULT ROLE <ALL|readers|NONE> TO {USER}',
+    f'mysql9: <GRANT <EXECUTE ON LIBRARY l|CREATE_SPATIAL_REFERENCE_SYSTEM ON *.*|ALL ON *.*> TO {USER}'
+    '|REVOKE EXECUTE ON LIBRARY l FROM app@localhost>',
     f'mariadb: SET DEFAULT ROLE <readers|NONE> FOR {USER}',
 )
 

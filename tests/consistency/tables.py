@@ -6,6 +6,7 @@ The name of a column decides its kind of type and its values, so most statements
 values are few, and many are equal under some collation, so that the sessions conflict often.
 """
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -47,6 +48,7 @@ COLUMNS = {
                   indexes=("mysql: <|UNIQUE >INDEX ((CAST(JSON_EXTRACT({}, '$.b') AS UNSIGNED ARRAY)))", 'mariadb: INDEX ({}(8))')),
     'kind': Column(("<ENUM|SET>(<'x', 'y', 'z'|'z', 'y', 'x'>)", 'BIT(9)'), "<'x'|'y'|2|'w'|NULL>"),
     'place': Column(('<POINT|GEOMETRY>',), f'<POINT({ID}, 1)|NULL>'),
+    'embedding': Column(('mysql9: VECTOR<|(3)>',), "<TO_VECTOR('[1, 2, 3]')|TO_VECTOR('[-0, 0.5]')|0x0000803F|''|NULL>"),
     'parent': Column(('INT',), f'<{ID}|{ID}|NULL>'),
     'day': generated('at', 'DATE AS (DATE(at))', 'INT AS (HOUR(at))', 'VARCHAR(30) AS (CONCAT(at))'),
     'third': generated('n', 'DECIMAL(20, 10) AS (n / <3|7>)', 'VARCHAR(30) AS (n / 7)', 'INT AS (<n % 3|n - 5|10 DIV n>)'),
@@ -54,6 +56,8 @@ COLUMNS = {
                       "VARCHAR(30) AS (<MONTHNAME(moment)|DATE_FORMAT(moment, '%W')>)"),
     'folded': generated('name', "VARCHAR(300) AS (<LOWER(name)|CONCAT(name, 'é')|HEX(name)>)", 'INT AS (LENGTH(name))'),
     'member': generated('doc', "VARCHAR(40) AS (JSON_UNQUOTE(JSON_EXTRACT(doc, '$.a')))"),
+    'dimensions': Column(('mysql9: <INT AS (VECTOR_DIM(embedding))|VARCHAR(80) AS (FROM_VECTOR(embedding))> <STORED|VIRTUAL>',),
+                         source='embedding'),
 }
 KEYS = ('id INT PRIMARY KEY', 'id INT PRIMARY KEY', 'id INT AUTO_INCREMENT PRIMARY KEY', 'id INT AUTO_INCREMENT PRIMARY KEY',
         'id <VARCHAR(10)|DECIMAL(5, 1)|BIGINT UNSIGNED> PRIMARY KEY', 'mysql: id INT< NOT NULL UNIQUE| UNIQUE>', 'mysql: id INT')
@@ -88,15 +92,18 @@ class Tables:
     def any(self) -> Table:
         return self.choices.choice(list(self.existing.values()))
 
+    def known(self, columns: Iterable[str]) -> list[str]:
+        return [name for name in columns if self.choices.fitting(COLUMNS[name].types)]
+
     def new_column(self, table: Table) -> str:
-        addable = table.addable or list(COLUMNS)
+        addable = self.known(table.addable) or self.known(COLUMNS)
         name = self.choices.choices(addable, [3 if COLUMNS[each].source else 1 for each in addable])[0]
         if name not in table.columns:
             table.columns.append(name)
         return f'{name} {self.choices.one(*COLUMNS[name].types)}'
 
     def index(self, table: Table) -> str:
-        name = self.choices.choice([column for column in table.columns if column != 'place'])
+        name = self.choices.choice([column for column in table.columns if column not in ('place', 'embedding')])
         return self.choices.one(*COLUMNS[name].indexes).replace('{}', name)
 
     def foreign_key(self, table: Table) -> str:

@@ -32,7 +32,7 @@ def joined(group: Group) -> str:
         require(not group.sql(node, "select user from mysql.user where user like 'carillon%'"), f'n{node} has the account of a donation')
     shown = subprocess.run([PLACE / 'dist/bin/carillon', 'status', '--dir', group.directory(1) / 'data.carillon'], stdout=subprocess.PIPE,
                            text=True, check=False).stdout
-    product = f'MySQL {group.value(1, "select version()")}'
+    product = f'MySQL {group.value(1, "select version()").partition("-")[0]}'
     require(shown.count(product) == 3, f'carillon status does not show {product} three times:\n{shown}')
     return product
 

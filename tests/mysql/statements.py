@@ -69,7 +69,8 @@ def statements(group: Group) -> str:
 def large(group: Group) -> str:
     """A statement of 200,000 rows, and a row of 20 MB."""
     fresh(group, 'g', 'create table t (id int primary key, v longblob)', 'set cte_max_recursion_depth = 1000000',
-          'insert into t with recursive n (i) as (select 1 union all select i + 1 from n where i < 200000) select i, md5(i) from n')
+          'insert into t with recursive n (i) as (select 1 union all select i + 1 from n where i < 200000) '
+          'select i, left(sha2(i, 256), 32) from n')
     group.sql(2, 'begin', "update g.t set v = repeat('x', 20000000) where id = 7", 'delete from g.t where id > 150000', 'commit')
     group.require_equal('g')
     return ''

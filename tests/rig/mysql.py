@@ -5,6 +5,7 @@ import functools
 import os
 import shutil
 import subprocess
+from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
@@ -17,6 +18,9 @@ from rig import HERE, ROOT, Cluster, Failure, own_tmpdir, require, until
 PLACE = Path(os.environ.get('RIG', '/var/tmp/carillon-bench'), 'mysql')
 # Another server than the one of build/install-mysql: the directory that has its bin/mysqld.
 HOME = Path(os.environ.get('MYSQL_BASEDIR', PLACE / 'server'))
+# The servers of tests that name their series. Each is installed in a directory of its series' name below this one.
+SERIES_PLACE = Path(os.environ.get('MYSQL_SERIES_DIR', PLACE / 'series'))
+SERIES = {'8.0': '8.0.33', '8.4': '8.4.2', '9.7': '9.7'}
 BASE = int(os.environ.get('BASE', 26100))
 # Small, so that several servers fit beside each other. Commits survive a killed server, not a loss of power.
 SMALL = {'innodb_buffer_pool_size': '128M', 'loose_innodb_redo_log_capacity': '128M', 'innodb_flush_log_at_trx_commit': 2,
@@ -38,47 +42,71 @@ def install() -> None:
 
 
 @functools.cache
-def version() -> str:
-    """The version of the server in HOME, such as 8.4.2."""
-    said = subprocess.run([HOME / 'bin/mysqld', '--version'], stdout=subprocess.PIPE, text=True, check=True).stdout
+def installed_series(series: str) -> Path:
+    done = subprocess.run([f'{ROOT}/build/install-mysql', SERIES_PLACE / series, SERIES[series]], check=False)
+    require(done.returncode == 0, f'MySQL {series} could not be installed')
+    return SERIES_PLACE / series
+
+
+def home(series: str = '') -> Path:
+    """The directory that has bin/mysqld of that series, or of the usual server."""
+    return installed_series(series) if series else HOME
+
+
+@functools.cache
+def version(series: str = '') -> str:
+    """The version of that server, such as 8.4.2."""
+    said = subprocess.run([home(series) / 'bin/mysqld', '--version'], stdout=subprocess.PIPE, text=True, check=True).stdout
     return said.split(' Ver ')[1].split()[0].partition('-')[0]  # without what a packager has added
 
 
 def stage() -> None:
     """Puts the build where user mysql can read it, and the plugin beside the server's own."""
     subprocess.run([f'{HERE}/stage-dist', PLACE], check=True)
-    shutil.rmtree(PLACE / 'plugins', ignore_errors=True)
-    (PLACE / 'plugins').mkdir()
-    # An installed server may have a link to another build of the plugin.
-    plugins = {plugin.name: plugin for plugin in (*HOME.glob('lib/plugin/*.so'), PLACE / 'dist/lib/libcarillon_mysql.so')}
-    for name, plugin in plugins.items():
-        (PLACE / 'plugins' / name).symlink_to(plugin)
+    for former in PLACE.glob('plugins*'):
+        shutil.rmtree(former)
+    plugin_dir()
 
 
-def initialize(data: Path, *options: str) -> None:
-    done = subprocess.run([HOME / 'bin/mysqld', '--no-defaults', '--initialize-insecure', '--user=mysql', f'--datadir={data}',
+def plugin_dir(series: str = '') -> Path:
+    directory = PLACE / f'plugins{series}'
+    if not directory.exists():
+        # An installed server may have a link to another build of the plugin.
+        plugins = {each.name: each for each in (*home(series).glob('lib/plugin/*.so'), PLACE / 'dist/lib/libcarillon_mysql.so')}
+        directory.mkdir()
+        for name, plugin in plugins.items():
+            (directory / name).symlink_to(plugin)
+    return directory
+
+
+def initialize(data: Path, *options: str, series: str = '') -> None:
+    done = subprocess.run([home(series) / 'bin/mysqld', '--no-defaults', '--initialize-insecure', '--user=mysql', f'--datadir={data}',
                            f'--tmpdir={own_tmpdir(data.parent)}', *SMALLEST_REDO_LOG, *options],
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     require(done.returncode == 0, f'mysqld --initialize failed: {done.stdout[-500:]}')
 
 
-def copy_empty_data(data: Path) -> None:
-    empty = PLACE / f'empty-{version()}'
+def copy_empty_data(data: Path, series: str = '') -> None:
+    empty = PLACE / f'empty-{version(series)}'
     if not empty.exists():
         shutil.rmtree(f'{empty}.new', ignore_errors=True)
-        initialize(Path(f'{empty}.new'))
+        initialize(Path(f'{empty}.new'), series=series)
         Path(f'{empty}.new/auto.cnf').unlink()  # the server's uuid
         Path(f'{empty}.new').rename(empty)
     subprocess.run(['cp', '-aT', empty, data], check=True)
 
 
 class Servers(Cluster):
-    """Servers that know nothing of each other. `settings` go into the my.cnf of all, `own[N]` into that of server N."""
+    """Servers that know nothing of each other. `settings` go into the my.cnf of all, `own[N]` into that of server N.
+
+    Server N is of `series[N]` from its next start on, if that is given.
+    """
 
     def __init__(self, label: str, count: int = 3, base: int = BASE, **settings: object) -> None:
         super().__init__('mysql', label, NODES=str(count))
         self.place, self.base, self.common = PLACE / label, base, settings
         self.own: dict[int, Settings] = {}
+        self.series: defaultdict[int, str] = defaultdict(str)
         self.started: dict[int, subprocess.Popen[bytes]] = {}
         shutil.rmtree(self.place, ignore_errors=True)
 
@@ -95,10 +123,12 @@ class Servers(Cluster):
         place = self.directory(node)
         place.mkdir(parents=True, exist_ok=True)
         shutil.chown(place, 'mysql', 'mysql')
+        series = self.series[node]
         if not (place / 'data/mysql').exists():
-            copy_empty_data(place / 'data')
-        self.execute(node, [HOME / 'bin/mysqld'], {**self.places(node), 'plugin_dir': PLACE / 'plugins', **SMALL, **self.replication(node),
-                                                   **self.common, **self.own.get(node, {})}, options)
+            copy_empty_data(place / 'data', series)
+        settings: Settings = {**self.places(node), 'plugin_dir': plugin_dir(series), **SMALL, **self.replication(node), **self.common,
+                              **self.own.get(node, {})}
+        self.execute(node, [home(series) / 'bin/mysqld'], settings, options)
 
     def places(self, node: int) -> Settings:
         place = self.directory(node)
@@ -163,8 +193,8 @@ class Servers(Cluster):
 
     def client(self, program: str, node: int, *arguments: str, given: bytes = b'') -> subprocess.CompletedProcess[bytes]:
         """Runs one of MySQL's own clients."""
-        return subprocess.run([HOME / 'bin' / program, '--no-defaults', '-uroot', '-S', self.socket(node), *arguments], input=given,
-                              capture_output=True, check=False)
+        return subprocess.run([home(self.series[node]) / 'bin' / program, '--no-defaults', '-uroot', '-S', self.socket(node), *arguments],
+                              input=given, capture_output=True, check=False)
 
     @contextmanager
     def running(self) -> Iterator[Any]:
@@ -202,6 +232,12 @@ class Group(Servers):
     def drained(self, node: int) -> None:
         until(lambda: 'behind' not in self.status(node, 'wsrep_local_state_comment'), f'{self.label}: n{node} has caught up', 60)
         self.sql(node, 'set session wsrep_sync_wait = 1', 'select count(*) from mysql.plugin')
+
+    def upgrade(self, node: int, series: str) -> None:
+        """In place. The server converts its data directory when it starts."""
+        self.stop(node)
+        self.series[node] = series
+        self.start(node)
 
     def snapshots(self, node: int) -> int:
         return self.log_since(node, 0).count('Cloning the donor')

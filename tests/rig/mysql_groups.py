@@ -6,7 +6,7 @@ import os
 import shutil
 import signal
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
@@ -44,11 +44,17 @@ def is_running(pid: int) -> bool:
 
 
 @functools.cache
-def saved_data() -> Path:
-    """The data directory of a node that has begun a cluster and was stopped. It is made once in each run, with the present build."""
+def prepare() -> None:
     mysql.install()
     mysql.stage()
-    first = Group('saved', 1, mysql.BASE + 800)
+
+
+@functools.cache
+def saved_data(series: str = '') -> Path:
+    """The data directory of a node that has begun a cluster and was stopped. It is made once in each run, with the present build."""
+    prepare()
+    first = Group(f'saved{series}', 1, mysql.BASE + 800)
+    first.series[1] = series
     with first.running():
         first.stop(1)
     data = first.directory(1) / 'data'
@@ -57,14 +63,18 @@ def saved_data() -> Path:
 
 
 @contextmanager
-def running_group(place: str | Path, base: int = mysql.BASE, nodes: int = 3, **settings: object) -> Iterator[CopiedGroup]:
-    """New nodes in `place`, all synced. `settings` go into the my.cnf of all."""
-    group = CopiedGroup(Path(place), nodes, base, settings)
+def running_group(place: str | Path, base: int = mysql.BASE, nodes: int = 3, series: Sequence[str] = (),
+                  **settings: object) -> Iterator[CopiedGroup]:
+    """New nodes in `place`, all synced. `settings` go into the my.cnf of all. With `series`, which has that of each node, the data is of
+    the oldest, and the other nodes upgrade theirs."""
+    group = CopiedGroup(Path(place), len(series) or nodes, base, settings)
+    group.series.update(zip(group.nodes, series))
+    data = saved_data(sorted(series, key=float)[0] if series else '')
     try:
         for node in group.nodes:
             shutil.rmtree(group.directory(node), ignore_errors=True)
             group.directory(node).mkdir(parents=True)
-            subprocess.run(['cp', '-a', saved_data(), group.directory(node) / 'data'], check=True)
+            subprocess.run(['cp', '-a', data, group.directory(node) / 'data'], check=True)
         group.up()
         group.await_healthy()
         yield group
