@@ -1,14 +1,15 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """What MySQL 9.7 has, or does otherwise than 8.4: vectors, cascades outside of InnoDB, libraries and duality views."""
+import json
 import subprocess
 
 import pymysql
 import pytest
 
 from mysql import cascades
-from rig import check
-from rig.mysql_clients import DEADLOCK, REFUSED, error_of, fresh, run
+from rig import ROOT, check
+from rig.mysql_clients import DEADLOCK, LOST, REFUSED, error_of, fresh, run
 
 pytestmark = [pytest.mark.long, pytest.mark.mysql_settings(series=('9.7', '9.7', '9.7'))]
 
@@ -29,7 +30,7 @@ def test_vectors_are_replicated_certified_and_checked(shared_mysql_group):
     with group.connect(3, database='d') as late:  # the keys lie behind the vector in the row
         run(late, 'begin', f'insert into t values ({largest}, 4, 9)')
         group.sql(1, "insert into d.t values (to_vector('[5]'), 5, 9)")
-        assert error_of(lambda: run(late, 'commit'))[0] in (DEADLOCK, 2013)
+        assert error_of(lambda: run(late, 'commit'))[0] in (DEADLOCK, *LOST)
     group.require_equal('d')
     assert group.sql(3, 'select id, vector_dim(v) from d.t order by id') == ((1, 16383), (2, 1), (3, 2), (5, 1))
     assert checked(group).returncode == 0
@@ -43,6 +44,19 @@ def test_logged_cascade(shared_mysql_group, case):
     cascades.play(shared_mysql_group, 1, case)
 
 
+@pytest.mark.parametrize('write', ('insert into d.child values (9, 4, 0)', 'update d.child set parent = 4 where id = 1'))
+def test_client_cannot_delete_a_parent_that_an_applied_row_has_just_got(shared_mysql_group, write):
+    group = shared_mysql_group
+    fresh(group, 'd', *cascades.FAMILY, 'insert into parent values (4, 0)')
+    with group.connect(2, database='d') as late:
+        run(late, 'set transaction isolation level read committed', 'begin', 'delete from parent where id = 4')
+        group.sql(1, write)
+        group.drained(2)
+        assert error_of(lambda: run(late, 'commit'))[0] in (DEADLOCK, *LOST)
+    group.require_equal('d')
+    assert group.value(3, 'select count(*) from d.parent where id = 4') == 1
+
+
 def test_trigger_of_a_cascade_fires_once(shared_mysql_group):
     group = shared_mysql_group
     fresh(group, 'd', *cascades.FAMILY, 'create table journal (id int primary key auto_increment, child int)',
@@ -50,6 +64,13 @@ def test_trigger_of_a_cascade_fires_once(shared_mysql_group):
     group.sql(2, 'set enable_cascade_triggers = on', 'delete from d.parent where id = 1')
     group.require_equal('d')
     assert group.sql(3, 'select child from d.journal order by 1') == ((1,), (2,))
+
+
+def test_session_with_its_own_division_may_not_open_a_child_by_its_parent(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', *cascades.FAMILY, 'alter table child add third double as (n / 3) stored')
+    number, message = error_of(lambda: group.sql(1, 'set div_precision_increment = 0', 'delete from d.parent'))
+    assert number == REFUSED and 'd.parent has or uses' in message
 
 
 def test_library_and_its_creators_privileges_reach_all_nodes(shared_mysql_group):
@@ -79,3 +100,12 @@ def test_duality_view_takes_writes_on_every_node(shared_mysql_group):
 def test_masking_policy_is_refused(shared_mysql_group):
     number, message = error_of(lambda: shared_mysql_group.sql(1, 'drop masking policy if exists m'))
     assert number == REFUSED and 'masking policies' in message
+
+
+def test_doctor_knows_the_series(shared_mysql_group):
+    group = shared_mysql_group
+    done = subprocess.run([f'{ROOT}/dist/bin/carillon', 'doctor', '--json', f'--server-config={group.directory(1)}/my.cnf', '--user=root',
+                           '--defaults-file=/dev/null', *map(group.socket, group.nodes)], capture_output=True, text=True, check=False)
+    report = json.loads(done.stdout)
+    assert report['unchecked'] == []
+    assert [finding['text'] for finding in report['findings'] if finding['level'] == 'error' or 'series' in finding['text']] == []

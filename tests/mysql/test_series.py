@@ -37,6 +37,18 @@ def test_what_only_one_series_can_apply_is_refused(shared_mysql_group, node, sta
     group.require_equal('d')
 
 
+@pytest.mark.parametrize('expression', ('q char(20) as (n / 7) stored', 'q double as (n / 7), index (q)', 'check (n / 7 * 7 > 5.9999)',
+                                        "index ((length('a') + instr(n, '7')))"))
+def test_table_that_each_series_computes_otherwise_is_left_alone(shared_mysql_group, expression):
+    group = shared_mysql_group
+    fresh(group, 'd', f'create table t (id int primary key, n int, {expression})',
+          'create table shown (id int primary key, q double as (id / 7))', 'insert into shown (id) values (6)')
+    for node, statement in ((OLD, 'insert into t (id, n) values (1, 7)'), (NEW, 'insert into t (id, n) values (1, 70)'),
+                            (NEW, 'alter table t force, algorithm = copy'), (OLD, 'optimize table t')):
+        number, message = error_of(lambda: group.sql(node, statement, database='d'))
+        assert number == REFUSED and 'in an expression of d.t' in message
+
+
 def test_what_the_server_adds_to_its_log_is_refused_too(shared_mysql_group):
     group = shared_mysql_group
     group.sql(NEW, "set global caching_sha2_password_storage_format = 'PBKDF2_SHA512'")

@@ -99,3 +99,19 @@ def test_node_that_is_too_old_for_the_log_stops_there_and_continues_after_its_up
     group.start(3)
     assert group.snapshots(3) == 0
     assert group.require_equal('d') == 2
+
+
+@pytest.mark.mysql_settings(series=('8.4', '8.4', '8.4'))
+def test_upgraded_node_leaves_instead_of_computing_other_values_from_the_log(mysql_group):
+    group = mysql_group
+    fresh(group, 'd', 'create table t (n int primary key, q char(20) as (n / 7) stored)')
+    group.stop(3)
+    group.sql(1, 'insert into d.t (n) values (6)')
+    group.series[3] = '9.7'
+    group.launch(3)
+    group.await_up(3, lambda: group.status(3, 'wsrep_local_state_comment') == 'Inconsistent')
+    assert 'it comes from MySQL 8.4, and this server is MySQL 9.7' in group.log_since(3, 0)
+    assert group.sql(3, 'set sql_log_bin = 0', 'select * from d.t') == ()
+    group.sql(2, 'insert into d.t (n) values (7)')
+    group.drained(1)
+    assert group.sql(1, 'select n from d.t') == ((6,), (7,))

@@ -30,7 +30,7 @@ class MixedGroup(Group):
 
     def launch(self, node: int, *options: str) -> None:
         if node not in self.mariadbs:
-            super().launch(node, *options)
+            super().launch(node, '--loose-innodb-native-foreign-keys=ON', *options)  # as a mixed group needs it of MySQL 9.7
             return
         place = self.directory(node)
         if not place.exists():

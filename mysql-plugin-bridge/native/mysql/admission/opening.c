@@ -10,6 +10,7 @@
 #include "mysql/statements/statement.h"
 #include "mysql/statements/table_ddl.h"
 #include "strict.h"
+#include "upgrade.h"
 
 #include <string.h>
 
@@ -46,9 +47,17 @@ static const char USERS[] =
     "UNION ALL SELECT event_object_schema, event_object_table, action_statement FROM information_schema.triggers "
     "UNION ALL SELECT routine_schema, routine_name, routine_definition FROM information_schema.routines WHERE routine_schema <> 'sys'";
 
+// MySQL 9.7 also opens the parents and the children of a table that is written.
+static const char RELATIVES[] =
+    "SELECT constraint_schema, table_name, CONCAT('`', REPLACE(referenced_table_name, '`', '``'), '`') "
+    "FROM information_schema.referential_constraints "
+    "UNION ALL SELECT unique_constraint_schema, referenced_table_name, CONCAT('`', REPLACE(table_name, '`', '``'), '`') "
+    "FROM information_schema.referential_constraints";
+
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct {
     bool is_known;
+    bool has_relatives;
     uint64_t as_of;    // catalog_changes()
     struct text names; // the tables with such an expression, and all that use them
 } tables[HAZARD_COUNT];
@@ -79,11 +88,11 @@ static void on_user(void *names, const char *const *fields) {
     }
 }
 
-static bool find_names(const char *pattern, struct text *names) {
+static bool find_names(const char *pattern, bool with_relatives, struct text *names) {
     bool ok = errand_select(on_table, names, TABLES, (const char *[]){pattern, pattern, pattern, pattern});
     for (size_t known = 0; ok && names->length > known;) {
         known = names->length;
-        ok = errand_select(on_user, names, USERS, NULL);
+        ok = errand_select(on_user, names, USERS, NULL) && (!with_relatives || errand_select(on_user, names, RELATIVES, NULL));
     }
     return ok && !names->failed;
 }
@@ -91,10 +100,12 @@ static bool find_names(const char *pattern, struct text *names) {
 // Under the lock.
 static bool look_up(size_t hazard) {
     const uint64_t now = catalog_changes();
-    if (!tables[hazard].is_known || tables[hazard].as_of != now) {
+    const bool with_relatives = upgrade_versions().newest >= MYSQL_9_7;
+    if (!tables[hazard].is_known || tables[hazard].as_of != now || tables[hazard].has_relatives != with_relatives) {
         text_free(&tables[hazard].names);
         tables[hazard].as_of = now;
-        tables[hazard].is_known = find_names(HAZARDS[hazard].pattern, &tables[hazard].names);
+        tables[hazard].has_relatives = with_relatives;
+        tables[hazard].is_known = find_names(HAZARDS[hazard].pattern, with_relatives, &tables[hazard].names);
     }
     return tables[hazard].is_known;
 }

@@ -13,6 +13,7 @@
 #include "mysql/statements/names.h"
 #include "mysql/statements/table_ddl.h"
 #include "strict.h"
+#include "upgrade.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -295,7 +296,8 @@ bool table_hazards_allow(THD *thread, const struct statement *statement, const c
               (!ddl.copies || allows_model(thread, statement, database)) &&
               (!statement_begins_with(statement, "RENAME ") || allows_renaming(&tables)) &&
               (ddl.numbered.kind == TOKEN_END || (allows_insert_id(thread) && allows_numbering(thread, statement, &ddl, &tables))) &&
-              allows_variables(thread, statement, &ddl, &tables) && allows_system_tables(statement, &ddl, &tables);
+              allows_variables(thread, statement, &ddl, &tables) && allows_system_tables(statement, &ddl, &tables) &&
+              upgrade_allows_rebuild(statement, database);
     if (ok && ddl.creates && !ddl.copies && !ddl.has_key && !server_flag(thread, VARIABLE_GENERATES_KEYS)) {
         strict_warn("The table has no primary key. In a cluster each UPDATE or DELETE of it conflicts with all its other writers, and the "
                     "other nodes scan it for the rows");

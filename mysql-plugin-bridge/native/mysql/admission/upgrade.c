@@ -4,13 +4,17 @@
 #include "upgrade.h"
 
 #include "base/provider.h"
+#include "mysql/apply/annotation.h"
+#include "mysql/commit/dependence.h"
 #include "mysql/node/node.h"
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
+#include "mysql/server/settings.h"
 #include "mysql/statements/statement.h"
 #include "strict.h"
 #include "write_set/mixed.h"
 
+#include <stdio.h>
 #include <string.h>
 
 enum { SHOWN_BYTES_MAX = 64 };
@@ -21,6 +25,14 @@ struct version_range upgrade_versions(void) {
     const int newest = p ? p->mixed->newest_mysql : 0;
     return (struct version_range){oldest && oldest < server.version ? oldest : server.version,
                                   newest > server.version ? newest : server.version};
+}
+
+bool upgrade_add_version(struct text *fields) {
+    const bool adds = settings.strict_mode == STRICT_ENFORCING;
+    if (adds) {
+        annotation_add_number(fields, "server_version", (uint64_t)server.version);
+    }
+    return adds;
 }
 
 static bool allows(struct version_range versions, struct token word, const char *what) {
@@ -73,6 +85,52 @@ bool upgrade_allows_accounts(const struct statement *statement) {
     return search.found.kind == TOKEN_END ||
            allows(versions, search.found, "has the plugin mysql_native_password, which the newer one may lack. Give the account "
                   "caching_sha2_password first");
+}
+
+bool upgrade_allows_expressions(const char *database, const char *table, const struct text *changed_words) {
+    if (changed_words->length == 0) {
+        return true;
+    }
+    const struct version_range versions = upgrade_versions();
+    struct series_difference found;
+    if (!series_find_changed_word(changed_words->at, versions, &found)) {
+        return true;
+    }
+    char what[256];
+    snprintf(what, sizeof what, "in an expression of %.64s.%.64s may give other values in each of them. Leave this table alone", database,
+             table);
+    return allows(versions, found.word, what);
+}
+
+struct inquiry {
+    const char *database;
+    const char *table;
+    struct text changed_words;
+};
+
+static bool inquire(struct sql *sql, void *context) {
+    struct inquiry *inquiry = context;
+    return dependence_add_changed_words(sql, inquiry->database, inquiry->table, &inquiry->changed_words);
+}
+
+bool upgrade_allows_rebuild(const struct statement *statement, const char *database) {
+    const bool may_rebuild = statement_begins_with(statement, "ALTER OPTIMIZE ") || statement_is_about(statement, "INDEX UNIQUE FULLTEXT ");
+    if (!may_rebuild || !series_differ(upgrade_versions())) {
+        return true;
+    }
+    struct text tables = {0};
+    statement_add_tables(statement, database, &tables);
+    bool ok = true;
+    for (struct inquiry inquiry = {0}; ok && names_next(&tables, &inquiry.database, &inquiry.table);) {
+        ok = errand_run(inquire, &inquiry);
+        if (!ok) {
+            error_not_ready();
+        }
+        ok = ok && upgrade_allows_expressions(inquiry.database, inquiry.table, &inquiry.changed_words);
+        text_free(&inquiry.changed_words);
+    }
+    text_free(&tables);
+    return ok;
 }
 
 bool upgrade_allows_rows(const char *database, const char *table) {

@@ -14,27 +14,48 @@
 
 enum { SHOWN_BYTES_MAX = 64 };
 
-bool other_series_may_run(struct sql *sql, const struct query *query, const struct text *annotation, int64_t seqno) {
+static int origin_of(const struct text *annotation) {
     const char *said = annotation_value(annotation, "server_version");
-    const int origin = said ? (int)strtol(said, NULL, 10) : server.version;
+    return said ? (int)strtol(said, NULL, 10) : server.version;
+}
+
+static struct version_range range_with(int origin) {
+    return origin < server.version ? (struct version_range){origin, server.version} : (struct version_range){server.version, origin};
+}
+
+// A newer server tries what can only fail with an error.
+static bool may_apply(struct sql *sql, int origin, const struct series_difference *found, int64_t seqno) {
     const bool is_older = server.version < origin;
-    const struct version_range versions = {is_older ? server.version : origin, is_older ? origin : server.version};
-    struct text converted = {0};
-    const struct statement statement = names_readable(query->text, server.charset(query->client_charset, 0), query->sql_mode, &converted);
-    struct series_difference found;
-    const bool may = !series_find_difference(&statement, query->database, versions, &found) || (!is_older && !found.is_silent);
-    if (!may) {
-        sql->error = ER_NOT_SUPPORTED_YET;
-        snprintf(sql->message, sizeof sql->message, "it is DDL of MySQL %d.%d, and this server is MySQL %d.%d. %.*s %s", origin / 10000,
-                 series_of(origin) % 100, server.version / 10000, series_of(server.version) % 100,
-                 found.word.length < SHOWN_BYTES_MAX ? (int)found.word.length : SHOWN_BYTES_MAX, found.word.at, found.what);
+    if (!is_older && !found->is_silent) {
+        return true;
     }
-    text_free(&converted);
-    if (!may && is_older) {
+    sql->error = ER_NOT_SUPPORTED_YET;
+    snprintf(sql->message, sizeof sql->message, "it comes from MySQL %d.%d, and this server is MySQL %d.%d. %.*s %s", origin / 10000,
+             series_of(origin) % 100, server.version / 10000, series_of(server.version) % 100,
+             found->word.length < SHOWN_BYTES_MAX ? (int)found->word.length : SHOWN_BYTES_MAX, found->word.at, found->what);
+    if (is_older) {
         node_fail("it is too old for write set %lld: %s. Upgrade MySQL here; the node then continues from the log", (long long)seqno,
                   sql->message);
         while (node_pause(SECOND)) { // from then on a write set that fails is left for the next start
         }
     }
+    return false;
+}
+
+bool other_series_may_run(struct sql *sql, const struct query *query, const struct text *annotation, int64_t seqno) {
+    const int origin = origin_of(annotation);
+    struct text converted = {0};
+    const struct statement statement = names_readable(query->text, server.charset(query->client_charset, 0), query->sql_mode, &converted);
+    struct series_difference found;
+    const bool may =
+        !series_find_difference(&statement, query->database, range_with(origin), &found) || may_apply(sql, origin, &found, seqno);
+    text_free(&converted);
     return may;
+}
+
+bool other_series_may_compute(struct sql *sql, const struct text *annotation, int64_t seqno) {
+    const char *words = annotation_value(annotation, "changed_words");
+    const int origin = origin_of(annotation);
+    struct series_difference found;
+    return !words || !series_find_changed_word(words, range_with(origin), &found) || may_apply(sql, origin, &found, seqno);
 }

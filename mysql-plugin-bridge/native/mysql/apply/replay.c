@@ -111,7 +111,7 @@ static bool tell_of_generated_keys(struct sql *sql, struct bytes events) {
     return true;
 }
 
-static bool run_rows(struct replayer *replayer, struct sql *sql, struct bytes events) {
+static bool run_rows(struct replayer *replayer, struct sql *sql, struct bytes events, int64_t seqno) {
     bool ok = true;
     for (struct bytes event; ok && binlog_next(&events, &event);) {
         if (binlog_type(event) == BINLOG_TABLE_MAP) {
@@ -122,7 +122,8 @@ static bool run_rows(struct replayer *replayer, struct sql *sql, struct bytes ev
         } else if (binlog_is_rows(event) || binlog_is_rows_v1(event)) {
             ok = add_rows(replayer, sql, event);
         } else if (annotation_read(event, &replayer->annotation)) {
-            ok = end_piece(replayer, sql) && imitate_annotation(replayer, sql);
+            ok = end_piece(replayer, sql) && other_series_may_compute(sql, &replayer->annotation, seqno) &&
+                 imitate_annotation(replayer, sql);
         } else if (!binlog_is_remark(event)) {
             ok = fail(sql, "it has an event of unknown type");
         }
@@ -164,7 +165,7 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
     }
     const struct statement statement = definition_statement(&query);
     const bool is_open = statement_is_about(&statement, "TABLE ") && table_ddl_read(&statement).opens_transaction;
-    return run_rows(replayer, sql, rows) && (!is_open || sql_run(sql, "COMMIT")) && sql_run(sql, "SET gtid_next = AUTOMATIC") &&
+    return run_rows(replayer, sql, rows, seqno) && (!is_open || sql_run(sql, "COMMIT")) && sql_run(sql, "SET gtid_next = AUTOMATIC") &&
            (!is_open || definition_drop_implied_defaults(sql, &query, &replayer->annotation)) &&
            sql_reset(sql) && forget_annotation(replayer, sql) && definition_grant_to_creator(sql, &replayer->annotation);
 }
@@ -185,7 +186,7 @@ bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int
     if (has_event && binlog_type(first) == BINLOG_QUERY) {
         return run_query(replayer, sql, first, rest, seqno);
     }
-    return position_take(sql, seqno) && sql_run_text(sql, "BEGIN", 5) && run_rows(replayer, sql, events) &&
+    return position_take(sql, seqno) && sql_run_text(sql, "BEGIN", 5) && run_rows(replayer, sql, events, seqno) &&
            forget_annotation(replayer, sql) && sql_run_text(sql, "COMMIT", 6);
 }
 

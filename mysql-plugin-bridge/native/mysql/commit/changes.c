@@ -117,10 +117,7 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
     names_of_ddl(kind, statement, database, &names);
     ddl_session_annotate(server.current_thread(), changes->thread_id, kind, statement, database, &fields);
     rewriting_annotate(server.current_thread(), kind, event, &fields);
-    // Without the version an applier runs the statement in any case, as the operator wants who has left strict mode for it.
-    if (!series_find_difference(statement, database, upgrade_versions(), &(struct series_difference){0})) {
-        annotation_add_number(&fields, "server_version", (uint64_t)server.version);
-    }
+    upgrade_add_version(&fields);
     if (fields.length > 0) {
         annotation_add_event(&fields, &annotation);
     }

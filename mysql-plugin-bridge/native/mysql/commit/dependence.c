@@ -3,6 +3,8 @@
 
 #include "dependence.h"
 
+#include "mysql/statements/series.h"
+
 #include "write_set/binlog.h"
 
 #include <limits.h>
@@ -56,13 +58,18 @@ static unsigned variables_of(const struct reading *reading, const struct stateme
 }
 
 // The information schema escapes the text of an expression once more.
-static unsigned variables_of_text(const struct reading *reading, const char *escaped) {
+static struct text unescaped(const char *escaped) {
     struct text text = {0};
     text_add(&text, "", 0);
     for (const char *at = escaped; *at; at++) {
         at += at[0] == '\\' && at[1];
         text_add(&text, at, 1);
     }
+    return text;
+}
+
+static unsigned variables_of_text(const struct reading *reading, const char *escaped) {
+    struct text text = unescaped(escaped);
     const unsigned variables = text.failed ? UINT_MAX : variables_of(reading, &(struct statement){text.at, text.length, 0, server.version});
     text_free(&text);
     return variables;
@@ -132,4 +139,46 @@ bool dependence_read(struct sql *sql, const char *database, const char *table, c
     text_free(&reading.columns);
     text_free(&condition);
     return ok;
+}
+
+struct changed_words {
+    struct text words;
+    bool are_computed; // an expression is more than a virtual column without an index, and may use such columns
+};
+
+// Fields: an expression, and whether appliers compute it.
+static void on_expression(void *context, const char *const *fields) {
+    struct changed_words *changed = context;
+    struct text text = unescaped(fields[0]);
+    changed->words.failed |= text.failed;
+    if (!text.failed) {
+        series_add_changed_words(&(struct statement){text.at, text.length, 0, server.version}, &changed->words);
+    }
+    changed->are_computed |= *fields[1] == '1';
+    text_free(&text);
+}
+
+bool dependence_add_changed_words(struct sql *sql, const char *database, const char *table, struct text *words) {
+    struct changed_words changed = {0};
+    struct text condition = {0};
+    text_format(&condition, "table_schema = ");
+    text_quote(&condition, '\'', database);
+    text_format(&condition, " AND table_name = ");
+    text_quote(&condition, '\'', table);
+    const bool ok =
+        !condition.failed &&
+        sql_select(sql, on_expression, &changed,
+                   "SELECT CONVERT(generation_expression USING utf8mb4), extra LIKE 'STORED%%' OR column_name IN (SELECT column_name FROM "
+                   "information_schema.statistics WHERE %s) FROM information_schema.columns WHERE %s AND generation_expression <> '' "
+                   "UNION ALL SELECT CONVERT(expression USING utf8mb4), 1 FROM information_schema.statistics WHERE %s AND column_name IS "
+                   "NULL UNION ALL SELECT CONVERT(check_clause USING utf8mb4), 1 FROM information_schema.table_constraints JOIN "
+                   "information_schema.check_constraints USING (constraint_schema, constraint_name) WHERE %s AND constraint_type = 'CHECK'",
+                   condition.at, condition.at, condition.at, condition.at) &&
+        !changed.words.failed;
+    if (ok && changed.are_computed && changed.words.length > 0) {
+        text_add(words, changed.words.at, changed.words.length);
+    }
+    text_free(&changed.words);
+    text_free(&condition);
+    return ok && !words->failed;
 }

@@ -21,5 +21,7 @@ struct dependence {
 
 // `ddl` may be NULL. False: see sql->error, or else memory ran out.
 bool dependence_read(struct sql *sql, const char *database, const char *table, const struct statement *ddl, struct dependence *found);
+// Adds the words by which the values that an applier computes may depend on its series: see series.h.
+bool dependence_add_changed_words(struct sql *sql, const char *database, const char *table, struct text *words);
 
 #endif

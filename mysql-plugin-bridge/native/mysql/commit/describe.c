@@ -232,6 +232,9 @@ static void read_expressions(struct describing *d) {
     }
     select_by_table(d, table->database, table->name, on_check, "SELECT constraint_name FROM information_schema.table_constraints",
                     "AND constraint_type = 'CHECK'");
+    if (table->has_expressions && !d->failed) {
+        d->failed = !dependence_add_changed_words(d->sql, table->database, table->name, &table->changed_words);
+    }
 }
 
 // NULL, or what is wrong.
@@ -282,5 +285,6 @@ void describe_free(struct table *table) {
     free(table->keys);
     text_free(&table->cascaded);
     text_free(&table->cascaded_parents);
+    text_free(&table->changed_words);
     free(table);
 }

@@ -5,6 +5,7 @@
 
 #include "keyless.h"
 #include "mysql/admission/strict.h"
+#include "mysql/admission/upgrade.h"
 #include "mysql/apply/annotation.h"
 #include "mysql/statements/statement.h"
 
@@ -122,6 +123,17 @@ static void annotate(struct guidance *guidance, const struct evaluation *evaluat
     text_free(&fields);
 }
 
+// A node of another series that is down now must not apply these rows either.
+static void annotate_changed_words(struct guidance *guidance, const struct table *table) {
+    struct text fields = {0};
+    if (table->changed_words.length > 0 && table != guidance->computed && upgrade_add_version(&fields)) {
+        annotation_add(&fields, "changed_words", table->changed_words.at);
+        annotation_add_event(&fields, &guidance->events);
+        guidance->computed = table;
+    }
+    text_free(&fields);
+}
+
 bool guidance_add_rows(struct guidance *guidance, const struct table *table, struct bytes event, struct reference_changes changes,
                        uint64_t position) {
     text_clear(&guidance->events);
@@ -144,7 +156,8 @@ bool guidance_add_rows(struct guidance *guidance, const struct table *table, str
                        "empty string for another row. Add a primary key, or index a generated column", table->database, table->name)) {
         return false;
     }
-    if (guidance->is_mixed && !suits_mariadb(table, event, changes)) {
+    if ((guidance->is_mixed && !suits_mariadb(table, event, changes)) ||
+        !upgrade_allows_expressions(table->database, table->name, &table->changed_words)) {
         return false;
     }
     const bool is_gone = may_be_gone(guidance, table, event);
@@ -154,6 +167,7 @@ bool guidance_add_rows(struct guidance *guidance, const struct table *table, str
         return false;
     }
     if (!guidance->is_mixed) {
+        annotate_changed_words(guidance, table);
         annotate(guidance, &evaluation, is_gone || is_of_each_server(table));
     } else if (!allows_in_mixed_group(table, &evaluation)) {
         return false;

@@ -16,6 +16,7 @@ struct guidance {
     bool has_evaluation;  // these three are what the annotations have said so far
     bool tolerates;
     struct evaluation evaluation;
+    const struct table *computed; // the latest one whose changed words an annotation has named
     struct text cascaded; // names of the tables that cascades of the present statement may have changed
     struct text events;   // if not empty, they take the place of the latest rows event
 };

@@ -58,6 +58,7 @@ struct table {
     bool has_document_ids;    // InnoDB takes a value of FTS_DOC_ID only if it is above all that were committed
     struct text cascaded;     // names, as in statement.h, of the tables that cascades from here may change
     struct text cascaded_parents; // those of them that have children
+    struct text changed_words;    // of its expressions, as in series.h
     _Atomic int holders;
     struct table *next;
 };

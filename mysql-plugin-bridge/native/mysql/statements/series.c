@@ -5,9 +5,10 @@
 
 #include "statement.h"
 
+#include <limits.h>
 #include <string.h>
 
-enum { MYSQL_8_4 = 80400, MYSQL_9_7 = 90700, ANY_SERIES = 0 };
+enum { ANY_SERIES = 0 };
 enum subject { OF_TABLE = 1, OF_VIEW = 2, OF_PROGRAM = 4, OF_ACCOUNT = 8, OF_REST = 16, OF_ALL = 31 };
 
 #define SYSTEM_DATABASES "mysql sys information_schema performance_schema "
@@ -180,6 +181,49 @@ static const struct rule RULES[] = {
     {MYSQL_9_7, OF_ACCOUNT, "mysql_native_password ", NULL, "is gone in the newer one. Use caching_sha2_password", false},
 };
 
+// Each applier computes generated columns and checks anew. These words gave other results in the queries of MySQL's own tests: 9.7 rounds
+// a quotient, for example, to the digits that it shows.
+static const struct {
+    int version;
+    const char *words;
+} CHANGED[] = {{MYSQL_8_4, "QUOTE STR_TO_DATE "},
+               {MYSQL_9_7, "/ ADDTIME SUBTIME TIMEDIFF FROM_DAYS SEC_TO_TIME NULLIF LOCATE INSTR POSITION FIND_IN_SET INSERT "}};
+
+static bool find_changed(const struct lexer *lexer, struct version_range versions, struct series_difference *found) {
+    const struct token word = token_is_name(lexer->token) ? token_unquoted(lexer->token) : lexer->token;
+    for (size_t i = 0; i < sizeof CHANGED / sizeof *CHANGED; i++) {
+        if (series_span(versions, CHANGED[i].version) && token_is(word, CHANGED[i].words) &&
+            (word.kind == TOKEN_SIGN || token_is(lexer_peek(*lexer), "( "))) {
+            *found = (struct series_difference){word, "in a table's expression may give other values in each of them", true};
+            return true;
+        }
+    }
+    return false;
+}
+
+void series_add_changed_words(const struct statement *expression, struct text *words) {
+    struct series_difference found;
+    for (struct lexer lexer = lexer_begin(expression); lexer.token.kind != TOKEN_END; lexer_advance(&lexer)) {
+        if (find_changed(&lexer, (struct version_range){0, INT_MAX}, &found)) {
+            text_format(words, "%.*s() ", (int)found.word.length, found.word.at);
+        }
+    }
+}
+
+bool series_find_changed_word(const char *words, struct version_range versions, struct series_difference *found) {
+    const struct statement expression = {words, strlen(words), 0, versions.newest};
+    struct lexer lexer = lexer_begin(&expression);
+    while (lexer.token.kind != TOKEN_END && !find_changed(&lexer, versions, found)) {
+        lexer_advance(&lexer);
+    }
+    return lexer.token.kind != TOKEN_END;
+}
+
+// CREATE TABLE ... SELECT is logged with START TRANSACTION.
+static bool computes_rows(const struct statement *statement) {
+    return !statement_begins_with(statement, "CREATE ") || !statement_is_about(statement, "TABLE ") || has_word(statement, "TRANSACTION ");
+}
+
 static enum subject subject_of(const struct statement *statement) {
     if (statement_begins_with(statement, "GRANT REVOKE SET ") || statement_is_about(statement, "USER ROLE ")) {
         return OF_ACCOUNT;
@@ -275,12 +319,14 @@ bool series_find_difference(const struct statement *statement, const char *datab
     const struct token in_database = {TOKEN_WORD, database, strlen(database)};
     bool has = subject & (OF_TABLE | OF_VIEW) && *database && token_is(in_database, SYSTEM_DATABASES);
     *found = (struct series_difference){in_database, "is the session's database, and has other tables in each of them", false};
+    const bool computes = subject == OF_TABLE && computes_rows(&as_newest);
     const char *gap = as_newest.text;
     for (struct place at = {.lexer = lexer_begin(&as_newest)};; advance(&at)) {
         const struct token token = at.lexer.token;
         struct series_difference here;
         if ((find_by_rules(&at, subject, versions, &here) || find_versioned_comment(gap, &at.lexer, versions, &here) ||
-             find_dollar_quote(token, versions, &here) || (subject == OF_ACCOUNT && find_newer_hash(&at.lexer, versions, &here))) &&
+             find_dollar_quote(token, versions, &here) || (subject == OF_ACCOUNT && find_newer_hash(&at.lexer, versions, &here)) ||
+             (computes && find_changed(&at.lexer, versions, &here))) &&
             (!has || here.is_silent)) {
             *found = here;
             has = true;

@@ -7,6 +7,8 @@
 
 #include "base/lexer.h"
 
+enum { MYSQL_8_4 = 80400, MYSQL_9_7 = 90700 };
+
 // Versions as the server counts them, such as 80402.
 struct version_range {
     int oldest;
@@ -29,5 +31,9 @@ static inline bool series_span(struct version_range versions, int version) {
 // one is found, or else the first.
 bool series_find_difference(const struct statement *statement, const char *database, struct version_range versions,
                             struct series_difference *found);
+// Adds the functions and operators of the expression whose results depend on the series. They make an expression again.
+void series_add_changed_words(const struct statement *expression, struct text *words);
+// Whether servers of these versions may compute other values by such words.
+bool series_find_changed_word(const char *words, struct version_range versions, struct series_difference *found);
 
 #endif

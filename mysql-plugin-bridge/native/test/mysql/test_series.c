@@ -43,6 +43,10 @@ static const struct {
     {{V80, V84}, "", "CREATE TABLE t (price DOUBLE, id INT AUTO_INCREMENT PRIMARY KEY) PARTITION BY KEY () PARTITIONS 2"},
     {{V80, V84}, "KEY", "CREATE TABLE t (a VARCHAR(9), PRIMARY KEY (a(5))) PARTITION BY KEY ()"},
     {{V80, V84}, "$b$", "CREATE TABLE t ($a INT, $b$ INT)"},
+    {{V84, V97}, "/", "ALTER TABLE t ADD q DOUBLE DEFAULT (n / 7)"},
+    {{V84, V97}, "/", "CREATE TABLE t (n INT, q DOUBLE AS (n / 7) STORED) START TRANSACTION"},
+    {{V84, V97}, "", "CREATE TABLE t (n INT, q DOUBLE AS (n / 7) STORED)"},
+    {{V80, V84}, "", "ALTER TABLE t ADD q DOUBLE AS (n / 7) STORED"},
     {{V80, V84}, "REPLICA", "ALTER EVENT e DISABLE ON REPLICA"},
 };
 
@@ -65,6 +69,13 @@ int main(void) {
     CHECK(finds("CREATE TABLE d.t LIKE user", "mysql", both, &found) && !finds("CREATE USER u", "mysql", both, &found));
     CHECK(finds("CREATE TABLE manual (a INT)", "d", both, &found) && !found.is_silent);
     CHECK(finds("CREATE TABLE manual (a INT REFERENCES p (a))", "d", both, &found) && found.is_silent);
+    static const char expression[] = "concat(`quote`, '/', str_to_date(`a`, '%d/%m'), (`n` / 7))";
+    struct text words = {0};
+    series_add_changed_words(&(struct statement){expression, strlen(expression), 0, V84}, &words);
+    CHECK(strcmp(words.at, "str_to_date() /() ") == 0);
+    CHECK(series_find_changed_word(words.at, both, &found) && *found.word.at == '/');
+    CHECK(!series_find_changed_word(words.at, (struct version_range){V84, V84 + 1}, &found));
+    text_free(&words);
     puts("series: ok");
     return 0;
 }
