@@ -82,6 +82,14 @@ def require_same(nodes: Nodes, sql: str, ignored: re.Pattern[str] = AUTO_INCREME
             raise Finding('nodes differ', f'{sql} has {first[start:start + 200]} on n1, and {other[start:start + 200]} on n{node}')
 
 
+def compared_columns(nodes: Nodes, name: str) -> str:
+    """Each series computes a virtual column in its own way when it reads a row."""
+    if not nodes.has_several_series:
+        return '*'
+    columns = nodes.admins[1].rows(f'SHOW COLUMNS FROM {name}')
+    return ', '.join(quoted(column[0]) for column in columns if 'VIRTUAL GENERATED' not in column[-1]) or '1'
+
+
 def compare_table(nodes: Nodes, name: str) -> None:
     try:
         require_same(nodes, f'SHOW CREATE TABLE {name}')
@@ -91,7 +99,8 @@ def compare_table(nodes: Nodes, name: str) -> None:
     try:
         require_same(nodes, f'CHECKSUM TABLE {name}')
     except Finding:  # a checksum also covers bytes that belong to no value, so the rows decide
-        rows = {node: sorted(map(str, admin.execute(f'SELECT * FROM {name}'))) for node, admin in nodes.admins.items()}
+        select = f'SELECT {compared_columns(nodes, name)} FROM {name}'
+        rows = {node: sorted(map(str, admin.execute(select))) for node, admin in nodes.admins.items()}
         for node in nodes.numbers[1:]:
             if rows[node] != rows[1]:
                 only = [sorted(set(rows[one]) - set(rows[other]))[:2] for one, other in ((1, node), (node, 1))]
