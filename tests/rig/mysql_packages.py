@@ -55,7 +55,8 @@ class MysqlImage(Image):
     """A Debian with a repository for each of VERSIONS, of which apt knows none until `release` is called."""
 
     def __init__(self, place: str, release_of_debian: int | None) -> None:
-        super().__init__(place, 'mysql-packages', ('openssl', 'procps'), machines.server(place, release_of_debian).beneath)
+        super().__init__(place, 'mysql-servers', ('openssl', 'procps', 'haproxy', 'socat'),
+                         machines.server(place, release_of_debian).beneath)
 
     def make(self) -> None:
         super().make()

@@ -9,8 +9,10 @@
 #include "mysql/node/ending.h"
 #include "mysql/node/keeper.h"
 #include "mysql/node/node.h"
+#include "mysql/node/position.h"
 #include "mysql/node/shown.h"
 #include "mysql/node/system_variables.h"
+#include "mysql/replica/channels.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/kinds.h"
 
@@ -38,6 +40,7 @@ static struct transaction_observer transactions = {.length = sizeof transactions
                                                    .after_commit = commits_after,
                                                    .after_rollback = commits_rolled_back};
 static struct state_observer states = {.length = sizeof states, .before_shutdown = before_shutdown};
+static struct receiver_observer receivers = {.length = sizeof receivers, .thread_starts = channels_receiver_starts};
 
 // A server may go on without a plugin whose start fails, and would then take writes that no other node gets.
 static _Noreturn void refuse_start(void) { _exit(EXIT_FAILURE); }
@@ -63,12 +66,17 @@ static int start(void *plugin) {
     settings.is_on = settings.cluster_address && *settings.cluster_address;
     if (!settings.is_on) {
         server_log(WSREP_LOG_WARN, "wsrep_cluster_address is empty: this server is no node, and replicates nothing");
+        if (!position_stands_alone(".")) { // the server works in its data directory
+            refuse_start();
+        }
         return 0;
     }
     server_log(WSREP_LOG_INFO, "Carillon " CARILLON_VERSION " in MySQL %s", server.version_text);
     kinds_learn();
+    channels_defer();
     ending_prepare();
-    if (server.observe_transactions(&transactions, plugin) || server.observe_state(&states, plugin) || !keeper_start()) {
+    if (server.observe_transactions(&transactions, plugin) || server.observe_state(&states, plugin) ||
+        server.observe_receivers(&receivers, plugin) || !keeper_start()) {
         server_log(WSREP_LOG_ERROR, "The server does not let the plugin observe its transactions");
         refuse_start();
     }
@@ -80,6 +88,7 @@ static int stop(void *plugin) {
     if (settings.is_on) {
         node_stop();
         keeper_join();
+        server.ignore_receivers(&receivers, plugin);
         server.ignore_state(&states, plugin);
         server.ignore_transactions(&transactions, plugin);
         catalog_forget();

@@ -29,6 +29,7 @@ enum binlog_type {
     BINLOG_INSERT = 30,
     BINLOG_UPDATE = 31,
     BINLOG_DELETE = 32,
+    BINLOG_VIEW_CHANGE = 37, // of Group Replication
     BINLOG_XA_PREPARE = 38,
     BINLOG_PARTIAL_UPDATE = 39,
     BINLOG_COMPRESSED = 40,

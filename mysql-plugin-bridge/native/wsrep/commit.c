@@ -192,11 +192,10 @@ void provider_committed(struct provider *p, struct trx *trx) {
     trx_release(p, trx);
 }
 
-void provider_hand_over(struct provider *p, struct trx *trx) {
-    conflict_tell(p, trx);
+static void hand_over(struct provider *p, struct trx *trx, bool has_no_effect) {
     wsrep_trx_meta_t meta;
     trx_meta(p, trx, &meta);
-    struct event *event = own_event(&trx->ws, &meta, trx->flags, trx->state == TRX_FAILED);
+    struct event *event = own_event(&trx->ws, &meta, trx->flags, has_no_effect);
     if (!event) {
         abort(); // a hole in the order would stop the node for ever, silently
     }
@@ -204,4 +203,14 @@ void provider_hand_over(struct provider *p, struct trx *trx) {
     feed_push_early(p, event);
     watch_call_appliers(p);
     trx_release(p, trx);
+}
+
+void provider_hand_over(struct provider *p, struct trx *trx) {
+    conflict_tell(p, trx);
+    hand_over(p, trx, trx->state == TRX_FAILED);
+}
+
+void provider_committed_without_seqno(struct provider *p, struct trx *trx) {
+    atomic_fetch_add_explicit(&p->counters->local_commits, 1, memory_order_relaxed);
+    hand_over(p, trx, true);
 }

@@ -13,5 +13,7 @@ void trx_leave_order(struct provider *p, struct trx *trx);
 // has committed it. The second leaves its place in the order to an applier, who gets it like another node's write set.
 void provider_committed(struct provider *p, struct trx *trx);
 void provider_hand_over(struct provider *p, struct trx *trx);
+// The server has committed the data, but not the seqno. An applier gets that like a write set without effect.
+void provider_committed_without_seqno(struct provider *p, struct trx *trx);
 
 #endif

@@ -9,6 +9,8 @@
 #include "mysql/apply/blockers.h"
 #include "mysql/commit/evaluation.h"
 #include "mysql/node/node.h"
+#include "mysql/replica/channels.h"
+#include "mysql/replica/replica_threads.h"
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
 #include "mysql/server/settings.h"
@@ -51,6 +53,10 @@ int admission_begin(struct observed *observed, int *error) {
     (void)observed;
     THD *thread = server.current_thread();
     if (!replicates(thread)) {
+        return 0;
+    }
+    if (server.is_replica_thread(thread)) { // its commit is judged. Until then it waits for nothing, since it owns a GTID
+        *session_value(thread, SESSION_BEGAN_AT) = node_is_ready() ? (uint64_t)monitor_reached(&node_provider()->commit) : 0;
         return 0;
     }
     if (!takes_clients()) {
@@ -109,6 +115,7 @@ static bool find_database(const struct audit_query *query, char database[NAME_BY
     snprintf(id, sizeof id, "%lu", query->thread_id);
     if (!node_is_ready() || !errand_select(on_database, database, "SELECT processlist_db FROM performance_schema.threads WHERE "
                                            "processlist_id = CAST(? AS UNSIGNED)", (const char *[]){id})) {
+        channels_interrupted(server.current_thread());
         error_not_ready();
         return false;
     }
@@ -151,17 +158,29 @@ static bool is_logged_whole(enum statement_kind kind, const struct statement *st
                          "before each versioned comment");
 }
 
+static bool may_have_temporary_table(THD *thread, const struct statement *statement) {
+    const bool may = !server.is_replica_thread(thread) || !statement_begins_with(statement, "CREATE ");
+    if (!may) {
+        server_raise(ER_NOT_SUPPORTED_YET, "A node that takes over the channel would lack this temporary table. Set binlog_format = ROW on "
+                     "the source");
+    }
+    return may;
+}
+
 static bool admit_text(THD *thread, const struct audit_query *query, enum statement_kind kind, const struct statement *statement) {
     if ((kind == STATEMENT_SET || kind == STATEMENT_RESET) && statement_changes_gtids(statement)) {
         server_raise(ER_NOT_SUPPORTED_YET, "The GTIDs are this node's position in its cluster, and stay as they are. Make dumps with "
                      "--set-gtid-purged=OFF");
         return false;
     }
+    if (kind == STATEMENT_REPLICA_START) {
+        return channels_may_start(statement);
+    }
     if (!opening_allows(thread, statement)) {
         return false;
     }
     if (kind == STATEMENT_TABLE && statement_is_about(statement, "TEMPORARY ")) {
-        return true;
+        return may_have_temporary_table(thread, statement);
     }
     if (!extensions_allow(kind, statement, replicates(thread))) {
         return false;
@@ -186,6 +205,9 @@ static bool admit_text(THD *thread, const struct audit_query *query, enum statem
 static bool admit(THD *thread, const struct audit_query *query, enum statement_kind kind) {
     if (kind == STATEMENT_XA_START && replicates(thread)) {
         server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate XA transactions");
+        return false;
+    }
+    if ((kind >= STATEMENT_MAINTENANCE || kind == STATEMENT_UNKNOWN) && !replica_may_define(thread)) {
         return false;
     }
     if (kind == STATEMENT_IMPORT && replicates(thread)) {
@@ -254,6 +276,9 @@ int admission_audit(THD *thread, int event_class, const void *event) {
             replicates(thread)) {
             refuse_unlogged_rows();
         }
+        if (query->status == 0) {
+            channels_follow(kind);
+        }
         evaluation_statement_ends(thread, kind);
         turn_end(thread, query->command);
         return 0;
@@ -262,7 +287,8 @@ int admission_audit(THD *thread, int event_class, const void *event) {
         return 1;
     }
     evaluation_statement_begins(thread, kind, query->subclass == AUDIT_OUTERMOST_START);
-    if (kind == STATEMENT_ROW_EVENTS && replicates(thread)) {
+    // No statement comes between the BEGIN of a replica thread and its rows.
+    if ((kind == STATEMENT_ROW_EVENTS || (kind == STATEMENT_LOCAL && server.is_replica_thread(thread))) && replicates(thread)) {
         evaluation_statement_writes(thread);
     }
     return 0;

@@ -7,6 +7,7 @@
 #include "base/uuid.h"
 #include "mysql/commit/keys.h"
 #include "mysql/node/node.h"
+#include "mysql/replica/replica_threads.h"
 #include "mysql/statements/statement.h"
 #include "order/trx.h"
 #include "session/identity.h"
@@ -112,7 +113,7 @@ void turn_take(THD *thread, int command, const struct text *names) {
     pthread_mutex_unlock(&lock);
     const int64_t seqno = say(number, names);
     struct monitor *applied = &node_provider()->apply;
-    while (!server.is_killed(thread) && node_is_ready()) {
+    while (!server.is_killed(thread) && node_is_ready() && !replica_must_yield(thread)) {
         if (monitor_wait(applied, &(struct waiter){0}, seqno, now_ns() + MOMENT) == MONITOR_ENTERED) {
             if (!is_behind_another_node(number)) {
                 return;

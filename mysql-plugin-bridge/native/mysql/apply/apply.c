@@ -8,6 +8,9 @@
 #include "mysql/commit/catalog.h"
 #include "mysql/node/node.h"
 #include "mysql/node/position.h"
+#include "mysql/replica/replica_threads.h"
+#include "mysql/replica/role.h"
+#include "mysql/replica/source_gtid.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/kinds.h"
 #include "replay.h"
@@ -99,6 +102,24 @@ static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
 
 bool apply_nothing(void *applier, int64_t seqno) { return seqno <= 0 || apply(applier, (struct bytes){0}, seqno); }
 
+// The data comes first, with the source's GTID, and then the seqno as an empty transaction. After a crash between the two the write set
+// comes again, and the server skips the data.
+static bool apply_of_source(struct worker *worker, const char *gtid, struct bytes events, int64_t seqno) {
+    if (!position_source_begins()) {
+        return false;
+    }
+    replica_note_applier(true);
+    position_substitute(gtid);
+    const bool ok = apply(worker, events, seqno);
+    position_substitute(NULL);
+    replica_note_applier(false);
+    position_source_ends();
+    if (worker->replayer.has_defined) {
+        catalog_forget();
+    }
+    return ok && (node_provider()->lost <= seqno || apply_nothing(worker, seqno));
+}
+
 wsrep_cb_status_t apply_write_set(void *applier, const wsrep_ws_handle_t *handle, uint32_t flags, const wsrep_buf_t *data,
                                   const wsrep_trx_meta_t *meta, wsrep_bool_t *exit_loop) {
     (void)handle, (void)exit_loop;
@@ -109,14 +130,16 @@ wsrep_cb_status_t apply_write_set(void *applier, const wsrep_ws_handle_t *handle
                    "on all servers", (long long)meta->gtid.seqno);
         return WSREP_CB_FAILURE;
     }
-    if (turns_hear(events, &meta->stid.node)) {
+    if (turns_hear(events, &meta->stid.node) || role_hear(events, &meta->stid.node)) {
         events.length = 0;
     } else if (events.length > 0 && flags & WSREP_FLAG_ISOLATION) {
         server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: it is a statement of MariaDB, from a time when the group had no "
                    "MySQL. Give this server the data anew, by carillon-copy", (long long)meta->gtid.seqno);
         return WSREP_CB_FAILURE;
     }
-    const bool ok = apply(applier, events, meta->gtid.seqno);
+    char gtid[GTID_BYTES];
+    const bool ok = source_gtid_take_event(&events, gtid) ? apply_of_source(applier, gtid, events, meta->gtid.seqno)
+                                                          : apply(applier, events, meta->gtid.seqno);
     if (((struct worker *)applier)->replayer.has_defined) {
         catalog_forget();
     }

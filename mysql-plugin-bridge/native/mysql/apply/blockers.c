@@ -7,6 +7,7 @@
 #include "base/park.h"
 #include "mysql/commit/commit_list.h"
 #include "mysql/node/node.h"
+#include "mysql/replica/channels.h"
 #include "mysql/server/settings.h"
 
 #include <stdlib.h>
@@ -122,6 +123,7 @@ static void disconnect_stubborn(struct sql *sql, const struct blocker_list *foun
         const int64_t grace = found->all[i].waits && settings.snapshot_isolation ? LOOK_PERIOD : GRACE;
         if (now_ns() - found->all[i].since >= grace && !appliers_include(id) && !commits_include(id) && blockers_must_yield(id) &&
             sql_run(sql, "KILL %u", id)) {
+            channels_interrupted(NULL);
             server_log(WSREP_LOG_INFO, "Connection %u is closed: it keeps a lock that a write set of another node needs", id);
         }
     }

@@ -149,6 +149,10 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
     if (!binlog_read_query(event, &query)) {
         return fail(sql, "its statement is cut off");
     }
+    // The server would skip the statement, but not what an applier runs after it.
+    if (position_has_substitute(sql, seqno)) {
+        return true;
+    }
     if (!other_series_may_run(sql, &query, &replayer->annotation, seqno)) {
         return false;
     }

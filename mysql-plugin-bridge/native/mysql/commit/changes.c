@@ -11,6 +11,9 @@
 #include "mysql/admission/upgrade.h"
 #include "mysql/apply/annotation.h"
 #include "mysql/node/node.h"
+#include "mysql/node/position.h"
+#include "mysql/replica/role.h"
+#include "mysql/replica/source_gtid.h"
 #include "mysql/server/errand.h"
 #include "mysql/statements/names.h"
 #include "mysql/statements/table_ddl.h"
@@ -43,7 +46,15 @@ static const struct table *find_table(const struct changes *changes, uint64_t id
     return NULL;
 }
 
+static void refuse_gtid(struct changes *changes) {
+    refuse(changes, ER_NOT_SUPPORTED_YET, "The cluster gives each transaction of a client its GTID: SET gtid_next = AUTOMATIC. Only an "
+           "empty transaction may have the GTID of another server");
+}
+
 static void add_data(struct changes *changes, struct bytes event) {
+    if (changes->must_be_empty) {
+        refuse_gtid(changes);
+    }
     changes->keys.failed |= !ws_append_data(changes->keys.ws, changes->spills, event.at, event.length);
 }
 
@@ -97,8 +108,9 @@ static bool add_rows(struct changes *changes, struct bytes event) {
     return true;
 }
 
-static void add_ddl(struct changes *changes, enum statement_kind kind, const struct statement *statement, const char *database,
+static void add_ddl(struct changes *changes, enum statement_kind kind, const struct statement *statement, const struct query *query,
                     struct bytes event) {
+    const char *database = query->database;
     if (changes->keys.is_mixed) {
         refuse(changes, ER_NOT_SUPPORTED_YET, MIXED_NO_DEFINITIONS);
         return;
@@ -115,7 +127,7 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
     struct text fields = {0};
     struct text annotation = {0};
     names_of_ddl(kind, statement, database, &names);
-    ddl_session_annotate(server.current_thread(), changes->thread_id, kind, statement, database, &fields);
+    ddl_session_annotate(server.current_thread(), changes->thread_id, kind, statement, query, &fields);
     rewriting_annotate(server.current_thread(), kind, event, &fields);
     upgrade_add_version(&fields);
     if (fields.length > 0) {
@@ -143,7 +155,7 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
 //
 // DDL that is not transactional has happened, and cannot be refused. Of InnoDB's tables it has changed nothing: DROP ... IF EXISTS of what
 // does not exist is such a statement. It takes a seqno all the same, or it would get a GTID of this server alone.
-static void add_statement(struct changes *changes, const struct statement *statement, const char *database, struct bytes event,
+static void add_statement(struct changes *changes, const struct statement *statement, const struct query *query, struct bytes event,
                           bool is_transactional, bool is_definition) {
     if (statement_begins_with(statement, "BEGIN COMMIT SAVEPOINT ")) {
         return;
@@ -153,7 +165,7 @@ static void add_statement(struct changes *changes, const struct statement *state
     const bool reads_as_ddl = statement_begins_with(statement, "CREATE ALTER DROP RENAME TRUNCATE GRANT REVOKE ") &&
                               !statement_is_about(statement, "TEMPORARY ");
     if (is_transactional ? is_definition || reads_as_ddl : kind == STATEMENT_UNKNOWN) {
-        add_ddl(changes, kind, statement, database, event);
+        add_ddl(changes, kind, statement, query, event);
     } else if (statement_is_maintenance(statement)) {
         if (!changes->keys.is_mixed) { // else it stays on this server
             changes->keys.is_serial = true;
@@ -174,7 +186,7 @@ static bool add_query(struct changes *changes, struct bytes event, bool is_trans
     }
     struct text converted = {0};
     const struct statement statement = names_readable(query.text, server.charset(query.client_charset, 0), query.sql_mode, &converted);
-    add_statement(changes, &statement, query.database, event, is_transactional, is_definition);
+    add_statement(changes, &statement, &query, event, is_transactional, is_definition);
     changes->keys.failed |= converted.failed;
     text_free(&converted);
     return true;
@@ -200,7 +212,7 @@ static void add_event(struct changes *changes, struct bytes event, bool is_trans
         refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not replicate parts of JSON values: SET binlog_row_value_options = ''");
     } else if (type == BINLOG_COMPRESSED) {
         refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not read compressed events: SET binlog_transaction_compression = OFF");
-    } else if (type != BINLOG_XID && type != BINLOG_ROWS_QUERY) {
+    } else if (type != BINLOG_XID && type != BINLOG_ROWS_QUERY && type != BINLOG_VIEW_CHANGE) {
         refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not replicate events of type %d, as XA and binlog_format=STATEMENT write "
                "them", (int)type);
     }
@@ -246,11 +258,37 @@ static void read_cache(struct changes *changes, char *cache, bool is_transaction
     text_free(&begun);
 }
 
+// A client may commit an empty transaction with a source's GTID, which makes the channel skip that transaction.
+static void add_source_gtid(struct changes *changes, THD *thread) {
+    enum { FIRST_WITH_TAGS = 80300 };
+    const bool is_replica = server.is_replica_thread(thread);
+    char gtid[GTID_BYTES];
+    if (!source_gtid_of_session(thread, gtid) || (!is_replica && position_is_of_history(gtid))) {
+        refuse_gtid(changes);
+    } else if (position_is_of_history(gtid)) { // the source replicates from this cluster. The next try finds the GTID executed
+        refuse(changes, ER_LOCK_DEADLOCK, "Transaction %s is the cluster's own, and this node has not applied it yet", gtid);
+    } else if (!role_now().is_possible) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, "Transaction %s is not committed: " ROLE_NEEDS_NEWER_NODES, gtid);
+    } else if (strchr(gtid, ':') != strrchr(gtid, ':') && upgrade_versions().oldest < FIRST_WITH_TAGS) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, "Transaction %s has a tag, which MySQL 8.0 does not know. Upgrade all nodes first", gtid);
+    } else {
+        struct text event = {0};
+        source_gtid_add_event(gtid, &event);
+        changes->keys.failed |= event.failed;
+        add_data(changes, bytes_of_text(&event));
+        text_free(&event);
+        keys_add_source_gtid(&changes->keys, gtid);
+        changes->has_source_gtid = true;
+        changes->must_be_empty = !is_replica;
+    }
+}
+
 void changes_collect(struct changes *changes, const struct observed *observed) {
     const struct observed_caches *caches = observed_caches(observed);
     if (observed_gtid(observed)->kind != GTID_AUTOMATIC) {
-        refuse(changes, ER_NOT_SUPPORTED_YET, "The cluster gives each transaction its GTID: SET gtid_next = AUTOMATIC. A node cannot be "
-               "the replica of another server");
+        add_source_gtid(changes, server.current_thread());
+    }
+    if (changes->error) {
         return;
     }
     changes->described_at = catalog_changes();

@@ -14,6 +14,8 @@
 #include "mysql/node/membership.h"
 #include "mysql/node/node.h"
 #include "mysql/node/position.h"
+#include "mysql/replica/channels.h"
+#include "mysql/replica/replica_threads.h"
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
 #include "mysql/server/settings.h"
@@ -25,6 +27,8 @@
 #include <stdlib.h>
 
 #define MOMENT (10 * MS)
+
+enum { SEQNOS_LEFT_MAX = 256 };
 
 static _Atomic uint64_t last_trx_id;
 
@@ -62,6 +66,10 @@ static bool await_turns(struct trx *trx, const struct changes *changes, THD *thr
         if (position_source() != 0 && !changes_are_held(changes)) {
             return true;
         }
+        if (replica_must_yield(thread)) {
+            error_conflict();
+            return false;
+        }
         if (server.is_killed(thread)) {
             server_raise(ER_QUERY_INTERRUPTED, "Query execution was interrupted");
             return false;
@@ -79,7 +87,7 @@ static void isolate(struct trx *trx, int64_t since) {
 }
 
 static bool has_snapshot(THD *thread) {
-    return settings.snapshot_isolation && server.options(thread, OPTION_IN_TRANSACTION) &&
+    return settings.snapshot_isolation && !server.is_replica_thread(thread) && server.options(thread, OPTION_IN_TRANSACTION) &&
            server.isolation(thread) >= ISOLATION_REPEATABLE_READ;
 }
 
@@ -97,6 +105,20 @@ static void explain(wsrep_status_t status, uint32_t thread_id) {
     }
 }
 
+static bool note_source(struct commit *commit, const struct changes *changes) {
+    commit->has_source_gtid = changes->has_source_gtid && position_source_begins();
+    if (commit->has_source_gtid != changes->has_source_gtid) {
+        server_raise(ER_ERROR_DURING_COMMIT, "The node cannot write carillon.state: see its error log");
+    }
+    return commit->has_source_gtid == changes->has_source_gtid;
+}
+
+// The seqnos of a source's transactions are left to the appliers, and must not pile up. The wait is short, since an applier may need a
+// lock of this transaction.
+static void await_earlier_seqnos(int64_t seqno) {
+    monitor_wait(&node_provider()->apply, &(struct waiter){0}, seqno - SEQNOS_LEFT_MAX, now_ns() + MOMENT);
+}
+
 // True: the group has committed it, and the commit is listed. Else the client has its error.
 static bool certify(struct commit *commit, const struct observed *observed) {
     THD *thread = server.current_thread();
@@ -111,7 +133,10 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     if (changes.error && *changes.reason) {
         server_raise(changes.error, "%s", changes.reason);
     }
-    const bool goes = !changes.error && await_turns(trx, &changes, thread, commit->thread_id);
+    const bool goes = !changes.error && await_turns(trx, &changes, thread, commit->thread_id) && note_source(commit, &changes);
+    if (!goes && (!changes.error || changes.error == ER_LOCK_DEADLOCK)) {
+        channels_interrupted(thread);
+    }
     const uint32_t flags = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END | (changes.keys.is_serial ? WSREP_FLAG_PA_UNSAFE : 0);
     commit->is_definition = changes.is_definition;
     changes_free(&changes);
@@ -130,6 +155,9 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     if (status != WSREP_OK) {
         commits_take(commit->thread_id);
         explain(status, commit->thread_id);
+    }
+    if (status != WSREP_OK && status != WSREP_SIZE_EXCEEDED) {
+        channels_interrupted(thread);
     }
     return status == WSREP_OK;
 }
@@ -151,7 +179,11 @@ int commits_before(struct observed *observed) {
     if (sql_is_own_thread()) {
         return before_own_commit(observed);
     }
+    if (server.is_replica_thread(server.current_thread()) && !replica_may_commit(server.current_thread())) {
+        return roll_back(observed);
+    }
     if (!node_is_ready()) {
+        channels_interrupted(server.current_thread());
         error_not_ready();
         return roll_back(observed);
     }
@@ -168,8 +200,15 @@ int commits_before(struct observed *observed) {
         *session_value(server.current_thread(), SESSION_CATCHES_UP_TO) = (uint64_t)trx->seqno;
         await_order(trx->seqno, observed->thread_id);
         await_hold(trx->seqno, observed->thread_id);
+        if (commit->has_source_gtid) {
+            await_earlier_seqnos(trx->seqno);
+            return server.outcome->set((struct transaction_outcome){.thread_id = observed->thread_id});
+        }
         return server.outcome->set((struct transaction_outcome){
             .thread_id = observed->thread_id, .has_gtid = true, .source = position_source(), .number = trx->seqno});
+    }
+    if (commit->has_source_gtid) {
+        position_source_ends();
     }
     free(commit);
     if (trx->seqno < 0) {
@@ -187,7 +226,12 @@ int commits_after(struct observed *observed) {
         if (commit->is_definition) {
             catalog_forget();
         }
-        provider_committed(node_provider(), commit->trx);
+        if (commit->has_source_gtid) {
+            position_source_ends();
+            provider_committed_without_seqno(node_provider(), commit->trx);
+        } else {
+            provider_committed(node_provider(), commit->trx);
+        }
         free(commit);
     }
     return 0;

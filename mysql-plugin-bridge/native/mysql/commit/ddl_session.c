@@ -92,12 +92,31 @@ static bool add_creator(THD *thread, const struct statement *statement, const ch
     return ok;
 }
 
+// A replica thread has all privileges itself. The server judges the account that has created the routine on the source, if it exists here.
+static bool add_creator_at_source(THD *thread, const struct statement *statement, const struct query *query, struct text *fields) {
+    const struct security_service *security = server.security;
+    void *own = NULL;
+    void *creator = NULL;
+    if (security->get(thread, &own) || security->create(&creator)) {
+        return false;
+    }
+    bool ok = true;
+    if (!security->find_account(creator, query->user, query->host, query->host, query->database)) {
+        ok = !security->set(thread, creator) && add_creator(thread, statement, query->database, fields);
+        security->set(thread, own);
+    }
+    security->destroy(creator);
+    return ok;
+}
+
 void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind kind, const struct statement *statement,
-                          const char *database, struct text *fields) {
+                          const struct query *query, struct text *fields) {
     bool ok = true;
     if (kind == STATEMENT_NEW_ROUTINE) {
         // A parameter gets the collation that the database had when the session chose it.
-        ok = add_creator(thread, statement, database, fields) && add_variables(thread_id, "collation_database", fields);
+        ok = (server.is_replica_thread(thread) ? add_creator_at_source(thread, statement, query, fields)
+                                               : add_creator(thread, statement, query->database, fields)) &&
+             add_variables(thread_id, "collation_database", fields);
     } else if (kind == STATEMENT_ACCOUNT) {
         // No errand here: the statement holds the lock of the privileges' cache, for which an errand before it may be waiting.
         if (*(const bool *)server.global_place(server.variables[VARIABLE_PARTIAL_REVOKES])) {

@@ -8,9 +8,10 @@
 #include "base/lexer.h"
 #include "mysql/server/server.h"
 #include "mysql/statements/kinds.h"
+#include "write_set/binlog.h"
 
 // Adds the fields of an annotation, at the commit of that DDL. `fields` has failed if the server gives no answer.
 void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind kind, const struct statement *statement,
-                          const char *database, struct text *fields);
+                          const struct query *query, struct text *fields);
 
 #endif

@@ -12,8 +12,9 @@
 // The first byte of a row's key, beside those of mixed.h.
 enum { KEY_OF_TURN = 0xFE, KEY_OF_FOREIGN = 0xFF };
 
-// A database has no such name.
+// A database has no such names.
 static const char DEFINITIONS[] = "\1definitions";
+static const char SOURCE_GTIDS[] = "\1gtids";
 // Nor has a table this one. It stands for the turns of a whole database.
 static const char TURN_OF_DATABASE[] = "\1turn";
 
@@ -267,6 +268,10 @@ void keys_add_definition(struct keys *keys, const struct text *names) {
     keys->is_serial = true;
     add_whole(keys, DEFINITIONS, "", WSREP_KEY_EXCLUSIVE);
     add_each(keys, names, WSREP_KEY_EXCLUSIVE);
+}
+
+void keys_add_source_gtid(struct keys *keys, const char *gtid) {
+    add(keys, SOURCE_GTIDS, SOURCE_GTIDS, (struct bytes){(const uint8_t *)gtid, strlen(gtid)}, WSREP_KEY_EXCLUSIVE);
 }
 
 // With the tables' own keys it would also fail the definition whose turn is before.

@@ -34,5 +34,7 @@ bool keys_add_rows(struct keys *keys, const struct table *table, struct bytes ev
 // `names` as in statement.h.
 void keys_add_definition(struct keys *keys, const struct text *names);
 void keys_add_turn(struct keys *keys, const struct text *names);
+// Of two nodes that send the same transaction of a source, the second gets a conflict.
+void keys_add_source_gtid(struct keys *keys, const char *gtid);
 
 #endif

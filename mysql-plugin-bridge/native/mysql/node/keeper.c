@@ -9,6 +9,8 @@
 #include "membership.h"
 #include "mysql/apply/apply.h"
 #include "mysql/apply/blockers.h"
+#include "mysql/replica/channels.h"
+#include "mysql/replica/role.h"
 #include "mysql/server/errand.h"
 #include "mysql/server/settings.h"
 #include "mysql/snapshot/snapshot.h"
@@ -21,8 +23,6 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <unistd.h>
-
-enum { WRITE_SET_PROTOCOL = 4 };
 
 static struct sql_thread keeper;
 
@@ -50,7 +50,7 @@ static bool start_provider(struct sql *sql) {
                                                   .node_incoming = address_for_clients()->text,
                                                   .data_dir = directory,
                                                   .options = settings.provider_options,
-                                                  .proto_ver = WRITE_SET_PROTOCOL,
+                                                  .proto_ver = PROTOCOL_WITH_SOURCE_GTIDS,
                                                   .state_id = &position,
                                                   .logger_cb = log_line,
                                                   .connected_cb = membership_connected,
@@ -90,7 +90,7 @@ static void keep(struct sql *sql, void *context) {
     if (node_is_stopping() || !requirements_hold(sql) || !addresses_settle(sql) || !start_provider(sql)) {
         return;
     }
-    const bool helped = errands_start() && blockers_start();
+    const bool helped = errands_start() && blockers_start() && channels_start();
     const bool joined = helped && join();
     if (!helped || (joined && !appliers_start())) {
         node_fail("it lacks a thread");
@@ -103,6 +103,7 @@ static void keep(struct sql *sql, void *context) {
         provider_disconnect(node_wsrep());
     }
     appliers_join();
+    channels_join();
     joiner_stop();
     donor_stop();
     blockers_stop();

@@ -5,6 +5,7 @@
 
 #include "mysql/admission/turns.h"
 #include "mysql/apply/apply.h"
+#include "mysql/replica/role.h"
 #include "mysql/server/settings.h"
 #include "node.h"
 #include "position.h"
@@ -54,6 +55,7 @@ wsrep_cb_status_t membership_view(void *context, void *applier, const wsrep_view
         node_set_synced(false);
     }
     turns_forget();
+    role_forget(view);
     if (is_primary) {
         struct sql *sql = applier_session(applier);
         if (!position_enter(sql, &view->state_id.uuid) || !apply_nothing(applier, view->state_id.seqno)) {

@@ -18,6 +18,9 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
+// After so long without a source's transaction, carillon.state vouches for all GTIDs again.
+#define SOURCE_IS_QUIET (5 * SECOND)
+
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static char directory[PATH_MAX];
 static struct voucher voucher; // as in the file
@@ -25,11 +28,14 @@ static struct voucher before_clone;
 static bool has_entered;
 static bool is_frozen;
 static _Atomic int source;
+static unsigned source_commits; // under way
+static int64_t source_ended_at;
+static _Thread_local const char *substitute;
 
 int position_source(void) { return source; }
 
 void position_learn_source(int number) {
-    if (source != number) {
+    if (!substitute && source != number) {
         source = number;
     }
 }
@@ -70,6 +76,8 @@ static const char *this_boot(void) {
     return boot;
 }
 
+static uint64_t hash_of(const struct text *gtids) { return gtids->failed ? 0 : XXH3_64bits(gtids->at, gtids->length); }
+
 // What the file should say of the server as it is. `end`: of the history's first range.
 static bool observe(struct sql *sql, const char *history, struct voucher *seen, int64_t *end) {
     char *flush = sql_value(sql, "SELECT IF(@@innodb_flush_log_at_trx_commit = 0, 0, "
@@ -80,18 +88,25 @@ static bool observe(struct sql *sql, const char *history, struct voucher *seen, 
     }
     char *executed = flush ? sql_value(sql, "SELECT @@global.gtid_executed") : NULL;
     struct text others = {0};
+    struct text own = {0};
     if (executed) {
         gtids_add_others(executed, history, &others);
-        *seen = (struct voucher){.others = others.failed ? 0 : XXH3_64bits(others.at, others.length)};
+        gtids_add_of(executed, server.uuid, &own);
+        *seen = (struct voucher){.others = hash_of(&others), .own = hash_of(&own)};
         snprintf(seen->history, sizeof seen->history, "%s", history);
         snprintf(seen->boot, sizeof seen->boot, "%s", *flush == '1' ? "" : this_boot());
         *end = gtids_first_end(executed, history);
     }
-    const bool ok = executed && !others.failed;
+    const bool ok = executed && !others.failed && !own.failed;
     text_free(&others);
+    text_free(&own);
     free(executed);
     free(flush);
     return ok;
+}
+
+static bool has_written_alone(const struct voucher *kept, const struct voucher *seen) {
+    return kept->follows ? kept->own != seen->own : kept->others != seen->others;
 }
 
 // NULL, or why the GTIDs are no position.
@@ -102,7 +117,7 @@ static const char *doubt(const struct voucher *kept, const struct voucher *seen)
     if (*kept->boot && strcmp(kept->boot, this_boot()) != 0) {
         return "the machine went down while sync_binlog or innodb_flush_log_at_trx_commit was not 1";
     }
-    return *kept->history && kept->others != seen->others ? "the server has committed transactions outside of its cluster" : NULL;
+    return *kept->history && has_written_alone(kept, seen) ? "the server has committed transactions outside of its cluster" : NULL;
 }
 
 // Data of another kind of server has a position where its GTIDs and grastate.dat agree.
@@ -154,6 +169,9 @@ bool position_find(struct sql *sql, const char *data_directory, wsrep_gtid_t *po
         return false;
     }
     const char *why = is_cloned ? NULL : doubt(&voucher, &seen);
+    if (!voucher.follows) {
+        voucher.own = seen.own; // which such a file lacks
+    }
     *position = (wsrep_gtid_t){.seqno = WSREP_SEQNO_UNDEFINED};
     if (!why && end >= 0 && uuid_from_text(seen.history, &position->uuid)) {
         position->seqno = end;
@@ -196,36 +214,78 @@ bool position_enter(struct sql *sql, const wsrep_uuid_t *uuid) {
     }
     pthread_mutex_lock(&lock);
     source = 0;
+    seen.follows = voucher.follows;
     const bool ok = has_entered = save(&seen);
     pthread_mutex_unlock(&lock);
     return ok;
 }
 
+bool position_source_begins(void) {
+    pthread_mutex_lock(&lock);
+    struct voucher next = voucher;
+    next.follows = true;
+    const bool ok = voucher.follows || save(&next);
+    source_commits += ok;
+    pthread_mutex_unlock(&lock);
+    return ok;
+}
+
+void position_source_ends(void) {
+    pthread_mutex_lock(&lock);
+    source_commits--;
+    source_ended_at = now_ns();
+    pthread_mutex_unlock(&lock);
+}
+
+bool position_is_of_history(const char *gtid) {
+    bool is_member;
+    return strncmp(gtid, current(&is_member).history, UUID_TEXT_BYTES - 1) == 0;
+}
+
+// The hash of all GTIDs counts again, although it may be outdated. That costs a snapshot at worst.
+bool position_stands_alone(const char *data_directory) {
+    snprintf(directory, sizeof directory, "%s", data_directory);
+    struct voucher kept = voucher_read(directory);
+    const bool followed = kept.follows;
+    kept.follows = false;
+    return !followed || save(&kept);
+}
+
+void position_substitute(const char *gtid) { substitute = gtid; }
+
 bool position_take(struct sql *sql, int64_t seqno) {
     bool is_member;
-    return sql_run(sql, "SET gtid_next = '%s:%lld'", current(&is_member).history, (long long)seqno);
+    return substitute ? sql_run(sql, "SET gtid_next = '%s'", substitute)
+                      : sql_run(sql, "SET gtid_next = '%s:%lld'", current(&is_member).history, (long long)seqno);
 }
 
 bool position_has(struct sql *sql, int64_t seqno) {
     bool is_member;
-    char *has = sql_value(sql, "SELECT GTID_SUBSET('%s:%lld', @@global.gtid_executed)", current(&is_member).history, (long long)seqno);
+    char *has = substitute ? sql_value(sql, "SELECT GTID_SUBSET('%s', @@global.gtid_executed)", substitute)
+                           : sql_value(sql, "SELECT GTID_SUBSET('%s:%lld', @@global.gtid_executed)", current(&is_member).history,
+                                       (long long)seqno);
     const bool is_executed = has && *has == '1';
     free(has);
     return is_executed;
 }
 
-static void note_changes(const struct voucher *seen) {
+bool position_has_substitute(struct sql *sql, int64_t seqno) { return substitute && position_has(sql, seqno); }
+
+static void note_changes(const struct voucher *seen, int64_t seen_at) {
     pthread_mutex_lock(&lock);
     struct voucher next = voucher;
     next.others = seen->others;
+    next.own = seen->own;
+    next.follows &= source_commits > 0 || source_ended_at > seen_at - SOURCE_IS_QUIET;
     if (*seen->boot) { // and stays: what was committed before need not be on the disk yet
         memcpy(next.boot, seen->boot, sizeof next.boot);
     }
     const bool is_same_history = has_entered && strcmp(seen->history, voucher.history) == 0;
-    if (is_same_history && next.others != voucher.others) {
+    const bool is_alone = has_written_alone(&voucher, seen);
+    if (is_same_history && is_alone) {
         server_log(WSREP_LOG_WARN, "gtid_executed has gained transactions that are not the cluster's. No other node has them");
     }
-    if (is_same_history && (next.others != voucher.others || strcmp(next.boot, voucher.boot) != 0)) {
+    if (is_same_history && (is_alone || next.follows != voucher.follows || strcmp(next.boot, voucher.boot) != 0)) {
         save(&next);
     }
     pthread_mutex_unlock(&lock);
@@ -238,10 +298,11 @@ void position_keep(struct sql *sql) {
         const struct voucher kept = current(&is_member);
         struct voucher seen;
         int64_t end;
+        const int64_t seen_at = now_ns();
         if (!is_member || node_provider()->inconsistent || !observe(sql, kept.history, &seen, &end)) {
             return; // the next second tries again
         }
-        note_changes(&seen);
+        note_changes(&seen, seen_at);
         has_gap = end >= 0 && end < released && position_take(sql, end + 1) && sql_run(sql, "BEGIN") && sql_run(sql, "COMMIT");
         if (end < released) {
             sql_close(sql); // with the GTID that it may still own
@@ -296,8 +357,12 @@ bool position_add_foreign(struct sql *sql, struct text *foreign) {
     bool is_member;
     const struct voucher kept = current(&is_member);
     char *executed = sql_value(sql, "SELECT @@global.gtid_executed");
-    // Half of a snapshot is nobody's data.
-    gtids_add_others(executed && !*kept.cloned ? executed : "", kept.history, foreign);
+    const char *counted = executed && !*kept.cloned ? executed : ""; // half of a snapshot is nobody's data
+    if (kept.follows) { // a donor may lack the latest transactions of the source, which still has them
+        gtids_add_of(counted, server.uuid, foreign);
+    } else {
+        gtids_add_others(counted, kept.history, foreign);
+    }
     const bool ok = executed != NULL;
     free(executed);
     return ok;

@@ -27,11 +27,23 @@ void position_closed(void);
 
 // Adds the server's GTIDs that are of no history that it was a node of. False: see sql->message.
 bool position_add_foreign(struct sql *sql, struct text *foreign);
+// Around each commit with a source's GTID. False: carillon.state cannot be written, and the commit must not happen.
+bool position_source_begins(void);
+void position_source_ends(void);
+// Whether that GTID is a seqno of the cluster.
+bool position_is_of_history(const char *gtid);
+// At the start of a server that is no node: the GTIDs that it gains from now on have not passed the group.
+bool position_stands_alone(const char *data_directory);
+
+// Until it is called with NULL, the following functions mean this GTID of a source instead of a seqno, for the calling thread.
+void position_substitute(const char *gtid);
 // Has the session's next transaction take that seqno.
 bool position_take(struct sql *sql, int64_t seqno);
 // Whether the server has committed that seqno.
 bool position_has(struct sql *sql, int64_t seqno);
 
+// The same, but false where there is no substitute.
+bool position_has_substitute(struct sql *sql, int64_t seqno);
 // The number by which the server knows the history's uuid; 0 until one of the plugin's sessions has committed in it.
 int position_source(void);
 void position_learn_source(int source);

@@ -5,6 +5,8 @@
 
 #include "membership.h"
 #include "mysql/apply/blockers.h"
+#include "mysql/replica/channels.h"
+#include "mysql/replica/role.h"
 #include "mysql/server/gtids.h"
 #include "mysql/server/settings.h"
 #include "node.h"
@@ -75,6 +77,16 @@ static void add_servers(struct listing *listing) {
     add_number(listing, "applier_thread_count", now.is_connected ? (int64_t)settings.appliers : 0);
 }
 
+static void add_replica(struct listing *listing) {
+    const struct role role = role_now();
+    add_text(listing, "replica_node", role.node);
+    add_text(listing, "replica_role", channels_state());
+    add_text(listing, "replica_state", role.claim == CLAIM_NONE      ? "Off"
+                                       : role.claim == CLAIM_RUNNING ? "Running"
+                                       : role.claim == CLAIM_STOPPED ? "Stopped"
+                                                                     : "Starting");
+}
+
 static int show(THD *thread, struct shown *result, char *buffer) {
     (void)buffer;
     static struct shown none[1];
@@ -82,6 +94,7 @@ static int show(THD *thread, struct shown *result, char *buffer) {
     if (listing.all) {
         add_providers(&listing);
         add_servers(&listing);
+        add_replica(&listing);
         listing.all[listing.count] = (struct shown){0};
     }
     result->type = SHOWN_ARRAY;

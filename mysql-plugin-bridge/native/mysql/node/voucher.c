@@ -30,8 +30,12 @@ struct voucher voucher_read(const char *directory) {
     if (!file) {
         return voucher;
     }
-    if (fscanf(file, "version: 1 history: %36s others: %16" SCNx64 " boot: %36s cloned: %36s %18" SCNd64, voucher.history,
-               &voucher.others, voucher.boot, voucher.cloned, &voucher.cloned_at) != 5) {
+    char version[2] = "";
+    const int fields = fscanf(file, "version: %1[12] history: %36s others: %16" SCNx64 " boot: %36s cloned: %36s %18" SCNd64 " own: %16"
+                              SCNx64, version, voucher.history, &voucher.others, voucher.boot, voucher.cloned, &voucher.cloned_at,
+                              &voucher.own);
+    voucher.follows = *version == '2';
+    if (fields != 6 + voucher.follows) {
         voucher = (struct voucher){0};
     }
     fclose(file);
@@ -85,8 +89,13 @@ static const char *or_none(const char *text) { return *text ? text : NONE; }
 
 bool voucher_write(const char *directory, const struct voucher *voucher) {
     char content[256];
-    snprintf(content, sizeof content, "version: 1\nhistory: %s\nothers: %016" PRIx64 "\nboot: %s\ncloned: %s %" PRId64 "\n",
-             or_none(voucher->history), voucher->others, or_none(voucher->boot), or_none(voucher->cloned), voucher->cloned_at);
+    char own[32] = "";
+    if (voucher->follows) { // else the file stays one that earlier releases read
+        snprintf(own, sizeof own, "own: %016" PRIx64 "\n", voucher->own);
+    }
+    snprintf(content, sizeof content, "version: %d\nhistory: %s\nothers: %016" PRIx64 "\nboot: %s\ncloned: %s %" PRId64 "\n%s",
+             1 + voucher->follows, or_none(voucher->history), voucher->others, or_none(voucher->boot), or_none(voucher->cloned),
+             voucher->cloned_at, own);
     return replace(directory, NAME, content);
 }
 

@@ -13,6 +13,8 @@ struct voucher {
     char boot[UUID_TEXT_BYTES];    // not empty: commits since this boot of the machine may not have reached the disk
     char cloned[UUID_TEXT_BYTES];  // not empty: a snapshot of this history was begun
     int64_t cloned_at;             // then, in milliseconds since 1970
+    bool follows;                  // a source's GTIDs are being added, so `others` may be outdated
+    uint64_t own;                  // then this counts: the hash of the GTIDs that have the server's own uuid
 };
 
 // All empty where there is no file, or none that this program wrote.

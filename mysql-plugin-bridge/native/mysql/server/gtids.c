@@ -17,11 +17,15 @@ int64_t gtids_first_end(const char *set, const char *uuid) {
     return *end == '-' ? strtoll(end + 1, NULL, 10) : first;
 }
 
-void gtids_add_others(const char *set, const char *uuid, struct text *others) {
-    text_add(others, "", 0);
+static void add_part(const char *set, const char *uuid, bool is_of_uuid, struct text *part) {
+    text_add(part, "", 0);
     for (const char *at = set; *(at += strspn(at, ",\n ")); at += strcspn(at, ",")) {
-        if (!*uuid || strncmp(at, uuid, strlen(uuid)) != 0) {
-            text_format(others, "%s%.*s", others->length ? "," : "", (int)strcspn(at, ","), at);
+        if ((*uuid && strncmp(at, uuid, strlen(uuid)) == 0) == is_of_uuid) {
+            text_format(part, "%s%.*s", part->length ? "," : "", (int)strcspn(at, ","), at);
         }
     }
 }
+
+void gtids_add_others(const char *set, const char *uuid, struct text *others) { add_part(set, uuid, false, others); }
+
+void gtids_add_of(const char *set, const char *uuid, struct text *found) { add_part(set, uuid, true, found); }

@@ -12,5 +12,7 @@
 int64_t gtids_first_end(const char *set, const char *uuid);
 // Adds all of the set that is not of `uuid`.
 void gtids_add_others(const char *set, const char *uuid, struct text *others);
+// Adds all of the set that is of `uuid`.
+void gtids_add_of(const char *set, const char *uuid, struct text *found);
 
 #endif

@@ -28,10 +28,13 @@ static const struct {
     {"mysqld_server_started", &server.has_started},
     {"lower_case_table_names", &server.folds_names},
     {"mysqld_port", &server.port},
+    {"server_uuid", &server.uuid},
     {"register_trans_observer", &server.observe_transactions},
     {"unregister_trans_observer", &server.ignore_transactions},
     {"register_server_state_observer", &server.observe_state},
     {"unregister_server_state_observer", &server.ignore_state},
+    {"register_binlog_relay_io_observer", &server.observe_receivers},
+    {"unregister_binlog_relay_io_observer", &server.ignore_receivers},
     {"_Z10kill_mysqlv", &server.shut_down},
     {"_Z15my_printf_errorjPKciz", &server.raise},
     {"_ZN16Security_context11skip_grantsEPKcS1_", &server.skip_grants},
@@ -42,6 +45,8 @@ static const struct {
     {"_Z17pfs_set_thread_vcP10PSI_thread", &server.set_instrumented},
     {"_Z28pfs_delete_current_thread_vcv", &server.end_instrumented},
     {"thd_killed", &server.is_killed},
+    {"_Z16thd_slave_threadPK3THD", &server.is_replica_thread},
+    {"_ZN20Commit_order_manager4waitEP3THD", &server.await_source_order},
     {"_Z17thd_binlog_formatPK3THD", &server.binlog_format},
     {"thd_tx_isolation", &server.isolation},
     {"thd_test_options", &server.options},
@@ -98,9 +103,11 @@ static const char *const variable_names[SERVER_VARIABLES] = {
     [VARIABLE_CONNECTION_COLLATION] = "collation_connection",
     [VARIABLE_EXPLICIT_TIMESTAMPS] = "explicit_defaults_for_timestamp",
     [VARIABLE_VERBOSE_DEFINITIONS] = "show_create_table_verbosity",
+    [VARIABLE_SKIPS_REPLICA_START] = "skip_replica_start",
     [VARIABLE_ERROR_COUNT] = "error_count",
     [VARIABLE_WARNING_COUNT] = "warning_count",
     [VARIABLE_INSERT_ID] = "insert_id",
+    [VARIABLE_GTID_NEXT] = "gtid_next",
 };
 
 static _Atomic ptrdiff_t cache_offset = -1; // within what the binary log keeps for a session
@@ -226,10 +233,17 @@ uint64_t server_collation_hash(const CHARSET *charset, const uint8_t *text, size
 
 const char *server_variable_name(enum server_variable variable) { return variable_names[variable]; }
 
-uint64_t server_computed_number(THD *thread, enum server_variable variable) {
+static const void *computed(THD *thread, enum server_variable variable) {
     enum { OF_SESSION = 1 };
-    return server.computed_value ? *(const uint64_t *)server.computed_value(server.variables[variable], thread, OF_SESSION, 0, NULL) : 0;
+    return server.computed_value ? server.computed_value(server.variables[variable], thread, OF_SESSION, 0, NULL) : NULL;
 }
+
+uint64_t server_computed_number(THD *thread, enum server_variable variable) {
+    const uint64_t *number = computed(thread, variable);
+    return number ? *number : 0;
+}
+
+const char *server_computed_text(THD *thread, enum server_variable variable) { return computed(thread, variable); }
 
 const struct server_text *server_time_zone_name(const void *zone) {
     typedef const struct server_text *name_of(const void *zone);

@@ -31,9 +31,11 @@ enum server_variable {
     VARIABLE_GENERATES_KEYS,                              // from 8.0.30 on
     VARIABLE_EXPLICIT_TIMESTAMPS,
     VARIABLE_VERBOSE_DEFINITIONS,
+    VARIABLE_SKIPS_REPLICA_START,
     VARIABLE_ERROR_COUNT, // these are computed
     VARIABLE_WARNING_COUNT,
     VARIABLE_INSERT_ID,
+    VARIABLE_GTID_NEXT,
     SERVER_VARIABLES
 };
 
@@ -45,6 +47,7 @@ struct server {
     const bool *has_started;
     const unsigned *folds_names;
     const unsigned *port;
+    const char *uuid;
     const struct server_text *command_names;
     unsigned *command_flags;
     void *variables[SERVER_VARIABLES];
@@ -59,6 +62,8 @@ struct server {
     int (*ignore_transactions)(struct transaction_observer *, void *plugin);
     int (*observe_state)(struct state_observer *, void *plugin);
     int (*ignore_state)(struct state_observer *, void *plugin);
+    int (*observe_receivers)(struct receiver_observer *, void *plugin);
+    int (*ignore_receivers)(struct receiver_observer *, void *plugin);
     void (*shut_down)(void);
     void (*raise)(unsigned error, const char *format, int flags, ...);
     void (*warn)(THD *, int severity, unsigned error, const char *message);
@@ -72,6 +77,8 @@ struct server {
     THD *(*current_thread)(void);
     bool (*has_transaction)(THD *); // an engine has taken part
     int (*is_killed)(const THD *);
+    int (*is_replica_thread)(const THD *);
+    bool (*await_source_order)(THD *); // of a worker with replica_preserve_commit_order. True: it has an error
     int (*binlog_format)(const THD *);
     int (*isolation)(const THD *);
     long long (*options)(const THD *, long long mask);
@@ -123,6 +130,8 @@ uint64_t server_collation_hash(const CHARSET *charset, const uint8_t *text, size
 const char *server_variable_name(enum server_variable variable);
 // The session's value of a variable that the server computes.
 uint64_t server_computed_number(THD *thread, enum server_variable variable);
+// The same for a text, which lasts until the statement ends. NULL: the server does not tell.
+const char *server_computed_text(THD *thread, enum server_variable variable);
 // `zone` is a value of the variable time_zone.
 const struct server_text *server_time_zone_name(const void *zone);
 // Any commit shows where a session has its cache; appliers commit before the first client may write.

@@ -171,6 +171,12 @@ struct state_observer {
     int (*after_dictionary_upgrade)(void *);
 };
 
+struct receiver_observer {
+    uint32_t length;
+    int (*thread_starts)(void *);
+    void *others[8];
+};
+
 // ---- audit events
 enum { AUDIT_COMMAND = 8, AUDIT_QUERY = 9, AUDIT_CLASSES = 13, AUDIT_COMMAND_END = 2, AUDIT_QUERY_START = 1 | 2, AUDIT_QUERY_END = 4 | 8 };
 enum { AUDIT_OUTERMOST_START = 1, AUDIT_COMMAND_START = 1, AUDIT_PARSE = 2, AUDIT_BEFORE_PARSE = 1 };
@@ -247,7 +253,11 @@ struct session_info_service {
 
 struct security_service {
     char (*get)(THD *, void **context);
-    void *others[5];
+    char (*set)(THD *, void *context);
+    char (*create)(void **context);
+    char (*destroy)(void *context);
+    void *copy;
+    char (*find_account)(void *context, const char *user, const char *host, const char *address, const char *database);
     char (*get_option)(void *context, const char *name, void *value);
 };
 

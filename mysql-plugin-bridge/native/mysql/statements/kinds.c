@@ -19,8 +19,7 @@ static const char *const COMMANDS[] = {
          "change_db set_role dealloc_sql lock_tables unlock_tables lock_instance unlock_instance "
          "kill shutdown restart clone purge purge_before_date assign_to_keycache preload_keys "
          "create_resource_group alter_resource_group drop_resource_group set_resource_group "
-         "change_master change_replication_source change_repl_filter slave_start slave_stop replica_start replica_stop "
-         "group_replication_start group_replication_stop "
+         "change_master change_replication_source change_repl_filter group_replication_start group_replication_stop "
          "show_binary_log_status show_binlog_events show_binlogs show_charsets show_collations show_create_db show_create_event "
          "show_create_func show_create_proc show_create_table show_create_trigger show_create_user show_databases show_engine_logs "
          "show_engine_mutex show_engine_status show_errors show_events show_fields show_function_code show_function_status show_grants "
@@ -35,6 +34,8 @@ static const char *const COMMANDS[] = {
     [STATEMENT_SET] = "set_option ",
     [STATEMENT_RESET] = "reset ",
     [STATEMENT_XA_START] = "xa_start ",
+    [STATEMENT_REPLICA_START] = "slave_start replica_start ",
+    [STATEMENT_REPLICA_STOP] = "slave_stop replica_stop ",
     [STATEMENT_IMPORT] = "import ",
     [STATEMENT_MASKING_POLICY] = "create_masking_policy drop_masking_policy ",
     [STATEMENT_EXTENSION] = "install_plugin uninstall_plugin install_component uninstall_component ",

@@ -17,6 +17,8 @@ enum statement_kind {
     STATEMENT_SET,          // may set gtid_purged
     STATEMENT_RESET,        // may reset the GTIDs
     STATEMENT_XA_START,
+    STATEMENT_REPLICA_START,
+    STATEMENT_REPLICA_STOP,
     STATEMENT_IMPORT,       // makes tables of MyISAM's files
     STATEMENT_MASKING_POLICY, // is kept by a component of MySQL's Enterprise Edition
     STATEMENT_EXTENSION,    // installs or removes code on this server, which later write sets may need on all

@@ -453,6 +453,11 @@ static void *new_instrumented(unsigned instrument, unsigned number, const void *
 
 static void set_instrumented(void *instrumented) { CHECK(instrumented); }
 
+static int is_replica_thread(const THD *thread) {
+    (void)thread;
+    return false;
+}
+
 void fake_server_start(void) {
     static const unsigned instrument = 1;
     static const unsigned port = 3306;
@@ -470,7 +475,7 @@ void fake_server_start(void) {
                              .command_names = command_names, .command_of = command_of, .session_place = session_place,
                              .global_place = global_place, .engine_of_type = engine_of_type, .engine_data = engine_data, .warn = warn,
                              .lacks_routine_access = lacks_routine_access, .command_flags = command_flags, .query = query_of,
-                             .client_charset = client_charset};
+                             .client_charset = client_charset, .is_replica_thread = is_replica_thread, .uuid = SERVER_UUID};
     for (size_t i = 0; i < COUNT(COMMANDS); i++) {
         command_names[i] = (struct server_text){COMMANDS[i][0], i + 1 < COUNT(COMMANDS) ? strlen(COMMANDS[i][0]) : 0};
     }

@@ -15,6 +15,7 @@
 
 #define COUNT(array) (sizeof(array) / sizeof *(array))
 #define HISTORY "abababab-abab-abab-abab-abababababab" // the fake sidecar's
+#define SERVER_UUID "cdcdcdcd-cdcd-cdcd-cdcd-cdcdcdcdcdcd"
 #define AWAIT(condition)                                                                                                                   \
     for (const int64_t deadline = now_ns() + 60 * SECOND; !(condition); poll(NULL, 0, 1))                                                  \
     CHECK(now_ns() < deadline)

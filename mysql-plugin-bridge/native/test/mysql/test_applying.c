@@ -8,6 +8,7 @@
 #include "mysql/apply/replay.h"
 #include "mysql/node/position.h"
 #include "mysql/node/voucher.h"
+#include "mysql/replica/source_gtid.h"
 #include "mysql/server/settings.h"
 
 #define TAKES "SET gtid_next = '" HISTORY ":9'; "
@@ -48,14 +49,48 @@ static bool has_grastate(void) {
 }
 
 static void vouchers(void) {
-    const struct voucher written = {HISTORY, UINT64_MAX, "boot", HISTORY, 1700000000000};
+    const struct voucher written = {HISTORY, UINT64_MAX, "boot", HISTORY, 1700000000000, false, 0};
     CHECK(!*voucher_read(directory).history && voucher_write(directory, &written) && !voucher_write("/dev/null/none", &written));
     const struct voucher read = voucher_read(directory);
     CHECK(!strcmp(read.history, HISTORY) && read.others == UINT64_MAX && !strcmp(read.boot, "boot") && !strcmp(read.cloned, HISTORY));
-    CHECK(read.cloned_at == written.cloned_at);
+    CHECK(read.cloned_at == written.cloned_at && !read.follows);
+    CHECK(voucher_write(directory, &(struct voucher){.history = HISTORY, .follows = true, .own = 7}));
+    CHECK(voucher_read(directory).follows && voucher_read(directory).own == 7);
     FILE *cut = open_file("carillon.state", "w");
     CHECK(cut && fputs("version: 1\nhistory: " HISTORY "\nothers: 00", cut) > 0 && fclose(cut) == 0);
     CHECK(!*voucher_read(directory).history);
+}
+
+// What a node has gained since it last wrote carillon.state is a source's, unless it has the server's own uuid.
+static void positions_with_a_source(void) {
+    executed_reset("f:1-3");
+    executed_add(1, 5);
+    enter();
+    CHECK(position_source_begins() && voucher_read(directory).follows);
+    position_source_ends();
+    executed_reset("f:1-9");
+    executed_add(1, 5);
+    CHECK(position() == 5);
+    executed_reset("f:1-9," SERVER_UUID ":1");
+    executed_add(1, 5);
+    CHECK(position() == -1);
+    executed_reset("f:1-9");
+    executed_add(1, 5);
+    CHECK(position_stands_alone(directory) && !voucher_read(directory).follows && position() == -1);
+}
+
+static void source_gtids(void) {
+    static const char *const gtids[] = {HISTORY ":7", HISTORY ":a_tag:9223372036854775807", HISTORY ":1'; DO '", "AUTOMATIC"};
+    for (size_t i = 0; i < sizeof gtids / sizeof *gtids; i++) {
+        struct text event = {0};
+        source_gtid_add_event(gtids[i], &event);
+        struct bytes rest = {(const uint8_t *)event.at, event.length};
+        CHECK(!binlog_is_remark(rest)); // older appliers must fail on it
+        char gtid[GTID_BYTES];
+        const bool is_taken = source_gtid_take_event(&rest, gtid);
+        CHECK(i < 2 ? is_taken && rest.length == 0 && strcmp(gtid, gtids[i]) == 0 : !is_taken && rest.length == event.length);
+        text_free(&event);
+    }
 }
 
 static void copied_positions(void) {
@@ -248,6 +283,8 @@ int main(void) {
     positions();
     snapshots();
     copied_positions();
+    positions_with_a_source();
+    source_gtids();
     enter();
     rows();
     rows_of_mariadb();
