@@ -12,7 +12,7 @@ from rig import Failure, require, until
 CONFIGURATION = """\
 global
     maxconn 4000
-    stats socket %s
+    stats socket %s level admin
 defaults
     mode tcp
     timeout connect 5s
