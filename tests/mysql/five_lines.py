@@ -25,7 +25,7 @@ class Apart(Group):
         super().up()
 
     def execute(self, node: int, command: list[str | Path], settings: Settings, options: tuple[str, ...]) -> None:
-        files = {name: settings[name] for name in ('user', 'datadir', 'tmpdir', 'socket', 'pid_file', 'log_error')}
+        files = {name: settings[name] for name in ('user', 'datadir', 'tmpdir', 'socket', 'pid_file', 'log_error', 'secure_file_priv')}
         super().execute(node, ['ip', 'netns', 'exec', f'n{node}', HOME / 'bin/mysqld'],
                         {**files, 'plugin_dir': PLACE / 'plugins', 'mysqlx_socket': self.directory(node) / 'x.sock', **documented_lines()},
                         options)

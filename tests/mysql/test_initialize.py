@@ -14,7 +14,8 @@ def test_documented_settings_initialize_and_need_the_plugin(place):
     mysql.stage()
     shutil.chown(place, 'mysql')
     settings = {**documented_lines(), 'bind_address': '127.0.0.1', 'port': mysql.BASE, 'user': 'mysql', 'datadir': f'{place}/data',
-                'tmpdir': own_tmpdir(place), 'socket': f'{place}/s.sock', 'plugin_dir': mysql.PLACE / 'plugins'}
+                'tmpdir': own_tmpdir(place), 'socket': f'{place}/s.sock', 'plugin_dir': mysql.PLACE / 'plugins',
+                'secure_file_priv': 'NULL'}
     Path(place, 'my.cnf').write_text('[mysqld]\n' + ''.join(f'{name} = {value}\n' for name, value in settings.items()), encoding='utf-8')
 
     def mysqld(*options):

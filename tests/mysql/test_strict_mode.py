@@ -162,7 +162,10 @@ def test_rows_that_the_server_would_not_log_are_refused(shared_mysql_group, begi
 
 
 def test_copy_without_a_visible_column_is_refused(shared_mysql_group):
-    require_refused(shared_mysql_group, 'INVISIBLE', 'create table t (a int invisible) select 1 as a')
+    fresh(shared_mysql_group, 'd')
+    number, message = error_of(lambda: shared_mysql_group.sql(1, 'create table d.t (a int invisible) select 1 as a'))
+    assert number in (REFUSED, 4028) and 'visible' in message  # MySQL 9.7 refuses it itself
+    assert shared_mysql_group.require_equal('d') == 0
 
 
 def test_table_without_a_key_gets_a_warning(shared_mysql_group):
