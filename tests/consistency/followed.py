@@ -24,7 +24,7 @@ class SourceAsNodes(Nodes):
     """The sessions of all three nodes of a program go to the one source."""
 
     def start(self) -> None:
-        self.cluster = self.running.enter_context(Source('followed', BASE + 50, '', **self.settings).running())
+        self.cluster = self.running.enter_context(Source('followed', BASE + 50, **self.settings).running())
         admin = self.connect(1, 'root')
         self.running.callback(admin.close)
         self.admins = dict.fromkeys(self.numbers, admin)

@@ -17,8 +17,14 @@ from rig.mysql_source import SOURCE_ID, Load, Move, Source, create_account
 
 
 class GroupSource(GroupReplication):
+    """Group Replication takes no table without a primary key, and with its usual checks no cascade."""
+
     def places(self, node: int) -> dict[str, object]:
         return {**super().places(node), 'server_id': SOURCE_ID + node}
+
+    def replication(self, node: int) -> dict[str, object]:
+        return {**super().replication(node), 'sql_generate_invisible_primary_key': 'ON',
+                'group_replication_enforce_update_everywhere_checks': 'OFF'}
 
 
 def restart(group: Group, *nodes: int) -> None:
@@ -81,15 +87,17 @@ def load_dump(source: Servers, group: Group) -> None:
 
 
 def change_view(source: Servers) -> None:
+    """MySQL 8.0 logs that as a transaction."""
     source.sql(2, 'stop group_replication', "start group_replication user = 'feed', password = 'feed'")
 
 
 def search(move: Move, options: argparse.Namespace) -> None:
     chance, ends, done = random.Random(options.seed), time.monotonic() + 60 * options.minutes, 0
+    faults = [fault for fault in FAULTS if not options.fault or fault.__name__ in options.fault]
     with Load(move.source, 'late', options.seed, rest=options.rest) as load:
         while not done or time.monotonic() < ends:
             load.await_commits(chance.randrange(1, 200))
-            fault, active = chance.choice(FAULTS), move.replicating()
+            fault, active = chance.choice(faults), move.replicating()
             node = chance.choice([active, active, *move.group.nodes])
             print(f'{sum(load.commits):7} commits  n{active} replicates  {fault.__name__.replace("_", " ")} n{node}', flush=True)
             fault(move, load, node)
@@ -109,13 +117,14 @@ def add_follow_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument('--minutes', type=float, default=5)
     parser.add_argument('--rest', type=float, default=0.01, metavar='SECONDS', help='of each of four clients between its transactions')
     parser.add_argument('--set', action='append', default=[], metavar='NAME=VALUE', help="a line for the nodes' my.cnf")
-    kind = parser.add_mutually_exclusive_group()
-    kind.add_argument('--group-replication', action='store_true', help='the source has two members, of which one leaves and joins')
-    kind.add_argument('--source-series', choices=SERIES, default='', help="of the source; default: the nodes'")
+    parser.add_argument('--fault', action='append', choices=sorted({fault.__name__ for fault in FAULTS}), help='only these')
+    parser.add_argument('--group-replication', action='store_true', help='the source has two members, of which one leaves and joins')
+    parser.add_argument('--source-series', choices=SERIES, default='', help="of the source; default: the nodes'")
 
 
 def follow(options: argparse.Namespace) -> bool:
-    source = GroupSource('source', 2, BASE + 50) if options.group_replication else Source('source', BASE + 50, options.source_series)
+    source = GroupSource('source', 2, BASE + 50) if options.group_replication else Source('source', BASE + 50)
+    source.series.update(dict.fromkeys(source.nodes, options.source_series))
     group = Group('following')
     group.common.update(line.split('=', 1) for line in options.set)
     with ExitStack() as running:

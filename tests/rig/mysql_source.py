@@ -25,11 +25,10 @@ HURRY, IDLE_REST = 200, 0.4
 
 
 class Source(Servers):
-    """One server, which may be of another series than the nodes."""
+    """One server, with a server_id that no node has."""
 
-    def __init__(self, label: str, base: int, series: str = '', **settings: object) -> None:
+    def __init__(self, label: str, base: int, **settings: object) -> None:
         super().__init__(label, 1, base, server_id=SOURCE_ID, **settings)
-        self.series[1] = series
 
 
 def change_source(port: int) -> str:
@@ -166,6 +165,10 @@ class Load:
             [f'alter table counters add c{number} int default {number}', f'alter table counters drop c{number}'],
             ['drop table if exists copy', 'create table copy select * from counters', 'update copy set n = n + 1'],
             ['drop table if exists a', 'create table b (id int)', 'insert into b values (1)', 'rename table b to a'],
+            ['drop table if exists child, parent', 'create table parent (id int primary key)',
+             'create table child (id int primary key, parent int, foreign key (parent) references parent (id) on update cascade '
+             'on delete cascade)', 'insert into parent values (1), (2)', 'insert into child values (1, 1), (2, 2), (3, 2)',
+             'update parent set id = 3 where id = 1', 'delete from parent where id = 2', 'insert into child values (2, 3)'],
             ['truncate notes', 'analyze table counters'],
             [f"create user u{number} identified by 'x'", f'grant select on counters to u{number}', f'drop user u{number}'],
             [f'create procedure p{number}() select 1', f'drop procedure p{number}', 'drop table if exists missing'],
