@@ -6,6 +6,7 @@
 #include "mysql/admission/persist.h"
 #include "mysql/commit/catalog.h"
 #include "mysql/commit/commits.h"
+#include "mysql/endpoint/logins.h"
 #include "mysql/node/ending.h"
 #include "mysql/node/keeper.h"
 #include "mysql/node/node.h"
@@ -97,6 +98,9 @@ static int stop(void *plugin) {
 }
 
 static int on_audit_event(THD *thread, int event_class, const void *event) {
+    if (event_class == AUDIT_CONNECTION) {
+        return !logins_admit(thread, event);
+    }
     if (event_class == AUDIT_PARSE) {
         return admission_parse(thread, event);
     }
@@ -113,7 +117,7 @@ static int replication = REPLICATION_INTERFACE_VERSION;
 static struct audit_descriptor audit = {
     AUDIT_INTERFACE_VERSION, admission_release, on_audit_event,
     {[AUDIT_PARSE] = AUDIT_BEFORE_PARSE, [AUDIT_VARIABLE] = AUDIT_VARIABLE_SET, [AUDIT_COMMAND] = AUDIT_COMMAND_START | AUDIT_COMMAND_END,
-     [AUDIT_QUERY] = AUDIT_QUERY_START | AUDIT_QUERY_END}};
+     [AUDIT_QUERY] = AUDIT_QUERY_START | AUDIT_QUERY_END, [AUDIT_CONNECTION] = AUDIT_LOGIN_BEGINS | AUDIT_LOGIN_ENDS | AUDIT_USER_CHANGED}};
 
 #define AUTHOR "The Carillon authors"
 // mysqld --initialize ignores plugin_load_add, and obeys early_plugin_load.

@@ -10,6 +10,7 @@
 #include "base/log_encryption.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "mariadb/vouched_logins.h"
 #include "session.h"
 
 #include <dlfcn.h>
@@ -117,6 +118,7 @@ static void tell(struct provider *p) {
     }
     if (set & FRAME_HEALTH_ACCEPTS) { // its plugins are loaded, and not yet unloaded
         log_encryption_ask_mariadb(p);
+        vouched_logins_prepare(); // the server holds the lock of its list of plugins only for moments
     }
     frame_header(frame, sizeof frame, FRAME_HEALTH, 0);
     put_u32(frame + FRAME_HEADER_LENGTH, known);

@@ -8,6 +8,7 @@
 #include "mysql/commit/commit_list.h"
 #include "mysql/node/node.h"
 #include "mysql/replica/channels.h"
+#include "mysql/server/closed_connections.h"
 #include "mysql/server/settings.h"
 
 #include <stdlib.h>
@@ -122,7 +123,7 @@ static void disconnect_stubborn(struct sql *sql, const struct blocker_list *foun
         const uint32_t id = found->all[i].id;
         const int64_t grace = found->all[i].waits && settings.snapshot_isolation ? LOOK_PERIOD : GRACE;
         if (now_ns() - found->all[i].since >= grace && !appliers_include(id) && !commits_include(id) && blockers_must_yield(id) &&
-            sql_run(sql, "KILL %u", id)) {
+            closed_connections_close(sql, id)) {
             channels_interrupted(NULL);
             server_log(WSREP_LOG_INFO, "Connection %u is closed: it keeps a lock that a write set of another node needs", id);
         }

@@ -7,6 +7,7 @@
 #include "mysql/apply/blockers.h"
 #include "mysql/replica/channels.h"
 #include "mysql/replica/role.h"
+#include "mysql/server/closed_connections.h"
 #include "mysql/server/gtids.h"
 #include "mysql/server/settings.h"
 #include "node.h"
@@ -69,6 +70,9 @@ static void add_servers(struct listing *listing) {
     add_text(listing, "cluster_status", is_primary ? "Primary" : now.is_connected ? "non-Primary" : "Disconnected");
     add_text(listing, "connected", now.is_connected ? "ON" : "OFF");
     add_number(listing, "local_bf_aborts", (int64_t)blockers_aborted());
+    char closed[CLOSED_CONNECTIONS_TEXT_BYTES];
+    closed_connections_list(closed);
+    add_text(listing, "local_closed_connections", closed);
     add_number(listing, "local_index", now.index);
     add_text(listing, "provider_name", "Carillon");
     add_text(listing, "provider_vendor", "The Carillon authors");

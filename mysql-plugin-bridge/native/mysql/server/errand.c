@@ -3,6 +3,8 @@
 
 #include "errand.h"
 
+#include "closed_connections.h"
+
 #include <stdlib.h>
 
 static pthread_mutex_t one_at_a_time = PTHREAD_MUTEX_INITIALIZER;
@@ -130,7 +132,7 @@ bool errand_execute(const char *statement, struct text *error) {
 }
 
 static bool disconnect(struct sql *sql, void *context) {
-    return sql_run(sql, "KILL %u", *(uint32_t *)context) || sql->error == ER_NO_SUCH_THREAD;
+    return closed_connections_close(sql, *(uint32_t *)context) || sql->error == ER_NO_SUCH_THREAD;
 }
 
 bool errand_disconnect(uint32_t thread_id) { return errand_run(disconnect, &thread_id); }

@@ -259,6 +259,7 @@ struct security_service {
     void *copy;
     char (*find_account)(void *context, const char *user, const char *host, const char *address, const char *database);
     char (*get_option)(void *context, const char *name, void *value);
+    char (*set_option)(void *context, const char *name, void *value);
 };
 
 enum { COMMAND_QUERY = 3, RESULTS_AS_TEXT = 1, COMMAND_ALLOWED_TO_PLUGINS = 1 << 16 };
@@ -336,10 +337,14 @@ struct server_locale {
 };
 
 enum server_error {
+    ER_BAD_HOST_ERROR = 1042,
+    ER_HANDSHAKE_ERROR = 1043,
+    ER_ACCESS_DENIED_ERROR = 1045,
     ER_UNKNOWN_COM_ERROR = 1047,
     ER_BAD_DB_ERROR = 1049,
     ER_NO_SUCH_THREAD = 1094,
     ER_UNKNOWN_ERROR = 1105,
+    ER_HOST_IS_BLOCKED = 1129,
     ER_NONEXISTING_GRANT = 1141,
     ER_ERROR_DURING_COMMIT = 1180,
     ER_LOCK_WAIT_TIMEOUT = 1205,
