@@ -11,8 +11,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tables those that it has changed by its keys; null: that cannot be told.
  * @param events its binlog events; null: they are not all here, or are no row events.
+ * @param suspects tables of which only the events tell whether it has changed them, since a new row of MySQL's may have no key.
  */
-public record CommittedWriteSet(long seqno, @Nullable List<Name> tables, byte @Nullable [] events) {
+public record CommittedWriteSet(long seqno, @Nullable List<Name> tables, byte @Nullable [] events, List<Name> suspects) {
+    public CommittedWriteSet(final long seqno, final @Nullable List<Name> tables, final byte @Nullable [] events) {
+        this(seqno, tables, events, List.of());
+    }
+
     /** A table, as the keys spell it. */
     public record Name(String schema, String table) {
     }

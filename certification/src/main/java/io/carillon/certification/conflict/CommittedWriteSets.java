@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,13 +69,14 @@ public final class CommittedWriteSets {
     }
 
     private CommittedWriteSet copy(final long seqno, final WriteSetFlyweight header) {
-        // Only MariaDB's own keys name the tables that a foreign key's cascade has changed.
-        final boolean hasOtherKeys = (header.flags() & (WriteSetFlags.PLUGIN_KEYS | WriteSetFlags.MIXED_KEYS)) != 0;
-        final byte[] names = hasOtherKeys || header.namesLength() > NAMES_LENGTH_MAX ? null : logged.names();
+        final byte[] names = header.has(WriteSetFlags.MIXED_KEYS) || header.namesLength() > NAMES_LENGTH_MAX ? null : logged.names();
         if (names == null) {
             return new CommittedWriteSet(seqno, null, null);
         }
-        if (header.fragmentCount() > 0 || header.isIsolated() || !header.has(WriteSetFlags.TRX_START)) {
+        // The plugin for MySQL only refers to the tables that a cascade changes, and has such write sets and its DDL applied alone.
+        final boolean isOfPlugin = header.has(WriteSetFlags.PLUGIN_KEYS);
+        if (header.fragmentCount() > 0 || header.isIsolated() || !header.has(WriteSetFlags.TRX_START)
+            || isOfPlugin && header.has(WriteSetFlags.PA_UNSAFE)) {
             return new CommittedWriteSet(seqno, tables(names, null), null);
         }
         final BitSet changed = new BitSet();
@@ -88,7 +90,8 @@ public final class CommittedWriteSets {
         }
         final byte[] events = new byte[(int) header.dataLength()];
         header.buffer().getBytes(header.dataOffset(), events);
-        return new CommittedWriteSet(seqno, tables(names, changed), events);
+        return new CommittedWriteSet(seqno, tables(names, changed), events,
+            isOfPlugin ? Objects.requireNonNullElse(tables(names, null), List.of()) : List.of());
     }
 
     /** The tables in a section of names: all, or those whose numbers are {@code wanted}. Null: the section is malformed. */

@@ -42,13 +42,14 @@ final class ChangeCollector implements RowEvents.Rows {
     /** False: nothing can be told of this write set, so the answer must begin above it. */
     boolean add(final CommittedWriteSet writeSet) {
         final List<CommittedWriteSet.Name> names = writeSet.tables();
-        if (names == null || tables.size() + names.size() > TABLES_MAX) {
+        if (names == null || tables.size() + names.size() + writeSet.suspects().size() > TABLES_MAX) {
             return false;
         }
         seqno = writeSet.seqno();
         withRows.clear();
         if (!readRows(writeSet.events())) {
             withRows.forEach(this::unlisted);
+            writeSet.suspects().forEach(name -> unlisted(changed(name.schema(), name.table())));
         }
         for (final CommittedWriteSet.Name name : names) {
             final TableChanges.Table table = changed(name.schema(), name.table());

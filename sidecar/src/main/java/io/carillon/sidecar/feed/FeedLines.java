@@ -54,7 +54,7 @@ final class FeedLines {
                 .put("incoming", member.incoming()).put("segment", member.segment()).put("weight", member.weight())
                 .put("state", member.state().name()).put("comment", member.comment()).put("self", member.isSelf())
                 .put("endpoint", member.endpoint()).put("draining", member.isDraining()).put("lost", member.isLost())
-                .put("readOnly", member.isReadOnly());
+                .put("readOnly", member.isReadOnly()).put("product", member.product());
         }
         return line(line);
     }

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads the integers of the rows in a write set's binlog events, as MariaDB writes them. It refuses every event and column type that it
- * does not know, since it could not tell which rows these change.
+ * Reads the integers of the rows in a write set's binlog events, as MariaDB and MySQL write them. It refuses every event and column type
+ * that it does not know, since it could not tell which rows these change.
  */
 final class RowEvents {
     /** The events are malformed, or may change rows in a way that is not read here. */
@@ -51,6 +51,11 @@ final class RowEvents {
     private static final int WRITE_ROWS = 23;
     private static final int UPDATE_ROWS = 24;
     private static final int DELETE_ROWS = 25;
+    /** MySQL's versions of these three have further data before the columns. */
+    private static final int WRITE_ROWS_2 = 30;
+    private static final int UPDATE_ROWS_2 = 31;
+    private static final int DELETE_ROWS_2 = 32;
+    /** Also the annotations of the plugin for MySQL. */
     private static final int ANNOTATE_ROWS = 160;
     private static final int GTID = 162;
 
@@ -70,6 +75,8 @@ final class RowEvents {
     private static final int TIME2 = 19;
     private static final int BLOB_COMPRESSED = 140;
     private static final int VARCHAR_COMPRESSED = 141;
+    private static final int VECTOR = 242;
+    private static final int JSON = 245;
     private static final int NEWDECIMAL = 246;
     private static final int ENUM = 247;
     private static final int SET = 248;
@@ -106,8 +113,8 @@ final class RowEvents {
     private void event(final int type, final ByteBuf body) throws UnreadableException {
         switch (type) {
             case TABLE_MAP -> tableMap(body);
-            case WRITE_ROWS, DELETE_ROWS -> rows(body, 1);
-            case UPDATE_ROWS -> rows(body, 2);
+            case WRITE_ROWS, DELETE_ROWS, WRITE_ROWS_2, DELETE_ROWS_2 -> rows(body, 1, type >= WRITE_ROWS_2);
+            case UPDATE_ROWS, UPDATE_ROWS_2 -> rows(body, 2, type >= WRITE_ROWS_2);
             case QUERY -> requireSavepoint(body);
             case FORMAT_DESCRIPTION, XID, ANNOTATE_ROWS, GTID -> {
                 // These change no row.
@@ -174,7 +181,7 @@ final class RowEvents {
                 yield digitsLength(precision - scale) + digitsLength(scale);
             }
             case VARCHAR, VARCHAR_COMPRESSED -> metadata.readUnsignedShortLE() > 0xFF ? -2 : -1;
-            case BLOB, BLOB_COMPRESSED, GEOMETRY -> -metadata.readUnsignedByte();
+            case BLOB, BLOB_COMPRESSED, GEOMETRY, JSON, VECTOR -> -metadata.readUnsignedByte();
             case STRING -> {
                 // The first byte has the real type, and lends two of its bits to the length.
                 final int real = metadata.readUnsignedByte();
@@ -190,9 +197,13 @@ final class RowEvents {
         return digits / 9 * 4 + (digits % 9 + 1) / 2;
     }
 
-    private void rows(final ByteBuf body, final int imagesPerRow) throws UnreadableException {
+    private void rows(final ByteBuf body, final int imagesPerRow, final boolean hasFurtherData) throws UnreadableException {
         final TableMap map = maps.get(number(body, TABLE_ID_LENGTH));
-        if (map == null || packedNumber(body.skipBytes(Short.BYTES)) != map.widths.length) {
+        body.skipBytes(Short.BYTES);
+        if (hasFurtherData) {
+            take(body, body.readUnsignedShortLE() - Short.BYTES); // its length counts itself
+        }
+        if (map == null || packedNumber(body) != map.widths.length) {
             throw new UnreadableException("rows without their table map");
         }
         final List<BitSet> images = new ArrayList<>();
