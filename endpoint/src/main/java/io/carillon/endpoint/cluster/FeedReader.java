@@ -28,7 +28,7 @@ final class FeedReader {
             members.add(new ClusterMember(text(member, "id"), uuid(member, "session"), text(member, "name"), text(member, "incoming"),
                 member.path("segment").asInt(), member.path("weight").asInt(), state(text(member, "state")), text(member, "comment"),
                 member.path("self").asBoolean(), text(member, "endpoint"), member.path("draining").asBoolean(),
-                member.path("lost").asBoolean(), "", member.path("readOnly").asBoolean()));
+                member.path("lost").asBoolean(), member.path("product").asText(), member.path("readOnly").asBoolean()));
         }
         final JsonNode term = view.path("term");
         return new ClusterView(uuid(view, "history"), view.path("number").asLong(-1), view.path("primary").asBoolean(), members,

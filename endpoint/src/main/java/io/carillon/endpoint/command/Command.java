@@ -58,6 +58,10 @@ public final class Command {
     public int attempts;
     /** Its place among the commands that {@link #sentTo} got, without those that prepare statements. */
     public long number;
+    /** {@link ServerConnection#ownStatementsSent} when it had been sent. */
+    public long ownStatements;
+    /** Of an internal command: the client's statements wait for its answer. */
+    public boolean holdsClient;
     /** {@code ROW_COUNT()} and {@code LAST_INSERT_ID()} before it was first sent; the latter is null until then. */
     public long rowCountBefore;
     public @Nullable Supplier<OptionalLong> keyBefore;
@@ -67,6 +71,8 @@ public final class Command {
     public boolean hasImposedStep;
     /** The step that its client relies on, where that could not be imposed; else 0. */
     public int expectedStep;
+    /** A replay at MySQL has not used the key that it was given. */
+    public boolean hasLeftKeyUnused;
     /** Of an internal command: takes what the server reports with its answer. */
     @Nullable SessionChanges reports;
 

@@ -24,7 +24,7 @@ public final class Conflicts {
     /** The server does not take the statement, or has ended the session. */
     public static boolean isUnavailable(final int code) {
         return code == UNKNOWN_COMMAND || code == SHUTDOWN || code == NORMAL_SHUTDOWN || code == ERROR_DURING_COMMIT
-            || code == ErrorPacket.CONNECTION_KILLED;
+            || code == ErrorPacket.CONNECTION_KILLED || code == ErrorPacket.SESSION_KILLED;
     }
 
     /** Such a server did nothing of the statement. The other errors also follow what the group has committed. */

@@ -5,6 +5,7 @@ package io.carillon.endpoint.command;
 
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.sql.SqlTraits;
 import io.netty.buffer.ByteBuf;
@@ -113,16 +114,28 @@ public final class PreparedStatements {
     }
 
     /**
-     * Sends an execution, but of {@code text} in place of the text that the client prepared. The server prepares it for this once, and
-     * none of the three commands waits for the answer to the one before. Takes over {@code bytes}.
+     * Sends an execution, but of {@code text} in place of the text that the client prepared. The server prepares it for this once. MariaDB
+     * has a number for the statement that was prepared last; for MySQL the execution waits for the real number. Takes over {@code bytes}.
      */
     public void executeInstead(final Command command, final ByteBuf bytes, final byte[] text, final ServerConnection present) {
         renumbered();
-        present.send(new Command(CommandType.STMT_PREPARE, null, 0, done -> command.refusal = done.refusal),
-            Unpooled.wrappedBuffer(Packets.command(CommandType.STMT_PREPARE, text)));
+        final boolean needsNumber = present.kind == ServerKind.MYSQL;
+        present.send(new Command(CommandType.STMT_PREPARE, null, 0, done -> {
+            command.refusal = done.refusal;
+            if (needsNumber) {
+                final int number = done.refusal == null ? (int) done.insertId : NO_NUMBER;
+                present.sendDeferred(execution -> execution.setIntLE(execution.readerIndex() + NUMBER_OFFSET, number));
+                present.link().write(PreparedStatement.closing(present, number));
+            }
+        }), Unpooled.wrappedBuffer(Packets.command(CommandType.STMT_PREPARE, text)));
+        if (needsNumber) {
+            present.defer();
+        }
         final PreparedStatement statement = command.statement;
         present.send(command, statement == null ? bytes : statement.preparedLastAt(present).forServer(command, bytes, present));
-        present.link().write(PreparedStatement.closing(present, CommandType.LAST_PREPARED));
+        if (!needsNumber) {
+            present.link().write(PreparedStatement.closing(present, CommandType.LAST_PREPARED));
+        }
     }
 
     /** Takes over {@code bytes} of a command that names a statement, and gives them as {@code present} needs them. */

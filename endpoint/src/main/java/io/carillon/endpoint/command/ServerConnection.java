@@ -11,6 +11,7 @@ import io.carillon.endpoint.protocol.MalformedPacketException;
 import io.carillon.endpoint.protocol.OkPacket;
 import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.protocol.ReplyReader;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.SessionChanges;
 import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlTraits;
@@ -79,6 +80,7 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
     private static final int LOGIN_PACKET_MAX = 1 << 20;
 
     public final ClusterMember member;
+    public final ServerKind kind;
     /** The number by which the server knows the connection. */
     public int id;
     /** An account of this server can name the system user whom it lets in. */
@@ -101,11 +103,15 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
     private boolean isKilled;
     private long awaited = -1;
     private long commandsSent;
+    private long ownStatementsSent;
+    /** Commands that count as sent, but wait for {@link #sendDeferred}; null: none has to wait. */
+    private @Nullable List<ByteBuf> deferred;
     private boolean hasUntoldConflict;
     private @Nullable Runnable afterAuxiliaries;
 
     public ServerConnection(final ClusterMember member, final Login login) {
         this.member = member;
+        kind = ServerKind.of(member.product());
         this.login = login;
     }
 
@@ -158,13 +164,13 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
         }
     }
 
-    /** Tells whether a command of the client's other than a PREPARE has no answer yet, or the {@link #ping} that tells what it left. */
+    /** Tells whether a command of the client's other than a PREPARE has no answer yet, or one that {@link Command#holdsClient}. */
     public boolean runsStatement() {
         if (open.isEmpty()) {
             return false;
         }
         for (final Command command : open) {
-            if (command.internal == null ? command.type != CommandType.STMT_PREPARE : command.type == CommandType.PING) {
+            if (command.internal == null ? command.type != CommandType.STMT_PREPARE : command.holdsClient) {
                 return true;
             }
         }
@@ -181,7 +187,30 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
             open.add(command);
             command.number = command.type == CommandType.STMT_PREPARE ? commandsSent : ++commandsSent;
         }
-        link().write(bytes);
+        ownStatementsSent += command.internal != null && command.packet == null && command.type != CommandType.PING ? 1 : 0;
+        command.ownStatements = ownStatementsSent;
+        if (deferred == null) {
+            link().write(bytes);
+        } else {
+            deferred.add(bytes);
+        }
+    }
+
+    /** The commands from here on need something of an answer that has not come yet. */
+    void defer() {
+        link().flush();
+        deferred = new ArrayList<>();
+    }
+
+    /** {@code first} may complete the first of them. */
+    void sendDeferred(final Consumer<ByteBuf> first) {
+        final List<ByteBuf> waiting = deferred;
+        deferred = null;
+        if (waiting != null) {
+            first.accept(waiting.getFirst());
+            waiting.forEach(link()::write);
+            link().flush();
+        }
     }
 
     /**
@@ -214,6 +243,11 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
         return commandsSent;
     }
 
+    /** Counts the endpoint's own statements, without replays. In MySQL each of them clears the warnings. */
+    public long ownStatementsSent() {
+        return ownStatementsSent;
+    }
+
     /** Tells whether result sets end in the older of the two forms. */
     public boolean hasEof() {
         return !hasNoEof;
@@ -231,8 +265,8 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
     }
 
     /** The same for one whose answer tells {@code reports} of the session's variables. */
-    public void queryReporting(final String text, final SessionChanges reports) {
-        query(text, done -> { });
+    public void queryReporting(final String text, final SessionChanges reports, final Consumer<Command> answered) {
+        query(text, answered);
         open.getLast().reports = reports;
     }
 
@@ -240,6 +274,12 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
     public void rows(final String text, final Consumer<@Nullable List<List<@Nullable String>>> answered) {
         client().beforeOwnQuery(this, text);
         rowsUnannounced(text, answered);
+    }
+
+    /** The same, but {@code answered} gets the types of the columns. */
+    public void columnTypes(final String text, final Consumer<@Nullable List<ColumnType>> answered) {
+        client().beforeOwnQuery(this, text);
+        result(text, rows -> answered.accept(rows == null ? null : rows.types()));
     }
 
     /** The same for the query with which the client keeps what a query displaces. */
@@ -259,7 +299,15 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
 
     /** Asks for nothing but the status bits. */
     public void ping(final Consumer<Command> answered) {
-        send(new Command(CommandType.PING, null, 0, answered), bare(CommandType.PING));
+        ping(null, answered);
+    }
+
+    /** The same, and {@code reports} hears what the server has not had room to tell since its last OK. */
+    public void ping(final @Nullable SessionChanges reports, final Consumer<Command> answered) {
+        final Command ping = new Command(CommandType.PING, null, 0, answered);
+        ping.holdsClient = true;
+        ping.reports = reports;
+        send(ping, bare(CommandType.PING));
         link().flush();
     }
 
@@ -376,6 +424,10 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
         if (reader != null) {
             reader.release();
         }
+        if (deferred != null) {
+            deferred.forEach(ByteBuf::release);
+            deferred = null;
+        }
         if (loginBytes != null) {
             loginBytes.release();
             loginBytes = null;
@@ -433,7 +485,8 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
     @Override
     public @Nullable ByteBuf error(final ByteBuf in, final int packet, final int payloadLength) {
         final int code = in.getUnsignedShortLE(packet + Packets.HEADER_LENGTH + 1);
-        isKilled |= code == ErrorPacket.CONNECTION_KILLED || open.isEmpty() && !Conflicts.isShutdown(code);
+        isKilled |= code == ErrorPacket.CONNECTION_KILLED || code == ErrorPacket.SESSION_KILLED
+            || open.isEmpty() && !Conflicts.isShutdown(code);
         if (open.isEmpty()) {
             // It belongs to no command: the server ends the session, and the client is not to take it for the answer to its next one.
             unasked = "it ended the session with error " + code;

@@ -10,6 +10,7 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A small result of a query of the endpoint's own: texts, as the text protocol has them. */
@@ -58,6 +59,12 @@ final class TextRows {
             rows.add(values);
         }
         return rows;
+    }
+
+    /** The types of the columns; null: the result was too long. */
+    @Nullable List<ColumnType> types() {
+        final ByteBuf in = bytes.duplicate();
+        return isTooLong ? null : Stream.generate(() -> ColumnType.of(packet(in))).limit(Packets.readNumber(packet(in))).toList();
     }
 
     private static ByteBuf packet(final ByteBuf in) {

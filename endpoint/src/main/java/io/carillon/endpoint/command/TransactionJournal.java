@@ -31,7 +31,7 @@ public final class TransactionJournal {
     private static final long NOT_RESTORED = SqlFacts.ASKS_FOUND_ROWS | SqlFacts.ASKS_WARNINGS | SqlFacts.ASKS_LAST_GTID
         | SqlTraits.SEQUENCE;
     /** Settings that hold only from the next transaction on, and those of the whole server. */
-    private static final List<String> NOT_OF_THIS_TRANSACTION = List.of("transaction", "tx_", "global");
+    private static final List<String> NOT_OF_THIS_TRANSACTION = List.of("transaction", "tx_", "global", "persist");
 
     private final ReplayBudget budget;
     private final List<Command> commands = new ArrayList<>(0);

@@ -5,6 +5,7 @@ package io.carillon.endpoint.keys;
 
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlTraits;
 import java.util.List;
@@ -33,9 +34,12 @@ public final class KeyStep {
     /** The server was last seen without {@code wsrep_auto_increment_control}. */
     private boolean isStepConstant;
 
-    /** Tells whether {@code command} makes or shows keys at a distance that its client may rely on. */
-    public static boolean concerns(final Command command) {
-        return command.makesSeveralRows() || asks(command);
+    /**
+     * Tells whether {@code command} makes or shows keys at a distance that its client may rely on, and that {@code server} may change. The
+     * plugin for MySQL changes only the step of new sessions, so there the step moves with the session's other settings.
+     */
+    public static boolean concerns(final Command command, final ServerConnection server) {
+        return server.kind == ServerKind.MARIADB && (command.makesSeveralRows() || asks(command));
     }
 
     /**
@@ -78,7 +82,8 @@ public final class KeyStep {
 
     /** The client has the answer to {@code command}. The server is asked for its step if the client has read it, or a replay needs it. */
     public void answered(final Command command, final ServerConnection present, final int members, final boolean isInTransaction) {
-        if (command.errorCode != 0 || !command.has(SqlFacts.ASKS_KEY_STEP | SqlTraits.INSERTS | SqlTraits.SETS_SESSION)) {
+        if (command.errorCode != 0 || present.kind == ServerKind.MYSQL
+            || !command.has(SqlFacts.ASKS_KEY_STEP | SqlTraits.INSERTS | SqlTraits.SETS_SESSION)) {
             return;
         }
         if (command.has(SqlTraits.SETS_SESSION) && command.mentions("auto_increment")) {

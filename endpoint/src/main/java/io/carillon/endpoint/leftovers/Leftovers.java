@@ -6,7 +6,10 @@ package io.carillon.endpoint.leftovers;
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.sql.SqlFacts;
+import io.carillon.endpoint.sql.SqlRowCount;
+import io.carillon.endpoint.sql.SqlText;
 import io.carillon.endpoint.sql.SqlTraits;
 import java.util.List;
 import java.util.OptionalLong;
@@ -55,7 +58,12 @@ public final class Leftovers {
         }
     }
 
+    /** MariaDB keeps the warnings until a statement opens a table or has its own. MySQL keeps them only over diagnostic statements. */
+    private final boolean isMysql;
     private ServerConnection server;
+    /** For MySQL: {@link ServerConnection#ownStatementsSent} as of the last time that the server's warnings were the client's. */
+    private long warningsNumber;
+    private boolean wasQuery;
     /** {@link Command#number} of the command after which the server's {@code ROW_COUNT()} is the client's. */
     private long rowCountNumber;
     private long displaced;
@@ -78,6 +86,7 @@ public final class Leftovers {
     private @Nullable Runnable waiter;
 
     public Leftovers(final ServerConnection first) {
+        isMysql = first.kind == ServerKind.MYSQL;
         server = first;
     }
 
@@ -90,8 +99,9 @@ public final class Leftovers {
             hasUncommittedRows = false;
             pending = 0;
             waiter = null;
-        } else if (present.commandsSent() != rowCountNumber) {
-            displaced |= ROW_COUNT;
+        } else {
+            displaced |= present.commandsSent() != rowCountNumber ? ROW_COUNT : 0;
+            displaced |= isMysql && present.ownStatementsSent() != warningsNumber ? WARNINGS : 0;
         }
     }
 
@@ -144,6 +154,8 @@ public final class Leftovers {
         }
         if (!isInPlace(asks & KEY) && mayHaveNewKey) {
             ask(false);
+        } else if (isMysql) {
+            restoreInMysql(asks);
         } else if (!isInPlace(asks & WARNINGS) && warnings == Warnings.NONE && (asks & FOUND_ROWS) == 0) {
             run(Restoration.CLEAR_WARNINGS, WARNINGS);
         } else if (!isInPlace(asks & ROW_COUNT) && rowCount > 0 && rowCount <= Restoration.ROW_COUNT_MAX) {
@@ -156,7 +168,20 @@ public final class Leftovers {
         } else if (!isInPlace(asks & FOUND_ROWS) && canRestoreFoundRows()) {
             run(Restoration.foundRows(foundRows), FOUND_ROWS);
         } else if (!isInPlace(asks & ROW_COUNT) && (rowCount == 0 || rowCount == -1)) {
-            send(Restoration.trivialRowCount(rowCount), ROW_COUNT, false);
+            send(Restoration.trivialRowCount(rowCount, server.kind), ROW_COUNT, false);
+        }
+    }
+
+    /** In this order no step displaces what an earlier one has put back. MySQL has no statement that counts rows without writing them. */
+    private void restoreInMysql(final long asks) {
+        if (!isInPlace(asks & FOUND_ROWS) && canRestoreFoundRows()) {
+            send(Restoration.foundRows(foundRows), FOUND_ROWS, false);
+        } else if (!isInPlace(asks & WARNINGS) && warnings == Warnings.NONE) {
+            send(Restoration.NOTHING_IN_MYSQL, WARNINGS, true);
+        } else if (!isInPlace(asks & ROW_COUNT) && (rowCount == 0 || rowCount == -1)) {
+            final boolean keepsWarnings = rowCount == -1 && isInPlace(WARNINGS);
+            send(Restoration.trivialRowCount(rowCount, server.kind), ROW_COUNT, rowCount == 0);
+            warningsNumber = keepsWarnings ? server.ownStatementsSent() : warningsNumber;
         }
     }
 
@@ -178,6 +203,7 @@ public final class Leftovers {
             } else {
                 displaced &= ~(warnings == Warnings.NONE && clearsWarnings ? values | WARNINGS : values);
                 rowCountNumber = (values & ROW_COUNT) != 0 ? done.number : rowCountNumber;
+                warningsNumber = warnings == Warnings.NONE && clearsWarnings ? done.ownStatements : warningsNumber;
             }
             arrived();
         });
@@ -208,15 +234,28 @@ public final class Leftovers {
             : !isInPlace(asks & GTID) ? "the last GTID" : "the warnings";
     }
 
+    /** For MySQL: {@code text}, which is that of {@code command}, with the displaced count as a number. Null where that cannot be done. */
+    public byte @Nullable [] withRowCount(final Command command, final Supplier<@Nullable SqlText> text) {
+        final boolean isQuery = command.has(SqlFacts.QUERY);
+        final boolean isPossible = isQuery ? command.touchesNoTable() : !command.has(SqlTraits.IMPLICIT_COMMIT | SqlTraits.SHOWS);
+        final SqlText known = isMysql && rowCount > 0 && !isInPlace(ROW_COUNT) && command.isStatement() && command.has(ROW_COUNT)
+            && isPossible && !command.has(OPAQUE | SqlFacts.ASKS_CONNECTION_ID) ? text.get() : null;
+        return known == null ? null : SqlRowCount.withValue(known, rowCount, isQuery);
+    }
+
     /** The body of the answer that the former server gave to {@code command}, which asks for displaced warnings; else null. */
     public byte @Nullable [] keptAnswer(final Command command) {
         return isInPlace(WARNINGS) ? null : warnings.answerTo(command);
     }
 
-    /** The client has got that answer, which is a result set. */
-    public void answeredFromKept() {
+    /** The client has got that answer to {@code command}, which is a result set. */
+    public void answeredFromKept(final Command command) {
         rowCount = -1;
         displaced |= ROW_COUNT;
+        if (isMysql && command.has(SqlFacts.HAS_QUERY)) {
+            loseFoundRows();
+            warnings = isDiagnostic(command) ? warnings : Warnings.NONE;
+        }
     }
 
     /** {@code command} is sent. It remembers the values before it, for its replay. */
@@ -232,8 +271,13 @@ public final class Leftovers {
             rowCountNumber = command.number;
             displaced &= ~ROW_COUNT;
         }
-        noteWarnings(command);
+        if (isMysql) {
+            noteWarningsInMysql(command);
+        } else {
+            noteWarnings(command);
+        }
         if (command.isStatement()) {
+            wasQuery = command.has(SqlFacts.QUERY);
             noteFoundRows(command);
             noteKey(command, insertedKey);
             noteCommit(command, isInTransaction);
@@ -250,8 +294,23 @@ public final class Leftovers {
         }
     }
 
+    private void noteWarningsInMysql(final Command command) {
+        final boolean isPrepare = command.type == CommandType.STMT_PREPARE;
+        if (command.errorCode != 0 || isPrepare || command.isStatement() && !isDiagnostic(command)) {
+            final boolean mayHaveWarned = command.errorCode != 0 || isPrepare || command.warnings > 0 || command.has(OPAQUE);
+            warnings = mayHaveWarned ? Warnings.UNKNOWN : Warnings.NONE;
+            warningsNumber = command.ownStatements;
+            displaced &= ~WARNINGS;
+        }
+    }
+
+    /** {@code SHOW WARNINGS} and its like, and {@code GET DIAGNOSTICS}. */
+    private static boolean isDiagnostic(final Command command) {
+        return command.has(WARNINGS) && !command.has(OPAQUE) && !command.mentions("@@");
+    }
+
     private void noteFoundRows(final Command command) {
-        if (command.has(SqlFacts.HAS_QUERY | OPAQUE) || command.isDefinition()) {
+        if (command.has(SqlFacts.HAS_QUERY | OPAQUE) || command.isDefinition() || isMysql && command.has(SqlFacts.OPENS_TABLE)) {
             foundRows = UNKNOWN;
         }
         if (command.has(SqlFacts.QUERY) && command.errorCode == 0) {
@@ -372,7 +431,12 @@ public final class Leftovers {
     }
 
     private void ask(final boolean keepsWarnings) {
-        final long inPlace = ~displaced;
+        if (keepsWarnings && isMysql) { // the query below would clear them
+            final boolean needsFoundRows = wasQuery && isInPlace(FOUND_ROWS) && foundRows == UNKNOWN;
+            readWarnings(needsFoundRows ? Warnings.OF_ROWS_IN_MYSQL : Warnings.ALL_IN_MYSQL);
+            displaced |= needsFoundRows ? 0 : FOUND_ROWS;
+        }
+        final long inPlace = isMysql ? ~displaced & ~WARNINGS : ~displaced;
         final boolean mayBeNew = mayHaveNewKey;
         mayHaveNewKey = false;
         displaced |= FOUND_ROWS | ROW_COUNT;
@@ -383,13 +447,17 @@ public final class Leftovers {
             }
             arrived();
         });
-        if (keepsWarnings) {
-            pending++;
-            Warnings.read(server, kept -> {
-                warnings = warnings == Warnings.UNKNOWN ? kept : warnings;
-                arrived();
-            });
+        if (keepsWarnings && !isMysql) {
+            readWarnings(Warnings.QUESTIONS);
         }
+    }
+
+    private void readWarnings(final List<String> questions) {
+        pending++;
+        Warnings.read(server, questions, kept -> {
+            warnings = warnings == Warnings.UNKNOWN ? kept : warnings;
+            arrived();
+        });
     }
 
     private void learn(final List<@Nullable String> row, final long inPlace, final boolean mayBeNew) {

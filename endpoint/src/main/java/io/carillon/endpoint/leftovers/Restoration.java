@@ -3,6 +3,8 @@
 
 package io.carillon.endpoint.leftovers;
 
+import io.carillon.endpoint.protocol.ServerKind;
+
 /**
  * Statements that give {@code FOUND_ROWS()} and {@code ROW_COUNT()} a value. No variable sets them, so the server has to count rows that
  * cost nothing. The statements need no privilege and no default schema, and write nothing.
@@ -14,6 +16,9 @@ final class Restoration {
     /** Any statement that opens a table clears the warnings, and a derived table counts as one. */
     static final String CLEAR_WARNINGS = "DO (SELECT 1 FROM (SELECT 1) t)";
 
+    /** In MySQL any statement clears the warnings and leaves a {@code ROW_COUNT()} of 0, but {@code DO} also changes FOUND_ROWS(). */
+    static final String NOTHING_IN_MYSQL = "SET session_track_schema=1";
+
     private Restoration() {
     }
 
@@ -22,8 +27,8 @@ final class Restoration {
     }
 
     /** For 0 and -1, which statements leave that change neither {@code FOUND_ROWS()} nor the warnings. */
-    static String trivialRowCount(final long count) {
-        return count == 0 ? "DO 0" : "SHOW WARNINGS LIMIT 0";
+    static String trivialRowCount(final long count, final ServerKind kind) {
+        return count != 0 ? "SHOW WARNINGS LIMIT 0" : kind == ServerKind.MYSQL ? NOTHING_IN_MYSQL : "DO 0";
     }
 
     /** A block reports the sum of its statements' rows. Its last statement also gives {@code FOUND_ROWS()} the value {@code found}. */

@@ -23,6 +23,9 @@ public final class Warnings {
     /** None of these changes the list. */
     public static final List<String> QUESTIONS = List.of("show warnings", "show errors", "show count(*) warnings", "show count(*) errors",
         "select @@warning_count", "select @@error_count");
+    /** In MySQL a question for a count changes {@code FOUND_ROWS()}, and one for a variable also clears the list. */
+    static final List<String> OF_ROWS_IN_MYSQL = QUESTIONS.subList(0, 2);
+    static final List<String> ALL_IN_MYSQL = QUESTIONS.subList(0, 5);
     /** The list is empty. */
     static final Warnings NONE = new Warnings(Map.of());
     static final Warnings UNKNOWN = new Warnings(Map.of());
@@ -36,15 +39,15 @@ public final class Warnings {
         this.answers = answers;
     }
 
-    /** Asks {@code server} all questions. An answer that fails or is too long is not kept. */
-    static void read(final ServerConnection server, final Consumer<Warnings> done) {
+    /** Asks {@code server} these {@code questions}. An answer that fails or is too long is not kept. */
+    static void read(final ServerConnection server, final List<String> questions, final Consumer<Warnings> done) {
         final Map<String, byte[]> answers = new HashMap<>();
-        for (final String question : QUESTIONS) {
+        for (final String question : questions) {
             server.body(question, body -> {
                 if (body != null && body.length <= LENGTH_MAX) {
                     answers.put(question, body);
                 }
-                if (question.equals(QUESTIONS.getLast())) {
+                if (question.equals(questions.getLast())) {
                     done.accept(new Warnings(answers));
                 }
             });

@@ -61,16 +61,17 @@ public final class LocalServer {
     }
 
     /** As {@link ServerLinks#open}. */
-    void connect(final EventLoop loop, final ChannelInboundHandler handler, final Promise<? super LocalLink> opened) {
-        connect(socket, loop, handler, opened, System.nanoTime() + connectNs);
+    void connect(final Vouching vouching, final EventLoop loop, final ChannelInboundHandler handler,
+        final Promise<? super LocalLink> opened) {
+        connect(socket, vouching, loop, handler, opened, System.nanoTime() + connectNs);
     }
 
     /** The same to the sidecar. */
     void connectFeed(final EventLoop loop, final ChannelInboundHandler handler, final Promise<? super LocalLink> opened) {
-        connect(feed, loop, handler, opened, System.nanoTime() + connectNs);
+        connect(feed, Vouching.NONE, loop, handler, opened, System.nanoTime() + connectNs);
     }
 
-    private void connect(final Path to, final EventLoop loop, final ChannelInboundHandler handler,
+    private void connect(final Path to, final Vouching vouching, final EventLoop loop, final ChannelInboundHandler handler,
         final Promise<? super LocalLink> opened, final long until) {
         new Bootstrap().group(loop).channel(EpollDomainSocketChannel.class)
             .option(ChannelOption.AUTO_READ, false) // the link begins to read when its owner has it
@@ -78,11 +79,11 @@ public final class LocalServer {
             .option(ChannelOption.RECVBUF_ALLOCATOR,
                 new AdaptiveRecvByteBufAllocator(READ_MIN, READ_MIN, READ_MAX).maxMessagesPerRead(READS))
             .handler(new ChannelInboundHandlerAdapter())
-            .connect(new DomainSocketAddress(to.toString())).addListener((final ChannelFuture connected) -> {
+            .connect(new DomainSocketAddress(to.toString()), vouching.newName()).addListener((final ChannelFuture connected) -> {
                 if (connected.isSuccess()) {
                     begin(connected.channel(), handler, opened);
                 } else if (isBusy(connected.cause()) && System.nanoTime() - until < 0) {
-                    loop.schedule(() -> connect(to, loop, handler, opened, until), RETRY_MS, TimeUnit.MILLISECONDS);
+                    loop.schedule(() -> connect(to, vouching, loop, handler, opened, until), RETRY_MS, TimeUnit.MILLISECONDS);
                 } else {
                     final ConnectException failure = new ConnectException("no connection to the socket " + to + ": "
                         + FailureReason.of(connected.cause()));

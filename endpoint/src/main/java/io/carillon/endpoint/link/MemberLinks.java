@@ -59,18 +59,20 @@ public final class MemberLinks implements ServerLinks, PeerFeeds {
     }
 
     @Override
-    public Future<ServerLink> open(final ClusterMember member, final EventLoop loop, final ChannelInboundHandler handler) {
+    public Future<ServerLink> open(final ClusterMember member, final Vouching vouching, final EventLoop loop,
+        final ChannelInboundHandler handler) {
+        final PeerStream.Purpose purpose = vouching == Vouching.BY_ENDPOINT ? PeerStream.Purpose.VOUCHED_LOGIN : PeerStream.Purpose.SERVER;
         final Promise<ServerLink> opened = loop.newPromise();
         final PeerLink ready = loop.inEventLoop() && !member.isSelf() ? reserve(loop).take(member.endpoint()) : null;
         if (member.isSelf()) {
-            server.connect(loop, handler, opened);
+            server.connect(vouching, loop, handler, opened);
         } else if (member.endpoint().isEmpty()) {
             opened.setFailure(new ConnectException("no endpoint runs beside the server of '" + member.name() + "'"));
         } else if (ready != null) {
-            ready.use(handler, opened);
+            ready.use(purpose, handler, opened);
         } else {
             resolve(member.endpoint(), loop, opened,
-                address -> PeerLink.open(PeerStream.Purpose.SERVER, address, tls, loop, handler, opened, limits, serverUser));
+                address -> PeerLink.open(purpose, address, tls, loop, handler, opened, limits, serverUser));
         }
         return opened;
     }

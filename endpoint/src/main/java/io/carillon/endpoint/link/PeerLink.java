@@ -101,10 +101,10 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
     }
 
     /** Makes one {@link #isInReserve} lead to the server, as {@link #open} does. */
-    void use(final ChannelHandler its, final Promise<? super PeerLink> told) {
+    void use(final Purpose purpose, final ChannelHandler its, final Promise<? super PeerLink> told) {
         handler = its;
         opened = told;
-        notice(WANTS, Purpose.SERVER.name());
+        notice(WANTS, purpose.name());
     }
 
     private void refuse(final String reason) {

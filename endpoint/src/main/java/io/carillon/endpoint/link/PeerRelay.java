@@ -90,7 +90,7 @@ final class PeerRelay extends PeerStream {
         if (purpose == Purpose.FEED) {
             server.connectFeed(loop, new FromServer(), opened);
         } else {
-            server.connect(loop, new FromServer(), opened);
+            server.connect(purpose == Purpose.VOUCHED_LOGIN ? Vouching.BY_ENDPOINT : Vouching.NONE, loop, new FromServer(), opened);
         }
     }
 

@@ -142,7 +142,8 @@ public final class PeerServer implements AutoCloseable {
 
     /** Connections of other endpoints to the server. */
     public int connections() {
-        return (int) connections.stream().filter(channel -> channel.attr(PeerRelay.PURPOSE).get() == PeerStream.Purpose.SERVER).count();
+        return (int) connections.stream().filter(channel -> PeerStream.Purpose.leadsToServer(channel.attr(PeerRelay.PURPOSE).get()))
+            .count();
     }
 
     /** Closes them all, and listens no more. */

@@ -66,6 +66,8 @@ abstract class PeerStream extends ByteToMessageDecoder {
     enum Purpose {
         /** The member's server. */
         SERVER(1),
+        /** The same, with {@link Vouching#BY_ENDPOINT}. */
+        VOUCHED_LOGIN(2),
         /** Nothing yet: another {@link #WANTS} follows when it is needed. */
         RESERVE(2),
         /** What the member's sidecar tells endpoints. */
@@ -77,6 +79,10 @@ abstract class PeerStream extends ByteToMessageDecoder {
 
         Purpose(final int version) {
             this.version = version;
+        }
+
+        static boolean leadsToServer(final @Nullable Purpose purpose) {
+            return purpose == SERVER || purpose == VOUCHED_LOGIN;
         }
     }
 

@@ -15,7 +15,7 @@ public interface ServerLinks {
      * Connects to {@code member}'s server on {@code loop}. {@code handler} gets what the server sends, its greeting first, and
      * {@code channelInactive} at the end; {@code channelWritabilityChanged} says when the link takes more.
      */
-    Future<ServerLink> open(ClusterMember member, EventLoop loop, ChannelInboundHandler handler);
+    Future<ServerLink> open(ClusterMember member, Vouching vouching, EventLoop loop, ChannelInboundHandler handler);
 
     /** Asks the endpoint at {@code hostAndPort} about its sessions: see {@link PeerServer#answers}. */
     Future<List<String>> ask(String hostAndPort, EventLoop loop, String question);

@@ -60,9 +60,9 @@ public final class AccountSecrets {
         });
     }
 
-    /** Tells whether nobody has tried to read that user's accounts; from any thread. */
+    /** Tells whether nobody has tried to read that user's accounts, and a second login would need them; from any thread. */
     public boolean isNew(final Credentials credentials) {
-        return byUser.size() < USERS_MAX && !byUser.containsKey(literal(credentials));
+        return !credentials.isKnown() && byUser.size() < USERS_MAX && !byUser.containsKey(literal(credentials));
     }
 
     /** Tries it once, on the session's {@code loop}; from any thread. */

@@ -5,52 +5,114 @@ package io.carillon.endpoint.login;
 
 import io.carillon.endpoint.protocol.Greeting;
 import io.carillon.endpoint.protocol.LoginPacket;
+import io.carillon.endpoint.protocol.ServerKind;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client logged in, for a login at another server in its name. With {@code mysql_native_password} the client's own answer gives the
- * secret for that, once the hash is known that servers store; it stays here, and is overwritten at the end.
+ * How a client logged in, for a login at another server in its name. There are two ways, and neither keeps a password.
+ *
+ * <p>With MariaDB's {@code mysql_native_password} the client's own answer gives the secret for another login, once the hash is known that
+ * servers store; it stays here, and is overwritten at the end. For other passwords the endpoint vouches, and keeps a digest of the
+ * account by which it notices that the password has changed.
  */
 public final class Credentials {
     public static final String NATIVE = "mysql_native_password";
     private static final int HASH_LENGTH = 20;
+    private static final byte[] NONE = {};
+    /** The clients' plugins whose counterparts in MariaDB let the endpoint vouch. */
+    private static final Set<String> VOUCHED_IN_MARIADB = Set.of("client_ed25519", "parsec", Sha2Password.PLUGIN);
+
+    private enum Way {
+        NATIVE_PROOF, VOUCHED, OWN
+    }
 
     public final LoginPacket login;
     public final Transport transport;
+    /** A session stays with one kind of server, since its settings and statements mean something else to the other. */
+    public final ServerKind kind;
+    private final Way way;
     private final byte[] scramble;
     private final byte[] proof;
-    private final boolean isNative;
     private byte @Nullable [] secret;
+    /** Of the account as it was at the login; null: not known, so the endpoint cannot vouch. */
+    private volatile byte @Nullable [] digest;
 
-    /**
-     * {@code proof} is what the client made of the password with {@code scramble}, by {@link #NATIVE} if {@code isNative}; empty: there is
-     * no password.
-     */
-    public Credentials(final LoginPacket login, final Transport transport, final byte[] scramble, final byte[] proof,
-        final boolean isNative) {
-        this.transport = transport;
-        this.isNative = isNative;
+    private Credentials(final LoginPacket login, final Transport transport, final ServerKind kind, final Way way, final byte[] scramble,
+        final byte[] proof) {
         this.login = login;
+        this.transport = transport;
+        this.kind = kind;
+        this.way = way;
         this.scramble = scramble.clone();
         this.proof = proof.clone();
     }
 
+    /** {@code proof} is what the client made of the password with {@code scramble}, by {@link #NATIVE}; empty: there is no password. */
+    static Credentials ofNativeProof(final LoginPacket login, final Transport transport, final byte[] scramble, final byte[] proof) {
+        return new Credentials(login, transport, ServerKind.MARIADB, Way.NATIVE_PROOF, scramble, proof);
+    }
+
+    static Credentials vouched(final LoginPacket login, final Transport transport, final ServerKind kind, final byte @Nullable [] digest) {
+        final Credentials credentials = new Credentials(login, transport, kind, Way.VOUCHED, NONE, NONE);
+        credentials.digest = digest;
+        return credentials;
+    }
+
+    /** Of the endpoint itself, whose system {@code user} the servers take without a password. */
+    public static Credentials own(final String user, final ServerKind kind) {
+        return new Credentials(ServerLogin.systemLogin(user), Transport.UNIX_SOCKET, kind, Way.OWN, NONE, NONE);
+    }
+
+    boolean isOwn() {
+        return way == Way.OWN;
+    }
+
+    /** Tells whether the next server is to leave the password unchecked. */
+    boolean isVouched() {
+        return way == Way.VOUCHED || way == Way.OWN && kind == ServerKind.MYSQL;
+    }
+
+    /** Tells whether a login by the client's {@code plugin} becomes reusable by {@link #keepAccount}. */
+    public boolean needsAccount(final String plugin) {
+        return kind == ServerKind.MARIADB && way == Way.VOUCHED && VOUCHED_IN_MARIADB.contains(plugin);
+    }
+
+    /** {@code definition} is that of the account, as MariaDB has shown it directly after the login. */
+    public void keepAccount(final String definition) {
+        digest = digest(definition);
+    }
+
+    boolean hasAccount(final String definition) {
+        return hasDigest(digest(definition));
+    }
+
+    boolean hasDigest(final byte @Nullable [] other) {
+        final byte[] own = digest;
+        return own != null && Arrays.equals(own, other);
+    }
+
+    private static byte[] digest(final String definition) {
+        return hash("SHA-256", definition.getBytes(StandardCharsets.UTF_8));
+    }
+
     /** Tells whether another server can be logged into without asking for anything more. */
-    boolean isKnown() {
-        return isNative && proof.length == 0 || secret != null;
+    public boolean isKnown() {
+        return way != Way.NATIVE_PROOF || proof.length == 0 || secret != null;
     }
 
     /** Tells whether another server can ever be logged into. */
     public boolean isReusable() {
-        return isNative;
+        return way != Way.VOUCHED || digest != null;
     }
 
     /** Tries a stored hash of the password's hash. False: it is another account's, or of another password. */
     boolean accept(final byte[] stored) {
-        if (!isNative || stored.length != HASH_LENGTH || proof.length != HASH_LENGTH) {
+        if (stored.length != HASH_LENGTH || proof.length != HASH_LENGTH) {
             return false;
         }
         final byte[] candidate = xor(proof, sha1(scramble, stored));
@@ -63,7 +125,7 @@ public final class Credentials {
 
     /** Tells whether {@code stored} is the hash of the client's password, and keeps nothing of it. */
     boolean fits(final byte[] stored) {
-        final Credentials trial = new Credentials(login, transport, scramble, proof, isNative);
+        final Credentials trial = new Credentials(login, transport, kind, way, scramble, proof);
         final boolean fits = trial.accept(stored);
         trial.forget();
         return fits;
@@ -83,8 +145,9 @@ public final class Credentials {
 
     /** A copy for one login, which must not send a wrong password if the session ends meanwhile. That would count against the account. */
     Credentials forOneLogin() {
-        final Credentials copy = new Credentials(login, transport, scramble, proof, isNative);
+        final Credentials copy = new Credentials(login, transport, kind, way, scramble, proof);
         copy.secret = secret == null ? null : secret.clone();
+        copy.digest = digest;
         return copy;
     }
 
@@ -105,8 +168,12 @@ public final class Credentials {
     }
 
     private static byte[] sha1(final byte[]... parts) {
+        return hash("SHA-1", parts);
+    }
+
+    private static byte[] hash(final String algorithm, final byte[]... parts) {
         try {
-            final MessageDigest digest = MessageDigest.getInstance("SHA-1");
+            final MessageDigest digest = MessageDigest.getInstance(algorithm);
             for (final byte[] part : parts) {
                 digest.update(part);
             }

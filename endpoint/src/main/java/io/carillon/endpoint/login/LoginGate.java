@@ -11,13 +11,15 @@ import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.Greeting;
 import io.carillon.endpoint.protocol.LoginPacket;
+import io.carillon.endpoint.protocol.ServerKind;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges what a server cannot, since it sees the endpoint's process at its Unix socket: whether the client's transport is secure enough,
+ * Judges what MariaDB cannot, since it sees the endpoint's process at its Unix socket: whether the client's transport is secure enough,
  * and whether the account lets in that process instead of the client. Asks in the new session, before the client can say anything there.
+ * With MySQL the plugin answers both within the login ({@link AccountReport}).
  *
  * <p><b>Threading:</b> the client's event loop.
  */
@@ -26,6 +28,8 @@ public final class LoginGate extends OwnCommands {
     public static final String TRANSPORT = "SET session_track_schema=IF(@@global.require_secure_transport,2,1)";
     /** Needs no privilege. */
     public static final String ACCOUNT = "SHOW CREATE USER";
+    public static final ErrorPacket INSECURE = new ErrorPacket(ErrorPacket.INSECURE_TRANSPORT, "08004",
+        "The server has require_secure_transport=ON: connect with TLS");
     private static final int UNKNOWN_VARIABLE = 1193;
     private static final int WRONG_VALUE = 1231;
     private static final int WITHOUT_GRANT_TABLES = 1290;
@@ -57,9 +61,13 @@ public final class LoginGate extends OwnCommands {
         return new ErrorPacket(ErrorPacket.ACCESS_DENIED, "28000", "Access denied for user '" + user + "' through the endpoint" + why);
     }
 
+    static ErrorPacket changed(final String user) {
+        return denied(user, ": the account has changed since the session logged in");
+    }
+
     /** {@code judged} gets the refusal, or null. */
     public void judgeTransport(final Credentials credentials, final Consumer<@Nullable ErrorPacket> judged) {
-        if (credentials.transport != Transport.CLEAR) {
+        if (credentials.transport != Transport.CLEAR || server.kind == ServerKind.MYSQL) {
             judged.accept(null);
             return;
         }
@@ -67,8 +75,7 @@ public final class LoginGate extends OwnCommands {
             if (done.errorCode == 0 || done.errorCode == UNKNOWN_VARIABLE) {
                 judged.accept(null);
             } else if (done.errorCode == WRONG_VALUE) {
-                judged.accept(new ErrorPacket(ErrorPacket.INSECURE_TRANSPORT, "08004",
-                    "The server has require_secure_transport=ON: connect with TLS"));
+                judged.accept(INSECURE);
             } else if (Conflicts.isUnavailable(done.errorCode)) {
                 server.end("it answers with error " + done.errorCode);
             } else {
@@ -93,9 +100,12 @@ public final class LoginGate extends OwnCommands {
         asked[0] = server.open().getLast();
     }
 
-    /** {@code judged} gets the refusal of the account that {@code user} has at {@code server}, or null. */
-    public static void judgeAccount(final ServerConnection server, final String user, final Consumer<@Nullable ErrorPacket> judged) {
-        if (server.mapsSystemUsers) {
+    /** {@code judged} gets the refusal of the account that a second login with {@code credentials} has got at {@code server}, or null. */
+    static void judgeAccount(final ServerConnection server, final Credentials credentials, final Consumer<@Nullable ErrorPacket> judged) {
+        final String user = credentials.login.userName();
+        if (credentials.isVouched()) {
+            readAccount(server, account -> judged.accept(account != null && credentials.hasAccount(account) ? null : changed(user)));
+        } else if (server.mapsSystemUsers) {
             readAccount(server, account -> judged.accept(refusal(user, account)));
         } else {
             judged.accept(null);

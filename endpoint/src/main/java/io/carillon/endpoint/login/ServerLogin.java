@@ -7,15 +7,18 @@ import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.link.EncryptedLink;
 import io.carillon.endpoint.link.ServerLink;
 import io.carillon.endpoint.link.ServerLinks;
+import io.carillon.endpoint.link.Vouching;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.Greeting;
 import io.carillon.endpoint.protocol.LoginPacket;
 import io.carillon.endpoint.protocol.OkPacket;
 import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.wsrep.ClusterMember;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -38,21 +41,25 @@ public final class ServerLogin implements ServerConnection.Login {
     private static final int PATIENCE_S = 5;
     private static final int UTF8MB4 = 45;
     private static final byte[] NONE = {};
-    /** No access to the schema, wrong password, no such schema, no such account, account blocked or locked. */
-    private static final Pattern DENIED = Pattern.compile("error (1044|1045|1049|1698|4150|4151):");
+    /** What the plugin for MySQL gets in place of a client's address. */
+    private static final byte[] OWN_SESSION = "OWN\r\n".getBytes(StandardCharsets.US_ASCII);
+    /** No access to the schema, wrong password, no such schema, no such account, password expired, account blocked or locked. */
+    private static final Pattern DENIED = Pattern.compile("error (1044|1045|1049|1524|1698|1862|3118|3955|4150|4151):");
+    private static final String OTHER_KIND = "a session does not move between MariaDB and MySQL";
+    private static final String NEEDS_CLIENT = "which only the client can give";
 
     private final LoginPacket login;
     private final byte[] header;
-    /** Null: of the endpoint itself. */
-    private final @Nullable Credentials credentials;
+    private final Credentials credentials;
     private final BiConsumer<@Nullable ServerConnection, String> done;
     private boolean isGreeted;
+    private @Nullable AccountReport report;
     private @Nullable ScheduledFuture<?> patience;
 
-    private ServerLogin(final LoginPacket login, final byte[] header, final @Nullable Credentials credentials,
+    private ServerLogin(final LoginPacket login, final byte[] header, final Credentials credentials,
         final BiConsumer<@Nullable ServerConnection, String> done) {
         this.login = login;
-        this.header = header;
+        this.header = credentials.isOwn() && credentials.kind == ServerKind.MYSQL ? OWN_SESSION : header;
         this.credentials = credentials;
         this.done = done;
     }
@@ -63,25 +70,32 @@ public final class ServerLogin implements ServerConnection.Login {
      */
     public static void begin(final ServerLinks links, final ClusterMember member, final EventLoop loop, final Credentials credentials,
         final byte[] header, final @Nullable String schema, final BiConsumer<@Nullable ServerConnection, String> done) {
+        if (!credentials.isReusable() || credentials.kind != ServerKind.of(member.product())) {
+            loop.execute(() -> done.accept(null, credentials.isReusable() ? OTHER_KIND : "the account wants a login " + NEEDS_CLIENT));
+            return;
+        }
         final LoginPacket first = credentials.login;
-        final LoginPacket login = first.with(first.capabilities() | Capability.PLUGIN_AUTH,
-            Credentials.NATIVE, NONE, schema == null ? first.database() : schema.getBytes(StandardCharsets.UTF_8));
-        begin(links, member, loop, new ServerLogin(login, header, credentials.forOneLogin(), done));
+        // Without that capability MySQL refuses an account whose password has expired, as a server does for a new connection.
+        final int capabilities = (first.capabilities() | Capability.PLUGIN_AUTH)
+            & ~(credentials.isVouched() ? Capability.EXPIRED_PASSWORDS : 0);
+        final LoginPacket login = first.with(capabilities, credentials.kind == ServerKind.MYSQL ? Sha2Password.PLUGIN : Credentials.NATIVE,
+            NONE, schema == null ? first.database() : schema.getBytes(StandardCharsets.UTF_8));
+        new ServerLogin(login, header, credentials.forOneLogin(), done).connect(links, member, loop);
     }
 
     /** Logs in as {@code user}, whom the server takes from this process without a password. */
     public static void beginSystem(final ServerLinks links, final ClusterMember member, final EventLoop loop, final String user,
         final BiConsumer<@Nullable ServerConnection, String> done) {
-        begin(links, member, loop, new ServerLogin(systemLogin(user), NONE, null, done));
+        begin(links, member, loop, Credentials.own(user, ServerKind.of(member.product())), NONE, null, done);
     }
 
     /** Tells whether further logins would fail alike, and only count against the account. */
     public static boolean isDenied(final String trouble) {
-        return trouble.contains(AccountSecrets.CHANGED) || DENIED.matcher(trouble).find();
+        return trouble.contains(AccountSecrets.CHANGED) || trouble.contains(OTHER_KIND) || trouble.contains(NEEDS_CLIENT)
+            || DENIED.matcher(trouble).find();
     }
 
-    /** What {@link #beginSystem} sends. */
-    public static LoginPacket systemLogin(final String user) {
+    static LoginPacket systemLogin(final String user) {
         return new LoginPacket(SYSTEM_CAPABILITIES, PACKET_MAX, UTF8MB4, 0, user.getBytes(StandardCharsets.UTF_8), NONE, NONE,
             Credentials.NATIVE, NONE);
     }
@@ -91,15 +105,25 @@ public final class ServerLogin implements ServerConnection.Login {
         return SYSTEM_CAPABILITIES;
     }
 
-    private static void begin(final ServerLinks links, final ClusterMember member, final EventLoop loop, final ServerLogin login) {
-        final ServerConnection connection = new ServerConnection(member, login);
-        login.patience = loop.schedule(() -> connection.end("no answer to a login within " + PATIENCE_S + " seconds"), PATIENCE_S,
+    private void connect(final ServerLinks links, final ClusterMember member, final EventLoop loop) {
+        final ServerConnection connection = new ServerConnection(member, this);
+        patience = loop.schedule(() -> connection.end("no answer to a login within " + PATIENCE_S + " seconds"), PATIENCE_S,
             TimeUnit.SECONDS);
-        links.open(member, loop, connection).addListener(opened -> {
-            if (opened.isSuccess()) {
-                connection.link((ServerLink) opened.getNow());
-            } else {
+        open(links, loop, connection, credentials.isVouched() ? Vouching.BY_ENDPOINT : Vouching.NONE, header);
+    }
+
+    /** Gives {@code connection} its link. MySQL learns the client's address before its greeting, and MariaDB by {@link #send}. */
+    public static void open(final ServerLinks links, final EventLoop loop, final ServerConnection connection, final Vouching vouching,
+        final byte[] header) {
+        links.open(connection.member, vouching, loop, connection).addListener(opened -> {
+            if (!opened.isSuccess()) {
                 connection.end(String.valueOf(opened.cause().getMessage()));
+                return;
+            }
+            connection.link((ServerLink) opened.getNow());
+            if (connection.kind == ServerKind.MYSQL && !connection.isClosed()) {
+                connection.link().write(Unpooled.wrappedBuffer(header));
+                connection.link().flush();
             }
         });
     }
@@ -116,35 +140,55 @@ public final class ServerLogin implements ServerConnection.Login {
             isGreeted = true;
             final Greeting greeting = Greeting.read(in);
             from.id = greeting.connection();
-            send(from, greeting, header, login.with(login.capabilities(), login.plugin(), proof(greeting.scramble()), login.database()),
-                credentials == null ? Transport.UNIX_SOCKET : credentials.transport);
+            send(from, greeting, header,
+                login.with(login.capabilities(), login.plugin(), credentials.answer(greeting.scramble()), login.database()),
+                credentials.transport);
         } else if (first == OkPacket.END_HEADER) {
-            in.skipBytes(1);
-            final String plugin = new String(Packets.readToZero(in), StandardCharsets.US_ASCII);
-            if (!Credentials.NATIVE.equals(plugin)) {
-                from.end("it wants a login by " + plugin + ", which only the client can give");
-                return;
-            }
-            final byte[] scramble = new byte[in.readableBytes()];
-            in.readBytes(scramble);
-            final ByteBuf answer = from.link().channel().alloc().buffer();
-            final int start = Packets.begin(answer, sequence);
-            answer.writeBytes(proof(scramble));
-            Packets.end(answer, start);
-            from.link().write(answer);
-            from.link().flush();
-        } else if (first != OkPacket.HEADER) {
-            from.end("it wants more for a login than the endpoint can give");
-        } else if (credentials == null) {
-            finish(from, "");
+            answerAnew(from, in.skipBytes(1), sequence);
+        } else if (first == OkPacket.HEADER) {
+            accepted(from);
         } else {
-            new LoginGate(from, credentials, this).judgeTransport(credentials, refusal -> {
+            report = from.kind == ServerKind.MYSQL ? AccountReport.read(in) : null;
+            if (report == null) {
+                from.end("it wants more for a login than the endpoint can give");
+            }
+        }
+    }
+
+    /** Where the endpoint vouches, the server takes any answer. */
+    private void answerAnew(final ServerConnection from, final ByteBuf request, final int sequence) {
+        final String plugin = new String(Packets.readToZero(request), StandardCharsets.US_ASCII);
+        if (!Credentials.NATIVE.equals(plugin) && from.kind != ServerKind.MYSQL && !credentials.needsAccount(plugin)) {
+            from.end("it wants a login by " + plugin + ", " + NEEDS_CLIENT);
+            return;
+        }
+        final ByteBuf answer = from.link().channel().alloc().buffer();
+        final int start = Packets.begin(answer, sequence);
+        answer.writeBytes(credentials.answer(ByteBufUtil.getBytes(request)));
+        Packets.end(answer, start);
+        from.link().write(answer);
+        from.link().flush();
+    }
+
+    private void accepted(final ServerConnection from) {
+        if (credentials.isOwn()) {
+            finish(from, "");
+            return;
+        }
+        final LoginGate gate = new LoginGate(from, credentials, this);
+        final AccountReport reported = report;
+        if (from.kind == ServerKind.MARIADB) {
+            gate.judgeTransport(credentials, refusal -> {
                 if (refusal == null) {
-                    LoginGate.judgeAccount(from, login.userName(), its -> judged(from, its));
+                    LoginGate.judgeAccount(from, credentials, its -> judged(from, its));
                 } else {
                     judged(from, refusal);
                 }
             });
+        } else if (reported == null || !credentials.hasDigest(reported.digest())) {
+            judged(from, LoginGate.changed(login.userName()));
+        } else {
+            judged(from, reported.requiresSecureTransport() && credentials.transport == Transport.CLEAR ? LoginGate.INSECURE : null);
         }
     }
 
@@ -156,20 +200,20 @@ public final class ServerLogin implements ServerConnection.Login {
         }
     }
 
-    private byte[] proof(final byte[] scramble) {
-        return credentials == null ? NONE : credentials.answer(scramble);
-    }
-
     /** Answers a server's greeting: with TLS if, and only if, the client has it and the server offers it. */
     public static void send(final ServerConnection to, final Greeting greeting, final byte[] header, final LoginPacket login,
         final Transport transport) {
-        to.mapsSystemUsers = LoginGate.mapsSystemUsers(greeting);
-        to.hasTransactionIsolation = greeting.isAtLeast(11, 1);
+        if (greeting.isOfMysql() && to.kind != ServerKind.MYSQL) { // it would take the endpoint's process for the client
+            to.end("it is a server of MySQL whose node does not say so: upgrade Carillon there");
+            return;
+        }
+        to.mapsSystemUsers = to.kind == ServerKind.MARIADB && LoginGate.mapsSystemUsers(greeting);
+        to.hasTransactionIsolation = to.kind == ServerKind.MYSQL || greeting.isAtLeast(11, 1);
         final int tls = transport == Transport.TLS ? greeting.capabilities() & Capability.SSL : 0;
         final LoginPacket sent = login.with(login.capabilities() & ~Capability.SSL | Capability.SESSION_TRACK | tls, login.plugin(),
             login.proof(), login.database());
         final ByteBufAllocator memory = to.link().channel().alloc();
-        if (header.length > 0) {
+        if (header.length > 0 && to.kind == ServerKind.MARIADB) {
             to.link().write(Unpooled.wrappedBuffer(header));
         }
         if (tls != 0) {
@@ -189,9 +233,7 @@ public final class ServerLogin implements ServerConnection.Login {
         if (patience != null) {
             patience.cancel(false);
         }
-        if (credentials != null) {
-            credentials.forget();
-        }
+        credentials.forget();
         done.accept(from, why);
     }
 }

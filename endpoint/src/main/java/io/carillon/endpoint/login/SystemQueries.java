@@ -8,6 +8,7 @@ import io.carillon.endpoint.cluster.Routing;
 import io.carillon.endpoint.command.OwnCommands;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.link.ServerLinks;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.netty.channel.EventLoop;
@@ -32,6 +33,10 @@ public final class SystemQueries {
     public static final String IS_READY = "SELECT VARIABLE_VALUE = 'ON' AND @@wsrep_reject_queries = 'NONE'"
         + " FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'WSREP_READY'";
 
+    private static final String IS_READY_IN_MYSQL = "SELECT VARIABLE_VALUE = 'ON' AND @@wsrep_reject_queries = 'NONE'"
+        + " FROM performance_schema.global_status WHERE VARIABLE_NAME = 'wsrep_ready' LIMIT 1";
+    private static final String CLOSED_BY_PLUGIN = "SELECT VARIABLE_VALUE FROM performance_schema.global_status"
+        + " WHERE VARIABLE_NAME = 'wsrep_local_closed_connections' LIMIT 1";
     private static final int PATIENCE_S = 15;
 
     /** {@code rows} null: there are none because of {@code trouble}. {@code certified}: beside the server, when it answered. */
@@ -61,10 +66,25 @@ public final class SystemQueries {
      * must agree: a server hears late that its group is gone.
      */
     public void isReady(final ClusterMember member, final long afterSeqno, final EventLoop loop, final Consumer<Boolean> told) {
-        ask(member, IS_READY, afterSeqno, loop, answer -> {
+        ask(member, ServerKind.of(member.product()) == ServerKind.MYSQL ? IS_READY_IN_MYSQL : IS_READY, afterSeqno, loop, answer -> {
             final ClusterView view = cluster.view();
             told.accept(view.isPrimary() && !Routing.isLost(view, member.session())
                 && (List.of(List.of("1")).equals(answer.rows) || ServerLogin.isDenied(answer.trouble)));
+        });
+    }
+
+    /**
+     * Tells whether somebody has meant to end {@code closed}, by a KILL or a timeout. It was not meant if its server has left the cluster,
+     * or if the plugin for MySQL has closed it to roll its transaction back or to leave a commit in doubt.
+     */
+    public void wasMeantToEnd(final ServerConnection closed, final EventLoop loop, final Consumer<Boolean> told) {
+        isReady(closed.member, -1, loop, isReady -> {
+            if (!isReady || closed.kind == ServerKind.MARIADB) {
+                told.accept(isReady);
+                return;
+            }
+            ask(closed.member, CLOSED_BY_PLUGIN, -1, loop, answer -> told.accept(answer.rows == null || answer.rows.stream()
+                .noneMatch(row -> ("," + row.getFirst() + ",").contains("," + Integer.toUnsignedString(closed.id) + ","))));
         });
     }
 

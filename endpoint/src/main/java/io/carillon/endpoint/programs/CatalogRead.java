@@ -7,14 +7,18 @@ import io.carillon.endpoint.command.OwnCommands;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.link.ServerLinks;
 import io.carillon.endpoint.login.ServerLogin;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.wsrep.ClusterMember;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -28,15 +32,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class CatalogRead extends OwnCommands {
     private static final int PATIENCE_S = 120;
+    private static final int SCANS_MAX = 3;
 
     private final EventLoop loop;
     private final long afterSeqno;
     private final @Nullable ServerScan before;
     private final ProgramCatalog latest;
     private final BiConsumer<@Nullable ServerScan, String> outcome;
-    private final Deque<String> queries = new ArrayDeque<>(CatalogQueries.SCAN);
+    private final Deque<String> queries = new ArrayDeque<>();
+    private final Map<UUID, OriginalText> originals = new HashMap<>();
     private final List<List<@Nullable String>> programs = new ArrayList<>();
     private @Nullable ScheduledFuture<?> patience;
+    private int scans;
 
     /** {@code before}: the previous scan of the same server. {@code outcome} gets the new one, or null and the reason. */
     CatalogRead(final EventLoop loop, final long afterSeqno, final @Nullable ServerScan before, final ProgramCatalog latest,
@@ -66,17 +73,23 @@ final class CatalogRead extends OwnCommands {
             leave(server);
             outcome.accept(before.confirmed(), "");
         } else {
-            ask(server, CatalogQueries.RUNNING_DDL,
+            scans++;
+            programs.clear();
+            originals.clear();
+            queries.addAll(CatalogQueries.scan(server.kind));
+            ask(server, CatalogQueries.runningDdl(server.kind),
                 rows -> scan(server, counters, Long.parseLong(String.valueOf(rows.getFirst().getFirst()))));
         }
     }
 
     private void scan(final ServerConnection server, final Map<String, Long> counters, final long running) {
         final String query = queries.poll();
+        if (query == null && server.kind == ServerKind.MYSQL) {
+            readOriginals(server, counters, running);
+            return;
+        }
         if (query == null) {
-            leave(server);
-            final CompletableFuture<?> _ = CompletableFuture.supplyAsync(() -> ServerScan.of(counters, running, programs, before, latest))
-                .whenComplete((scan, failure) -> outcome.accept(scan, failure == null ? "" : failure.toString()));
+            parse(server, counters, running);
             return;
         }
         server.rows(query, rows -> {
@@ -88,6 +101,35 @@ final class CatalogRead extends OwnCommands {
             }
             scan(server, counters, running);
         });
+    }
+
+    /** A program that is created meanwhile could lend its text to the one that it replaces, so the scan is repeated then. */
+    private void readOriginals(final ServerConnection server, final Map<String, Long> counters, final long running) {
+        final Set<UUID> known = ServerScan.byDigest(latest).keySet();
+        for (final List<@Nullable String> row : programs) {
+            final String query = OriginalText.query(row);
+            if (query != null && !known.contains(CatalogQueries.digest(row))) {
+                server.rows(query, shown -> originals.put(CatalogQueries.digest(row), CatalogQueries.original(row, shown)));
+            }
+        }
+        ask(server, CatalogQueries.COUNTERS, rows -> {
+            final Map<String, Long> now = ServerScan.counters(rows);
+            if (originals.isEmpty() || !ServerScan.hasCreated(counters, now)) {
+                parse(server, counters, running);
+            } else if (scans < SCANS_MAX) {
+                compare(server, now);
+            } else {
+                leave(server);
+                outcome.accept(null, "programs were created during each of " + SCANS_MAX + " scans");
+            }
+        });
+    }
+
+    private void parse(final ServerConnection server, final Map<String, Long> counters, final long running) {
+        leave(server);
+        final CompletableFuture<?> _ = CompletableFuture
+            .supplyAsync(() -> ServerScan.of(counters, running, programs, originals, before, latest))
+            .whenComplete((scan, failure) -> outcome.accept(scan, failure == null ? "" : failure.toString()));
     }
 
     private void ask(final ServerConnection server, final String query, final Consumer<List<List<@Nullable String>>> answered) {

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -35,9 +36,9 @@ record ServerScan(ProgramCatalog catalog, Map<String, Long> counters, long runni
 
     /** {@code before} is the previous scan of the same server; {@code latest} has programs whose texts have been read. */
     static ServerScan of(final Map<String, Long> counters, final long running, final List<List<@Nullable String>> rows,
-        final @Nullable ServerScan before, final ProgramCatalog latest) {
+        final Map<UUID, OriginalText> originals, final @Nullable ServerScan before, final ProgramCatalog latest) {
         final Map<UUID, StoredProgram> known = byDigest(latest);
-        final List<StoredProgram> programs = rows.stream().map(row -> CatalogQueries.program(row, known)).toList();
+        final List<StoredProgram> programs = rows.stream().map(row -> CatalogQueries.program(row, known, originals)).toList();
         final boolean isSame = Set.copyOf(programs).equals(Set.copyOf(latest.programs()));
         final ProgramCatalog catalog = isSame ? latest : new ProgramCatalog(programs);
         final Map<Family, Long> balance = new EnumMap<>(Family.class);
@@ -58,7 +59,13 @@ record ServerScan(ProgramCatalog catalog, Map<String, Long> counters, long runni
         return new ServerScan(catalog, counters, running, balance, missed);
     }
 
-    private static Map<UUID, StoredProgram> byDigest(final ProgramCatalog catalog) {
+    /** Tells whether the server has begun to create a program between these two readings of its counters. */
+    static boolean hasCreated(final Map<String, Long> before, final Map<String, Long> after) {
+        return CatalogQueries.CREATES.values().stream().flatMap(List::stream)
+            .anyMatch(name -> !Objects.equals(before.get(name), after.get(name)));
+    }
+
+    static Map<UUID, StoredProgram> byDigest(final ProgramCatalog catalog) {
         final Map<UUID, StoredProgram> programs = new HashMap<>();
         catalog.programs().forEach(program -> programs.put(program.digest(), program));
         return programs;

@@ -28,7 +28,10 @@ public final class CommandType {
     public static final int STMT_RESET = 0x1A;
     public static final int SET_OPTION = 0x1B;
     public static final int STMT_FETCH = 0x1C;
+    public static final int BINLOG_DUMP_GTID = 0x1E;
     public static final int RESET_CONNECTION = 0x1F;
+    public static final int CLONE = 0x20;
+    public static final int GROUP_REPLICATION_STREAM = 0x21;
     public static final int STMT_BULK_EXECUTE = 0xFA;
     /** For {@link #STMT_EXECUTE}: the statement that was prepared last. */
     public static final int LAST_PREPARED = -1;
@@ -39,6 +42,16 @@ public final class CommandType {
     /** Tells whether a server answers it at all. */
     public static boolean isAnswered(final int type) {
         return type != QUIT && type != STMT_CLOSE && type != STMT_SEND_LONG_DATA;
+    }
+
+    /** Tells whether it is a replica's, whose answer never ends. */
+    public static boolean readsBinaryLog(final int type) {
+        return type == BINLOG_DUMP || type == BINLOG_DUMP_GTID;
+    }
+
+    /** Tells whether MySQL speaks another protocol on the connection from this command on. */
+    public static boolean leavesProtocol(final int type) {
+        return type == CLONE || type == GROUP_REPLICATION_STREAM;
     }
 
     /** Tells whether it names a prepared statement, in the four bytes behind the type. */

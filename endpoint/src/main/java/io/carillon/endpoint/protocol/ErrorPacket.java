@@ -30,6 +30,8 @@ public record ErrorPacket(int code, String state, String message) {
     public static final int UNKNOWN_STATEMENT = 1243;
     public static final int CONNECTION_KILLED = 1927;
     public static final int INSECURE_TRANSPORT = 3159;
+    /** MySQL's {@link #CONNECTION_KILLED}. */
+    public static final int SESSION_KILLED = 3169;
     /** SQLSTATE by which drivers and pools know that a connection is lost. */
     public static final String LINK_FAILURE = "08S01";
 

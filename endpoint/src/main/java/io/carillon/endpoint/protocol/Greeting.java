@@ -43,6 +43,11 @@ public record Greeting(String version, int connection, byte[] scramble, int capa
         return new Greeting(version, connection, scramble, low | high << 16, extended, charset, status);
     }
 
+    /** MariaDB leaves this capability out, to say that it has extended ones. */
+    public boolean isOfMysql() {
+        return (capabilities & Capability.CLIENT_MYSQL) != 0 && !version.contains("MariaDB");
+    }
+
     /** Tells whether the server's version is that one, or a later one. */
     public boolean isAtLeast(final int major, final int minor) {
         final Matcher its = VERSION.matcher(version);

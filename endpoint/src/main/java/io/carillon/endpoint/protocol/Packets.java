@@ -4,6 +4,7 @@
 package io.carillon.endpoint.protocol;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +34,11 @@ public final class Packets {
     /** The payload is complete. */
     public static void end(final ByteBuf out, final int start) {
         out.setMediumLE(start, out.writerIndex() - start - HEADER_LENGTH);
+    }
+
+    /** A whole packet. */
+    public static ByteBuf of(final ByteBufAllocator allocator, final int sequence, final byte[] payload) {
+        return allocator.buffer(HEADER_LENGTH + payload.length).writeMediumLE(payload.length).writeByte(sequence).writeBytes(payload);
     }
 
     /** A whole command that has nothing but a short text. */

@@ -248,7 +248,7 @@ public final class ReplyReader {
         switch (type) {
             case CommandType.STMT_PREPARE -> prepared(in, payload);
             case CommandType.STATISTICS -> ended(in, packet + Packets.HEADER_LENGTH + length);
-            case CommandType.BINLOG_DUMP, CommandType.TABLE_DUMP -> part = Part.STREAM;
+            case CommandType.BINLOG_DUMP, CommandType.BINLOG_DUMP_GTID, CommandType.TABLE_DUMP -> part = Part.STREAM;
             case CommandType.CHANGE_USER -> {
                 if (first == OkPacket.HEADER) {
                     end(in, packet, length);

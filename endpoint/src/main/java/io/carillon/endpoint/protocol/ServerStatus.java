@@ -12,7 +12,10 @@ public final class ServerStatus {
     public static final int LAST_ROW_SENT = 0x0080;
     public static final int NO_BACKSLASH_ESCAPES = 0x0200;
     public static final int SESSION_STATE_CHANGED = 0x4000;
+    /** Only MariaDB says it. */
     public static final int ANSI_QUOTES = 0x8000;
+    /** No server's bit: the endpoint adds it for those who read a session's SQL. */
+    public static final int OF_MYSQL = 0x10000;
 
     private ServerStatus() {
     }

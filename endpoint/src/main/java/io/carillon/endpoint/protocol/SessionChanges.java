@@ -6,7 +6,8 @@ package io.carillon.endpoint.protocol;
 /** Takes what a server says of changes to its session. */
 public interface SessionChanges {
     /** A system variable got another value. */
-    void variable(String name, String value);
+    default void variable(final String name, final String value) {
+    }
 
     /** The default schema changed; empty: there is none. */
     default void schema(final String name) {

@@ -8,12 +8,12 @@ import io.carillon.endpoint.command.Conflicts;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.link.ClientAddressReader;
 import io.carillon.endpoint.link.Compression;
-import io.carillon.endpoint.link.ServerLink;
+import io.carillon.endpoint.link.Vouching;
 import io.carillon.endpoint.login.CertificateProof;
 import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.login.LoginGate;
+import io.carillon.endpoint.login.PasswordExchange;
 import io.carillon.endpoint.login.ServerLogin;
-import io.carillon.endpoint.login.Sha2Password;
 import io.carillon.endpoint.login.Transport;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.ErrorPacket;
@@ -21,6 +21,7 @@ import io.carillon.endpoint.protocol.Greeting;
 import io.carillon.endpoint.protocol.LoginPacket;
 import io.carillon.endpoint.protocol.OkPacket;
 import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.WantedChanges;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
@@ -34,7 +35,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.ScheduledFuture;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -78,9 +78,7 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
     private long received;
     private @Nullable ByteBuf bytes;
     private @Nullable LoginPacket login;
-    private byte[] scramble = NONE;
-    private byte[] proof = NONE;
-    private String plugin = "";
+    private final PasswordExchange exchange = new PasswordExchange();
     /** The number of the connection that the client was told. */
     private int announced;
     private int clientSequence;
@@ -88,9 +86,7 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
     private boolean compresses;
     /** The login has the layout from before MySQL 4.1, so the client could not read the answers to commands. */
     private boolean isBefore41;
-    /** The server has asked for the clear password, and the client has no TLS, so it encrypts the password with RSA. */
-    private boolean encryptsPassword;
-    /** {@link Sha2Password} works on the client's last packet. */
+    /** {@link PasswordExchange#decrypt} works on the client's last packet. */
     private boolean isComputing;
     private boolean isGreeted;
     private boolean isEnded;
@@ -143,13 +139,7 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
     private void open(final ClusterMember member) {
         final ServerConnection connection = new ServerConnection(member, this);
         server = connection;
-        sessions.links().open(member, channel.eventLoop(), connection).addListener(opened -> {
-            if (opened.isSuccess()) {
-                connection.link((ServerLink) opened.getNow());
-            } else {
-                connection.end(String.valueOf(opened.cause().getMessage()));
-            }
-        });
+        ServerLogin.open(sessions.links(), channel.eventLoop(), connection, Vouching.NONE, header);
     }
 
     @Override
@@ -182,43 +172,33 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         } else if (first == OkPacket.HEADER) {
             accepted(from, payload);
         } else {
-            if (first == OkPacket.END_HEADER && payload.readableBytes() > 1) {
-                payload.skipBytes(1);
-                plugin = new String(Packets.readToZero(payload), StandardCharsets.US_ASCII);
-                scramble = new byte[Math.min(payload.readableBytes(), Greeting.SCRAMBLE_LENGTH)];
-                payload.readBytes(scramble);
-            }
-            toClient(in);
-            encryptsPassword = transport == Transport.CLEAR && isSha2Step(payload, Sha2Password.FULL_AUTHENTICATION);
-            if (isSha2Step(payload, Sha2Password.FAST_PATH)) {
-                clientSequence++;
-            } else {
+            final PasswordExchange.Step step = exchange.fromServer(payload, from.kind);
+            if (step == PasswordExchange.Step.QUESTION) {
+                toClient(in);
                 ask(from);
+            } else if (step == PasswordExchange.Step.NOTICE) {
+                toClient(in);
+                clientSequence++;
             }
         }
-    }
-
-    private boolean isSha2Step(final ByteBuf payload, final int step) {
-        return Sha2Password.PLUGIN.equals(plugin) && payload.writerIndex() <= 2 && payload.getByte(payload.writerIndex() - 1) == step;
     }
 
     private void greet(final ServerConnection from, final ByteBuf in, final ByteBuf payload) {
         final Greeting greeting = Greeting.read(payload);
         from.id = greeting.connection();
         serverGreeting = greeting;
+        exchange.greeted(greeting.scramble());
         if (isGreeted) {
             final LoginPacket before = login;
             if (before != null && !isAsked) {
                 // The client's answer was made for another server's scramble.
                 sendLogin(from, before, ASKS_ANEW, NONE);
             }
-            scramble = greeting.scramble();
             return;
         }
         isGreeted = true;
         firstScramble = greeting.scramble();
         announced = greeting.connection();
-        scramble = greeting.scramble();
         final ByteBuf offered = channel.alloc().buffer(in.readableBytes()).writeBytes(in);
         final int capabilities = greeting.capabilities() & Capability.OFFERED & ~Capability.SSL | Capability.COMPRESS;
         Greeting.offer(offered, tls == null ? capabilities : capabilities | Capability.SSL,
@@ -265,8 +245,11 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         }
         final OkPacket ok = new OkPacket();
         ok.read(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(payload)), 0, payload.readableBytes());
-        final boolean isNative = plugin.isEmpty() || Credentials.NATIVE.equals(plugin);
-        final Credentials credentials = new Credentials(accepted, transport, scramble, isNative ? proof : NONE, isNative);
+        if (exchange.isTooOpen(transport)) {
+            refuse(LoginGate.INSECURE);
+            return;
+        }
+        final Credentials credentials = exchange.credentials(accepted, transport, from.kind);
         new LoginGate(from, credentials, this).judgeTransport(credentials, refusal -> {
             if (refusal == null) {
                 lookAtAccount(from, credentials, ok);
@@ -277,16 +260,20 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
     }
 
     private void lookAtAccount(final ServerConnection from, final Credentials credentials, final OkPacket ok) {
-        final CertificateProof certificate = proof.length == 0 ? null : CertificateProof.of(channel);
-        if (!from.mapsSystemUsers && certificate == null) {
+        final CertificateProof certificate = exchange.hasProof() && from.kind == ServerKind.MARIADB ? CertificateProof.of(channel) : null;
+        final boolean needsAccount = credentials.needsAccount(exchange.plugin());
+        if (!from.mapsSystemUsers && certificate == null && !needsAccount) {
             admit(from, credentials, ok, NONE);
             return;
         }
         LoginGate.readAccount(from, account -> {
             final ErrorPacket refusal = from.mapsSystemUsers ? LoginGate.refusal(credentials.login.userName(), account) : null;
+            if (needsAccount && account != null) {
+                credentials.keepAccount(account);
+            }
             if (refusal == null) {
                 admit(from, credentials, ok, certificate == null || account == null ? NONE
-                    : certificate.text(account, plugin, credentials, firstScramble));
+                    : certificate.text(account, exchange.plugin(), credentials, firstScramble));
             } else {
                 refuse(refusal);
             }
@@ -310,6 +297,7 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         final ClientSession session = new ClientSession(sessions, channel, client, header, readsOnly, credentials, from, announced,
             ok.status());
         sessions.count(SessionFigure.LOGINS);
+        sessions.log().loggedIn(credentials, exchange.plugin());
         session.begin();
         channel.pipeline().replace(this, "session", session);
         channel.flush();
@@ -392,56 +380,48 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
             return false;
         }
         isAsked = false;
-        proof = new byte[in.readableBytes()];
-        in.getBytes(in.readerIndex(), proof);
-        if (encryptsPassword) {
-            readEncryptedPassword(login, proof);
+        final byte[] answer = ByteBufUtil.getBytes(in);
+        in.setZero(in.readerIndex(), in.readableBytes()); // with TLS it may be the clear password
+        exchange.answered(answer);
+        if (exchange.isEncrypted(transport)) {
+            readEncryptedPassword(login, answer);
         } else {
-            answerServer(login, proof);
+            answerServer(login, answer);
         }
         return false;
     }
 
     /** The client counts as asked until the result is there, so that a server that replaces a lost one waits for this exchange. */
     private void readEncryptedPassword(final LoginPacket first, final byte[] answer) {
-        final boolean wantsKey = answer.length == 1 && answer[0] == Sha2Password.KEY_REQUEST;
         isAsked = true;
         isComputing = true;
-        (wantsKey ? Sha2Password.publicKey() : Sha2Password.decrypt(answer, scramble)).whenCompleteAsync((result, failure) -> {
+        exchange.decrypt(answer).whenCompleteAsync((reply, failure) -> {
             isComputing = false;
             if (failure != null) {
                 LOG.debug("the password of {}", client, failure);
-                refuse(LoginGate.denied(first.userName(),
-                    ": the password is not encrypted with the endpoint's RSA key. Connect with TLS, or let the client request the key"));
-            } else if (wantsKey) {
-                channel.writeAndFlush(packetOf(result, clientSequence + 1));
+                refuse(LoginGate.denied(first.userName(), PasswordExchange.OTHER_KEY));
+            } else if (reply.isForClient()) {
+                channel.writeAndFlush(Packets.of(channel.alloc(), clientSequence + 1, reply.payload()));
                 readAnswer();
             } else {
                 isAsked = false;
-                answerServer(first, result);
-                Arrays.fill(result, (byte) 0);
+                answerServer(first, reply.payload());
             }
         }, channel.eventLoop());
     }
 
+    /** {@code answer} may be a password, and is overwritten. Where the server is lost, the next one asks anew. */
     private void answerServer(final LoginPacket first, final byte[] answer) {
         final ServerConnection present = server;
-        if (present == null || present.isClosed() || present.id == 0) {
-            return; // the next server asks anew
+        if (present != null && !present.isClosed() && present.id != 0) {
+            if (present != asker) {
+                sendLogin(present, first, ASKS_ANEW, NONE);
+            } else {
+                present.link().write(Packets.of(channel.alloc(), serverSequence + 1, answer));
+                present.link().flush();
+            }
         }
-        if (present != asker) {
-            sendLogin(present, first, ASKS_ANEW, NONE);
-        } else {
-            present.link().write(packetOf(answer, serverSequence + 1));
-            present.link().flush();
-        }
-    }
-
-    private ByteBuf packetOf(final byte[] payload, final int sequence) {
-        final ByteBuf out = channel.alloc().buffer(Packets.HEADER_LENGTH + payload.length);
-        final int start = Packets.begin(out, sequence);
-        Packets.end(out.writeBytes(payload), start);
-        return out;
+        Arrays.fill(answer, (byte) 0);
     }
 
     private void first(final ByteBuf in) {
@@ -455,8 +435,7 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         }
         login = first;
         isAsked = false;
-        proof = first.proof();
-        plugin = first.plugin();
+        exchange.begun(first);
         final ServerConnection present = server;
         if (present != null && !present.isClosed() && present.id != 0) {
             final boolean isAnswer = present == asker;
@@ -511,6 +490,11 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         if (event instanceof final ClientAddressReader.Correction correction) {
             client = ClientSessions.text(correction.client());
             header = ClientSessions.header(channel, correction.client());
+            final ServerConnection present = server;
+            if (!isEnded && present != null && !present.isClosed() && present.kind == ServerKind.MYSQL) { // it has the other address
+                present.leave();
+                open(present.member);
+            }
         } else {
             context.fireUserEventTriggered(event);
         }

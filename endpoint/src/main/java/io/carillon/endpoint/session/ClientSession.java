@@ -18,6 +18,7 @@ import io.carillon.endpoint.protocol.MalformedPacketException;
 import io.carillon.endpoint.protocol.OkPacket;
 import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.protocol.ReplyReader;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.protocol.WantedChanges;
 import io.carillon.endpoint.sql.SqlFacts;
@@ -88,7 +89,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         activity = new SessionActivity(server.member.name());
         lifecycle = new SessionLifecycle(sessions, activity);
         wanted = new WantedChanges((credentials.login.capabilities() & Capability.SESSION_TRACK) != 0);
-        state = new SessionState(wanted);
+        state = new SessionState(wanted, server.kind);
         journal = new TransactionJournal(sessions.budget());
         intake = new CommandIntake(this, activity);
         leftovers = new Leftovers(server);
@@ -101,7 +102,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     void begin() {
         final ServerConnection first = server();
         first.ready(credentials.login.capabilities() | Capability.SESSION_TRACK, this);
-        state.beginTracking(first);
+        state.beginTracking(first, intake::proceed);
         sessions.opened(this);
     }
 
@@ -174,6 +175,11 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     /** What an answer of the endpoint's own says of the session. */
     int statusBits() {
         return status & (ServerStatus.AUTOCOMMIT | ServerStatus.ANSI_QUOTES | ServerStatus.NO_BACKSLASH_ESCAPES);
+    }
+
+    /** How the server reads the session's SQL, as {@link SqlScanner#scan} takes it. */
+    int syntax() {
+        return state.syntax(statusBits());
     }
 
     /** The client's character set, as {@link SqlScanner#scan} takes it. */
@@ -463,9 +469,8 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         command.bodyLength += bodyLength;
         sessions.count(SessionFigure.BYTES_OUT, length);
         if (command.type == CommandType.CHANGE_USER) {
-            intake.askedForPassword(in.slice(index, length));
-        }
-        if (command.expectedStep == 0) {
+            intake.userChangeAnswered(in.slice(index, length));
+        } else if (command.expectedStep == 0) {
             channel.write(in.retainedSlice(index, length), channel.voidPromise());
         } else if (!isEnded()) {
             keyStepCheck.withhold(in.retainedSlice(index, length));
@@ -533,6 +538,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
                 && (mayHaveCommitted || mayHaveBegun || Conflicts.mayEndTransaction(command.errorCode))) {
                 learnStatus(present);
             }
+            state.catchUp(command, present, intake::proceed);
             if (state.resetsTracking()) {
                 state.trackAgain(present, () -> activity.answered(isInTransaction(), pinned()));
             }
@@ -574,7 +580,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     /** Why no other server could go on; empty: one could. */
     String pinned() {
         final String its = state.pinned() != null ? state.pinned() : statements.pinned() != null ? statements.pinned() : programs.pinned();
-        return its != null ? its : credentials.isReusable() ? "" : "login by another way than " + Credentials.NATIVE;
+        return its != null ? its : credentials.isReusable() ? "" : "a login that only the client can repeat";
     }
 
     /** Commands that change the session itself. A server resets it even where it refuses the other user. */
@@ -593,14 +599,14 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
                 state.forgetSchema();
                 change.admit(this);
             }
-            state.beginTracking(server());
+            state.beginTracking(server(), intake::proceed);
         }
     }
 
     @Override
     public void beforeOwnQuery(final ServerConnection at, final String query) {
         if (at == server) {
-            leftovers.keep(at, query.contains(" FROM ") || query.startsWith("SHOW"));
+            leftovers.keep(at, at.kind == ServerKind.MYSQL || query.contains(" FROM ") || query.startsWith("SHOW"));
         }
     }
 

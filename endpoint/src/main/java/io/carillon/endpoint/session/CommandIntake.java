@@ -12,6 +12,7 @@ import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.MalformedPacketException;
 import io.carillon.endpoint.protocol.OkPacket;
 import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.sql.SqlScanner;
 import io.carillon.endpoint.sql.SqlTraits;
@@ -73,19 +74,17 @@ final class CommandIntake implements CommandReader.Commands {
         owed = error;
     }
 
-    /** The server wants a file or a password from the client, in answer to {@code command}. */
+    /** The server may want a file from the client, in answer to {@code command}. {@link UserChange} knows when it wants a password. */
     void awaitClient(final Command command, final int sequence) {
-        if (command.type == CommandType.CHANGE_USER) {
-            reader.awaitAnswer(sequence);
-        } else {
+        if (command.type != CommandType.CHANGE_USER) {
             reader.awaitFile(sequence);
         }
     }
 
     /** The server has sent {@code packet} in answer to COM_CHANGE_USER. */
-    void askedForPassword(final ByteBuf packet) {
+    void userChangeAnswered(final ByteBuf packet) {
         if (userChange != null) {
-            userChange.asked(packet);
+            userChange.fromServer(session, packet);
         }
     }
 
@@ -132,11 +131,10 @@ final class CommandIntake implements CommandReader.Commands {
 
     @Override
     public void answer(final ByteBuf in, final int index, final int length, final boolean isLast) {
-        if (userChange != null) {
-            userChange.answered(in.slice(index, length));
-        }
         final ServerConnection server = session.serverOrNull();
-        if (server != null && !server.isClosed()) {
+        if (userChange != null) {
+            userChange.fromClient(session, in.slice(index, length));
+        } else if (server != null && !server.isClosed()) {
             server.link().write(in.retainedSlice(index, length));
         }
     }
@@ -162,8 +160,13 @@ final class CommandIntake implements CommandReader.Commands {
             channel.flush().close();
             return;
         }
+        if (CommandType.leavesProtocol(type) && session.credentials().kind == ServerKind.MYSQL) {
+            bytes.release();
+            session.end("a clone, or a stream of Group Replication, needs the server's own port");
+            return;
+        }
         if (type == CommandType.CHANGE_USER) {
-            userChange = UserChange.begin(session, bytes, isLast);
+            userChange = UserChange.begin(session, bytes, isLast, reader::awaitAnswer);
             if (userChange == null) {
                 return;
             }
@@ -235,7 +238,7 @@ final class CommandIntake implements CommandReader.Commands {
         long traits = 0;
         if (type == CommandType.QUERY || type == CommandType.STMT_PREPARE) {
             final int text = Packets.HEADER_LENGTH + 1;
-            traits = SqlScanner.scan(bytes, bytes.readerIndex() + text, bytes.readableBytes() - text, session.statusBits(),
+            traits = SqlScanner.scan(bytes, bytes.readerIndex() + text, bytes.readableBytes() - text, session.syntax(),
                 session.charset());
             traits = isLast ? session.programs().withNeedsOfPrograms(traits, packet) : SqlScanner.ofBeginning(traits);
         } else if (statement != null) {

@@ -13,6 +13,7 @@ import io.carillon.endpoint.leftovers.Leftovers;
 import io.carillon.endpoint.programs.ProgramCatalog;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.sql.ProgramEffects;
 import io.carillon.endpoint.sql.SqlFacts;
@@ -80,7 +81,7 @@ final class CommandSender {
     /** The statement that {@code command} runs; null where that is not kept. */
     @Nullable SqlText sqlText(final Command command) {
         final byte[] packet = session.text(command);
-        return packet == null ? null : SqlText.ofCommand(packet, session.statusBits(), session.charset(),
+        return packet == null ? null : SqlText.ofCommand(packet, session.syntax(), session.charset(),
             command.statement == null ? Preparation.schema(session) : command.statement.schema);
     }
 
@@ -122,7 +123,9 @@ final class CommandSender {
     }
 
     private void send(final Command command, final ByteBuf bytes, final byte @Nullable [] otherText, final ServerConnection present) {
-        final String missing = leftovers.missing(asksAt(command, present));
+        final long asks = asksAt(command, present);
+        final byte[] counted = otherText == null && asks != 0 ? withRowCount(command) : null;
+        final String missing = leftovers.missing(counted == null ? asks : asks & ~SqlFacts.ASKS_ROW_COUNT);
         leftovers.sending(command);
         if (command.isStatement() && present.takeUntoldConflict() && session.isInTransaction() && !command.has(SqlTraits.ROLLBACK)) {
             bytes.release();
@@ -133,15 +136,25 @@ final class CommandSender {
         } else if (connectionId.hasChanged(command, text(command, present), present)) {
             sendInstead(connectionId.withFormerNumber(command, text(command, present)), command, bytes, present,
                 "it has used CONNECTION_ID() at its former server, and the number is another one here");
-        } else if (otherText != null) {
-            sendInstead(otherText, command, bytes, present, "a statement prepared in another schema or SQL mode cannot be replayed");
+        } else if (otherText != null || counted != null) {
+            sendInstead(otherText != null ? otherText : counted, command, bytes, present,
+                "a statement prepared in another schema or SQL mode cannot be replayed");
         } else {
             sendWithStep(command, bytes, present);
         }
     }
 
+    /** A trigger that asks for the count, too, would not see the number. */
+    private byte @Nullable [] withRowCount(final Command command) {
+        return !canRunOtherText(command) ? null : leftovers.withRowCount(command, () -> {
+            final SqlText text = sqlText(command);
+            return text != null && (catalog().effects(text, false) & ProgramEffects.READS_ROW_COUNT) == 0 ? text : null;
+        });
+    }
+
     private void sendWithStep(final Command command, final ByteBuf bytes, final ServerConnection present) {
-        final String prefix = KeyStep.concerns(command) ? keyStep.prefix(command, present, members(), takesPrefix(command, present)) : null;
+        final String prefix = KeyStep.concerns(command, present)
+            ? keyStep.prefix(command, present, members(), takesPrefix(command, present)) : null;
         if (prefix == null) {
             if (command.expectedStep != 0) {
                 present.await(session.certified()); // the server must not begin with the step of an earlier size than the endpoint sees
@@ -209,16 +222,18 @@ final class CommandSender {
         final byte[] kept = isNext ? leftovers.keptAnswer(command) : null;
         final String why = "cannot answer this statement: it asks for " + missing + " of an earlier statement, which was lost when the"
             + " session changed its server or replayed a transaction. Run both statements again";
+        final String brief = "cannot answer this statement: a move or a replay has lost " + missing + ". Run both statements again";
         if (kept != null) {
-            leftovers.answeredFromKept();
+            leftovers.answeredFromKept(command);
             session.answerWithRows(kept);
         } else if (command.packet == null || command.lacksValues || leftovers.missing(asks(command)) == null) {
             // The server would be left with a part of the command. Or a program asks, and the client would not know what to run again.
             session.end("it " + why);
         } else {
-            // The error comes from the server, so that it stays in order with the answers to commands that were sent ahead.
+            // The error comes from the server, so that it stays in order with the answers to commands that were sent ahead. MySQL takes
+            // a message of 128 characters at most.
             present.send(command, Unpooled.wrappedBuffer(Packets.command(CommandType.QUERY,
-                "SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT='The endpoint " + why + "'")));
+                "SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT='The endpoint " + (present.kind == ServerKind.MYSQL ? brief : why) + "'")));
         }
     }
 

@@ -41,8 +41,8 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
             return;
         }
         // A server that works on has meant this session, by a KILL or a timeout: that is not undone.
-        session.sessions().queries().isReady(gone.member, -1, session.loop(), isReady -> {
-            if (session.isTurn(turn) && isReady) {
+        session.sessions().queries().wasMeantToEnd(gone, session.loop(), wasMeant -> {
+            if (session.isTurn(turn) && wasMeant) {
                 session.endAsServerDid(unanswered.isEmpty() ? null : unanswered.getFirst().error);
             } else if (session.isTurn(turn)) {
                 look();

@@ -4,10 +4,12 @@
 package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.Conflicts;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.keys.InsertedKey;
 import io.carillon.endpoint.keys.KeyStep;
 import io.carillon.endpoint.programs.ProgramCatalog;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.sql.ProgramEffects;
 import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlInsert;
@@ -34,6 +36,8 @@ final class InsertReplay {
     /** The second number in "Records: 3  Duplicates: 1  Warnings: 0", in any language. */
     private static final Pattern HAS_DUPLICATES = Pattern.compile("\\D*\\d+\\D+[1-9].*");
 
+    private static final String UNUSED_KEY = "SELECT 1 FROM DUAL WHERE @@insert_id <> 0 LIMIT 1";
+
     private final ClientSession session;
     private final Command told;
     private final SqlText statement;
@@ -56,26 +60,51 @@ final class InsertReplay {
         return command.has(SqlTraits.INSERTS) && command.errorCode == 0 && command.key() != 0;
     }
 
-    /** Tells whether the keys of all its rows are known, or can only be the ones that the answer shows. */
-    static boolean isPossible(final Command command) {
-        return !command.makesSeveralRows() || command.keyStep != 0 || command.insertId == 0;
+    /** Tells whether the keys of all its rows are known, or can only be those that the answer shows. A MySQL session keeps its step. */
+    static boolean isPossible(final Command command, final ServerKind kind) {
+        return kind == ServerKind.MYSQL || !command.makesSeveralRows() || command.keyStep != 0 || command.insertId == 0;
     }
 
     void begin() {
         final byte[] onlyInserts = insert.toleratesDuplicates() ? insert.textThatOnlyInserts() : text;
-        if (onlyInserts == null || insert.toleratesDuplicates() && hasMetRows() || mayTriggerTakeKey()) {
+        if (onlyInserts == null || insert.toleratesDuplicates() && hasMetRows() || mayTriggerTakeKey() || mayLeaveKeyUnused()) {
             asWritten();
             return;
         }
         final ServerConnection server = session.server();
-        final Command replay = told.replay(this::forced);
+        final Command replay = told.replay(server.kind == ServerKind.MYSQL ? done -> whenKeyIsUsed(server, done) : this::forced);
         server.query("SET insert_id=" + Long.toUnsignedString(told.key()), done -> { });
         session.sender().whenRestored(replay, () -> {
             session.sender().sendAgain(replay, withStep(onlyInserts));
-            if (!session.isEnded()) {
+            if (!session.isEnded() && server.kind == ServerKind.MARIADB) {
                 server.query("SET insert_id=0", done -> { }); // a row that names its key leaves the number to the next one that does not
             }
         });
+    }
+
+    /**
+     * MySQL keeps an unused key for the next insert, and no statement takes it back: after {@code SET insert_id=0} the next row gets the
+     * key 0. So the session leaves such a connection, and is replayed on a new one.
+     */
+    private void whenKeyIsUsed(final ServerConnection server, final Command done) {
+        if (done.errorCode == 0 && done.key() == told.key() && !InsertedKey.mayBeChosen(told, insert)) {
+            forced(done);
+            return;
+        }
+        server.rows(UNUSED_KEY, rows -> {
+            if (rows != null && rows.isEmpty()) {
+                forced(done);
+            } else {
+                told.hasLeftKeyUnused = !Conflicts.isConflict(done.errorCode);
+                server.end("it has kept a key that a replayed insert has not used");
+            }
+        });
+    }
+
+    /** A transaction that names one key is likely to name the others, too, and each would cost a connection. */
+    private boolean mayLeaveKeyUnused() {
+        return told.hasLeftKeyUnused || session.server().kind == ServerKind.MYSQL && InsertedKey.mayBeChosen(told, insert)
+            && session.journal().commands().stream().anyMatch(each -> each.hasLeftKeyUnused);
     }
 
     /** The forced key goes to the first row that needs one, which is a trigger's if that comes before, or if the client chose its key. */

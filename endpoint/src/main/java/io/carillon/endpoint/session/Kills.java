@@ -71,7 +71,7 @@ final class Kills {
         if (command.type == CommandType.PROCESS_KILL && bytes.readableBytes() >= from + Integer.BYTES) {
             return new SqlKill(SqlKill.Target.CONNECTION, false, bytes.getUnsignedIntLE(from), from, Integer.BYTES);
         }
-        return command.type == CommandType.QUERY ? SqlKill.parse(bytes, from, bytes.readableBytes() - from, session.statusBits(), 0) : null;
+        return command.type == CommandType.QUERY ? SqlKill.parse(bytes, from, bytes.readableBytes() - from, session.syntax(), 0) : null;
     }
 
     /** Sends the KILL; takes over {@code bytes}. It is never sent again: at another server its number is a stranger's. */

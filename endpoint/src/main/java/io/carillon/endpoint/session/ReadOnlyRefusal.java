@@ -14,6 +14,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * The writer has refused a statement because of {@code read_only}. The group hears of that setting a moment later, and names another
@@ -25,7 +26,7 @@ final class ReadOnlyRefusal {
     /** Also stands for other options of the server, such as {@code secure_file_priv}. */
     static final int ERROR = 1290;
     /** In that error's message, whatever {@code lc_messages} is. */
-    private static final String OPTION = "--read-only";
+    private static final Pattern OPTION = Pattern.compile("--(super-)?read-only");
     /** A server tells its sidecar four times a second how it is. */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long LOOK_MS = 5;
@@ -45,7 +46,7 @@ final class ReadOnlyRefusal {
     /** Tells whether {@code command}, answered with the packet {@code error}, may succeed at another server. */
     static boolean canBeHidden(final ClientSession session, final Command command, final ByteBuf error) {
         // A stored program, or an earlier statement of the same text, may have done something before the error.
-        return command.errorCode == ERROR && error.toString(StandardCharsets.ISO_8859_1).contains(OPTION)
+        return command.errorCode == ERROR && OPTION.matcher(error.toString(StandardCharsets.ISO_8859_1)).find()
             && command.packet != null && !command.has(SqlTraits.CALLS | SqlTraits.MULTIPLE)
             && session.sessions().settings().oneWriter() && !session.route().isReading() && !session.isPinnedWhileAlive()
             && (!session.isInTransaction() || session.pinned().isEmpty())

@@ -8,7 +8,6 @@ import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.link.ServerLinks;
 import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.login.ServerLogin;
-import io.carillon.endpoint.login.Transport;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.protocol.ServerStatus;
@@ -89,8 +88,7 @@ public final class Rehearsal {
             end(trouble);
             return;
         }
-        final Credentials credentials = new Credentials(ServerLogin.systemLogin(sessions.settings().systemUser()), Transport.UNIX_SOCKET,
-            NONE, NONE, true);
+        final Credentials credentials = Credentials.own(sessions.settings().systemUser(), server.kind);
         final ClientSession session = new ClientSession(sessions, channel, "the rehearsal", NONE, false, credentials, server, server.id,
             ServerStatus.AUTOCOMMIT);
         session.begin();

@@ -35,8 +35,10 @@ final class RehearsalCluster implements ClusterSource {
         view = view(0);
     }
 
-    private static ClusterMember member(final String name, final boolean isSelf, final String endpoint) {
-        return new ClusterMember(name, UUID.randomUUID(), name, "", 0, 1, NodeState.SYNCED, "Synced", isSelf, endpoint, false);
+    private ClusterMember member(final String name, final boolean isSelf, final String endpoint) {
+        final ClusterMember self = real.view().self();
+        return new ClusterMember(name, UUID.randomUUID(), name, "", 0, 1, NodeState.SYNCED, "Synced", isSelf, endpoint, false, false,
+            self == null ? "" : self.product(), false);
     }
 
     private ClusterView view(final long number) {

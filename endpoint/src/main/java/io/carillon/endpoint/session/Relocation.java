@@ -7,6 +7,7 @@ import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.sql.ProgramEffects;
 import io.carillon.endpoint.state.SessionInquiry;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +37,17 @@ final class Relocation implements ServerChange.Outcome {
     private void inquire(final int effects) {
         if (session.isTurn(turn)) {
             programEffects = effects;
-            session.leftovers().leave(from, () -> new SessionInquiry(session.state(), effects, from, this::change).begin());
+            session.leftovers().leave(from,
+                () -> new SessionInquiry(session.state(), effects, from, this::privileged, this::change).begin());
         }
+    }
+
+    private void privileged(final String query, final Consumer<@Nullable List<List<@Nullable String>>> answered) {
+        session.sessions().queries().rows(from.member, query, session.loop(), (rows, certified) -> {
+            if (session.isTurn(turn)) {
+                answered.accept(rows);
+            }
+        });
     }
 
     private void change(final @Nullable List<String> statements) {

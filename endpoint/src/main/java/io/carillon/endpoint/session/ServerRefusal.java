@@ -18,7 +18,8 @@ import java.util.List;
  */
 final class ServerRefusal {
     /** In errors 1047 and 1180, whatever {@code lc_messages} is. */
-    private static final List<String> OUT_OF_CLUSTER = List.of("WSREP has not yet prepared node", "Not connected to Primary Component");
+    private static final List<String> OUT_OF_CLUSTER = List.of("WSREP has not yet prepared node", "Not connected to Primary Component",
+        "It is not known whether the cluster has committed");
 
     private ServerRefusal() {
     }

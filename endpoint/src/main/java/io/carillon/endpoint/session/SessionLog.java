@@ -4,10 +4,13 @@
 package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Packets;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -27,6 +30,7 @@ final class SessionLog {
     private static final int LINES_PER_SECOND = 10;
     private static final int STATEMENTS_MAX = 8;
     private static final int SHOWN_MAX = 60;
+    private static final int UNMOVABLE_USERS_MAX = 1000;
     /** Keywords and names; no literal begins like these. */
     private static final Pattern NAMES = Pattern.compile("(?:[A-Za-z_][A-Za-z0-9_]*+|[\\s,.*`])*+");
 
@@ -34,9 +38,19 @@ final class SessionLog {
     private final Lines replays = new Lines();
     private final Lines moves = new Lines();
     private final Lines losses = new Lines();
+    private final Set<String> unmovableUsers = ConcurrentHashMap.newKeySet();
 
     SessionLog(final Logger log) {
         this.log = log;
+    }
+
+    /** Warns once of each user whose sessions no other server can take. {@code plugin} is the client's. */
+    void loggedIn(final Credentials credentials, final String plugin) {
+        if (!credentials.isReusable() && unmovableUsers.size() < UNMOVABLE_USERS_MAX && unmovableUsers.add(credentials.login.userName())) {
+            log.warn("Sessions of user '{}' end with their server, since only the client can repeat its login by {}. Give the account a"
+                + " password that the server stores", credentials.login.userName().replaceAll("\\p{Cntrl}", "?"),
+                plugin.replaceAll("\\W", "?"));
+        }
     }
 
     /** Each of these is written. */

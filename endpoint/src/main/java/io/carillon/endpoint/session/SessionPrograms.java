@@ -85,7 +85,7 @@ final class SessionPrograms {
         if (packet == null || !mayLock && !mayBuildSqlForSequences(traits, catalog)) {
             return traits;
         }
-        final int effects = catalog.effects(SqlText.ofCommand(packet, session.statusBits(), session.charset(), defaultSchema()), false);
+        final int effects = catalog.effects(SqlText.ofCommand(packet, session.syntax(), session.charset(), defaultSchema()), false);
         if ((effects & ProgramEffects.BUILDS_SQL) != 0 && mayBuildSqlForSequences(traits, catalog)) {
             return traits | SqlFacts.MAY_ASK_ANY_LASTVAL;
         }
@@ -104,7 +104,7 @@ final class SessionPrograms {
     /** A statement of the client's goes to the server. It may change the settings under which its own text must be read. */
     void sending() {
         schema = defaultSchema();
-        status = session.statusBits();
+        status = session.syntax();
         charset = session.charset();
         isOracle = session.state().isOracleMode();
         edition = catalogs.latest().edition();
@@ -329,6 +329,6 @@ final class SessionPrograms {
             : session.server().preparing();
         final byte[] packet = command.isStatement() && prepare != null ? prepare.packet : null;
         return packet == null ? null
-            : SqlText.ofCommand(packet, session.statusBits(), session.charset(), statement == null ? defaultSchema() : statement.schema);
+            : SqlText.ofCommand(packet, session.syntax(), session.charset(), statement == null ? defaultSchema() : statement.schema);
     }
 }

@@ -136,7 +136,8 @@ final class SessionRoute {
     /** Drivers send these around each transaction, and any server will do. */
     private static boolean isNeutral(final Command command) {
         return !command.isStatement() && command.type != CommandType.STMT_PREPARE || command.has(SqlTraits.COMMIT | SqlTraits.ROLLBACK)
-            || (command.traits & ~SqlTraits.IMPLICIT_COMMIT) == SqlTraits.SETS_SESSION && !command.mentions("global");
+            || (command.traits & ~SqlTraits.IMPLICIT_COMMIT) == SqlTraits.SETS_SESSION && !command.mentions("global")
+                && !command.mentions("persist");
     }
 
     private boolean isDeclaredRead(final Command command) {
@@ -208,7 +209,11 @@ final class SessionRoute {
     }
 
     private boolean mayTry() {
-        return System.nanoTime() - movesFromNs >= 0 && denied != session.credentials();
+        return System.nanoTime() - movesFromNs >= 0 && !wasDenied();
+    }
+
+    boolean wasDenied() {
+        return denied == session.credentials();
     }
 
     private void prepare(final ClusterMember target) {
@@ -255,7 +260,7 @@ final class SessionRoute {
         final ServerConnection present = session.serverOrNull();
         final ClusterMember target = target(view);
         if (present != null && target != null && !present.isAt(target)
-            && present.open().stream().anyMatch(command -> command.type == CommandType.BINLOG_DUMP)
+            && present.open().stream().anyMatch(command -> CommandType.readsBinaryLog(command.type))
             && view.members().stream().anyMatch(member -> present.isAt(member) && member.isDraining())) {
             session.breakOff("it reads the binary log of a server that is drained");
         }

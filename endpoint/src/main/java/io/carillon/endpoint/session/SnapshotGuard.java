@@ -313,6 +313,6 @@ final class SnapshotGuard {
         final boolean namesNext = command.type != CommandType.QUERY && command.statement == null;
         final byte[] packet = namesNext && prepare != null ? prepare.packet : session.text(command);
         final String schema = command.statement == null ? Preparation.schema(session) : command.statement.schema;
-        return new Statement(command, packet == null ? null : SqlText.ofCommand(packet, session.statusBits(), session.charset(), schema));
+        return new Statement(command, packet == null ? null : SqlText.ofCommand(packet, session.syntax(), session.charset(), schema));
     }
 }

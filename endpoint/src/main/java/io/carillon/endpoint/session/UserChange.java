@@ -3,18 +3,26 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.login.LoginGate;
+import io.carillon.endpoint.login.PasswordExchange;
 import io.carillon.endpoint.login.Transport;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.CommandType;
-import io.carillon.endpoint.protocol.Greeting;
+import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.LoginPacket;
 import io.carillon.endpoint.protocol.OkPacket;
 import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,16 +33,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class UserChange {
     private static final byte[] NONE = {};
+    private static final ByteBufAllocator UNPOOLED = new UnpooledByteBufAllocator(false);
 
     private final LoginPacket login;
     private final Transport transport;
     private final int charset;
-    private byte[] scramble = NONE;
-    private byte[] proof = NONE;
-    private String plugin = "";
+    private final ServerKind kind;
+    private final IntConsumer awaitAnswer;
+    private final PasswordExchange exchange = new PasswordExchange();
+    private int clientSequence;
+    private int serverSequence;
 
     /** Reads the whole command; {@link IndexOutOfBoundsException} where it is none. {@code present} are those of its session. */
-    UserChange(final ByteBuf command, final Credentials present) {
+    private UserChange(final ByteBuf command, final Credentials present, final IntConsumer awaitAnswer) {
+        this.awaitAnswer = awaitAnswer;
+        kind = present.kind;
         final LoginPacket before = present.login;
         transport = present.transport;
         final int begun = Packets.HEADER_LENGTH + 1;
@@ -54,15 +67,20 @@ final class UserChange {
         in.readBytes(attributes);
         login = new LoginPacket(before.capabilities(), before.packetMax(), charset & 0xFF, before.extendedCapabilities(), user, NONE, NONE,
             ClientLogin.ASKS_ANEW, attributes).with(before.capabilities(), ClientLogin.ASKS_ANEW, NONE, schema);
+        exchange.begun(login);
     }
 
-    /** Reads the command of a client. Null: the client is refused, and {@code command} released. */
-    static @Nullable UserChange begin(final ClientSession session, final ByteBuf command, final boolean isWhole) {
+    /**
+     * Reads the command of a client. Null: the client is refused, and {@code command} released. {@code awaitAnswer} gets the number of
+     * each packet that the client has to answer.
+     */
+    static @Nullable UserChange begin(final ClientSession session, final ByteBuf command, final boolean isWhole,
+        final IntConsumer awaitAnswer) {
         try {
             if (!isWhole) {
                 throw new IndexOutOfBoundsException("longer than any name and password");
             }
-            final UserChange change = new UserChange(command, session.credentials());
+            final UserChange change = new UserChange(command, session.credentials(), awaitAnswer);
             if (!LoginGate.namesEndpoint(change.login, session.sessions().settings().systemUser())) {
                 return change;
             }
@@ -94,41 +112,86 @@ final class UserChange {
         return out;
     }
 
-    /** The server wants a password by some plugin: {@code packet} has a header. */
-    void asked(final ByteBuf packet) {
-        packet.skipBytes(Packets.HEADER_LENGTH);
-        if (packet.readableBytes() > 1 && packet.readUnsignedByte() == OkPacket.END_HEADER) {
-            plugin = new String(Packets.readToZero(packet), StandardCharsets.US_ASCII);
-            scramble = new byte[Math.min(packet.readableBytes(), Greeting.SCRAMBLE_LENGTH)];
-            packet.readBytes(scramble);
+    /**
+     * Takes a whole {@code packet} of the server's answer. The endpoint leaves packets out and adds others, so each side has its own
+     * numbers.
+     */
+    void fromServer(final ClientSession session, final ByteBuf packet) {
+        serverSequence = packet.getUnsignedByte(packet.readerIndex() + Packets.SEQUENCE_OFFSET);
+        final ByteBuf payload = packet.slice(packet.readerIndex() + Packets.HEADER_LENGTH, packet.readableBytes() - Packets.HEADER_LENGTH);
+        final int first = payload.isReadable() ? payload.getUnsignedByte(0) : OkPacket.END_HEADER;
+        final boolean isLast = first == OkPacket.HEADER || first == ErrorPacket.HEADER;
+        final PasswordExchange.Step step = isLast ? PasswordExchange.Step.NOTICE : exchange.fromServer(payload, kind);
+        if (step != PasswordExchange.Step.REPORT) {
+            toClient(session, ByteBufUtil.getBytes(payload), step == PasswordExchange.Step.QUESTION);
         }
     }
 
-    /** The client's answer to that, with a header. */
-    void answered(final ByteBuf packet) {
-        packet.skipBytes(Packets.HEADER_LENGTH);
-        proof = new byte[packet.readableBytes()];
-        packet.readBytes(proof);
+    private void toClient(final ClientSession session, final byte[] payload, final boolean asks) {
+        session.channel().write(Packets.of(session.channel().alloc(), ++clientSequence, payload), session.channel().voidPromise());
+        if (asks) {
+            awaitAnswer.accept(clientSequence);
+        }
     }
 
-    /** The server has agreed. The client's commands wait until it is clear that it did not mean the endpoint. */
-    void admit(final ClientSession session) {
-        if (!session.server().mapsSystemUsers) {
+    /** Takes the client's whole {@code packet} that answers a question. */
+    void fromClient(final ClientSession session, final ByteBuf packet) {
+        clientSequence++;
+        final byte[] answer = ByteBufUtil.getBytes(packet.skipBytes(Packets.HEADER_LENGTH));
+        exchange.answered(answer);
+        if (!exchange.isEncrypted(transport)) {
+            toServer(session, answer);
             return;
         }
-        final int turn = session.hold(SessionPhase.CHANGING_USER);
-        LoginGate.judgeAccount(session.server(), login.userName(), refusal -> {
-            if (refusal != null) {
-                session.end(refusal.message());
-            } else if (session.isTurn(turn)) {
-                session.resume();
+        final CompletableFuture<?> _ = exchange.decrypt(answer).whenCompleteAsync((reply, failure) -> {
+            if (reply == null) {
+                session.endAsServerDid(ByteBufUtil.getBytes(LoginGate.denied(login.userName(), PasswordExchange.OTHER_KEY)
+                    .encode(UNPOOLED, clientSequence + 1)));
+            } else if (reply.isForClient()) {
+                toClient(session, reply.payload(), true);
+                session.channel().flush();
+            } else {
+                toServer(session, reply.payload());
             }
-        });
+        }, session.loop());
+    }
+
+    /** {@code payload} may be a password, and is overwritten. */
+    private void toServer(final ClientSession session, final byte[] payload) {
+        final ServerConnection server = session.serverOrNull();
+        if (server != null && !server.isClosed() && !server.open().isEmpty()) {
+            server.link().write(Packets.of(session.channel().alloc(), serverSequence + 1, payload));
+            server.link().flush();
+        }
+        Arrays.fill(payload, (byte) 0);
     }
 
     /** For other servers, once this one has agreed. */
     Credentials credentials() {
-        final boolean isNative = Credentials.NATIVE.equals(plugin);
-        return new Credentials(login, transport, scramble, isNative ? proof : NONE, isNative);
+        return exchange.credentials(login, transport, kind);
+    }
+
+    /** The server has agreed. The client's commands wait until it is clear that it did not mean the endpoint. */
+    void admit(final ClientSession session) {
+        final ServerConnection server = session.server();
+        final Credentials credentials = session.credentials();
+        final boolean needsAccount = credentials.needsAccount(exchange.plugin());
+        if (!server.mapsSystemUsers && !needsAccount) {
+            session.sessions().log().loggedIn(credentials, exchange.plugin());
+            return;
+        }
+        final int turn = session.hold(SessionPhase.CHANGING_USER);
+        LoginGate.readAccount(server, account -> {
+            final ErrorPacket refusal = server.mapsSystemUsers ? LoginGate.refusal(login.userName(), account) : null;
+            if (refusal != null) {
+                session.end(refusal.message());
+            } else if (session.isTurn(turn)) {
+                if (needsAccount && account != null) {
+                    credentials.keepAccount(account);
+                }
+                session.sessions().log().loggedIn(credentials, exchange.plugin());
+                session.resume();
+            }
+        });
     }
 }

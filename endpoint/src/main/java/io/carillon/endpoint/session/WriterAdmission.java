@@ -58,7 +58,7 @@ final class WriterAdmission {
 
     /** What has to happen first, while {@code command} waits; null: it goes to {@code present}. */
     @Nullable Runnable detour(final Command command, final ServerConnection present) {
-        if (command.type == CommandType.BINLOG_DUMP) {
+        if (CommandType.readsBinaryLog(command.type)) {
             leave(present); // it never ends, and writes nothing
             return null;
         }
@@ -238,6 +238,8 @@ final class WriterAdmission {
             // Ended now, a pool finds the connection closed before it gives it to the application.
             if (verdict == Verdict.MOVE && session.isPinnedWhileAlive() && !route.canReadAt(present) && !session.isHeld()) {
                 endPinned();
+            } else if (verdict == Verdict.MOVE && route.wasDenied() && !route.isReading() && session.canMove(present)) {
+                route.moveToWriter(present); // the writer has all changes of accounts by now, so its refusal is final
             }
         } else if (present.link().term() != 0 && view.term().phase() == WriterTerm.Phase.CLOSING) {
             lookLater();

@@ -5,6 +5,7 @@ package io.carillon.endpoint.snapshot;
 
 import io.carillon.endpoint.cluster.ClusterSource;
 import io.carillon.endpoint.login.SystemQueries;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.sql.SqlLookups;
 import io.carillon.endpoint.sql.SqlName;
 import io.carillon.wsrep.ClusterMember;
@@ -126,7 +127,7 @@ public final class ReplacedSnapshot {
 
     /** The server lists the columns of today. They are those of the row events only if no DDL has touched the table since. */
     private CompletableFuture<TableColumns> readColumns(final SqlName table) {
-        final String query = TableColumns.query(table);
+        final String query = TableColumns.query(table, ServerKind.of(sources.server.product()));
         if (query == null) {
             return CompletableFuture.completedFuture(TableColumns.UNKNOWN);
         }

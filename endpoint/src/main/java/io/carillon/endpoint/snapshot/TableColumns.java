@@ -3,6 +3,7 @@
 
 package io.carillon.endpoint.snapshot;
 
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.sql.SqlName;
 import io.carillon.wsrep.TableChanges;
 import java.util.HashMap;
@@ -26,17 +27,18 @@ record TableColumns(int count, Map<String, Integer> integers, boolean hasCascade
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9_$-]+");
 
     /** The query whose rows {@link #of} takes; null: this table is not asked for. */
-    static @Nullable String query(final SqlName table) {
+    static @Nullable String query(final SqlName table, final ServerKind kind) {
         if (!PLAIN_NAME.matcher(table.schema()).matches() || !PLAIN_NAME.matcher(table.name()).matches()) {
             return null;
         }
         return """
             SELECT CAST(COLUMN_NAME AS BINARY), DATA_TYPE IN ('tinyint', 'smallint', 'mediumint', 'int', 'bigint') \
-            AND IS_GENERATED = 'NEVER', \
+            AND %3$s, \
             (SELECT COUNT(*) FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE CONSTRAINT_SCHEMA = '%1$s' AND TABLE_NAME = '%2$s' \
             AND (UPDATE_RULE NOT IN ('RESTRICT', 'NO ACTION') OR DELETE_RULE NOT IN ('RESTRICT', 'NO ACTION'))) \
             FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = '%1$s' AND TABLE_NAME = '%2$s' \
-            ORDER BY ORDINAL_POSITION LIMIT 5000""".formatted(table.schema(), table.name());
+            ORDER BY ORDINAL_POSITION LIMIT 5000""".formatted(table.schema(), table.name(),
+                kind == ServerKind.MYSQL ? "GENERATION_EXPRESSION = ''" : "IS_GENERATED = 'NEVER'");
     }
 
     static TableColumns of(final @Nullable List<List<@Nullable String>> rows) {

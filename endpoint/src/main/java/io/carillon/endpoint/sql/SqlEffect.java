@@ -20,7 +20,7 @@ public record SqlEffect(Kind kind, String schema, String name) {
         PREPARE, DEALLOCATE, OPEN_HANDLER, CLOSE_HANDLER, GET_LOCK, RELEASE_LOCK, RELEASE_ALL_LOCKS,
         /** The name tells which {@link #UNLOCK} ends it. */
         LOCK, UNLOCK,
-        BEGIN_XA, END_XA, FLUSH_STATUS,
+        BEGIN_XA, END_XA, FLUSH_STATUS, SET_RESOURCE_GROUP,
         /** {@code SET SESSION AUTHORIZATION}. */
         AUTHORIZE,
         /** A system variable of the session gets a value, and gets one for this statement only. */

@@ -4,6 +4,7 @@
 package io.carillon.endpoint.sql;
 
 import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.sql.SqlEffect.Kind;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ public final class SqlEffects {
     private final List<Token> statement = new ArrayList<>();
     private final List<SqlEffect> effects = new ArrayList<>();
     private final IntFunction<String> firstParameter;
+    private final boolean isMysql;
     private boolean isCertain = true;
     private int at;
 
@@ -35,6 +37,7 @@ public final class SqlEffects {
      */
     public SqlEffects(final byte[] packet, final int serverStatus, final int charset, final IntFunction<String> firstParameter) {
         this.firstParameter = firstParameter;
+        isMysql = (serverStatus & ServerStatus.OF_MYSQL) != 0;
         final SqlTokens tokens = new SqlTokens();
         final int from = Packets.HEADER_LENGTH + 1;
         tokens.read(Unpooled.wrappedBuffer(packet), from, packet.length - from, serverStatus, charset);
@@ -125,8 +128,8 @@ public final class SqlEffects {
             }
             case "prepare" -> add(Kind.PREPARE, folded());
             case "handler" -> handler();
-            case "lock" -> add(Kind.LOCK, "tables");
-            case "unlock" -> add(Kind.UNLOCK, "tables");
+            case "lock" -> add(Kind.LOCK, is(at, "instance") ? "instance" : "tables");
+            case "unlock" -> add(Kind.UNLOCK, is(at, "instance") ? "instance" : "tables");
             case "flush" -> flush();
             case "backup" -> add(is(at, "unlock") || is(at, "stage") && is(at + 1, "end") ? Kind.UNLOCK : Kind.LOCK,
                 is(at, "stage") ? "backup stage" : "backup");
@@ -189,7 +192,7 @@ public final class SqlEffects {
         do {
             final boolean isPrefixed = token(at).type == SqlTokens.SYSTEM;
             at += isPrefixed ? 1 : 0;
-            final boolean saysGlobal = skip("global");
+            final boolean saysGlobal = skip("global") || skip("persist") || skip("persist_only");
             final boolean hasScope = saysGlobal || skip("session") || skip("local");
             isGlobal = hasScope && !isPrefixed ? saysGlobal : isGlobal;
             skip(".");
@@ -215,7 +218,8 @@ public final class SqlEffects {
                 }
             }
             case "authorization" -> add(Kind.AUTHORIZE, "");
-            case "transaction" -> List.of("tx_isolation", "tx_read_only").forEach(one -> add(kind, one));
+            case "resource" -> add(Kind.SET_RESOURCE_GROUP, "");
+            case "transaction" -> List.of("isolation", "read_only").forEach(one -> add(kind, (isMysql ? "transaction_" : "tx_") + one));
             default -> {
                 if (!"password".equals(name) && (is(at, "=") || token(at).type == SqlTokens.ASSIGN)) {
                     at++;

@@ -3,6 +3,7 @@
 
 package io.carillon.endpoint.sql;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -88,9 +89,29 @@ enum SqlFunction {
         to_base64 to_char to_date to_days to_number to_seconds trim trim_oracle trunc truncate ucase uncompress
         uncompressed_length unhex updatexml upper user uuid_to_bin validate_password_strength var_pop var_samp variance
         vec_distance vec_distance_cosine vec_distance_euclidean vec_fromtext vec_totext version week weekday weekofyear
-        weight_string yearweek""");
+        weight_string yearweek from_vector geomcollection icu_version st_frechetdistance st_hausdorffdistance st_lineinterpolatepoint
+        st_lineinterpolatepoints st_pointatdistance st_swapxy string_to_vector to_vector vector_dim vector_to_string""");
 
-    private static final SqlWords<SqlFunction> WORDS = words();
+    /** With MySQL such a name belongs to a stored function, and applications do call theirs {@code nextval} or {@code nvl}. */
+    private static final String NOT_IN_MYSQL = """
+        add_months analyse asbinary astext aswkb aswkt binlog_gtid_pos boundary buffer centroid chr column_add column_check
+        column_create column_delete column_exists column_get column_json column_list concat_operator_oracle convexhull crc32c
+        date_diff decode decode_histogram decode_oracle des_decrypt des_encrypt encode encrypt endpoint envelope exteriorring
+        geomcollfromtext geomcollfromwkb geometrycollectionfromtext geometrycollectionfromwkb geometryfromtext geometryfromwkb
+        geometryn geometrytype geomfromtext geomfromwkb glength interiorringn isclosed isempty isring issimple json_array_intersect
+        json_compact json_detailed json_equals json_exists json_key_value json_loose json_normalize json_object_filter_keys
+        json_object_to_array json_query kdf lastval lengthb linefromtext linefromwkb linestringfromtext linestringfromwkb lpad_oracle
+        ltrim_oracle master_gtid_wait mbrequal median mlinefromtext mlinefromwkb months_between mpointfromtext mpointfromwkb
+        mpolyfromtext mpolyfromwkb multilinestringfromtext multilinestringfromwkb multipointfromtext multipointfromwkb
+        multipolygonfromtext multipolygonfromwkb natural_sort_key nextval numgeometries numinteriorrings numpoints nvl nvl2
+        old_password percentile_cont percentile_disc pointfromtext pointfromwkb pointn pointonsurface polyfromtext polyfromwkb
+        polygonfromtext polygonfromwkb replace_oracle rpad_oracle rtrim_oracle setval sformat st_boundary st_isring st_pointonsurface
+        st_relate startpoint substr_oracle sys_guid to_char to_date to_number trim_oracle trunc uuid_v4 uuid_v7 vec_distance
+        vec_distance_cosine vec_distance_euclidean vec_fromtext vec_totext wsrep_last_seen_gtid wsrep_last_written_gtid
+        wsrep_sync_wait_upto_gtid""";
+
+    private static final SqlWords<SqlFunction> WORDS = words("");
+    private static final SqlWords<SqlFunction> WORDS_OF_MYSQL = words(NOT_IN_MYSQL);
 
     /** The bits of {@link SqlTraits} and {@link SqlFacts} that it sets. */
     final long traits;
@@ -101,7 +122,7 @@ enum SqlFunction {
         this.names = names;
     }
 
-    private static SqlWords<SqlFunction> words() {
+    private static SqlWords<SqlFunction> words(final String without) {
         final Map<String, SqlFunction> words = new HashMap<>();
         for (final SqlFunction function : values()) {
             for (final String name : function.names.split("\\s+")) {
@@ -110,11 +131,12 @@ enum SqlFunction {
                 }
             }
         }
+        Arrays.stream(without.split("\\s+")).forEach(words::remove);
         return new SqlWords<>(words);
     }
 
     /** Null: no server has it by itself. */
-    static @Nullable SqlFunction find(final byte[] text, final int from, final int to) {
-        return WORDS.find(text, from, to);
+    static @Nullable SqlFunction find(final byte[] text, final int from, final int to, final boolean isOfMysql) {
+        return (isOfMysql ? WORDS_OF_MYSQL : WORDS).find(text, from, to);
     }
 }

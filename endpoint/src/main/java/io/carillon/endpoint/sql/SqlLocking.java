@@ -7,7 +7,10 @@ package io.carillon.endpoint.sql;
 public enum SqlLocking {
     /** Its queries may read the tables that they name without locks. */
     MAY_READ_WITHOUT_LOCKS,
-    /** It is one query block with {@code FOR UPDATE} or {@code LOCK IN SHARE MODE}. Such a clause does not reach into other blocks. */
+    /**
+     * It is one query block with {@code FOR UPDATE}, {@code FOR SHARE} or {@code LOCK IN SHARE MODE}. Such a clause does not reach into
+     * other blocks, and with MySQL's {@code OF} not even to all tables of its own.
+     */
     LOCKS_ITS_TABLES,
     /** It has {@code CHECKSUM TABLE}, which reads a list of tables without locks. */
     UNNAMED_TABLES;
@@ -17,6 +20,7 @@ public enum SqlLocking {
         text.giveTo(tokens);
         int blocks = 0;
         boolean locks = false;
+        boolean locksSome = false;
         boolean isOneStatement = true;
         SqlKeyword before = SqlKeyword.OTHER;
         int beforeToken = 0;
@@ -25,12 +29,14 @@ public enum SqlLocking {
             if (before == SqlKeyword.CHECKSUM && (word == SqlKeyword.TABLE || word == SqlKeyword.TABLES)) {
                 return UNNAMED_TABLES;
             }
-            blocks += word == SqlKeyword.SELECT || word == SqlKeyword.VALUES ? 1 : 0;
-            locks |= word == SqlKeyword.UPDATE && before == SqlKeyword.FOR || word == SqlKeyword.LOCK && beforeToken != '.';
+            blocks += word == SqlKeyword.SELECT || word == SqlKeyword.VALUES || word == SqlKeyword.TABLE ? 1 : 0;
+            locks |= (word == SqlKeyword.UPDATE || word == SqlKeyword.SHARE) && before == SqlKeyword.FOR
+                || word == SqlKeyword.LOCK && beforeToken != '.';
+            locksSome |= word == SqlKeyword.OF && (before == SqlKeyword.UPDATE || before == SqlKeyword.SHARE);
             isOneStatement &= token != ';';
             before = word;
             beforeToken = token;
         }
-        return blocks == 1 && locks && isOneStatement && !tokens.hasOptional() ? LOCKS_ITS_TABLES : MAY_READ_WITHOUT_LOCKS;
+        return blocks == 1 && locks && !locksSome && isOneStatement && !tokens.hasOptional() ? LOCKS_ITS_TABLES : MAY_READ_WITHOUT_LOCKS;
     }
 }

@@ -29,7 +29,7 @@ public final class SqlProgram {
     private static final Set<String> UNLISTED = Set.of("timestamp", "insert_id", "rand_seed1", "rand_seed2", "pseudo_thread_id",
         "pseudo_slave_mode", "gtid_seq_no", "wsrep_gtid_seq_no", "default_master_connection", "skip_replication",
         "skip_parallel_replication", "auto_increment_increment", "auto_increment_offset", "character_set_database", "collation_database",
-        "wsrep_on", "wsrep_osu_method", "role", "authorization", "path");
+        "wsrep_on", "wsrep_osu_method", "role", "authorization", "path", "sql_log_bin", "gtid_next", "resource", "pseudo_replica_mode");
     private static final Set<String> QUOTING = Set.of("sql_mode", "names", "charset", "character", "character_set_client");
     private static final String INSERT = "insert";
     private static final String SELECT = "select";

@@ -136,7 +136,8 @@ public final class SqlScanner {
 
     private long statement(final SqlKeyword verb, final int nested) {
         return switch (verb) {
-            case SELECT, VALUES, TABLE, WITH -> rest(Rest.QUERY, SqlTraits.SELECTS | SqlFacts.QUERY | SqlFacts.HAS_QUERY);
+            case SELECT, VALUES, WITH -> rest(Rest.QUERY, SqlTraits.SELECTS | SqlFacts.QUERY | SqlFacts.HAS_QUERY);
+            case TABLE -> rest(Rest.QUERY, SqlTraits.SELECTS | SqlFacts.QUERY | SqlFacts.HAS_QUERY | TABLE_FACTS);
             case UPDATE, DELETE -> rest(Rest.TABLES, TABLE_FACTS);
             case CHECKSUM -> rest(Rest.QUERY, TABLE_FACTS);
             case SAVEPOINT -> rest(Rest.QUERY, SqlFacts.SAVEPOINT);
@@ -225,6 +226,7 @@ public final class SqlScanner {
                 yield isEnd() ? traits | SqlTraits.CALLS : traits | statement(nested + 1);
             }
             case ROLE -> rest(Rest.QUERY, SqlTraits.SETS_ROLE);
+            case RESOURCE -> rest(Rest.QUERY, SqlTraits.SETS_SESSION | SqlTraits.CALLS); // no server reports the group
             case DEFAULT -> rest(Rest.QUERY, SqlTraits.SETS_ROLE | SqlTraits.IMPLICIT_COMMIT);
             case PASSWORD -> rest(Rest.QUERY, SqlTraits.SETS_SESSION | SqlTraits.IMPLICIT_COMMIT);
             default -> rest(Rest.ASSIGNMENTS, 0);
@@ -492,8 +494,11 @@ public final class SqlScanner {
     /** {@code last} is the word directly before; {@code isOwnName}: a point is. */
     private long keyword(final SqlKeyword word, final SqlKeyword last, final boolean isOwnName, final long traits) {
         return switch (word) {
-            case NEXTVAL -> traits | SqlTraits.SEQUENCE; // also as sequence.NEXTVAL
-            case CURRVAL, LASTVAL -> traits | SqlTraits.SEQUENCE | SqlTraits.LOOKS_BACK;
+            case NEXTVAL -> tokens.isOfMysql() ? traits : traits | SqlTraits.SEQUENCE; // also as sequence.NEXTVAL
+            case CURRVAL, LASTVAL -> tokens.isOfMysql() ? traits : traits | SqlTraits.SEQUENCE | SqlTraits.LOOKS_BACK;
+            // MySQL's INSERT ... TABLE t and INSERT ... VALUES ROW(1), ROW(2)
+            case TABLE, ROW -> (traits & SqlTraits.INSERTS) == 0 || !tokens.isOfMysql() ? traits
+                : traits | SqlFacts.SEVERAL_ROWS | SqlFacts.HAS_QUERY;
             case OPTIMIZER_TRACE, PROFILING, SESSION_STATUS -> isOwnName ? traits | SqlTraits.LOOKS_BACK : traits;
             case INTO, UPDATE, DELETE, LOCK -> isOwnName ? traits : traits & ~SqlTraits.SELECTS;
             case INSERT, REPLACE -> tokens.peek() == '(' ? traits : traits & ~SqlTraits.SELECTS; // else the function

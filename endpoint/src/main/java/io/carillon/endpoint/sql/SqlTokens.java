@@ -3,6 +3,7 @@
 
 package io.carillon.endpoint.sql;
 
+import io.carillon.endpoint.protocol.ServerStatus;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -38,6 +39,8 @@ final class SqlTokens {
 
     /** MariaDB executes comments of MySQL up to this version only, and no server of today is older. */
     private static final int NOT_EVERYWHERE = 50_700;
+    /** The oldest server of MySQL that the plugin knows. */
+    private static final int IN_EVERY_MYSQL = 80_027;
     /** Written where the text is for no server at all. */
     private static final int NOWHERE = 990_000;
 
@@ -62,6 +65,7 @@ final class SqlTokens {
     private int to;
     private boolean backslashes;
     private boolean ansiQuotes;
+    private boolean isOfMysql;
     private SqlEncoding encoding = SqlEncoding.ASCII_SAFE;
 
     /** Within a comment that executes. */
@@ -128,6 +132,7 @@ final class SqlTokens {
         at = 0;
         backslashes = (serverStatus & STATUS_NO_BACKSLASH_ESCAPES) == 0;
         ansiQuotes = (serverStatus & STATUS_ANSI_QUOTES) != 0;
+        isOfMysql = (serverStatus & ServerStatus.OF_MYSQL) != 0;
         encoding = SqlEncoding.of(charset);
         inCode = false;
         optionalEnd = 0;
@@ -311,7 +316,7 @@ final class SqlTokens {
 
     /** {@code begin} is behind the asterisk. */
     private void comment(final int begin) {
-        final boolean ofMariaDb = text[begin] == 'M' && text[begin + 1] == '!';
+        final boolean ofMariaDb = text[begin] == 'M' && text[begin + 1] == '!' && !isOfMysql;
         if (text[begin] != '!' && !ofMariaDb) {
             noReplay |= saysNoReplay(begin);
             at = behindComment(begin, false);
@@ -329,12 +334,13 @@ final class SqlTokens {
         } else {
             at += digits;
         }
+        doubtful |= isOfMysql && digits == 6; // older servers read five digits, and take the sixth for text
         if (version >= NOWHERE) {
             at = behindComment(at, true);
             return;
         }
         doubtful |= inCode; // one within another: servers differ
-        if ((ofMariaDb || version >= NOT_EVERYWHERE) && !doubtful) {
+        if ((ofMariaDb || (isOfMysql ? version > IN_EVERY_MYSQL : version >= NOT_EVERYWHERE)) && !doubtful) {
             optionalEnd = behindComment(at, true);
             hasOptional = true;
         }
@@ -419,12 +425,16 @@ final class SqlTokens {
 
     /** Which function the last word or name is; null: none of the server's. */
     @Nullable SqlFunction function() {
-        return SqlFunction.find(text, from, to);
+        return SqlFunction.find(text, from, to, isOfMysql);
     }
 
     /** Tells whether the identifier from {@code begin} to {@code behind} is a function of the server. */
     boolean isFunction(final int begin, final int behind) {
-        return SqlFunction.find(text, begin, behind) != null;
+        return SqlFunction.find(text, begin, behind, isOfMysql) != null;
+    }
+
+    boolean isOfMysql() {
+        return isOfMysql;
     }
 
     /** What the last word means among {@code words}; null: nothing. */

@@ -3,9 +3,12 @@
 
 package io.carillon.endpoint.state;
 
+import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.SessionChanges;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -17,28 +20,41 @@ import java.util.stream.Stream;
  */
 final class LoginDefaults implements SessionChanges {
     private static final List<String> NAMES = List.of("completion_type", SystemVariables.SQL_MODE, "time_zone");
+    private static final String STEP = "auto_increment_increment";
+    /** A session of MySQL keeps these when the cluster's size changes, so a replay with the same first key gives the same later keys. */
+    private static final List<String> OF_KEYS = List.of(STEP, "auto_increment_offset");
     private static final String ISOLATION = "transaction_isolation";
     private static final String ISOLATION_BEFORE_11_1 = "tx_isolation";
 
     private final SystemVariables variables;
     /** As {@code SET TRANSACTION} spells it; empty until the server has reported it. */
     private String isolation = "";
+    /** A driver remembers it beyond a reset of the session. Empty until MySQL has reported it. */
+    private String firstStep = "";
 
     LoginDefaults(final SystemVariables variables) {
         this.variables = variables;
     }
 
     /** Sends {@link SessionState#TRACK} for a new session. A server reports a variable that is set to its own value. */
-    void learnFrom(final ServerConnection server) {
+    void learnFrom(final ServerConnection server, final Consumer<Command> answered) {
         isolation = "";
         final String isolationName = server.hasTransactionIsolation ? ISOLATION : ISOLATION_BEFORE_11_1;
-        server.queryReporting(Stream.concat(NAMES.stream(), Stream.of(isolationName)).map(name -> ", " + name + "=@@" + name)
-            .collect(Collectors.joining("", SessionState.TRACK, "")), this);
+        final boolean isMysql = server.kind == ServerKind.MYSQL;
+        server.queryReporting(Stream.of(NAMES, List.of(isolationName), isMysql ? OF_KEYS : List.<String>of()).flatMap(List::stream)
+            .map(name -> ", " + name + '=' + value(name)).collect(Collectors.joining("", SessionState.TRACK, "")), this, answered);
+        server.open().getLast().holdsClient = isMysql; // only its sql_mode tells what a double quote means in the first statement
+    }
+
+    private String value(final String name) {
+        return STEP.equals(name) && !firstStep.isEmpty()
+            ? "CAST(IF(@@wsrep_auto_increment_control, " + firstStep + ", @@" + STEP + ") AS UNSIGNED)" : "@@" + name;
     }
 
     @Override
     public void variable(final String name, final String value) {
-        if (NAMES.contains(name)) {
+        firstStep = firstStep.isEmpty() && STEP.equals(name) ? value : firstStep;
+        if (NAMES.contains(name) || OF_KEYS.contains(name)) {
             variables.put(name, value);
         } else if (ISOLATION.equals(name) || ISOLATION_BEFORE_11_1.equals(name)) {
             isolation = value.replace('-', ' ');

@@ -3,15 +3,17 @@
 
 package io.carillon.endpoint.state;
 
+import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.protocol.ServerKind;
+import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.sql.ProgramEffects;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,6 +29,7 @@ public final class SessionInquiry {
     private static final int USER_VARIABLES_MAX = 1000;
     /** The server's list cuts longer names. */
     private static final int NAME_LENGTH_MAX = 63;
+    private static final String NO_ROLE = "NONE";
     /** Variables that change without a report, once they were set. */
     private static final String[] DRIFTING = {SystemVariables.INSERT_ID, "rand_seed1", "rand_seed2"};
 
@@ -42,16 +45,39 @@ public final class SessionInquiry {
     public static final String LOCKS = counters("FLUSH", "BACKUP", "BACKUP_LOCK", "XA_START");
     public static final String OWN_VARIABLES = select(" FROM information_schema.SYSTEM_VARIABLES WHERE VARIABLE_SCOPE = _utf8'SESSION'"
         + " AND READ_ONLY = _utf8'NO' AND NOT (SESSION_VALUE <=> GLOBAL_VALUE) ORDER BY VARIABLE_NAME", "VARIABLE_NAME", "SESSION_VALUE");
+    /** For MySQL. Whether a transaction is open shows in the status of the answer. */
+    private static final String ROLES = select("", "CURRENT_ROLE()");
+    private static final String OWN_VARIABLES_IN_MYSQL = select(" FROM performance_schema.session_variables s"
+        + " JOIN performance_schema.global_variables g USING (VARIABLE_NAME) WHERE NOT (s.VARIABLE_VALUE <=> g.VARIABLE_VALUE)"
+        + " ORDER BY VARIABLE_NAME", "VARIABLE_NAME", "s.VARIABLE_VALUE");
+    /** Of all sessions, so that those which move together share one query. */
+    private static final String ALL_USER_VARIABLES = "SELECT CAST(v.VARIABLE_NAME AS BINARY), t.PROCESSLIST_ID"
+        + " FROM performance_schema.threads t LEFT JOIN performance_schema.user_variables_by_thread v USING (THREAD_ID)"
+        + " WHERE t.PROCESSLIST_ID IS NOT NULL LIMIT 100000000";
+    /** MySQL counts temporary tables together with all others. */
+    private static final List<String> OBJECTS_IN_MYSQL = List.of("Com_create_table", "Com_ha_open");
+    private static final List<String> STATEMENTS_IN_MYSQL = List.of("Com_prepare_sql", "Com_dealloc_sql");
+    private static final List<String> LOCKS_IN_MYSQL = List.of("Com_flush", "Com_lock_instance", "Com_xa_start", "Com_set_resource_group");
+    private static final Pattern COUNT = Pattern.compile("\\d{1,18}");
     /** These belong to the node, the schema or the endpoint, or a session cannot set them. */
     private static final Pattern NOT_OWN = Pattern.compile(
-        "auto_increment_.*|session_track_.*|.*_database|max_allowed_packet|net_buffer_length|max_user_connections");
+        "auto_increment_.*|session_track_.*|.*_database|max_allowed_packet|net_buffer_length|max_user_connections|gtid_.*");
+
+    /** Runs a query at the session's server under the endpoint's own account. */
+    @FunctionalInterface
+    public interface Privileged {
+        void rows(String query, Consumer<@Nullable List<List<@Nullable String>>> answered);
+    }
 
     private final SessionState state;
+    private final boolean isMysql;
+    private final Privileged privileged;
     private final int programEffects;
     private final ServerConnection server;
     private final Consumer<@Nullable List<String>> outcome;
     private final List<String> userVariables = new ArrayList<>();
-    private @Nullable String role;
+    /** As {@code SET ROLE} takes it. */
+    private String role = NO_ROLE;
     private @Nullable String time;
     private boolean stays;
     private int open;
@@ -60,8 +86,10 @@ public final class SessionInquiry {
      * {@code programEffects}: the {@link ProgramEffects} that the session may have. {@code outcome} gets statements that are to follow
      * {@link SessionState#restoring}; null: the session has to stay.
      */
-    public SessionInquiry(final SessionState state, final int programEffects, final ServerConnection server,
+    public SessionInquiry(final SessionState state, final int programEffects, final ServerConnection server, final Privileged privileged,
         final Consumer<@Nullable List<String>> outcome) {
+        isMysql = server.kind == ServerKind.MYSQL;
+        this.privileged = privileged;
         this.state = state;
         this.programEffects = programEffects;
         this.server = server;
@@ -112,21 +140,18 @@ public final class SessionInquiry {
         if (mayHaveAny || isSet(DRIFTING) || isSet(SystemVariables.TIMESTAMP, "character_set_connection")) {
             ask(SETTINGS, rows -> settings(rows.getFirst()));
         }
-        ask(FACTS, rows -> {
-            stays |= !"0".equals(rows.getFirst().get(0)); // a statement that failed has begun it, and errors have no status
-            role = rows.getFirst().get(1);
-        });
+        askForFacts();
         if (mayHave(ProgramEffects.OBJECT)) {
-            ask(OBJECTS, rows -> pinIfMore(rows, state.objects().made()));
-            ask(STATEMENTS, rows -> pinIfMore(rows, state.objects().prepared()));
+            pinIfMore(OBJECTS, OBJECTS_IN_MYSQL, state.objects().made());
+            pinIfMore(STATEMENTS, STATEMENTS_IN_MYSQL, state.objects().prepared());
         }
         if (mayHaveAny) {
-            ask(LOCKS, rows -> pinIfMore(rows, 0));
+            pinIfMore(LOCKS, LOCKS_IN_MYSQL, 0);
         }
         if (state.setsGlobals() || mayHave(ProgramEffects.SYSTEM_VARIABLE)) {
-            ask(OWN_VARIABLES, rows -> rows.forEach(this::ownVariable));
+            ask(isMysql ? OWN_VARIABLES_IN_MYSQL : OWN_VARIABLES, rows -> rows.forEach(this::ownVariable));
         }
-        ask(USER_VARIABLES, this::userVariables);
+        askForUserVariables();
         if (mayHaveAny || isSet(SystemVariables.TIMESTAMP)) {
             ask(CLOCK, rows -> {
                 if (time != null && time.equals(rows.getFirst().getFirst())) {
@@ -136,6 +161,23 @@ public final class SessionInquiry {
                 }
             });
         }
+    }
+
+    /** A statement that failed may have begun a transaction, and errors have no status. */
+    private void askForFacts() {
+        if (!isMysql) {
+            ask(FACTS, rows -> {
+                stays |= !"0".equals(rows.getFirst().get(0));
+                role = Optional.ofNullable(rows.getFirst().get(1)).map(Texts::name).orElse(NO_ROLE);
+            });
+            return;
+        }
+        final Command[] asked = new Command[1];
+        ask(ROLES, rows -> {
+            role = String.valueOf(rows.getFirst().getFirst()); // a list of quoted accounts, or NONE
+            stays |= (asked[0].status & ServerStatus.IN_TRANSACTION) != 0;
+        });
+        asked[0] = server.open().getLast();
     }
 
     private boolean mayHave(final int effects) {
@@ -159,16 +201,18 @@ public final class SessionInquiry {
 
     private void ask(final String query, final Consumer<List<List<@Nullable String>>> answered) {
         open++;
-        server.rows(query, rows -> {
-            if (rows == null) {
-                stays = true;
-            } else {
-                answered.accept(rows);
-            }
-            if (--open == 0) {
-                finish();
-            }
-        });
+        server.rows(query, rows -> answered(rows, answered));
+    }
+
+    private <T> void answered(final @Nullable T answer, final Consumer<T> reader) {
+        if (answer == null) {
+            stays = true;
+        } else {
+            reader.accept(answer);
+        }
+        if (--open == 0) {
+            finish();
+        }
     }
 
     private void finish() {
@@ -181,7 +225,10 @@ public final class SessionInquiry {
     }
 
     private void settings(final List<@Nullable String> row) {
-        for (int column = 0; column < DRIFTING.length; column++) {
+        if (isMysql && !"0".equals(row.getFirst())) {
+            pin(SystemVariables.INSERT_ID);
+        }
+        for (int column = 0; column < DRIFTING.length && !isMysql; column++) { // MySQL shows every seed as 0
             if (isSet(DRIFTING[column]) || (column == 0 ? !"0".equals(row.getFirst()) : mayHave(ProgramEffects.BUILDS_SQL))) {
                 state.variables().put(DRIFTING[column], String.valueOf(row.get(column)));
             }
@@ -190,8 +237,24 @@ public final class SessionInquiry {
         time = row.getLast();
     }
 
-    private void pinIfMore(final List<List<@Nullable String>> rows, final long known) {
-        if (rows.stream().mapToLong(row -> Long.parseLong(String.valueOf(row.getFirst()))).sum() > known) {
+    private void pinIfMore(final String query, final List<String> countersInMysql, final long known) {
+        if (!isMysql) {
+            ask(query, rows -> pinIfMore(column(rows, 0).stream().mapToLong(Long::parseLong).sum(), known));
+            return;
+        }
+        // Only SHOW has these counters. The session's settings can limit its rows, or give them in a character set that is not ASCII.
+        ask("SHOW SESSION STATUS WHERE Variable_name IN (_utf8mb4'" + String.join("', _utf8mb4'", countersInMysql) + "')", rows -> {
+            if (rows.size() == countersInMysql.size() && column(rows, 1).stream().allMatch(COUNT.asMatchPredicate())) {
+                pinIfMore(rows.stream().mapToLong(row -> ("Com_dealloc_sql".equals(row.getFirst()) ? -1 : 1)
+                    * Long.parseLong(String.valueOf(row.getLast()))).sum(), known);
+            } else {
+                stays = true;
+            }
+        });
+    }
+
+    private void pinIfMore(final long counted, final long known) {
+        if (counted > known) {
             pin(SessionState.HIDDEN);
         }
     }
@@ -208,37 +271,51 @@ public final class SessionInquiry {
         stays = true;
     }
 
-    private void userVariables(final List<List<@Nullable String>> listed) {
-        final List<String> names = listed.stream().map(row -> String.valueOf(row.getFirst())).toList();
-        if (names.size() > USER_VARIABLES_MAX || names.stream().anyMatch(name -> name.length() > NAME_LENGTH_MAX || !Texts.isAscii(name))) {
-            pin("user variable");
-        } else if (!names.isEmpty()) {
-            ask(values(names), rows -> {
-                final List<String> assignments = new ArrayList<>();
-                for (int nth = 0; nth < names.size(); nth++) {
-                    final List<@Nullable String> its = rows.getFirst().subList(3 * nth, 3 * nth + 3);
-                    stays |= "0".equals(its.get(0)) && its.get(1) == null; // its digits exceed max_allowed_packet
-                    assignments.add("@" + Texts.name(names.get(nth)) + " = "
-                        + literal(String.valueOf(listed.get(nth).get(1)), its.get(1), String.valueOf(its.get(2))));
-                }
-                userVariables.add("SET " + String.join(", ", assignments));
-            });
+    /** MySQL lists user variables only to privileged accounts, so it is asked only if the session may have more than literals. */
+    private void askForUserVariables() {
+        if (!isMysql) {
+            ask(USER_VARIABLES, rows -> readUserVariables(column(rows, 0), column(rows, 1)));
+        } else if (state.hasUnknown() || mayHave(ProgramEffects.USER_VARIABLE | ProgramEffects.UNREADABLE)) {
+            open++;
+            privileged.rows(ALL_USER_VARIABLES, rows -> answered(rows, this::findOwnUserVariables));
+        } else {
+            userVariables.addAll(state.literals());
         }
     }
 
-    /** An expression of just that type and value; a NULL has a type, too. */
-    private static String literal(final String type, final @Nullable String digits, final String collation) {
-        final String number = digits == null ? "NULL" : new String(HexFormat.of().parseHex(digits), StandardCharsets.ISO_8859_1);
-        return switch (type) {
-            case "INT" -> "CAST(" + number + " AS SIGNED)";
-            case "INT UNSIGNED" -> "CAST(" + number + " AS UNSIGNED)";
-            case "DOUBLE" -> digits == null ? "CAST(NULL AS DOUBLE)" : number.contains("e") ? number : number + "e0";
-            case "DECIMAL" -> number.contains(".") ? number : digits == null ? "CAST(NULL AS DECIMAL)" : number + ".";
-            default -> {
-                final String charset = collation.split("_", 2)[0];
-                yield (digits == null ? "CONVERT(NULL USING " + charset + ")" : "_" + charset + " X'" + digits + "'") + " COLLATE "
-                    + Texts.name(collation);
-            }
-        };
+    private static List<String> column(final List<List<@Nullable String>> rows, final int column) {
+        return rows.stream().map(row -> String.valueOf(row.get(column))).toList();
+    }
+
+    /** A session without variables has one row without a name. One that has no row is not instrumented. */
+    private void findOwnUserVariables(final List<List<@Nullable String>> all) {
+        final List<List<@Nullable String>> own = all.stream()
+            .filter(row -> Integer.toUnsignedString(server.id).equals(row.get(1))).toList();
+        final List<String> names = column(own.stream().filter(row -> row.getFirst() != null).toList(), 0);
+        stays |= own.isEmpty() || server.isClosed();
+        if (!stays && canRead(names)) {
+            open++;
+            server.columnTypes(UserVariables.typesQuery(names),
+                types -> answered(types, its -> readUserVariables(names, its.stream().map(UserVariables::type).toList())));
+        }
+    }
+
+    /** False also where there are none. */
+    private boolean canRead(final List<String> names) {
+        if (names.size() > USER_VARIABLES_MAX || names.stream().anyMatch(name -> name.length() > NAME_LENGTH_MAX || !Texts.isAscii(name))) {
+            pin("user variable");
+            return false;
+        }
+        return !names.isEmpty();
+    }
+
+    private void readUserVariables(final List<String> names, final List<String> types) {
+        if (canRead(names)) {
+            ask(values(names), rows -> {
+                final String statement = UserVariables.statement(names, types, rows.getFirst());
+                stays |= statement == null;
+                Optional.ofNullable(statement).ifPresent(userVariables::add);
+            });
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.ParserSettings;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.protocol.SessionChanges;
 import io.carillon.endpoint.protocol.WantedChanges;
@@ -57,7 +58,11 @@ public final class SessionState implements SessionChanges {
         CommandType.CHANGE_USER, CommandType.STMT_PREPARE, CommandType.STMT_RESET, CommandType.SET_OPTION, CommandType.STMT_FETCH,
         CommandType.RESET_CONNECTION, CommandType.DEBUG, CommandType.REFRESH);
 
+    /** MySQL reports this variable after each statement. */
+    private static final String STATEMENT_ID = "statement_id";
+
     private final WantedChanges wanted;
+    private final ServerKind kind;
     private final SystemVariables variables = new SystemVariables();
     private final LoginDefaults loginDefaults = new LoginDefaults(variables);
     private final SessionObjects objects = new SessionObjects();
@@ -99,19 +104,54 @@ public final class SessionState implements SessionChanges {
     /** Another connection would have the user of the login. A reset keeps the other user. */
     private boolean hasOtherUser;
 
-    public SessionState(final WantedChanges wanted) {
+    public SessionState(final WantedChanges wanted, final ServerKind kind) {
         this.wanted = wanted;
+        this.kind = kind;
     }
 
-    /** The session is new at {@code server}, or has been reset there. */
-    public void beginTracking(final ServerConnection server) {
-        loginDefaults.learnFrom(server);
+    /** The session is new at {@code server}, or has been reset there. {@code proceed} sends the statements that have had to wait. */
+    public void beginTracking(final ServerConnection server, final Runnable proceed) {
+        loginDefaults.learnFrom(server, done -> {
+            if (done.errorCode != 0) { // MySQL runs no SET while the password is expired
+                pin = "settings that its server did not tell at the login";
+                resetsTracking = true;
+            }
+            if (done.holdsClient) {
+                proceed.run();
+            }
+        });
+    }
+
+    /** Adds to the {@code bits} of a server's status what MySQL does not say there. */
+    public int syntax(final int bits) {
+        return kind == ServerKind.MARIADB ? bits
+            : bits | ServerStatus.OF_MYSQL | (variables.hasAnsiQuotes() ? ServerStatus.ANSI_QUOTES : 0);
+    }
+
+    /**
+     * MySQL keeps its reports for the next OK where an answer ends with an error, or with the older packet behind rows. The session could
+     * move before that, with the options of a transaction that is over.
+     */
+    public void catchUp(final Command answered, final ServerConnection server, final Runnable proceed) {
+        if (kind == ServerKind.MYSQL && !characteristics.isEmpty()
+            && (answered.errorCode != 0 || answered.rowCount < 0 && server.hasEof())) {
+            server.ping(new SessionChanges() {
+                @Override
+                public void characteristics(final String statements) {
+                    SessionState.this.characteristics(statements);
+                    endReport();
+                }
+            }, done -> proceed.run());
+        }
     }
 
     // ---- the server's reports
 
     @Override
     public void variable(final String name, final String value) {
+        if (STATEMENT_ID.equals(name)) {
+            return;
+        }
         isReported = true;
         isNamed = true;
         if (wanted.set(name, value)) {
@@ -125,7 +165,13 @@ public final class SessionState implements SessionChanges {
     private void keep(final String name, final String value) {
         switch (name) {
             case SystemVariables.TIMESTAMP -> setsClock = true;
-            case "rand_seed1", "rand_seed2" -> unknown = "seed of RAND()";
+            case "rand_seed1", "rand_seed2" -> {
+                unknown = "seed of RAND()";
+                pin = kind == ServerKind.MYSQL ? unknown : pin; // it does not tell how far the seed has moved
+            }
+            case "sql_log_bin" -> pin = kind == ServerKind.MYSQL && !"ON".equals(value) && !"1".equals(value) ? "sql_log_bin=0" : pin;
+            case SystemVariables.INSERT_ID -> pin = kind == ServerKind.MYSQL ? name : pin; // no statement would take an unused key back
+            case "gtid_next" -> pin = "AUTOMATIC".equals(value) ? pin : name;
             // Another server would lack what the session has written to this one alone.
             case "wsrep_on" -> pin = "OFF".equals(value) ? "wsrep_on=OFF" : pin;
             case "wsrep_osu_method" -> pin = "TOI".equals(value) ? pin : "wsrep_OSU_method=" + value;
@@ -331,7 +377,7 @@ public final class SessionState implements SessionChanges {
         final long traits = command.traits & ~SqlTraits.IMPLICIT_COMMIT & ~SqlTraits.TIMES;
         final boolean mayChangeUnreported = traits == 0 || (traits & ~REPORTED) != 0;
         isInquiryDue |= mayChangeUnreported || command.errorCode != 0 || setsCharset;
-        if (mayChangeUnreported) {
+        if (mayChangeUnreported && kind == ServerKind.MARIADB) {
             sequences.mayHaveDrawn();
         }
         if (command.has(SqlTraits.SEQUENCE) && command.has(SqlTraits.LOOKS_BACK)) {
@@ -379,7 +425,7 @@ public final class SessionState implements SessionChanges {
     private void noteEffects(final Command command, final byte @Nullable [] text) {
         final boolean mayEnd = command.has(ENDS) && objects.pin() != null;
         final boolean mayFlush = command.isDefinition() && command.mentions("flush");
-        final boolean mayAuthorize = command.has(SqlTraits.CALLS) && command.has(SqlTraits.SETS_SESSION);
+        final boolean mayAuthorize = command.has(SqlTraits.CALLS) && command.has(SqlTraits.SETS_SESSION); // or set a resource group
         if (!command.has(SessionObjects.MAKES) && !mayEnd && !mayFlush && !mayAuthorize && !setsClock && !setsCharset) {
             return;
         }
@@ -398,12 +444,13 @@ public final class SessionState implements SessionChanges {
     }
 
     private SqlEffects effects(final Command command, final byte[] text) {
-        return new SqlEffects(text, status, charset(0), count -> Texts.firstParameter(command, count));
+        return new SqlEffects(text, syntax(status), charset(0), count -> Texts.firstParameter(command, count));
     }
 
     private void apply(final Command command, final SqlEffect effect, final boolean isDone) {
         switch (effect.kind()) {
             case FLUSH_STATUS -> hasResetCounters = true;
+            case SET_RESOURCE_GROUP -> pin = "SET RESOURCE GROUP";
             case AUTHORIZE -> {
                 hasOtherUser = true;
                 resetsTracking = true; // the server resets the session
@@ -539,6 +586,11 @@ public final class SessionState implements SessionChanges {
         return retracking > 0;
     }
 
+    /** Tells whether the client's own statements have left something that only the server could tell. */
+    boolean hasUnknown() {
+        return unknown != null;
+    }
+
     /** Tells whether the server may know more than is kept here. */
     boolean isInquiryDue() {
         return isInquiryDue || unknown != null || setsGlobals;
@@ -567,13 +619,13 @@ public final class SessionState implements SessionChanges {
     }
 
     /**
-     * The server has told all that was in doubt. {@code roleName} null: none; {@code mayHaveSetRole}: in SQL that was not read;
+     * The server has told all that was in doubt. {@code roles}: as {@code SET ROLE} takes them; {@code mayHaveSetRole}: in SQL not read;
      * {@code userVariables}: statements that set them.
      */
-    void told(final @Nullable String roleName, final boolean mayHaveSetRole, final List<String> userVariables) {
+    void told(final String roles, final boolean mayHaveSetRole, final List<String> userVariables) {
         isInquiryDue = false;
         if (!role.isEmpty() || "role".equals(unknown) || mayHaveSetRole) {
-            role = roleName != null ? "SET ROLE " + Texts.name(roleName) : "SET ROLE NONE";
+            role = "SET ROLE " + roles;
         }
         final boolean fits = userVariables.stream().mapToInt(String::length).sum() <= LITERAL_LENGTH_MAX;
         literals.clear();

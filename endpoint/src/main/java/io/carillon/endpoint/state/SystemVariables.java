@@ -33,7 +33,7 @@ final class SystemVariables {
     private static final Pattern MICROSECONDS = Pattern.compile("[0-9]+\\.(?!0{6})[0-9]{6}");
     /** Of one statement only, not to be set, or kept with the other leftovers of statements. */
     private static final Set<String> NOT_KEPT = Set.of("last_gtid", "error_count", "warning_count", "in_transaction", "gtid_seq_no",
-        "wsrep_gtid_seq_no", "last_insert_id", "identity");
+        "wsrep_gtid_seq_no", "last_insert_id", "identity", "gtid_next");
     /** Servers report NULL as an empty text, which these do not take. */
     private static final Set<String> NULLABLE = Set.of("character_set_results", "default_tmp_storage_engine", "enforce_storage_engine",
         "innodb_ft_user_stopword_table", "innodb_tmpdir");
@@ -76,6 +76,10 @@ final class SystemVariables {
     boolean isOn(final String name) {
         final String value = values.get(name);
         return "ON".equals(value) || "1".equals(value);
+    }
+
+    boolean hasAnsiQuotes() {
+        return values.getOrDefault(SQL_MODE, "").contains("ANSI_QUOTES");
     }
 
     /** Tells whether the server keeps traces or profiles of the session's statements. */

@@ -51,7 +51,7 @@ public final class Texts {
     }
 
     /** A name in quotes. */
-    static String name(final String name) {
+    public static String name(final String name) {
         return '`' + name.replace("`", "``") + '`';
     }
 

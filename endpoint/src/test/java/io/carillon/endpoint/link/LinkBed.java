@@ -91,7 +91,7 @@ final class LinkBed implements AutoCloseable {
     Opened open(final MemberLinks links, final ClusterMember member) throws InterruptedException, ExecutionException {
         final ReceivingHandler received = new ReceivingHandler();
         final EventLoop loop = loops.next();
-        final ServerLink link = links.open(member, loop, received).get();
+        final ServerLink link = links.open(member, Vouching.NONE, loop, received).get();
         return new Opened(link, received, loop);
     }
 

@@ -124,7 +124,7 @@ class MemberLinksTest {
         assertEquals(0, peers.connections());
 
         final ReceivingHandler received = new ReceivingHandler();
-        new Opened(loop.submit(() -> links.open(member, loop, received)).get().get(), received, loop).write("there");
+        new Opened(loop.submit(() -> links.open(member, Vouching.NONE, loop, received)).get().get(), received, loop).write("there");
         try (SocketChannel server = bed.accept()) {
             assertEquals("there", LinkBed.read(server, 5));
             assertEquals(1, peers.connections());
@@ -372,7 +372,7 @@ class MemberLinksTest {
         final MemberLinks links = new MemberLinks(bed.server);
         final List<io.netty.util.concurrent.Future<ServerLink>> all = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            all.add(links.open(LinkBed.member(true, ""), bed.loops.next(), new ReceivingHandler()));
+            all.add(links.open(LinkBed.member(true, ""), Vouching.NONE, bed.loops.next(), new ReceivingHandler()));
         }
         for (int i = 0; i < all.size(); i++) {
             assertNotNull(bed.accept());

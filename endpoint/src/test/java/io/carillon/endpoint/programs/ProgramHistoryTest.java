@@ -37,7 +37,7 @@ final class ProgramHistoryTest {
             final String[] parts = program.split("\\|");
             rows.add(Arrays.asList(parts[0], "d", parts[1], parts[2], "", "", parts[1]));
         }
-        final ServerScan next = ServerScan.of(Map.copyOf(counters), running, rows, scan, history.catalog());
+        final ServerScan next = ServerScan.of(Map.copyOf(counters), running, rows, Map.of(), scan, history.catalog());
         history = history.with(next.catalog(), next.missed(), seqno);
         scan = next;
         seqno += 10;

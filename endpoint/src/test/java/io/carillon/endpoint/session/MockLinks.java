@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.carillon.endpoint.link.ServerLink;
 import io.carillon.endpoint.link.ServerLinks;
+import io.carillon.endpoint.link.Vouching;
 import io.carillon.endpoint.protocol.Packets;
 import io.carillon.wsrep.ClusterMember;
 import io.netty.bootstrap.Bootstrap;
@@ -64,7 +65,8 @@ final class MockLinks implements ServerLinks {
     }
 
     @Override
-    public Future<ServerLink> open(final ClusterMember member, final EventLoop loop, final ChannelInboundHandler handler) {
+    public Future<ServerLink> open(final ClusterMember member, final Vouching vouching, final EventLoop loop,
+        final ChannelInboundHandler handler) {
         final Promise<ServerLink> opened = loop.newPromise();
         new Bootstrap().group(loop).channel(EpollDomainSocketChannel.class).option(ChannelOption.ALLOCATOR, memory)
             .option(ChannelOption.AUTO_READ, false).handler(new ChannelInboundHandlerAdapter())

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.protocol.WantedChanges;
 import io.carillon.endpoint.sql.SqlScanner;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What follows from a client's statements and its server's reports. */
 final class SessionStateTest {
-    private final SessionState state = new SessionState(new WantedChanges(true));
+    private final SessionState state = new SessionState(new WantedChanges(true), ServerKind.MARIADB);
 
     /** It fails where an exclamation mark stands before it. */
     private static Command query(final String statement) {

@@ -6,6 +6,7 @@ package io.carillon.endpoint.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.endpoint.login.LoginGate;
 import io.carillon.endpoint.login.Sha2Password;
 import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.Greeting;
@@ -39,6 +40,7 @@ final class Sha2LoginTest {
     private static byte[] begin(final SessionBed bed, final SessionClient client) throws Exception {
         bed.server(1).plugins.put("modern", Sha2Password.PLUGIN);
         bed.server(1).passwords.put("modern", PASSWORD);
+        bed.server(1).answers(LoginGate.ACCOUNT, MockAnswer.rows("CREATE USER `modern`@`%` IDENTIFIED VIA caching_sha2_password"));
         assertEquals("", client.greeting());
         final byte[] none = {};
         final ByteBuf login = new LoginPacket(SessionClient.MODERN, 1 << 24, 45, 0, "modern".getBytes(StandardCharsets.UTF_8), none, none,
