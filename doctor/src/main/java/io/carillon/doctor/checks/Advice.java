@@ -24,9 +24,17 @@ public final class Advice {
     public record Finding(Level level, String subject, String text, String remedy, String type) {
     }
 
+    private static final int LISTED_MAX = 10;
+
     private final List<Finding> findings = new ArrayList<>();
     private final List<String> unchecked = new ArrayList<>();
     private String subject = "";
+
+    /** The first of {@code names}, for the text of a finding. */
+    static String listed(final List<String> names) {
+        return String.join(", ", names.subList(0, Math.min(LISTED_MAX, names.size())))
+            + (names.size() > LISTED_MAX ? " and " + (names.size() - LISTED_MAX) + " more" : "");
+    }
 
     /** Runs {@code check}. If it cannot finish, the reason is listed, and the other checks still run. */
     public void take(final Examination check, final ExaminedMachine machine) {

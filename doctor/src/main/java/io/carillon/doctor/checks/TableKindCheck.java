@@ -14,7 +14,6 @@ import java.util.Set;
 
 /** Tables that are not replicated, or only slowly. */
 final class TableKindCheck implements Examination {
-    private static final int LISTED_MAX = 10;
     private static final String OF_USERS = "table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')";
 
     @Override
@@ -43,19 +42,14 @@ final class TableKindCheck implements Examination {
             }
         }
         if (!otherEngines.isEmpty()) {
-            advice.error("These tables are not InnoDB's, so their rows are not replicated: " + listed(otherEngines) + ".",
+            advice.error("These tables are not InnoDB's, so their rows are not replicated: " + Advice.listed(otherEngines) + ".",
                 "Dump each on the node that has its rows, convert it in an SQL client, and load the dump's rows:",
                 "ALTER TABLE " + otherEngines.getFirst() + " ENGINE = InnoDB;");
         }
         if (!keyless.isEmpty()) {
-            advice.warning("These tables have no primary key: " + listed(keyless) + ". The other nodes may scan such a table for each row"
-                + " that changes, and writers conflict more often.", "Give each a key of columns that it has, in an SQL client:",
+            advice.warning("These tables have no primary key: " + Advice.listed(keyless) + ". The other nodes may scan such a table for"
+                + " each row that changes, and writers conflict more often.", "Give each a key of columns that it has, in an SQL client:",
                 "ALTER TABLE " + keyless.getFirst() + " ADD PRIMARY KEY (COLUMN, ...);");
         }
-    }
-
-    private static String listed(final List<String> names) {
-        return String.join(", ", names.subList(0, Math.min(LISTED_MAX, names.size())))
-            + (names.size() > LISTED_MAX ? " and " + (names.size() - LISTED_MAX) + " more" : "");
     }
 }
