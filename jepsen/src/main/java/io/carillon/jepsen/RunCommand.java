@@ -292,8 +292,9 @@ final class RunCommand implements Callable<Integer> {
     }
 
     private void requirePossibleEndpoints(final Schedule events) {
-        if (tested.provider == null) {
-            throw new IllegalStateException("--endpoints needs MariaDB servers that the suite starts: give --provider");
+        if (tested.provider == null && tested.mysql == null || mixed) {
+            throw new IllegalStateException("--endpoints needs servers of one kind that the suite starts: give --provider, or --mysql"
+                + " without --mixed");
         }
         if (where == Where.CONTAINERS) {
             throw new IllegalStateException("the suite runs no endpoints in containers: give --where namespaces");
@@ -306,7 +307,9 @@ final class RunCommand implements Callable<Integer> {
             throw new IllegalStateException("endpoints keep running, with files on their nodes' disks: leave out the faults replace,"
                 + " power-off and full-disk");
         }
-        EndpointCluster.program(tested.provider);
+        if (tested.provider != null) {
+            EndpointCluster.program(tested.provider);
+        }
     }
 
     private void requirePossible(final Schedule events) {
@@ -389,13 +392,15 @@ final class RunCommand implements Callable<Integer> {
             return new MixedCluster(machines, directory, tested.mysql.toAbsolutePath(), DISTRIBUTION, settings, session);
         }
         if (tested.mysql != null) {
-            return new MySqlCluster(machines, directory, tested.mysql.toAbsolutePath(), DISTRIBUTION, settings, session);
+            final Path home = tested.mysql.toAbsolutePath();
+            return endpoints == null ? new MySqlCluster(machines, directory, home, DISTRIBUTION, settings, session)
+                : EndpointCluster.ofMySql(machines, directory, home, DISTRIBUTION, settings, session, endpoints);
         }
         if (movesAddress) {
             return new AddressCluster(machines, directory, tested.provider.toAbsolutePath(), settings, session);
         }
         if (endpoints != null) {
-            return new EndpointCluster(machines, directory, tested.provider.toAbsolutePath(), settings, session, endpoints);
+            return EndpointCluster.ofMariaDb(machines, directory, tested.provider.toAbsolutePath(), settings, session, endpoints);
         }
         return tested.embedded
             ? new StoreCluster(machines, directory, serializable ? "SERIALIZABLE" : "SNAPSHOT", options,

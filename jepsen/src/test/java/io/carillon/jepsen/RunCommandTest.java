@@ -36,7 +36,7 @@ class RunCommandTest {
     @Test
     void mySqlNeedsTheServerAndBothPlugins() throws IOException {
         final String mysql = "--mysql " + directory;
-        assertRefused(mysql + " --endpoints one", "needs MariaDB servers");
+        assertRefused(mysql + " --mixed --nodes 4 --endpoints one", "needs servers of one kind");
         for (final String name : List.of("bin/mysqld", "lib/plugin/mysql_clone.so")) {
             final Path file = directory.resolve(name);
             assertRefused(mysql, "there is no " + file);

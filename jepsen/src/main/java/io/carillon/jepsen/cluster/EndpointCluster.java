@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * MariaDB servers, each with a sidecar and an endpoint that run as services. Faults leave the endpoints running, since none can hide its
- * own death.
+ * Servers, each with a sidecar and an endpoint that run as services. Faults leave the endpoints running, since none can hide its own
+ * death.
  */
 public final class EndpointCluster implements Cluster {
     /** The endpoints' option of that name. */
@@ -37,21 +37,20 @@ public final class EndpointCluster implements Cluster {
     private static final int PEER_PORT = 4569;
     private static final long START_WITHIN_NS = TimeUnit.SECONDS.toNanos(180);
     /** Longer than an endpoint looks a COMMIT up and then holds a statement: who gives up earlier misses what it says. */
-    private static final String OPTIONS = "sslMode=disable&connectTimeout=40000&socketTimeout=40000";
+    private static final String OPTIONS = "sslMode=disable&allowPublicKeyRetrieval=true&connectTimeout=40000&socketTimeout=40000";
 
     private final Path root;
-    private final MariaDbCluster servers;
+    private final ServerCluster servers;
     private final List<NodeService> sidecars = new ArrayList<>();
     private final List<NodeService> endpoints = new ArrayList<>();
     private final String password = UUID.randomUUID().toString();
     private final SqlDatabase throughEndpoints;
 
-    /** As {@link MariaDbCluster}; {@code provider} is Carillon's. */
-    public EndpointCluster(final Machines machines, final Path root, final Path provider, final Map<String, String> settings,
-        final List<String> session, final Writers writers) {
+    private EndpointCluster(final ServerCluster servers, final Path root, final Path program, final List<String> session,
+        final Writers writers) {
         this.root = root;
-        final Path program = program(provider);
-        servers = new MariaDbCluster(machines, root, provider, place -> serverSettings(root.resolve(place.name()), settings), session);
+        this.servers = servers;
+        final Machines machines = servers.machines();
         for (final Place place : machines.places()) {
             final Path directory = root.resolve(place.name());
             sidecars.add(new NodeService(machines, place, directory, program, "sidecar",
@@ -60,6 +59,23 @@ public final class EndpointCluster implements Cluster {
         }
         throughEndpoints = new SqlDatabase(machines.places().stream().map(place -> place.address() + ":" + CLIENT_PORT).toList(),
             OPTIONS + "&user=" + USER + "&password=" + password, session);
+    }
+
+    /** As {@link MariaDbCluster}; {@code provider} is Carillon's. */
+    public static EndpointCluster ofMariaDb(final Machines machines, final Path root, final Path provider,
+        final Map<String, String> settings, final List<String> session, final Writers writers) {
+        final Map<String, String> all = new HashMap<>(settings);
+        all.putIfAbsent("proxy_protocol_networks", "localhost");
+        return new EndpointCluster(new MariaDbCluster(machines, root, provider, place -> serverSettings(root.resolve(place.name()), all),
+            session), root, program(provider), session, writers);
+    }
+
+    /** As {@link MySqlCluster}. */
+    public static EndpointCluster ofMySql(final Machines machines, final Path root, final Path home, final Path distribution,
+        final Map<String, String> settings, final List<String> session, final Writers writers) {
+        return new EndpointCluster(new MySqlCluster(machines, root, home, distribution,
+            place -> serverSettings(root.resolve(place.name()), settings), session), root, distribution.resolve("bin/carillon"), session,
+            writers);
     }
 
     /** The command {@code carillon} that belongs to a provider, of a distribution or of the package; throws if there is none. */
@@ -73,7 +89,6 @@ public final class EndpointCluster implements Cluster {
 
     static Map<String, String> serverSettings(final Path directory, final Map<String, String> given) {
         final Map<String, String> settings = new HashMap<>(given);
-        settings.putIfAbsent("proxy_protocol_networks", "localhost");
         settings.merge("wsrep_provider_options", "carillon.sidecar=unix:" + directory.resolve(SIDECAR_SOCKET),
             (theirs, ours) -> ours + ";" + theirs);
         return settings;
@@ -97,8 +112,13 @@ public final class EndpointCluster implements Cluster {
             startSidecar(node);
         }
         servers.start();
-        servers.database().execute(0, "", "CREATE USER IF NOT EXISTS mysql@localhost IDENTIFIED VIA unix_socket",
-            "GRANT ALL ON *.* TO mysql@localhost WITH GRANT OPTION");
+        if (servers instanceof MySqlCluster) {
+            servers.database().execute(0, "", "CREATE USER mysql@localhost IDENTIFIED BY RANDOM PASSWORD",
+                "GRANT CONNECTION_ADMIN ON *.* TO mysql@localhost");
+        } else {
+            servers.database().execute(0, "", "CREATE USER IF NOT EXISTS mysql@localhost IDENTIFIED VIA unix_socket",
+                "GRANT ALL ON *.* TO mysql@localhost WITH GRANT OPTION");
+        }
         servers.database().createAccount(USER, password);
         endpoints.forEach(NodeService::start);
         awaitEndpoints(START_WITHIN_NS);

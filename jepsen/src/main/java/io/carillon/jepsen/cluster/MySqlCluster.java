@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Stock MySQL servers that replicate by Carillon's plugin. */
 public class MySqlCluster extends ServerCluster {
@@ -19,7 +20,7 @@ public class MySqlCluster extends ServerCluster {
 
     private final Path home;
     private final Path distribution;
-    private final Map<String, String> settings;
+    private final Function<Place, Map<String, String>> settings;
 
     /**
      * Servers with their data under {@code root}, which must be empty.
@@ -31,6 +32,12 @@ public class MySqlCluster extends ServerCluster {
      */
     public MySqlCluster(final Machines machines, final Path root, final Path home, final Path distribution,
         final Map<String, String> settings, final List<String> session) {
+        this(machines, root, home, distribution, place -> settings, session);
+    }
+
+    /** The same with settings that differ from server to server. */
+    MySqlCluster(final Machines machines, final Path root, final Path home, final Path distribution,
+        final Function<Place, Map<String, String>> settings, final List<String> session) {
         super(machines, root, place -> new MySqlNode(machines, place, root, home.resolve(PROGRAM)), session);
         this.home = home;
         this.distribution = distribution;
@@ -77,6 +84,6 @@ public class MySqlCluster extends ServerCluster {
 
     @Override
     String settings(final Place place, final Path directory) {
-        return ServerSettings.mySqlText(place, machines().places(), directory, root.resolve(PLUGINS), settings);
+        return ServerSettings.mySqlText(place, machines().places(), directory, root.resolve(PLUGINS), settings.apply(place));
     }
 }

@@ -93,6 +93,7 @@ final class ServerSettings {
         final Map<String, String> more) {
         final Map<String, String> defaults = new TreeMap<>(MYSQL_DEFAULTS);
         defaults.put("plugin_dir", plugins.toString());
+        defaults.put("secure_file_priv", "NULL"); // the default of Debian's build is a directory that only its package makes
         defaults.put("server_id", Integer.toString(all.indexOf(own) + 1));
         return "[mysqld]\n" + lines(own, all, directory, defaults, more);
     }

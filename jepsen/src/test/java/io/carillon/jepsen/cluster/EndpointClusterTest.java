@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 class EndpointClusterTest {
     @Test
     void serversKeepTheGivenOptionsBesideThoseForEndpoints() {
-        assertEquals(Map.of("proxy_protocol_networks", "localhost",
-                "wsrep_provider_options", "carillon.sidecar=unix:/data/n2/sidecar.sock;debug=yes"),
+        assertEquals(Map.of("wsrep_provider_options", "carillon.sidecar=unix:/data/n2/sidecar.sock;debug=yes"),
             EndpointCluster.serverSettings(Path.of("/data/n2"), Map.of("wsrep_provider_options", "debug=yes")));
     }
 }
