@@ -8,8 +8,8 @@ base=${QUICKSTART_PORT:-23400}
 packages=(gcc libc6-dev make libxxhash-dev maven openssl iproute2)
 [ -z "${PROVIDER:-}" ] || die "stock MySQL loads no other provider: leave out PROVIDER or --mysql"
 
-has_endpoints() { false; }
 sql() { "$dir/mysql/bin/mysql" --no-defaults -uroot -S "$dir/n$1/mysqld.sock" -N -B -e "$2"; }
+demo_client() { "$dir/mysql/bin/mysql" --defaults-file="$dir/demo.cnf" "$@"; }
 shown() { sql "$1" "show status like '$2'" 2>/dev/null | cut -f2; }
 state_of() { [ "$(shown "$1" wsrep_ready)" != ON ] || shown "$1" wsrep_local_state_comment; }
 
@@ -70,26 +70,30 @@ start_node() { # start_node N [--wsrep-new-cluster]
     echo $! >"$dir/n$1/starting.pid"
 }
 
-status() {
+admit_endpoints() {
+    sql 1 "create user if not exists mysql@localhost identified by random password password expire never;
+        grant connection_admin on *.* to mysql@localhost" >/dev/null || die "node 1 refused the account of the endpoints"
     for i in "${nodes[@]}"; do
-        if pid_of "$i" >/dev/null; then
-            echo "n$i pid $(pid_of "$i"), port $(sql_port "$i"): $(sql "$i" "show status where variable_name in
-                ('wsrep_cluster_size', 'wsrep_cluster_status', 'wsrep_local_state_comment', 'wsrep_last_committed')" 2>&1 | tr '\t\n' '= ')"
-        else
-            echo "n$i is not running"
-        fi
+        sql "$i" "set session wsrep_sync_wait = 1; select count(*) from quickstart.visits" >/dev/null || die "node $i refused a read"
     done
+}
+
+summary_of() {
+    sql "$1" "show status where variable_name in
+        ('wsrep_cluster_size', 'wsrep_cluster_status', 'wsrep_local_state_comment', 'wsrep_last_committed')" 2>&1 | tr '\t\n' '= '
 }
 
 explain() {
     cat <<END
 
-    Connect    $dir/mysql/bin/mysql -h 127.0.0.1 -P $(sql_port 1) -u demo -p quickstart
-               (ports $(sql_port 1) to $(sql_port 3); password: $dir/demo.password)
-    Servers    $dir/mysql/bin/mysql -S $dir/n1/mysqld.sock    (as root; n2, n3 likewise)
+    Connect    $dir/mysql/bin/mysql -h 127.0.0.1 -P $(endpoint_port 1) -u demo -p quickstart
+               jdbc:mysql://127.0.0.1:$(endpoint_port 1),127.0.0.1:$(endpoint_port 2),127.0.0.1:$(endpoint_port 3)/quickstart?user=demo
+               (password: $dir/demo.password)
+               These are the nodes' endpoints, ports $(endpoint_port 1) to $(endpoint_port 3): kill a server, and clients go on
+    Servers    $dir/mysql/bin/mysql -S $dir/n1/mysqld.sock    (as root; n2, n3 likewise; ports $(sql_port 1) to $(sql_port 3))
     Watch      http://127.0.0.1:$(health_port 1)/ui                  (the live page; n2: port $(health_port 2), n3: port $(health_port 3))
     Look       $dir/dist/bin/carillon status
-               ./quickstart --mysql status, and each node's $dir/n1/error.log and my.cnf
+               ./quickstart --mysql status, and each node's $dir/n1/error.log, endpoint.log and my.cnf
     Stop       ./quickstart --mysql stop       (./quickstart --mysql starts them again; ./quickstart --mysql wipe removes all of it)
 END
 }
