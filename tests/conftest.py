@@ -18,7 +18,9 @@ import rig.endpoints
 import rig.machines
 from rig.clusters import cluster_of_services, running_cluster
 from rig.mysql_groups import running_group
+from rig.mysql_services import mysql_services
 from rig.plain_server import PORT, PlainServer
+from rig.server_kind import IS_MYSQL
 
 PLACE = os.environ.get('RIG', '/var/tmp/carillon-tests')
 # The first port of the servers of one test, and of those that the tests of a file share.
@@ -71,6 +73,14 @@ def new_endpoints(request):
                 yield running
 
 
+def new_mysql_endpoints(request):
+    """As `endpoints`, before three nodes of stock MySQL."""
+    with directory(request) as path, mysql_services(path, marked(request, 'mysql_settings'), MYSQL_BASES[request.scope]) as nodes:
+        with rig.endpoints.endpoints(nodes.cluster, **marked(request, 'endpoint_options')) as running:
+            rig.endpoints.writer(running)
+            yield running
+
+
 def new_lone_server(request):
     """A rig.plain_server.PlainServer: MariaDB without replication."""
     with directory(request) as path, PlainServer(path, port=PORT + (request.scope == 'module')) as server:
@@ -88,6 +98,7 @@ cluster = pytest.fixture(new_cluster, name='cluster')
 endpoints = pytest.fixture(new_endpoints, name='endpoints')
 lone_server = pytest.fixture(new_lone_server, name='lone_server')
 mysql_group = pytest.fixture(new_mysql_group, name='mysql_group')
+shared_mysql_endpoints = pytest.fixture(new_mysql_endpoints, name='shared_mysql_endpoints', scope='module')
 shared_place = pytest.fixture(new_place, name='shared_place', scope='module')
 shared_cluster = pytest.fixture(new_cluster, name='shared_cluster', scope='module')
 shared_endpoints = pytest.fixture(new_endpoints, name='shared_endpoints', scope='module')
@@ -119,6 +130,13 @@ def machines(machine_network, place):
             machine.boot()
             return machine
         yield boot
+
+
+def pytest_collection_modifyitems(config, items):
+    """With SERVER_KIND=mysql, tests of what MySQL lacks are no part of the run."""
+    others = [item for item in items if IS_MYSQL and item.get_closest_marker('mariadb')]
+    config.hook.pytest_deselected(items=others)
+    items[:] = [item for item in items if item not in others]
 
 
 def pytest_configure():

@@ -13,6 +13,7 @@ import pymysql
 from rig import Cluster, require, until
 from rig.clusters import cluster_of_services
 from rig.endpoints import Endpoint, drain, endpoints, options_of_servers, warm_up, writer
+from rig.server_kind import numbers
 
 CLIENTS, ACCOUNTS, BALANCE = 32, 1000, 1000
 # Longest that a client may wait for an answer, in ms.
@@ -79,8 +80,8 @@ def token(client: Client) -> None:
 def create_tables(cluster: Cluster) -> None:
     cluster.sql(1, 'drop database if exists bank', 'create database bank', 'create table bank.account (id int primary key, balance int)',
                 'create table bank.transfer (client int, number int, primary key (client, number))',
-                "create or replace user teller identified by 'secret'", 'grant all on bank.* to teller',
-                f'insert into bank.account select seq, {BALANCE} from seq_0_to_{ACCOUNTS - 1}', database='mysql')
+                "create user if not exists teller identified by 'secret'", 'grant all on bank.* to teller',
+                f'insert into bank.account select seq, {BALANCE} from {numbers(0, ACCOUNTS - 1)}', database='mysql')
     for node in cluster.nodes:
         cluster.drained(node)
 
@@ -184,10 +185,7 @@ def drained(place: str, options: argparse.Namespace) -> None:
 
 def conflicts(place: str, _: argparse.Namespace) -> None:
     """Each endpoint writes at its own server, and all want the same rows."""
-    cluster = Cluster('carillon', 'conflicts', RIG=f'{place}/conflicts', **options_of_servers(place))
-    cluster.do('wipe')
-    try:
-        cluster.up()
+    with cluster_of_services(place, **options_of_servers(place)) as cluster:
         create_tables(cluster)
         with endpoints(cluster, writers='all') as running:
             with Clients(running, token) as clients:
@@ -200,5 +198,3 @@ def conflicts(place: str, _: argparse.Namespace) -> None:
                 clients.require_kept(cluster, node, ACCOUNTS * BALANCE + committed)
             require(replayed >= LEAST_CONFLICTS, f'only {replayed} transactions lost a conflict, so this says little')
             print(f'ok      conflicts: {committed} transactions, and no client heard of one', flush=True)
-    finally:
-        cluster.do('down', check=False)

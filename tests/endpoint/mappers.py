@@ -7,6 +7,7 @@ import random
 from collections import Counter
 
 from rig.async_client import FOUND_ROWS, SESSION_TRACK, AsyncClient
+from rig.server_kind import IS_MYSQL, numbers
 
 from endpoint.generator.history import ENDS_SESSION
 from endpoint.generator.schema import PASSWORD, USER
@@ -16,7 +17,7 @@ CLIENTS, CUSTOMERS_OF_A_CLIENT = 24, 50
 SCHEMA = (
     f"CREATE USER {USER}@'%' IDENTIFIED BY '{PASSWORD}'", 'CREATE DATABASE shop', f"GRANT ALL ON shop.* TO {USER}@'%'", 'USE shop',
     'CREATE TABLE customer (id INT PRIMARY KEY, spent INT NOT NULL, version INT NOT NULL)',
-    f'INSERT INTO customer SELECT seq, 0, 0 FROM seq_0_to_{CLIENTS * CUSTOMERS_OF_A_CLIENT}',
+    f'INSERT INTO customer SELECT seq, 0, 0 FROM {numbers(0, CLIENTS * CUSTOMERS_OF_A_CLIENT)}',
     'CREATE TABLE purchase (id BIGINT AUTO_INCREMENT PRIMARY KEY, reference VARCHAR(30) NOT NULL UNIQUE, customer INT NOT NULL, '
     'amount INT NOT NULL, created DATETIME(6) NOT NULL, FOREIGN KEY (customer) REFERENCES customer (id))',
     'CREATE TABLE line (id BIGINT AUTO_INCREMENT PRIMARY KEY, purchase BIGINT NOT NULL, position INT NOT NULL, '
@@ -117,24 +118,31 @@ class Django(Mapper):
         await self.send(f'SELECT id, spent FROM customer WHERE id = {customer} LIMIT 21')
         await self.send(f'SELECT id, reference, amount FROM purchase WHERE customer = {customer} ORDER BY id DESC LIMIT 5')
 
+    async def insert(self, table, columns, rows):
+        """The keys. MySQL has no RETURNING, so Django saves each row by itself where it needs them."""
+        statement = f'INSERT INTO {table} ({columns}) VALUES '
+        if IS_MYSQL:
+            return [(await self.send(statement + row)).insert_id for row in rows]
+        return [key for key, in (await self.send(f'{statement}{", ".join(rows)} RETURNING {table}.id')).rows]
+
     async def buy(self, customer, reference, amount):
         await self.send('SET autocommit=0')
         await self.send(f'SELECT id, spent FROM customer WHERE id = {customer} LIMIT 21 FOR UPDATE')
         if not (await self.send(f'SELECT id FROM profile WHERE customer = {customer} LIMIT 21')).rows:  # get_or_create()
             await self.send('SAVEPOINT `s1_x1`')
-            await self.send(f'INSERT INTO profile (customer) VALUES ({customer}) RETURNING profile.id')
+            await self.insert('profile', 'customer', [f'({customer})'])
             await self.send('RELEASE SAVEPOINT `s1_x1`')
-        (key,), = (await self.send(f"INSERT INTO purchase (reference, customer, amount, created) VALUES ('{reference}', {customer}, "
-                                   f"{amount}, '{CREATED}') RETURNING purchase.id")).rows
+        key, = await self.insert('purchase', 'reference, customer, amount, created',
+                                 [f"('{reference}', {customer}, {amount}, '{CREATED}')"])
         await self.send('SAVEPOINT `s1_x2`')
-        values = ', '.join(f'({key}, {position})' for position in range(self.random.choice((1, LINES))))
-        lines = (await self.send(f'INSERT INTO line (purchase, position) VALUES {values} RETURNING line.id')).rows
+        rows = [f'({key}, {position})' for position in range(self.random.choice((1, LINES)))]
+        lines = await self.insert('line', 'purchase, position', rows)
         if self.random.random() < 0.1:  # the inner block raises an exception
             await self.send('ROLLBACK TO SAVEPOINT `s1_x2`')
             lines = ()
         await self.send('RELEASE SAVEPOINT `s1_x2`')
         await self.send(f'UPDATE customer SET spent = (spent + {amount}) WHERE id = {customer}')
-        await self.commit((key, reference, customer, amount), [line for line, in lines])
+        await self.commit((key, reference, customer, amount), lines)
         await self.send('SET autocommit=1')
 
 

@@ -7,13 +7,15 @@ from pathlib import Path
 import pytest
 
 from rig import ROOT
+from rig.server_kind import is_understood
 
 from endpoint.generator.campaign import Campaign, servers
 from endpoint.generator.grammar import generate
 from endpoint.generator.program import parse
 from endpoint.generator.tally import Tally
 
-KEPT = [parse(file.name, file.read_text()) for file in sorted(Path(__file__).with_name('programs').glob('*.txt'))]
+KEPT = [program for file in sorted(Path(__file__).with_name('programs').glob('*.txt'))
+        if is_understood(program := parse(file.name, file.read_text()))]
 SEEDED = [generate(seed) for seed in range(1, 451)]
 # Consecutive slots differ in their highest key, and six values of it cover all ways in which two servers' keys can meet.
 COPIES = 6

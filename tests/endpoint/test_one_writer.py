@@ -17,6 +17,7 @@ import pytest
 
 from rig import until
 from rig.endpoints import drain
+from rig.server_kind import IS_MYSQL
 
 DEADLOCK, READ_ONLY, SESSION_ENDED, GONE = 1213, 1290, 1927, (2006, 2013)
 COM_BINLOG_DUMP = 0x12
@@ -244,7 +245,7 @@ def test_open_transaction_is_replayed_and_lock_holder_ends(shop):
         with drained(shop):
             assert sql(rival, "select get_lock('job', 0)") == 1
             assert error_of(holder, 'insert into ticket values (2, 1)') in (SESSION_ENDED, *GONE)
-            assert error_of(rival, 'select id from counter for update nowait') == 1205
+            assert error_of(rival, 'select id from counter for update nowait') == (3572 if IS_MYSQL else 1205)
             sql(buyer, 'commit')
     assert shop.tickets() == [0]
 
@@ -311,7 +312,8 @@ def test_clients_read_when_all_servers_are_read_only(shop):
 
 def test_replica_does_not_keep_a_drain_waiting(shop):
     replica = shop.connect(shop.others[0])
-    sql(replica, 'set @master_binlog_checksum = @@global.binlog_checksum', 'set @mariadb_slave_capability = 4')
+    sql(replica, 'set @master_binlog_checksum = @@global.binlog_checksum', 'set @mariadb_slave_capability = 4',
+        'set @source_binlog_checksum = @@global.binlog_checksum')
     replica._execute_command(COM_BINLOG_DUMP, struct.pack('<IHI', 4, 0, 99))
     assert replica._read_packet().is_ok_packet()
     with drained(shop), pytest.raises(pymysql.OperationalError):

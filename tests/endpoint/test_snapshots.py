@@ -14,6 +14,7 @@ import pytest
 from rig import until
 from rig.async_client import IN_TRANSACTION, AsyncClient
 from rig.endpoints import drain, writer
+from rig.server_kind import IS_MYSQL, is_understood, numbers
 
 REFUSED = 1213
 LOST_VALUE = 1644
@@ -68,7 +69,7 @@ KILL = {
         f'set session {COMMITTED}', 'set transaction isolation level repeatable read', *BEGIN)),
     'read committed from the next transaction on': Story(REFUSED, (f'set session {COMMITTED}', ALL)),
     'serializable': Story(NEW, before=(
-        'set innodb_snapshot_isolation = off', 'set session transaction isolation level serializable', *BEGIN)),
+        'do 1' if IS_MYSQL else 'set innodb_snapshot_isolation = off', 'set session transaction isolation level serializable', *BEGIN)),
     'a locking read': Story(NEW, f'{ALL} for update'),
     'a subquery of a locking read': Story(REFUSED, f'select ({FIRST}) from common.a for update'),
     'a write': Story([], 'update b set v = v + 1'),
@@ -105,8 +106,8 @@ KILL = {
         *child('on delete cascade'), 'create table grandchild (c int, foreign key (c) references `the-child` (id) on delete cascade)',
         'insert into grandchild values (1)')),
     'a new child of the table': Story(OLD, others=('insert into `the-child` values (3, 1)',), setup=child('')),
-    'a large write set': Story(REFUSED, SECOND, ('insert into b select seq, 2, 0 from seq_3_to_20000',)),
-    'a large write set elsewhere': Story(OLD, others=('insert into other select seq, 0 from seq_3_to_20000',), setup=OTHER),
+    'a large write set': Story(REFUSED, SECOND, (f'insert into b select seq, 2, 0 from {numbers(3, ROWS)}',)),
+    'a large write set elsewhere': Story(OLD, others=(f'insert into other select seq, 0 from {numbers(3, ROWS)}',), setup=OTHER),
     'a streaming transaction': Story(REFUSED, FIRST, setup=OTHER, others=(
         "set wsrep_trx_fragment_unit = 'statements', wsrep_trx_fragment_size = 1", 'begin', *CHANGE, 'update other set b = 2', 'commit')),
     'a truncation': Story(REFUSED, others=('truncate b',)),
@@ -137,24 +138,25 @@ KILL.update({
     'repeatable reads': Story(REFUSED, FIX, before=('begin', ALL)),
     'repeatable reads for once': Story(REFUSED, FIX, before=(HAS_READ[0], 'set transaction isolation level repeatable read', 'begin', ALL)),
 })
+KILL = {name: story for name, story in KILL.items() if is_understood(story)}
 READER = {
     'the table has changed': Story(REFUSED, before=('start transaction read only', FIX)),
     'another row has changed': Story([20], SECOND, before=('start transaction read only', FIX)),
 }
-numbers = itertools.count(1)
+story_numbers = itertools.count(1)
 
 
 class Session:
     """A story under way. Of its statements, one behind `!` must fail, and one behind `?` is another client's."""
 
     def __init__(self, story, endpoint):
-        self.story, self.endpoint, self.number, self.client = story, endpoint, next(numbers), AsyncClient()
+        self.story, self.endpoint, self.number, self.client = story, endpoint, next(story_numbers), AsyncClient()
         self.database = f'story{self.number}'
 
-    async def other_client(self, *statements):
+    async def other_client(self, *statements, creates=False):
         other = AsyncClient()
         await other.connect(self.endpoint.port, 'root')
-        for statement in (f'create database if not exists {self.database}', f'use {self.database}', *statements):
+        for statement in (*[f'create database {self.database}'] * creates, f'use {self.database}', *statements):
             await other.must(statement)
         other.close()
 
@@ -167,7 +169,7 @@ class Session:
 
     async def begin(self, writes):
         await self.other_client('create table b (id int primary key, parent int, v int)', 'insert into b values (1, 1, 10), (2, 2, 20)',
-                                f'insert into common.own values ({self.number}, 0)', *self.story.setup)
+                                f'insert into common.own values ({self.number}, 0)', *self.story.setup, creates=True)
         await self.client.connect(self.endpoint.port, 'root', database=self.database)
         for statement in (*self.story.before, *[f'update common.own set v = v + 100 where id = {self.number}'] * writes):
             answer = await self.send(statement)
@@ -284,7 +286,7 @@ def rest_of(cursor):
 def test_snapshot_holds_after_a_kill(running):
     cluster, node = running[0].cluster, present_writer(running)
     for table in ('quiet', 'busy'):
-        cluster.sql(node, 'use common', f'create table {table} (id int primary key, v int) select seq id, 0 v from seq_1_to_{ROWS}')
+        cluster.sql(node, 'use common', f'create table {table} (id int primary key, v int) select seq id, 0 v from {numbers(1, ROWS)}')
     bulk = {}
 
     def kill():

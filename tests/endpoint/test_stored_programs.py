@@ -15,6 +15,7 @@ import pytest
 from rig import until
 from rig.async_client import AsyncClient
 from rig.endpoints import drain, writer
+from rig.server_kind import IS_MYSQL, ISOLATION, is_understood
 
 ROLLED_BACK, SESSION_ENDED = 1213, 1927
 TABLE = 'create table t (id int primary key, n int)'
@@ -56,6 +57,7 @@ WAYS = {
     'view': lambda body: ((function(body), 'create view v as select f() as one'), 'select * from v'),
     'block': lambda body: ((), f'begin not atomic {body}; end'),
     'dynamic': lambda body: ((), f'execute immediate concat("", "{body}")'),
+    'prepared': lambda body: ((procedure(f'set @s = concat("", "{body}"); prepare s from @s; execute s; drop prepare s'),), 'call p()'),
 }
 # What a body leaves: the body, the question, its answer, and the events that the session survives.
 STATES = {
@@ -87,6 +89,8 @@ STORIES |= {
                                  ('call p()', f"execute immediate '{INSERT}'"), 'select count(*) from t', 1, ALWAYS),
     'built-dynamic-sql': Story((procedure("prepare s from concat('delete ', 'from t'); execute s; deallocate prepare s"),), ('call p()',),
                                'select 7', 7, AFTER_DRAIN),
+    'literal-prepare': Story((procedure(f"prepare s from '{INSERT}'; execute s; deallocate prepare s"),), ('call p()',),
+                             'select count(*) from t', 1, ALWAYS),
     'definition-without-call': Story((), (procedure(f'{LOCK}; set @n = 1'),), 'select 7', 7, ALWAYS),
     'trigger-not-fired': Story((trigger(LOCK), 'create table u (id int primary key)'), ('select * from t', 'insert into u values (1)'),
                                HOLDS_LOCK, 0, ALWAYS),
@@ -122,6 +126,7 @@ STORIES |= {
     'dynamic-sql-without-a-draw': Story(NUMBERED, (INSERT,), ASKS_DYNAMICALLY, None, ALWAYS),
     'lastval-never-drawn': Story(NUMBERED, ('select * from u',), 'select lastval(s) is null', 1, ALWAYS),
 }
+STORIES = {name: story for name, story in STORIES.items() if is_understood(story)}
 
 
 def define(cluster, node, database, *definitions):
@@ -158,7 +163,9 @@ async def perform(endpoints, event):
     told = (await prepared.execute("select length('ä' || 'b'), char_length('ä')", [])).rows
     await prepared.must("set names utf8mb4, sql_mode = ''")
     opened = await connected(endpoints[0], f'{event}0')
-    await opened.query(f'begin not atomic start transaction; insert into t values (9, 9); {FAIL}; end')
+    body = f'start transaction; insert into t values (9, 9); {FAIL}'
+    for statement in (procedure(body, 'opens'), 'call opens()') if IS_MYSQL else (f'begin not atomic {body}; end',):
+        await opened.query(statement)
 
     if event == 'drain':
         drain(cluster, node)
@@ -248,6 +255,7 @@ def test_lock_of_a_function_holds_against_clients_of_the_port_for_reads(beside):
         until(is_refused, 'the endpoint has read the new function, and runs it at the writer')
 
 
+@pytest.mark.mariadb
 def test_variables_of_a_package_keep_the_session_at_its_server(beside):
     cluster, node, other = beside
     define(cluster, node, 'packaged', 'set sql_mode = ORACLE', 'create package k as function f return int; end',
@@ -276,7 +284,7 @@ def test_session_keeps_the_defaults_of_its_login_at_another_server(beside):
             return value(client, 'select @@wsrep_node_name') != f'n{node}'
         until(has_moved, 'a read-only transaction runs beside the endpoint')
         assert value(client, "select concat_ws(' ', @@time_zone, @@sql_mode, @@completion_type)") == '+03:00 ANSI_QUOTES CHAIN'
-        assert value(client, 'select @@tx_isolation') == 'READ-UNCOMMITTED'
+        assert value(client, f'select {ISOLATION}') == 'READ-UNCOMMITTED'
 
 
 @pytest.fixture(scope='module', params=['drain', 'kill'])

@@ -13,15 +13,17 @@ from rig.async_client import DEPRECATE_EOF, FOUND_ROWS, AsyncClient
 from rig.clusters import services
 from rig.endpoints import drain, options_of_servers, writer
 from rig.endpoints import endpoints as running_endpoints
+from rig.server_kind import IS_MYSQL, is_understood, numbers
 
 CANNOT_ANSWER, ROLLED_BACK, SESSION_ENDED = 1644, 1213, 1927
 ITEMS = 'create table item (id int auto_increment primary key, name varchar(9) unique, n int)'
 STORIES = {}
 
 
-def story(*variants, capabilities=0):
+def story(*variants, capabilities=0, needs=''):
+    """`needs` is a statement without which the story cannot be told."""
     def register(function):
-        for variant in variants or [None]:
+        for variant in (each for each in variants or [None] if is_understood((each, needs))):
             name = function.__name__ + ('' if variant is None else f'-{variant}')
             STORIES[name] = (function, () if variant is None else (variant,), capabilities)
     return register
@@ -52,27 +54,36 @@ class Stage:
         assert (answer.error, answer.rows) == ((CANNOT_ANSWER, ()) if self.event == 'kill' else (0, rows))
         assert await self.value('select 7') == 7
 
+    async def expect_unless_mysql(self, queries, rows, error=CANNOT_ANSWER):
+        """No statement gives a session of MySQL a ROW_COUNT() above 0 again, so the first query is refused there."""
+        first, *rest = queries.split('; ')
+        answer = await self.client.query(first)
+        if IS_MYSQL:
+            assert answer.error == error
+        else:
+            assert not answer.error and (await self.run(*rest) if rest else answer).rows == rows
+
     async def table(self):
         return dict((await self.run('select id, name from item')).rows)
 
 
 @story('select found_rows()', 'select found_rows() + 0 as total from dual')
 async def found_rows(stage, question):
-    await stage.run('select sql_calc_found_rows seq from seq_1_to_12345 limit 10')
+    await stage.run(f'select sql_calc_found_rows seq from {numbers(1, 12345)} limit 10')
     await stage.fault()
     await stage.expect_unless_killed(question, ((12345,),))
 
 
 @story()
 async def found_rows_in_a_replayed_transaction(stage):
-    await stage.run('begin', 'select sql_calc_found_rows seq from seq_1_to_50 limit 10')
+    await stage.run('begin', f'select sql_calc_found_rows seq from {numbers(1, 50)} limit 10')
     await stage.fault()
     assert await stage.value('select found_rows()') == 50
 
 
 @story(0, 1, 300)
 async def row_count(stage, rows):
-    await stage.run(ITEMS, 'insert into item (n) select seq from seq_1_to_300', f'update item set n = -n where n <= {rows}')
+    await stage.run(ITEMS, f'insert into item (n) select seq from {numbers(1, 300)}', f'update item set n = -n where n <= {rows}')
     await stage.fault()
     assert (await stage.client.execute('select row_count()', [])).rows == ((rows,),)
 
@@ -81,7 +92,7 @@ async def row_count(stage, rows):
 async def row_count_together_with_warnings(stage, questions):
     await stage.run(ITEMS, "insert into item (name) values ('a'), ('b')")
     await stage.fault()
-    assert (await stage.run(*questions.split('; '))).rows == ((2,),)
+    await stage.expect_unless_mysql(questions, ((2,),))
 
 
 @story()
@@ -101,7 +112,8 @@ async def row_count_after_an_error(stage):
 
 @story()
 async def both_counts(stage):
-    await stage.run(ITEMS, 'select sql_calc_found_rows seq from seq_1_to_9 limit 1', "insert into item (name) values ('a'), ('b')")
+    await stage.run(ITEMS, f'select sql_calc_found_rows seq from {numbers(1, 9)} limit 1',
+                    "insert into item (name) values ('a'), ('b')")
     await stage.fault()
     await stage.expect_unless_killed('select found_rows(), row_count()', ((9, 2),))
 
@@ -112,7 +124,8 @@ async def warnings(stage):
     await stage.fault()
     assert len(told) == 2
     await stage.expect_unless_killed('SHOW WARNINGS', told)
-    assert await stage.value('select @@warning_count') == (1 if stage.event == 'kill' else 2)  # the error has replaced the warnings
+    # The error has replaced the warnings. In MySQL, any query does.
+    assert await stage.value('select @@warning_count') == (0 if IS_MYSQL else 1 if stage.event == 'kill' else 2)
     assert (await stage.run('select * from item', 'show warnings')).rows == ()
 
 
@@ -142,6 +155,14 @@ async def key_of_the_clients_choice(stage, chosen):
     await stage.expect_unless_killed('select last_insert_id()', ((generated,),))
     again = (await stage.run('insert into item (n) values (1 + 1)')).results[0].insert_id
     assert await stage.value('select last_insert_id()') == again
+
+
+@story('500', '250 * 2')
+async def replay_of_a_chosen_key_leaves_none_behind(stage, chosen):
+    await stage.run(ITEMS, 'begin', f'insert into item (id) values ({chosen})', f'insert into item (id) values ({chosen} + 1)')
+    await stage.fault()
+    assert (await stage.run('commit', 'insert into item () values ()')).results[0].insert_id > 501
+    assert len(await stage.table()) == 3
 
 
 @story()
@@ -176,14 +197,14 @@ async def keys_of_several_statements_in_one_text(stage):
     firsts = [(await stage.run(insert.format('a', 'a'))).results[0].insert_id]
     await stage.fault()
     answer = await stage.client.query(insert.format('b', 'b'))
-    assert answer.error == (SESSION_ENDED if stage.event == 'kill' else 0)
+    assert answer.error == (SESSION_ENDED if stage.event == 'kill' and not IS_MYSQL else 0)
     firsts += [result.insert_id for result in answer.results[:1]]
     table = dict((await stage.rival.must('select id, name from item')).rows)
     assert [table.pop(first + nth * step) for first in firsts for nth in range(2)] == ['a1', 'a2', 'b1', 'b2'][:2 * len(firsts)]
     assert not table
 
 
-@story('text', 'binary')
+@story('text', 'binary', needs='insert ... returning id')
 async def returned_keys(stage, protocol):
     await stage.run(ITEMS, "insert into item values (100, 'first', 0)", 'begin', 'insert into item () values ()', 'rollback', 'begin')
     rows = []
@@ -195,7 +216,7 @@ async def returned_keys(stage, protocol):
     assert await stage.table() == {100: 'first', **{key: name for _, name, key in rows}}
 
 
-@story()
+@story(needs='insert ... returning id')
 async def returned_key_after_a_query(stage):
     answer = await stage.run(ITEMS, 'begin', 'select 1 from item', "insert into item (name) values ('a') returning id")
     await stage.fault()
@@ -204,7 +225,7 @@ async def returned_key_after_a_query(stage):
 
 
 UPSERTS = {'upsert': "insert into item (name) values ('mine') on duplicate key update id = last_insert_id(id)",
-           'replace': "replace into item (name) values ('mine') returning id",
+           'replace': "replace into item (name) values ('mine')" + ('' if IS_MYSQL else ' returning id'),
            'ignore': "insert ignore into item (name) values ('mine')"}
 
 
@@ -243,7 +264,7 @@ async def trigger_does_not_take_the_forced_key(stage):
 async def procedure_reads_its_callers_count(stage):
     await stage.run(ITEMS, 'create procedure counted() select row_count()', "insert into item (name) values ('a'), ('b')")
     await stage.fault()
-    assert await stage.value('call counted()') == 2
+    await stage.expect_unless_mysql('call counted()', ((2,),), SESSION_ENDED)
 
 
 @story()

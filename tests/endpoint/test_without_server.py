@@ -50,7 +50,7 @@ def test_kill_through_another_endpoint_finds_a_session_that_has_moved(shared_end
         drain(cluster, int(first[1]), '--off')
         second = int(value(victim, 'select @@wsrep_node_name')[1])
         assert f'n{second}' != first
-        statement = pool.submit(value, victim, 'select benchmark(1e11, md5(1))')
+        statement = pool.submit(value, victim, 'select benchmark(100000000000, sha2(1, 256))')
         until(lambda: cluster.sql(second, "select 1 from information_schema.processlist where info like 'select bench%'"), 'it runs')
         with closing(shared_endpoints[0].connect()) as killer:
             value(killer, f'kill query {victim.thread_id()}')

@@ -2,12 +2,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """A MySQL client for asyncio, so that one thread can drive a thousand sessions. It speaks the text and the binary protocol."""
 import asyncio
-import hashlib
 import struct
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from rig import Failure, require
+from rig import Failure, passwords, require
 from rig.raw_client import CAPABILITIES, ERROR, LOGIN, OK, QUERY, QUIT, UTF8, packet
 
 FOUND_ROWS, CONNECT_WITH_DB, MULTI_STATEMENTS, MULTI_RESULTS, PS_MULTI_RESULTS = 1 << 1, 1 << 3, 1 << 16, 1 << 17, 1 << 18
@@ -68,13 +67,6 @@ def bytes_at(data: bytes, at: int) -> tuple[bytes, int]:
 def short_string(data: bytes) -> bytes:
     require(len(data) < NULL, 'this client sends no parameter of more than 250 bytes')
     return bytes([len(data)]) + data
-
-
-def native_token(password: str, scramble: bytes) -> bytes:
-    if not password:
-        return b''
-    once = hashlib.sha1(password.encode()).digest()
-    return bytes(a ^ b for a, b in zip(once, hashlib.sha1(scramble + hashlib.sha1(once).digest()).digest()))
 
 
 def text_row(data: bytes, columns: list[tuple[int, int]]) -> Row:
@@ -138,17 +130,26 @@ class AsyncClient:
             self.is_open = True
             greeting = await self.payload()
             at = greeting.index(0) + 5
-            token = native_token(password, greeting[at:at + 8] + greeting[at + 27:at + 39])
-            self.send(struct.pack(LOGIN, self.capabilities, 1 << 24, UTF8) + user.encode() + b'\0' + short_string(token)
-                      + database.encode() + b'\0mysql_native_password\0')
-            reply = await self.payload()
-            if reply[0] == END:
-                self.send(native_token(password, reply[reply.index(0) + 1:][:20]))
-                reply = await self.payload()
-            return Answer((ok_result(reply),))
+            scramble, plugin = greeting[at:at + 8] + greeting[at + 27:at + 39], greeting[at + 40:].rstrip(b'\0')
+            self.send(struct.pack(LOGIN, self.capabilities, 1 << 24, UTF8) + user.encode() + b'\0'
+                      + short_string(passwords.token(plugin, password, scramble)) + database.encode() + b'\0' + plugin + b'\0')
+            return Answer((ok_result(await self.authenticate(password, scramble, isinstance(address, str))),))
         except (ErrorPacket, OSError) as error:
             self.close()
             return self.failed(error)
+
+    async def authenticate(self, password: str, scramble: bytes, is_secure: bool) -> bytes:
+        """Answers the server's questions; its OK."""
+        while (reply := await self.payload())[0] != OK:
+            if reply[0] == END:
+                plugin, rest = reply[1:].split(b'\0', 1)
+                scramble = rest[:20]
+                self.send(passwords.token(plugin, password, scramble))
+            elif reply == passwords.FULL_AUTHENTICATION:
+                self.send(password.encode() + b'\0' if is_secure else passwords.KEY_REQUEST)
+            elif reply != passwords.FAST_PATH:
+                self.send(passwords.encrypted(password, scramble, reply[1:]))
+        return reply
 
     def close(self) -> None:
         if self.is_open:

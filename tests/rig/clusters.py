@@ -4,8 +4,10 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from rig import Cluster
+from rig import Cluster, mysql
 from rig.external import External
+from rig.mysql_services import mysql_services
+from rig.server_kind import IS_MYSQL
 
 
 @contextmanager
@@ -24,13 +26,18 @@ def running_cluster(place: str, **settings: str) -> Iterator[Cluster]:
 @contextmanager
 def cluster_of_services(place: str, **settings: str) -> Iterator[Cluster]:
     """Three new nodes in `place`, all synced, whose sidecars outlive their servers, as with systemd."""
-    with services(place, **settings) as external:
+    with services(place, None, **settings) as external:
         yield external.cluster
 
 
 @contextmanager
-def services(place: str, **settings: str) -> Iterator[External]:
-    """The nodes of `cluster_of_services`, for a test that also kills and starts their sidecars."""
+def services(place: str, in_mysql: mysql.Settings | None = None, **settings: str) -> Iterator[External]:
+    """The nodes of `cluster_of_services`, for a test that also kills their sidecars. MySQL gets `in_mysql` instead of EXTRA."""
+    if IS_MYSQL:
+        lines = {'max_connections': 1000, 'wsrep_provider_options': settings.get('OPTS', ''), **(in_mysql or {})}
+        with mysql_services(place, lines, int(settings.get('BASE', mysql.BASE)), settings.get('ADDRESSES', '')) as nodes:
+            yield nodes
+        return
     ports = {'BASE': settings.pop('BASE')} if 'BASE' in settings else {}
     former = Cluster('carillon', RIG=f'{place}/services', **ports)
     former.do('wipe')

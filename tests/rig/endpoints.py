@@ -14,6 +14,7 @@ import pymysql
 
 from rig import TICKS, Cluster, Failure, require, until
 from rig.external import AS_MYSQL
+from rig.mysql import Servers
 from rig.plain_server import certificate
 
 HOST = '127.0.0.1'
@@ -22,6 +23,9 @@ COMPILED, COMPILING_SECONDS = 0.02, 180
 # The account by which an endpoint logs in at its server; Debian's installation makes it.
 OWN_ACCOUNT = ('create user if not exists mysql@localhost identified via unix_socket',
                'grant all on *.* to mysql@localhost with grant option')
+# As docs/endpoint.md has it.
+OWN_ACCOUNT_IN_MYSQL = ('create user if not exists mysql@localhost identified by random password password expire never',
+                        'grant connection_admin on *.* to mysql@localhost')
 
 
 def options_of_servers(place: str, connections: int = 1000) -> dict[str, str]:
@@ -74,7 +78,7 @@ class Endpoint:
         return [*AS_MYSQL, self.program, 'endpoint', *arguments, '--config', self.configuration]
 
     def __enter__(self) -> 'Endpoint':
-        self.cluster.sql(self.node, *OWN_ACCOUNT)
+        self.cluster.sql(self.node, *(OWN_ACCOUNT_IN_MYSQL if isinstance(self.cluster, Servers) else OWN_ACCOUNT))
         with open(self.configuration, 'w', encoding='utf-8') as file:
             file.writelines(f'{name} = {value}\n' for name, value in self.options.items())
         with open(self.log, 'w', encoding='utf-8') as log:

@@ -166,6 +166,7 @@ class Suite:
     program: str
     packages: tuple[str, ...]
     statements: tuple[str, ...] = ()
+    statements_of_mariadb: tuple[str, ...] = ()
 
 
 SUITES = {
@@ -179,9 +180,10 @@ SUITES = {
                            'its tests as a program', ['gotest'], 'sh', ()),
     'pymysql': Suite(pymysql, 'https://github.com/PyMySQL/PyMySQL', 'v1.2.0', ['pymysql/tests'], 'no more', ['test1', 'test2'],
                      '', ('python3-nacl', 'python3-pytest'), (
-                         "create or replace user test2 identified by 'some password'", 'grant all on test2.* to test2',
-                         "create or replace user test2@localhost identified by 'some password'",
-                         'grant all on test2.* to test2@localhost', "install plugin if not exists ed25519 soname 'auth_ed25519'",
+                         'drop user if exists test2, test2@localhost',
+                         "create user test2 identified by 'some password', test2@localhost identified by 'some password'",
+                         'grant all on test2.* to test2, test2@localhost'), (
+                         "install plugin if not exists ed25519 soname 'auth_ed25519'",
                          "create function if not exists ed25519_password returns string soname 'auth_ed25519.so'")),
     'mysql2': Suite(mysql2, 'https://github.com/sidorares/node-mysql2', 'v3.23.4', ['node_modules/tsx'], 'its npm packages', ['test'],
                     'node', ('nodejs',)),

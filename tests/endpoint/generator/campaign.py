@@ -13,7 +13,9 @@ from pathlib import Path
 
 import rig.endpoints
 from rig.clusters import services
+from rig.mysql_services import lone_mysql
 from rig.plain_server import PlainServer
+from rig.server_kind import IS_MYSQL
 
 from endpoint.generator import schema
 from endpoint.generator.faults import Faults, administrator
@@ -24,24 +26,41 @@ SERVER_OPTIONS = ('--innodb-snapshot-isolation=ON', '--max-connections=4000', '-
                   '--innodb-file-per-table=OFF', '--innodb-stats-persistent=OFF', '--innodb-log-file-size=32M', '--open-files-limit=16000',
                   '--table-open-cache=8000', '--table-definition-cache=8000', '--thread-cache-size=1000', '--back-log=2000')
 JUDGE_OPTIONS = ('--innodb-autoinc-lock-mode=2', '--skip-networking', '--innodb-lock-wait-timeout=0', '--lock-wait-timeout=0')
+MYSQL_SETTINGS = {'max_connections': 4000, 'innodb_file_per_table': 'OFF', 'innodb_stats_persistent': 'OFF', 'open_files_limit': 16000,
+                  'table_open_cache': 8000, 'table_definition_cache': 8000, 'thread_cache_size': 1000, 'back_log': 2000}
+# MySQL has no shorter timeouts.
+MYSQL_JUDGE_SETTINGS = {'skip_networking': 'ON', 'innodb_lock_wait_timeout': 1, 'lock_wait_timeout': 1, 'performance_schema': 'OFF',
+                        'log_bin_trust_function_creators': 'ON'}
 # Flow control would stop the writer in the rounds in which the other servers lag.
 PROVIDER_OPTIONS = 'gcs.fc_limit=100000'
 # A thousand sessions log in anew at the same moment, on a machine that runs the whole cluster.
 ENDPOINT_OPTIONS = {'hold': '30s'}
-JUDGES = 4
+# A judge of MySQL mostly waits for lock timeouts.
+JUDGES = 24 if IS_MYSQL else 4
+
+
+@contextmanager
+def judge_server(place):
+    """The socket of the lone server."""
+    if IS_MYSQL:
+        with lone_mysql(place, **MYSQL_SETTINGS, **MYSQL_JUDGE_SETTINGS) as socket:
+            yield socket
+    else:
+        with PlainServer(place, *SERVER_OPTIONS, *JUDGE_OPTIONS) as server:
+            yield server.socket
 
 
 @contextmanager
 def servers(logs):
-    """The Faults of three nodes with endpoints, and the lone server. Their files are in memory; `logs` gets a copy of their logs."""
+    """The Faults of three nodes with endpoints, and the lone server's socket. Their files are in memory; `logs` gets their logs."""
     _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
     with tempfile.TemporaryDirectory(prefix='carillon-', dir='/dev/shm') as place:
         needed = rig.endpoints.options_of_servers(place)
         settings = {**needed, 'EXTRA': ' '.join((needed['EXTRA'], *SERVER_OPTIONS)), 'OPTS': PROVIDER_OPTIONS, 'RECOVER': 'no'}
         try:
-            with (PlainServer(f'{place}/judge', *SERVER_OPTIONS, *JUDGE_OPTIONS) as lone_server,
-                  services(place, **settings) as nodes, rig.endpoints.endpoints(nodes.cluster, **ENDPOINT_OPTIONS) as endpoints):
+            with (judge_server(f'{place}/judge') as lone_server, services(place, MYSQL_SETTINGS, **settings) as nodes,
+                  rig.endpoints.endpoints(nodes.cluster, **ENDPOINT_OPTIONS) as endpoints):
                 yield Faults(nodes, endpoints), lone_server
         finally:
             os.makedirs(logs, exist_ok=True)
@@ -64,7 +83,7 @@ class Campaign:
             client.close()
             await in_batches(socket, ['; '.join(schema.definitions(number, sequence)) for number in range(self.slots)])
         await asyncio.gather(create(self.faults.cluster.socket(1), schema.SEQUENCE_OF_CLUSTER),
-                             create(self.lone_server.socket, schema.SEQUENCE_OF_JUDGE))
+                             create(self.lone_server, schema.SEQUENCE_OF_JUDGE))
         await self.faults.settle()
 
     def rounds(self, programs):
@@ -103,7 +122,7 @@ class Campaign:
         verdicts, remaining = [], iter(histories)
 
         async def work():
-            async with Judge(self.lone_server.socket) as judge:
+            async with Judge(self.lone_server) as judge:
                 for history in remaining:
                     verdicts.append(await judge.verdict(history))
         await asyncio.gather(*(work() for _ in range(JUDGES)))

@@ -10,6 +10,7 @@ import time
 from rig import require
 from rig.async_client import AsyncClient
 from rig.endpoints import state_directory
+from rig.server_kind import CATCH_UP, IS_MYSQL
 
 from endpoint.generator.schema import PASSWORD, USER
 
@@ -91,14 +92,15 @@ class Faults:
         self.settling = None
         for node in self.cluster.nodes:
             client = await administrator(self.cluster.socket(node))
-            await client.must('SET wsrep_sync_wait = 15; SELECT 1')
+            await client.must(CATCH_UP)
             client.close()
 
     async def brake(self):
         """The appliers of all servers but the writer wait for a table lock until `release`, so that these lag without using processors."""
         self.brakes = [await administrator(self.cluster.socket(node)) for node in self.others]
         for client in self.brakes:
-            await client.must('FLUSH TABLES common.brake WITH READ LOCK')
+            # MySQL's appliers end a session that locks one table, but wait for a backup.
+            await client.must('FLUSH TABLES WITH READ LOCK' if IS_MYSQL else 'FLUSH TABLES common.brake WITH READ LOCK')
         client = await administrator(self.cluster.socket(self.writer))
         await client.must('INSERT INTO common.brake VALUES ()')
         client.close()

@@ -14,6 +14,8 @@ import re
 from dataclasses import replace
 from typing import NamedTuple
 
+from rig.server_kind import IS_MYSQL, is_understood
+
 from endpoint.generator.history import READ_INCREMENT
 from endpoint.generator.program import Program, Session, Step
 
@@ -136,6 +138,29 @@ TOPICS = {
                                 ('SELECT @v',)),
     'slow statements': Topic(1, (('SELECT SLEEP({pause})', WRITE), ('UPDATE account SET n = n + 1 + SLEEP({pause}) WHERE id = [ID]',))),
 }
+
+# What MySQL gets instead of the phrases that it does not understand, and what only it has.
+MYSQL_TOPICS = {
+    'row locks': Topic(4, ((f'{READ} FOR SHARE',), ('SELECT id FROM account ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED',))),
+    'isolation': Topic(3, (), ('SELECT @@transaction_isolation',)),
+    'upserts': Topic(5, (('INSERT INTO item (name) VALUES ([<NAME|NEW>]) AS new ON DUPLICATE KEY UPDATE n = item.n + 1', USE_KEY),)),
+    'user variables': Topic(3, (("SET @v = <1e0 / 3|CAST(NUM AS UNSIGNED)|JSON_ARRAY(NUM)|CAST('2026-01-0NUM' AS DATE)|UNHEX('4NUM')>",),)),
+    'system variables': Topic(3, (('SELECT /*+ SET_VAR(div_precision_increment = 1) */ 1 / 3',),)),
+    'rows': Topic(8, (('TABLE account ORDER BY id',), ('WITH one AS (SELECT ID AS id) UPDATE account JOIN one USING (id) SET n = n + 1',))),
+    'PREPARE': Topic(2, (
+        ("PREPARE add_item FROM 'INSERT INTO item (name) VALUES (?)'", 'SET @name = NEW', 'EXECUTE add_item USING @name',
+         'DEALLOCATE PREPARE `add_item`'), ("PREPARE remember FROM 'SET @v = NUM'", 'EXECUTE remember')), ('EXECUTE total USING @w',)),
+}
+
+
+def in_mysql(name, topic):
+    more = MYSQL_TOPICS.get(name, Topic(0, ()))
+    phrases, probes = ((*filter(is_understood, own), *added) for own, added in zip(topic[1:], more[1:]))
+    return Topic(0 if name in ('returning', 'sequences') else topic.weight, phrases, probes)
+
+
+if IS_MYSQL:
+    TOPICS = {name: in_mysql(name, topic) for name, topic in TOPICS.items()}
 
 # Plots are the meetings of two sessions that chance would arrange too rarely. Statements of the second session begin with "b ".
 # The fault can come anywhere, but most often comes at CLIMAX.

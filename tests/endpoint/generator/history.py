@@ -5,11 +5,14 @@ import re
 from dataclasses import dataclass, field
 
 from rig.async_client import CONNECTION_LOST, DEPRECATE_EOF, FOUND_ROWS, SESSION_TRACK, Answer
+from rig.server_kind import IS_MYSQL
 
 from endpoint.generator.program import Program
 from endpoint.generator.schema import Slot
 
 RECORD_CHANGED, LOCK_WAIT_TIMEOUT, DEADLOCK, CONNECTION_KILLED = 1020, 1205, 1213, 1927
+# What MySQL says instead of a timeout for NOWAIT.
+LOCK_NOWAIT = 3572
 # Refusals are the errors that a client must expect at any statement. Every other error has to come on the lone server, too.
 ROLLS_BACK = (RECORD_CHANGED, DEADLOCK)
 ENDS_SESSION = (CONNECTION_KILLED, CONNECTION_LOST)
@@ -88,13 +91,22 @@ def with_placeholders(sql):
 async def send(client, verb, sql, pause):
     """Sends the command of an event. {pause} stands for seconds that only the cluster has to wait."""
     sql = sql.replace('{pause}', f'[{pause}]')
+    if IS_MYSQL:  # it warns of a timeout of 0
+        sql = sql.replace('wait_timeout = ', 'wait_timeout = 1 + ')
+    answer = await send_as_it_is(client, verb, sql)
+    return answer._replace(error=LOCK_WAIT_TIMEOUT) if answer.error == LOCK_NOWAIT else answer
+
+
+async def send_as_it_is(client, verb, sql):
     if verb == 'prepare':
         return await client.prepare(with_placeholders(sql))
     if verb == 'execute':
         values = [each[1:-1] if each[0] == "'" else int(each) for each in PARAMETER.findall(sql)]
         return await client.execute(with_placeholders(sql), values)
     if verb == 'ping':
-        return await client.ping()
+        # MySQL repeats the last statement's number of warnings here, which no driver reads.
+        answer = await client.ping()
+        return answer._replace(results=tuple(each._replace(warnings=0) for each in answer.results)) if IS_MYSQL else answer
     if verb == 'reset':
         return await client.reset()
     return await client.query(PARAMETER.sub(r'\1', sql))

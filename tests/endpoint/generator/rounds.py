@@ -4,6 +4,8 @@
 import asyncio
 import random
 
+from rig.server_kind import CATCH_UP
+
 from endpoint.generator.clients import Clients
 from endpoint.generator.faults import administrator
 
@@ -58,7 +60,7 @@ class Round:
         """Every server that runs must have the same rows."""
         for node in self.faults.others if self.fault == 'kill' else self.faults.cluster.nodes:
             socket = self.faults.cluster.socket(node)
-            await in_batches(socket, ['SET wsrep_sync_wait = 15; SELECT 1'])
+            await in_batches(socket, [CATCH_UP])
             for history, answer in zip(histories, await in_batches(socket, [each.slot.contents() for each in histories])):
                 contents = tuple(result.rows for result in answer.results)
                 if history.contents and history.contents != contents:

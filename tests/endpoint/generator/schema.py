@@ -4,6 +4,8 @@
 import re
 from dataclasses import dataclass
 
+from rig.server_kind import is_understood
+
 USER, PASSWORD = 'app', 'of the generator'
 # Each use of a slot has its own range of keys and prefix of names, above all earlier ones. So no AUTO_INCREMENT counter has to be reset,
 # and no deleted row of an earlier use lies between the live rows, where it would make gap locks depend on the progress of the purge.
@@ -64,7 +66,8 @@ def database(number):
 def definitions(number, sequence):
     """The statements that make a slot."""
     name = database(number)
-    return (f'CREATE DATABASE {name}', f'USE {name}', sequence, *(each.replace('{lock}', name) for each in DEFINITIONS))
+    return (f'CREATE DATABASE {name}', f'USE {name}', *filter(is_understood, [sequence]),
+            *(each.replace('{lock}', name) for each in DEFINITIONS))
 
 
 @dataclass(frozen=True)
