@@ -54,17 +54,22 @@ static bool report_account(int plugin, struct login_channel *channel, const stru
     return channel->write_packet(channel, (const unsigned char *)&report, sizeof report) == 0;
 }
 
+// Only the answer tells the server who logs in. MySQL 9 crashes if it has to greet without a scramble.
+static int take_any_answer(struct login_channel *channel) {
+    static const unsigned char scramble[] = "any answer will pass";
+    unsigned char *ignored = NULL;
+    const bool is_answered = channel->write_packet(channel, scramble, sizeof scramble) == 0 && channel->read_packet(channel, &ignored) >= 0;
+    return is_answered ? LOGIN_ACCEPTED : LOGIN_FAILED;
+}
+
 // What follows COM_CHANGE_USER comes from the client, also on a connection that began with the endpoint's word.
 static int check(int plugin, struct login_channel *channel, struct login *login) {
     const struct endpoint_peer peer = peer_of(server.current_thread());
     if (peer.kind != PEER_RELAYS && peer.kind != PEER_VOUCHES) {
         return servers_own[plugin](channel, login);
     }
-    unsigned char *ignored = NULL;
     const bool is_vouched = peer.kind == PEER_VOUCHES && is_same(&peer, &progress.beginning);
-    const int outcome = !is_vouched                                    ? servers_own[plugin](channel, login)
-                        : channel->read_packet(channel, &ignored) >= 0 ? LOGIN_ACCEPTED
-                                                                       : LOGIN_FAILED;
+    const int outcome = is_vouched ? take_any_answer(channel) : servers_own[plugin](channel, login);
     if (outcome != LOGIN_ACCEPTED) {
         return outcome;
     }
