@@ -30,10 +30,15 @@ public final class Sha2Password {
     private static final int KEY_BITS = 2048;
     private static final int PEM_COLUMNS = 64;
     private static final Executor WORKER = Executors.newSingleThreadExecutor(Thread.ofPlatform().name("endpoint-rsa").daemon().factory());
-    /** Made when the first client needs it, since few installations have such accounts. */
+    /** Made when the class is first used, since few installations of MariaDB have such accounts. */
     private static final CompletableFuture<KeyPair> KEYS = CompletableFuture.supplyAsync(Sha2Password::newKeys, WORKER);
 
     private Sha2Password() {
+    }
+
+    /** Begins to make the key, which takes a cold and busy process seconds that no login should wait for. */
+    public static void prepare() {
+        final CompletableFuture<?> _ = publicKey();
     }
 
     private static KeyPair newKeys() {

@@ -8,8 +8,10 @@ import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.link.ServerLinks;
 import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.login.ServerLogin;
+import io.carillon.endpoint.login.Sha2Password;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.ServerStatus;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -87,6 +89,9 @@ public final class Rehearsal {
             Optional.ofNullable(server).ifPresent(ServerConnection::leave);
             end(trouble);
             return;
+        }
+        if (server.kind == ServerKind.MYSQL) {
+            Sha2Password.prepare();
         }
         final Credentials credentials = Credentials.own(sessions.settings().systemUser(), server.kind);
         final ClientSession session = new ClientSession(sessions, channel, "the rehearsal", NONE, false, credentials, server, server.id,
