@@ -11,6 +11,8 @@ import io.carillon.group.ring.TrafficClass;
 import io.carillon.group.transport.Admission;
 import io.carillon.group.transport.PeerAddress;
 import io.carillon.group.transport.TransportConfig;
+import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
@@ -27,6 +30,9 @@ import org.junit.jupiter.api.Timeout;
 /** The time limit only ends a test that hangs. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class TcpMeshTest {
+    private static final int FIRST_EPHEMERAL_PORT = 32_768;
+    private static final AtomicInteger NEXT_PORT = new AtomicInteger(FIRST_EPHEMERAL_PORT - 1000);
+
     @Test
     void twoNodesLinkAndExchangePacketsOnBothConnections() throws Exception {
         try (MeshNode a = new MeshNode(1, "c", MeshNode.loopback()).start();
@@ -378,9 +384,16 @@ class TcpMeshTest {
         return new Socket(InetAddress.getLoopbackAddress(), node.port());
     }
 
-    private static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
+    /** The kernel could hand a port of its own choice out again before a node listens there, also to another node's outgoing connection. */
+    private static int freePort() throws IOException {
+        while (true) {
+            try (ServerSocket socket = new ServerSocket(NEXT_PORT.getAndIncrement(), 1, InetAddress.getLoopbackAddress())) {
+                return socket.getLocalPort();
+            } catch (final BindException taken) {
+                if (NEXT_PORT.get() >= FIRST_EPHEMERAL_PORT) {
+                    throw taken;
+                }
+            }
         }
     }
 }
