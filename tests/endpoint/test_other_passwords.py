@@ -20,7 +20,7 @@ PASSWORD = 'secret'
 LIBRARIES = {'ed25519': 'auth_ed25519', 'parsec': 'auth_parsec', 'caching_sha2_password': 'auth_mysql_sha2'}
 PLUGINS = [plugin for plugin, library in LIBRARIES.items() if Path(f'/usr/lib/mysql/plugin/{library}.so').exists()]
 
-pytestmark = [pytest.mark.mariadb, pytest.mark.long]
+pytestmark = [pytest.mark.mariadb, pytest.mark.long, pytest.mark.servers(EXTRA='--plugin-maturity=unknown')]
 
 
 class CommandLineClient:
@@ -113,7 +113,8 @@ def test_account_that_cannot_move_is_named_once_in_the_log_and_by_the_doctor(run
     # This plugin of the package mariadb-test asks its client as PAM does.
     everywhere(cluster, "install soname 'dialog_examples'", f"create user asked identified via three_attempts using '{PASSWORD}'")
     for _ in range(2):
-        endpoint.connect(user='asked', password=PASSWORD).close()
+        with CommandLineClient(endpoint, 'asked') as client:
+            assert client.node() in ('n1', 'n2', 'n3')
     assert endpoint.said().count("Sessions of user 'asked' end with their server") == 1
     done = subprocess.run([endpoint.program, 'doctor', '--json', '--state', endpoint.options['state'], cluster.socket(1)],
                           stdout=subprocess.PIPE, text=True, check=False)
