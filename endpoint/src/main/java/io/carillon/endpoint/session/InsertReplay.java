@@ -15,6 +15,7 @@ import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlInsert;
 import io.carillon.endpoint.sql.SqlText;
 import io.carillon.endpoint.sql.SqlTraits;
+import io.carillon.endpoint.state.KeyOffset;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -73,11 +74,16 @@ final class InsertReplay {
         }
         final ServerConnection server = session.server();
         final Command replay = told.replay(server.kind == ServerKind.MYSQL ? done -> whenKeyIsUsed(server, done) : this::forced);
-        server.query("SET insert_id=" + Long.toUnsignedString(told.key()), done -> { });
+        final KeyOffset offset = session.state().keyOffset();
+        final boolean needsFormerOffset = told.makesSeveralRows() && offset.hasAdvanced();
+        server.query("SET insert_id=" + Long.toUnsignedString(told.key())
+            + (needsFormerOffset ? ", " + KeyOffset.assignmentFor(told.key()) : ""), done -> { });
         session.sender().whenRestored(replay, () -> {
             session.sender().sendAgain(replay, withStep(onlyInserts));
             if (!session.isEnded() && server.kind == ServerKind.MARIADB) {
                 server.query("SET insert_id=0", done -> { }); // a row that names its key leaves the number to the next one that does not
+            } else if (!session.isEnded() && needsFormerOffset) {
+                server.query(offset.statement(), done -> { });
             }
         });
     }

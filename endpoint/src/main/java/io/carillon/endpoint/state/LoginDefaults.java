@@ -21,24 +21,27 @@ import java.util.stream.Stream;
 final class LoginDefaults implements SessionChanges {
     private static final List<String> NAMES = List.of("completion_type", SystemVariables.SQL_MODE, "time_zone");
     private static final String STEP = "auto_increment_increment";
-    /** A session of MySQL keeps these when the cluster's size changes, so a replay with the same first key gives the same later keys. */
-    private static final List<String> OF_KEYS = List.of(STEP, "auto_increment_offset");
+    /** A session of MySQL keeps these when the cluster's size changes. */
+    private static final List<String> OF_KEYS = List.of(STEP, KeyOffset.NAME);
     private static final String ISOLATION = "transaction_isolation";
     private static final String ISOLATION_BEFORE_11_1 = "tx_isolation";
 
     private final SystemVariables variables;
+    private final KeyOffset keyOffset;
     /** As {@code SET TRANSACTION} spells it; empty until the server has reported it. */
     private String isolation = "";
     /** A driver remembers it beyond a reset of the session. Empty until MySQL has reported it. */
     private String firstStep = "";
 
-    LoginDefaults(final SystemVariables variables) {
+    LoginDefaults(final SystemVariables variables, final KeyOffset keyOffset) {
         this.variables = variables;
+        this.keyOffset = keyOffset;
     }
 
     /** Sends {@link SessionState#TRACK} for a new session. A server reports a variable that is set to its own value. */
     void learnFrom(final ServerConnection server, final Consumer<Command> answered) {
         isolation = "";
+        keyOffset.beginAt(server);
         final String isolationName = server.hasTransactionIsolation ? ISOLATION : ISOLATION_BEFORE_11_1;
         final boolean isMysql = server.kind == ServerKind.MYSQL;
         server.queryReporting(Stream.of(NAMES, List.of(isolationName), isMysql ? OF_KEYS : List.<String>of()).flatMap(List::stream)
@@ -54,8 +57,10 @@ final class LoginDefaults implements SessionChanges {
     @Override
     public void variable(final String name, final String value) {
         firstStep = firstStep.isEmpty() && STEP.equals(name) ? value : firstStep;
-        if (NAMES.contains(name) || OF_KEYS.contains(name)) {
+        if (NAMES.contains(name) || STEP.equals(name)) {
             variables.put(name, value);
+        } else if (KeyOffset.NAME.equals(name)) {
+            keyOffset.reported(value);
         } else if (ISOLATION.equals(name) || ISOLATION_BEFORE_11_1.equals(name)) {
             isolation = value.replace('-', ' ');
         }

@@ -64,7 +64,8 @@ public final class SessionState implements SessionChanges {
     private final WantedChanges wanted;
     private final ServerKind kind;
     private final SystemVariables variables = new SystemVariables();
-    private final LoginDefaults loginDefaults = new LoginDefaults(variables);
+    private final KeyOffset keyOffset = new KeyOffset(variables);
+    private final LoginDefaults loginDefaults = new LoginDefaults(variables, keyOffset);
     private final SessionObjects objects = new SessionObjects();
     private final SequenceValues sequences = new SequenceValues();
     private @Nullable String schema;
@@ -525,6 +526,10 @@ public final class SessionState implements SessionChanges {
         hasUnnamedReport = false;
     }
 
+    public KeyOffset keyOffset() {
+        return keyOffset;
+    }
+
     public SequenceValues sequences() {
         return sequences;
     }
@@ -557,7 +562,7 @@ public final class SessionState implements SessionChanges {
     public List<String> restoring() {
         final String use = role.isEmpty() || schema == null || schema.isEmpty() ? "" : "USE " + Texts.name(schema);
         final List<String> statements = new ArrayList<>(List.of(TRACK, role, use, loginDefaults.isolationStatement(), variables.statement(),
-            characteristics));
+            keyOffset.statement(), characteristics));
         statements.removeIf(String::isEmpty);
         return statements;
     }
