@@ -20,6 +20,8 @@ DROP = re.compile(r'drop\s+(table|view|procedure|function|trigger|user|database|
 # Each node has its own next value.
 AUTO_INCREMENT = re.compile(r' AUTO_INCREMENT=\d+')
 COLLATIONS = re.compile(r' AUTO_INCREMENT=\d+| CHARACTER SET \w+| COLLATE \w+')
+# MySQL 8.4 prints the conversions that a generated column's expression implies, and 9.7 does not.
+COLLATIONS_AND_CONVERSIONS = re.compile(COLLATIONS.pattern + r'|convert\(| using \w+\)')
 OF_EACH_SERVER = re.compile(r'mysql`?\.`?(innodb_\w+_stats|general_log|slow_log|servers)\b')
 CLIENT_ERRORS = range(2000, 3000)
 
@@ -94,7 +96,7 @@ def compare_table(nodes: Nodes, name: str) -> None:
     try:
         require_same(nodes, f'SHOW CREATE TABLE {name}')
     except Finding:  # after CREATE TABLE ... SELECT the other nodes spell out collations that the origin only implies
-        require_same(nodes, f'SHOW CREATE TABLE {name}', COLLATIONS)
+        require_same(nodes, f'SHOW CREATE TABLE {name}', COLLATIONS_AND_CONVERSIONS if nodes.has_several_series else COLLATIONS)
         require_same(nodes, f'SHOW FULL COLUMNS FROM {name}')
     try:
         require_same(nodes, f'CHECKSUM TABLE {name}')

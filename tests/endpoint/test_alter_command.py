@@ -25,6 +25,7 @@ def nodes(shared_endpoints):
         cluster.sql(1, 'drop database shop')
 
 
+@pytest.mark.mariadb  # a node of MySQL is not drained, since its clients keep writing
 def test_writers_get_no_error_and_move_once(shared_endpoints, nodes):
     writer = rig.endpoints.writer(shared_endpoints)
     with inserting(nodes, [endpoint.connect() for endpoint in shared_endpoints]) as inserters:
@@ -35,6 +36,7 @@ def test_writers_get_no_error_and_move_once(shared_endpoints, nodes):
     assert (indexed_nodes(nodes), drained_nodes(shared_endpoints)) == ([1, 2, 3], [])
 
 
+@pytest.mark.mariadb
 def test_the_drain_of_a_killed_command_ends_by_itself(shared_endpoints, nodes):
     with inserting(nodes, [endpoint.connect() for endpoint in shared_endpoints]) as inserters:
         with alter.running(nodes, ADD) as run:

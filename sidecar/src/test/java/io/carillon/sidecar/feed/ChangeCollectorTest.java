@@ -75,6 +75,20 @@ final class ChangeCollectorTest {
         assertFalse(column.mayHave(10, 0, 4));
     }
 
+    /** In MySQL's layout: one row of j (JSON, VECTOR, INT) whose integer is 7, behind further data that names its partition. */
+    @Test
+    void rowsOfMySqlAreReadBehindTheirFurtherData() {
+        final String table = "160000000000" + "0100";
+        add(5, event(19, table + "016400" + "016a00" + "03f5f203" + "020404" + "03")
+            + event(30, table + "0500" + "010200" + "03ff" + "00" + "03000000050100" + "040000000000803f" + "07000000"), "j");
+        assertEquals(TableChanges.Seqnos.NONE, table("j").unlisted);
+        assertEquals(Set.of(7L), table("j").columns.get(2).values.keySet());
+    }
+
+    private static String event(final int type, final String body) {
+        return "00000000%02x01000000%02x000000000000000000%s".formatted(type, 19 + body.length() / 2, body);
+    }
+
     @Test
     void aColumnThatAnImageLeavesOutMayHaveAnyValue() {
         add(5, MINIMAL, "u");
