@@ -138,13 +138,14 @@ static bool end(THD *thread, const struct endpoint_peer *peer, const struct audi
     if (event->status != 0) {
         return true;
     }
+    if (is_first && progress.address.is_own) { // here the endpoint's process is the client, so auth_socket is right, too
+        give_all_privileges(thread, event->account_user);
+        return true;
+    }
     if (!is_same(peer, &progress.accepted)) { // auth_socket, for one, would take the endpoint's process for the client
         server_raise(ER_ACCESS_DENIED_ERROR, "Access denied for user '%.*s' through the endpoint: the account has no password that the "
                      "server stores. Use the server's own port or socket", (int)event->user.length, event->user.at);
         return false;
-    }
-    if (is_first && progress.address.is_own) {
-        give_all_privileges(thread, event->account_user);
     }
     return true;
 }
