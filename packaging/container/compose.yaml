@@ -4,6 +4,7 @@
 # Three nodes and an endpoint on one machine: docker compose up --wait
 # Applications connect to 127.0.0.1:3306 as user app, with the password that this command prints:
 # docker compose exec endpoint cat /etc/carillon/secrets/password
+# CARILLON_IMAGE=carillon-mysql chooses MySQL, whose image takes the same variables.
 name: carillon
 
 x-container: &container

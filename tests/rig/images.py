@@ -44,10 +44,10 @@ def write(archive: Path, tag: str, description: dict[str, Any], layers: list[byt
     return archive
 
 
-def built(archive: Path, debian: int) -> Path:
-    """The image carillon:latest, of the package in target/. It is built again only if the package is newer."""
+def built(archive: Path, *options: str) -> Path:
+    """The image that build-image makes with these options, of the package in target/. It is built again only if the package is newer."""
     if not archive.exists() or archive.stat().st_mtime < Path(machines.package()).stat().st_mtime:
-        subprocess.run([f'{ROOT}/packaging/container/build-image', f'--debian={debian}', f'--output={archive}'], check=True)
+        subprocess.run([f'{ROOT}/packaging/container/build-image', *options, f'--output={archive}'], check=True)
     return archive
 
 

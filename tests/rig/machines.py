@@ -22,6 +22,7 @@ HUB = 'hub'
 ISOLATED = 'CARILLON_ISOLATED'
 BOOT_S = 60
 RELEASES = {12: 'bookworm', 13: 'trixie'}
+SUITES = {**RELEASES, 'sid': 'sid'}
 CLONE_NEWNS = 0x20000
 # Packages that this machine has downloaded for itself need not come again.
 ARCHIVES = '/var/cache/apt/archives'
@@ -75,12 +76,12 @@ def mount_system(root):
 
 class Image:
     """A Debian with some packages, made once: a layer over another image, or, without one, by debootstrap from where this machine's apt
-    gets its packages. `release` is one of RELEASES; the default is that of the image beneath, or else this machine's."""
+    gets its packages. `release` is one of SUITES; the default is that of the image beneath, or else this machine's."""
 
     def __init__(self, place, name, packages, beneath=None, release=None):
         self.place, self.packages, self.beneath = place, packages, beneath
         self.release = beneath.release if beneath else release
-        self.layer = f'{place}/{name}-{RELEASES[self.release]}' if self.release else f'{place}/{name}'
+        self.layer = f'{place}/{name}-{SUITES[self.release]}' if self.release else f'{place}/{name}'
 
     def layers(self):
         return [self.layer, *(self.beneath.layers() if self.beneath else [])]
@@ -108,7 +109,8 @@ class Image:
         debian = sorted({tuple(line.split()[:3]) for line in sources.splitlines() if line.endswith(' Debian')}, key=lambda s: len(s[1]))
         require(debian, 'apt of this machine knows no source of Debian packages')
         if self.release:
-            debian = [(uri, suite.replace(debian[0][1], RELEASES[self.release]), component) for uri, suite, component in debian]
+            debian = [(uri, suite.replace(debian[0][1], SUITES[self.release]), component) for uri, suite, component in debian
+                      if self.release != 'sid' or suite == debian[0][1]]  # sid has no suites of updates
         uri, suite, _ = debian[0]
         run(os.path.join(ROOT, 'build/install-packages'), 'debootstrap')
         included = [f'--include={",".join(self.packages)}'] if self.packages else []

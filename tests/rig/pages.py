@@ -12,7 +12,7 @@ PART = re.compile(r'(?m)^```(\w*)\n((?s:.*?))^```$|((?:^    .*\n)+)')
 
 def text_of(page: str, section: str | None = None) -> str:
     text = Path(ROOT, 'docs', page).read_text(encoding='utf-8')
-    return text if section is None else text.split(f'\n## {section}\n')[1].split('\n## ')[0]
+    return text if section is None else re.split(r'\n##+ ', text.split(f'## {section}\n')[1])[0]
 
 
 def fenced(text: str, language: str) -> list[str]:

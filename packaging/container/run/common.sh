@@ -8,8 +8,6 @@ CARILLON=${BASH_SOURCE[0]%/*}/../../bin/carillon
 # Beside /tmp and the volume, the only directory that is written. Nothing in it has to outlive the container.
 RUNTIME=/run/mysqld
 SOCKET=$RUNTIME/mysqld.sock
-# The account that needs no password. The socket needs no TLS, and the operator's certificate may be one that the client cannot verify.
-AS_MYSQL=(--no-defaults --socket="$SOCKET" --user=mysql --skip-ssl)
 MAKES_FIRST_DATA=$RUNTIME/makes-first-data
 NODE_HTTP_PORT=9200
 ENDPOINT_HTTP_PORT=9308

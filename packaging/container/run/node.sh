@@ -17,8 +17,14 @@ become_mysql() {
         fail "this container runs as user $(id -u), but snapshots and endpoints log in as system user mysql: run it as user $(id -u mysql)"
 }
 
-answer_founder() {
-    [ -e "$datadir/carillon.initialise" ] && [ ! -d "$datadir/mysql" ] || return 0
+start_server() {
+    rm -f "$SOCKET" "$SOCKET.lock"
+    "$SERVER" "${server_arguments[@]}" &
+    server=$!
+}
+
+# Exits if the first data cannot be made. Nothing may test its status, or bash would ignore the failures within.
+first_start() {
     touch "$MAKES_FIRST_DATA"
     make_first_data &
     local making=$!
@@ -31,10 +37,19 @@ answer_founder() {
         finish_first_start
     else
         say "ERROR: the first start has failed, and the cluster has no data yet. Correct the cause above, and start this container again"
-        kill -TERM "$server"
-        await "$server" || true
+        if [ -n "$server" ]; then
+            kill -TERM "$server"
+            await "$server" || true
+        fi
         exit 1
     fi
+}
+
+answer_founder() {
+    [ -e "$datadir/carillon.initialise" ] && ! has_data || return 0
+    release_volume
+    first_start
+    [ -n "$server$is_stopping" ] || start_server
 }
 
 # The endpoint needs the sidecar's directory, whose name the provider chooses.
@@ -55,34 +70,11 @@ keep_endpoint_running() {
     done
 }
 
-# The series of the server that has written the system tables, such as 10.11. A snapshot may lack the file that says it.
-data_series() {
-    local file version
-    for file in "$datadir"/{mariadb,mysql}_upgrade_info; do
-        if [ -s "$file" ]; then
-            cut -d. -f1,2 "$file"
-            return
-        fi
-    done
-    version=$(od --address-radix=n --format=u4 --skip-bytes=51 --read-bytes=4 "$datadir/mysql/global_priv.frm")
-    echo "$((version / 10000)).$((version / 100 % 100))"
-}
-
-upgrade_if_due() {
-    local series
-    series=$(mariadbd --version | sed 's/.* Ver \([0-9]*\.[0-9]*\).*/\1/')
-    if [ "$(data_series)" != "$series" ]; then
-        say "The system tables are of MariaDB $(data_series): running mariadb-upgrade"
-        mariadb-upgrade "${AS_MYSQL[@]}" --skip-write-binlog --silent ||
-            say "ERROR: mariadb-upgrade has failed. Run it in this container when the cause above is gone"
-    fi
-}
-
 # Sidecar and endpoint notice new certificates by themselves, but the server does not.
 follow_certificate() {
     local now
     [ -n "$tls" ] && now=$(cksum <"$tls/tls.crt") || return 0
-    if [ -z "$certificate" ] || [ "$now" = "$certificate" ] || run_sql <<<'FLUSH LOCAL SSL;'; then
+    if [ -z "$certificate" ] || [ "$now" = "$certificate" ] || run_sql <<<"$RELOAD_TLS"; then
         certificate=$now
     fi
 }
@@ -106,16 +98,15 @@ run_node() {
     follow_certificate
     # In the image this name is a link to the runtime directory.
     mkdir -p "$(readlink -m /var/lib/carillon)"
-    rm -f "$SOCKET" "$SOCKET.lock"
     trap 'is_stopping=yes' TERM INT
-    mariadbd "${server_arguments[@]}" &
-    server=$!
-    while is_running $server && [ -z "$is_stopping" ]; do
+    prepare_volume
+    [ -n "$is_stopping" ] || start_server
+    while is_running "$server" && [ -z "$is_stopping" ]; do
         if [ -n "$is_up" ]; then
             keep_endpoint_running # not earlier, or it would probe the server of the first start
             follow_certificate
             pause 2
-        elif [ -S "$SOCKET" ] && timeout 5 mariadb "${AS_MYSQL[@]}" --execute='DO 1' 2>/dev/null; then
+        elif [ -S "$SOCKET" ] && is_server_ready; then
             is_up=yes
             upgrade_if_due &
         else
@@ -123,8 +114,9 @@ run_node() {
             pause 0.2
         fi
     done
+    [ -n "$server" ] || return 0 # told to stop within the first start
     [ -z "$is_stopping" ] || stop_node
-    await $server || status=$?
+    await "$server" || status=$?
     if is_running "$endpoint"; then
         kill -TERM "$endpoint"
         await "$endpoint" || true

@@ -9,7 +9,7 @@ prepare_runtime() {
         fail "$RUNTIME and /tmp must be writable. With a read-only root, mount a tmpfs or an emptyDir on each of them"
     rm -rf "$RUNTIME"/{my.cnf,http-token,carillon,endpoint}
     # The server and its tools read my.cnf in this directory after the files in /etc/mysql.
-    export MARIADB_HOME=$RUNTIME
+    export MARIADB_HOME=$RUNTIME MYSQL_HOME=$RUNTIME
     export CARILLON_CONTAINER=yes # `carillon status` then advises no systemctl
 }
 
@@ -80,7 +80,7 @@ run_endpoint_alone() {
 
 # server_option NAME: its last value in the operator's option files and arguments.
 server_option() {
-    { my_print_defaults --mysqld && printf '%s\n' "${server_arguments[@]}"; } | sed -n "s/^--\(loose[-_]\)\?${1//_/[-_]}=//p" | tail -1
+    { print_server_options && printf '%s\n' "${server_arguments[@]}"; } | sed -n "s/^--\(loose[-_]\)\?${1//_/[-_]}=//p" | tail -1
 }
 
 own_address() {
@@ -127,16 +127,15 @@ tls_options() {
         # With it the server sends the whole chain. Without that, the client of MariaDB 11.4 and later refuses even the socket.
         option_line ssl_ca "$tls/ca.crt"
     fi
-    printf '[sst]\nencrypt = 3\nssl-mode = VERIFY_CA\n'
-    option_line tcert "$tls/tls.crt"
-    option_line tkey "$tls/tls.key"
-    option_line tca "$tls/ca.crt"
+    snapshot_tls_options
 }
 
 # Writes the option file, and sets `datadir`, `node_name` and `server_arguments`.
 configure_node() {
     local address cluster_name options members argument
     server_arguments=("$@")
+    [ "${CARILLON_SERVER:-${PREFIX,,}}" = "${PREFIX,,}" ] ||
+        fail "CARILLON_SERVER is $CARILLON_SERVER, but this is the image with ${PREFIX,,}. Name the other image"
     prepare_runtime
     : "${CARILLON_NODES:=$(server_option wsrep_cluster_address)}"
     read_nodes
@@ -154,7 +153,7 @@ configure_node() {
     members=$(IFS=, && echo "${nodes[*]:-127.0.0.1}")
     options=$(provider_options)
     {
-        echo '[mariadb]'
+        echo "[$SECTION]"
         option_line wsrep_cluster_name "${cluster_name:-carillon}"
         option_line wsrep_cluster_address "gcomm://$members"
         option_line wsrep_node_name "$node_name"

@@ -3,9 +3,13 @@
 #
 # docs/kubernetes.md explains these values, and values.schema.json checks them.
 
-# Build the image yourself, and push it to your registry: docs/containers.md.
+# mariadb or mysql. It cannot change later, since neither server opens the other's volumes.
+server: mariadb
+
+# Build the image for that server yourself, and push it to your registry: docs/containers.md.
 image:
-  repository: carillon
+  # Empty: carillon, or carillon-mysql.
+  repository: ''
   # A digest may follow, as in 1.0@sha256:...
   tag: latest
   pullPolicy: IfNotPresent
@@ -19,10 +23,10 @@ database: app
 user: app
 # A Secret of your own, with the keys root-password, password and http-token. Empty: the chart makes random ones.
 existingSecret: ''
-# A ConfigMap with scripts for the first start, as in /docker-entrypoint-initdb.d of MariaDB's image.
+# A ConfigMap with scripts for the first start, as in /docker-entrypoint-initdb.d of MariaDB's and MySQL's images.
 initScriptsConfigMap: ''
 
-# Lines of the section [mariadb] in my.cnf. A change restarts the nodes one after the other.
+# Lines of the server's section in my.cnf. A change restarts the nodes one after the other.
 config: |
   innodb_buffer_pool_size = 256M
 # Provider options, as in wsrep_provider_options.

@@ -12,6 +12,11 @@ SPDX-License-Identifier: Apache-2.0
 {{ .Release.Name }}
 {{- end }}
 
+{{- /* An upgrade with --reuse-values from a chart without this value has none. */}}
+{{- define "carillon.server" -}}
+{{ .Values.server | default "mariadb" }}
+{{- end }}
+
 {{- define "carillon.domain" -}}
 {{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
@@ -86,7 +91,8 @@ tolerations: {{ toJson .Values.tolerations }}
 {{- end }}
 
 {{- define "carillon.container" -}}
-image: {{ printf "%s:%s" .Values.image.repository (toString .Values.image.tag) | quote }}
+{{- $repository := .Values.image.repository | default (ternary "carillon-mysql" "carillon" (eq (include "carillon.server" .) "mysql")) -}}
+image: {{ printf "%s:%s" $repository (toString .Values.image.tag) | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
   allowPrivilegeEscalation: false

@@ -3,6 +3,7 @@ Copyright 2026 The Carillon authors
 SPDX-License-Identifier: Apache-2.0
 */ -}}
 {{- $name := include "carillon.name" . }}
+{{- $server := include "carillon.server" . }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -11,7 +12,7 @@ metadata:
 data:
   # In a file and not in the pods' variables, so that scaling restarts nothing. A pod reads it when it starts.
   expect: {{ .Values.replicas | quote }}
-  my.cnf: {{ printf "[mariadb]\n%s\n" .Values.config | quote }}
+  my.cnf: {{ printf "[%s]\n%s\n" (ternary "mysqld" "mariadb" (eq $server "mysql")) .Values.config | quote }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -62,6 +63,8 @@ spec:
             - {name: endpoint-http, containerPort: 9308}
           env:
             {{- include "carillon.env" . | nindent 12 }}
+            # A node refuses the image of the other server, which would ignore the settings.
+            - {name: CARILLON_SERVER, value: {{ $server }}}
             - {name: CARILLON_CLUSTER_NAME, value: {{ quote $name }}}
             - {name: CARILLON_NODE_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: CARILLON_NODE_ADDRESS, valueFrom: {fieldRef: {fieldPath: status.podIP}}}

@@ -15,6 +15,11 @@ import java.util.stream.Stream;
 final class DataDirectoryContents {
     /** The sidecar of a founder makes this file in an uninitialised data directory, and {@code carillon run} answers it. */
     static final String INITIALISATION_REQUEST = "carillon.initialise";
+    /**
+     * MySQL cannot start a sidecar without system tables. {@code carillon run} installs some with this empty database, and replaces them if
+     * this node is asked for the first data.
+     */
+    static final String PLACEHOLDER = "carillon_placeholder";
     private static final String SYSTEM_DATABASE = "mysql";
     private static final Set<String> INSTALLED = Set.of(SYSTEM_DATABASE, "performance_schema", "sys", "lost+found");
 
@@ -32,7 +37,7 @@ final class DataDirectoryContents {
                     return DataContents.DATABASES;
                 }
             }
-            return isInitialised ? DataContents.SYSTEM_TABLES : DataContents.NOTHING;
+            return isInitialised && !Files.isDirectory(directory.resolve(PLACEHOLDER)) ? DataContents.SYSTEM_TABLES : DataContents.NOTHING;
         } catch (final IOException e) {
             throw new UncheckedIOException("the data directory " + directory + " cannot be read: " + e, e);
         }
@@ -45,7 +50,7 @@ final class DataDirectoryContents {
         if (INSTALLED.contains(name) || name.contains(".") || name.startsWith("#") || isStateDirectory) {
             return false;
         }
-        if (!name.equals("test")) {
+        if (!name.equals("test") && !name.equals(PLACEHOLDER)) {
             return true;
         }
         try (Stream<Path> files = Files.list(directory)) {

@@ -46,6 +46,14 @@ class DataDirectoryContentsTest {
     }
 
     @Test
+    void placeholderOfMySqlIsNothingUnlessSomebodyHasStoredData() throws IOException {
+        final String placeholder = DataDirectoryContents.PLACEHOLDER + "/db.opt";
+        assertEquals(DataContents.NOTHING, with("mysql/general_log.CSV", "mysql.ibd", placeholder));
+        assertEquals(DataContents.DATABASES, with("mysql/general_log.CSV", placeholder, "shop/t.ibd"));
+        assertEquals(DataContents.DATABASES, with("mysql/general_log.CSV", DataDirectoryContents.PLACEHOLDER + "/t.ibd"));
+    }
+
+    @Test
     void firstDataCountsOnlyWhenItsSystemTablesAreInPlace() throws IOException {
         assertEquals(DataContents.NOTHING, with(DataDirectoryContents.INITIALISATION_REQUEST, "shop/t.ibd"));
         assertEquals(DataContents.DATABASES, with(DataDirectoryContents.INITIALISATION_REQUEST, "shop/t.ibd", "mysql/db.frm"));

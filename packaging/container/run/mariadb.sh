@@ -1,0 +1,77 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # the other files use and set these variables
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# What `carillon run` does differently for MariaDB. mysql.sh has the same variables and functions.
+
+SERVER=mariadbd
+SECTION=mariadb
+PREFIX=MARIADB
+# The account that needs no password. The socket needs no TLS, and the operator's certificate may be one that the client cannot verify.
+AS_MYSQL=(--no-defaults --socket="$SOCKET" --user=mysql --skip-ssl)
+CLIENT=(mariadb "${AS_MYSQL[@]}" --skip-print-query-on-error)
+ROOT_CLIENT=(mariadb --user=root)
+RELOAD_TLS='FLUSH LOCAL SSL;'
+WITHOUT_REPLICATION=(--wsrep-on=OFF --wsrep-provider=none --enforce-storage-engine=) # the system tables are not InnoDB's
+ROOT_PASSWORD_VARIABLES='MARIADB_ROOT_PASSWORD, MARIADB_ROOT_PASSWORD_HASH, MARIADB_RANDOM_ROOT_PASSWORD and'
+ROOT_PASSWORD_VARIABLES+=' MARIADB_ALLOW_EMPTY_ROOT_PASSWORD'
+PASSWORD_VARIABLES='MARIADB_PASSWORD or MARIADB_PASSWORD_HASH'
+ASIDE=.first-start
+UNSUPPORTED_VARIABLES=()
+
+print_server_options() { my_print_defaults --mysqld; }
+
+snapshot_tls_options() {
+    printf '[sst]\nencrypt = 3\nssl-mode = VERIFY_CA\n'
+    option_line tcert "$tls/tls.crt"
+    option_line tkey "$tls/tls.key"
+    option_line tca "$tls/ca.crt"
+}
+
+# ---- the first start
+
+# The server of an empty node needs no data: it waits for the sidecar before it opens any.
+prepare_volume() {
+    [ ! -e "$datadir/mysql.ibd" ] ||
+        fail "$datadir has the data of MySQL, and this image has MariaDB. Use the image with MySQL, or another volume"
+}
+
+has_data() { [ -d "$datadir/mysql" ]; }
+release_volume() { :; }
+check_first_data() { :; }
+remove_replaced_data() { :; }
+
+install_system_tables() { mariadb-install-db --auth-root-socket-user=mysql --skip-test-db --skip-name-resolve "${options_aside[@]}"; }
+
+print_time_zones() { mariadb-tzinfo-to-sql /usr/share/zoneinfo; }
+
+print_local_accounts() {
+    echo "DELETE FROM mysql.proxies_priv WHERE Host <> 'localhost';" # it names the founder's host, and each start would warn of it
+}
+
+# ---- a server that runs
+
+is_server_ready() { timeout 5 "${CLIENT[@]}" --execute='DO 1' 2>/dev/null; }
+
+# The series of the server that has written the system tables, such as 10.11. A snapshot may lack the file that says it.
+data_series() {
+    local file version
+    for file in "$datadir"/{mariadb,mysql}_upgrade_info; do
+        if [ -s "$file" ]; then
+            cut -d. -f1,2 "$file"
+            return
+        fi
+    done
+    version=$(od --address-radix=n --format=u4 --skip-bytes=51 --read-bytes=4 "$datadir/mysql/global_priv.frm")
+    echo "$((version / 10000)).$((version / 100 % 100))"
+}
+
+upgrade_if_due() {
+    local series
+    series=$(mariadbd --version | sed 's/.* Ver \([0-9]*\.[0-9]*\).*/\1/')
+    if [ "$(data_series)" != "$series" ]; then
+        say "The system tables are of MariaDB $(data_series): running mariadb-upgrade"
+        mariadb-upgrade "${AS_MYSQL[@]}" --skip-write-binlog --silent ||
+            say "ERROR: mariadb-upgrade has failed. Run it in this container when the cause above is gone"
+    fi
+}

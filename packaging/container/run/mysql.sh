@@ -1,0 +1,116 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # the other files use and set these variables
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# What `carillon run` does differently for stock MySQL. mariadb.sh has the same variables and functions.
+
+SERVER=mysqld
+SECTION=mysqld
+PREFIX=MYSQL
+CLIENT=(mysql --no-defaults --socket="$SOCKET" --user=mysql)
+ROOT_CLIENT=(mysql --user=root)
+RELOAD_TLS='SET sql_log_bin = 0; ALTER INSTANCE RELOAD TLS;'
+WITHOUT_REPLICATION=(--wsrep-cluster-address=)
+ROOT_PASSWORD_VARIABLES='MYSQL_ROOT_PASSWORD, MYSQL_RANDOM_ROOT_PASSWORD and MYSQL_ALLOW_EMPTY_PASSWORD'
+PASSWORD_VARIABLES=MYSQL_PASSWORD
+ASIDE=carillon.first-start # InnoDB would overlook its files in a hidden directory
+UNSUPPORTED_VARIABLES=(MYSQL_ROOT_PASSWORD_HASH MYSQL_PASSWORD_HASH MYSQL_ONETIME_PASSWORD)
+
+# MySQL starts its sidecar only when it has system tables, so an empty node gets some that stand for no data. This database tells the
+# sidecar so (DataDirectoryContents). Unlike a file, a database is removed by the clone that replaces these tables.
+PLACEHOLDER=carillon_placeholder
+
+print_server_options() { my_print_defaults mysqld server; }
+
+# With a CA, a joiner requires TLS and verifies its donor. mysqld --initialize loads no clone plugin, hence "loose".
+snapshot_tls_options() { option_line loose_clone_ssl_ca "$tls/ca.crt"; }
+
+# ---- the first start
+
+prepare_volume() {
+    if [ -e "$datadir/mysql/user.frm" ]; then
+        fail "$datadir has the data of MariaDB or of MySQL 5, and this image has a later MySQL. Use the image with MariaDB, or another" \
+            "volume"
+    elif [ ! -d "$datadir/mysql" ] && [[ -e $datadir/mysql.ibd || -e $datadir/ibdata1 ]]; then
+        fail "$datadir has files of InnoDB, but no directory mysql. Restore that directory; or empty the volume, and the node takes a" \
+            "snapshot"
+    elif ! has_data && [ ! -e "$datadir/carillon.state" ] && is_told_to_begin; then
+        touch "$datadir/carillon.initialise"
+        first_start
+    elif [ ! -d "$datadir/mysql" ]; then
+        make_placeholder
+    fi
+}
+
+# Such a server does not wait for the sidecar's decision.
+is_told_to_begin() {
+    { print_server_options && printf '%s\n' "${server_arguments[@]}"; } | grep -iE '^--wsrep[-_]new[-_]cluster(=(1|on|true))?$' >/dev/null
+}
+
+make_placeholder() {
+    local new=$datadir/$ASIDE
+    say "The volume is empty: installing system tables, with which the server can look for its cluster"
+    install_aside "$new" print_placeholder
+    complete_first_start "$new"
+    finish_first_start
+}
+
+print_placeholder() {
+    echo "CREATE DATABASE $PLACEHOLDER;"
+    if [[ $(server_option default_time_zone) == [[:alpha:]]* ]]; then # the server does not start unless its tables have that name
+        echo 'USE mysql;'
+        print_time_zones 2>/dev/null
+    fi
+}
+
+has_data() { [ -d "$datadir/mysql" ] && [ ! -d "$datadir/$PLACEHOLDER" ]; }
+
+# The placeholder's server has the files and the socket that the first data needs.
+release_volume() {
+    kill -TERM "$server"
+    await "$server" || fail "the server has not stopped cleanly; its log is above"
+    server=
+}
+
+# The scripts run without the plugin's checks, and a clone would give the other nodes such a table without its rows.
+check_first_data() {
+    local tables
+    tables=$(run_sql --skip-column-names <<<"SELECT CONCAT(table_schema, '.', table_name, ' (', engine, ')') FROM information_schema.tables
+        WHERE engine <> 'InnoDB' AND table_schema NOT IN ('mysql', 'performance_schema') LIMIT 10;")
+    [ -z "$tables" ] || fail "the scripts have created tables that cannot be replicated: ${tables//$'\n'/, }. Give them ENGINE=InnoDB"
+}
+
+# remove_replaced_data DIRECTORY: the placeholder makes room for what is still in that directory. Its files are simply overwritten.
+remove_replaced_data() {
+    local new
+    # Only the founder's data has a request beside it; a placeholder on its way into an empty volume replaces nothing.
+    if [ -d "$1/mysql" ] && [ -e "$datadir/carillon.initialise" ]; then
+        for new in "$1"/{mysql,sys,performance_schema,\#*}; do
+            [ ! -e "$new" ] || rm -rf "${datadir:?}/${new##*/}"
+        done
+        rm -rf "${datadir:?}/$PLACEHOLDER"
+    fi
+}
+
+# install_system_tables [COMMAND]: the command prints further statements. Root cannot log in until the first start gives it a password.
+install_system_tables() {
+    cat >"$RUNTIME/install.sql" <<END
+ALTER USER root@localhost ACCOUNT LOCK;
+INSTALL PLUGIN auth_socket SONAME 'auth_socket.so';
+CREATE USER mysql@localhost IDENTIFIED WITH auth_socket;
+GRANT ALL ON *.* TO mysql@localhost WITH GRANT OPTION;
+$("$@")
+END
+    mysqld "${options_aside[@]}" --initialize-insecure --init-file="$RUNTIME/install.sql" && rm "$RUNTIME/install.sql"
+}
+
+print_time_zones() { mysql_tzinfo_to_sql /usr/share/zoneinfo; }
+
+print_local_accounts() { echo 'ALTER USER root@localhost ACCOUNT UNLOCK;'; }
+
+# ---- a server that runs
+
+# The server takes connections before it is a node.
+is_server_ready() { [[ $(timeout 5 "${CLIENT[@]}" --execute="SHOW STATUS LIKE 'wsrep_ready'" 2>/dev/null) == *$'\t'ON ]]; }
+
+upgrade_if_due() { :; } # the server upgrades its data by itself
