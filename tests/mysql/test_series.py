@@ -9,6 +9,7 @@ from rig.mysql_clients import REFUSED, error_of, fresh
 pytestmark = [pytest.mark.long, pytest.mark.mysql_settings(series=('8.4', '9.7', '9.7'))]
 
 OLD, NEW = 1, 2
+LOCK_WAIT_TIMEOUT = 1205
 TABLES = ('create table p (id int primary key)', 'create table t (id int primary key, n int)')
 REFUSALS = (
     (NEW, 'create table v (id int primary key, v vector(3))', 'vector is a type'),
@@ -72,6 +73,13 @@ def test_ordinary_ddl_and_accounts_are_replicated(shared_mysql_group, node):
         assert group.sql(each, 'select n from d.v') == ((7,),)
         read = group.client('mysql', each, f'-uapp{node}', '-psecret', '-Ne', 'select count(*) from d.library')
         assert read.stdout == b'0\n', read.stderr
+
+
+def test_client_that_has_locked_the_accounts_gets_an_error_instead_of_a_hang(shared_mysql_group):
+    group = shared_mysql_group
+    number, message = error_of(lambda: group.sql(NEW, 'create user locker', 'lock table mysql.user write', 'revoke all on *.* from locker'))
+    assert number == LOCK_WAIT_TIMEOUT and 'UNLOCK TABLES' in message
+    group.sql(NEW, 'grant select on *.* to locker', 'drop user locker')
 
 
 def test_permissive_mode_lets_a_statement_pass_that_only_seems_to_differ(shared_mysql_group):

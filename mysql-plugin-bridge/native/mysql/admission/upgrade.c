@@ -78,8 +78,7 @@ bool upgrade_allows_accounts(const struct statement *statement) {
         return true;
     }
     struct search search = {.statement = statement};
-    if (!errand_select(on_native_account, &search, "SELECT user FROM mysql.user WHERE plugin = 'mysql_native_password'", NULL)) {
-        error_not_ready();
+    if (!errand_read_table(on_native_account, &search, "user", "mysql.user", "plugin = 'mysql_native_password'")) {
         return false;
     }
     return search.found.kind == TOKEN_END ||

@@ -7,7 +7,6 @@
 #include "mysql/admission/strict.h"
 #include "mysql/node/node.h"
 #include "mysql/server/errand.h"
-#include "mysql/server/errors.h"
 #include "role.h"
 
 #include <string.h>
@@ -17,10 +16,6 @@
 // A clone of a member of Group Replication has that plugin's two channels, which nobody can start.
 #define OF_SOURCES "channel_name NOT IN ('group_replication_applier', 'group_replication_recovery')"
 
-// For the errand's thread. The performance schema would wait for a replica thread's commit, which may wait for an errand.
-static const char STORED_CHANNELS[] =
-    "SELECT channel_name, enabled_auto_position, @@log_replica_updates, 0, 0, 0 FROM mysql.slave_master_info "
-    "WHERE host <> '' AND " OF_SOURCES;
 static const char CHANNELS[] =
     "SELECT channel_name, c.auto_position = '1', @@log_replica_updates, r.service_state <> 'OFF', a.service_state = 'ON', d.desired_delay "
     "FROM performance_schema.replication_connection_configuration c "
@@ -100,18 +95,21 @@ bool channels_may_start(const struct statement *start) {
         return false;
     }
     struct channels channels = {0};
-    const bool is_known = errand_select(on_channel, &channels, STORED_CHANNELS, NULL);
+    // The performance schema would wait for a replica thread's commit, which may wait for an errand.
+    const bool is_known = errand_read_table(on_channel, &channels, "channel_name, enabled_auto_position, @@log_replica_updates, 0, 0, 0",
+                                            "mysql.slave_master_info", "host <> '' AND " OF_SOURCES);
     text_free(&channels.reset);
+    if (!is_known) {
+        return false;
+    }
     const char *obstacle = obstacle_of(&channels);
     const struct role role = role_now();
-    if (!is_known) {
-        error_not_ready();
-    } else if (obstacle) {
+    if (obstacle) {
         server_raise(ER_NOT_SUPPORTED_YET, "This node cannot replicate: %s", obstacle);
     } else if (!role.is_own && role.claim >= CLAIM_ASKED) {
         strict_warn("Node %s replicates for the cluster. This node stands by, and starts its channels when that node leaves", role.node);
     }
-    return is_known && !obstacle;
+    return !obstacle;
 }
 
 // On a node that stands by, the replica threads would fail for whatever it received, and fill the error log.

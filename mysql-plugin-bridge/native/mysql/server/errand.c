@@ -4,6 +4,7 @@
 #include "errand.h"
 
 #include "closed_connections.h"
+#include "errors.h"
 
 #include <stdlib.h>
 
@@ -77,11 +78,14 @@ struct selection {
     struct text query;
     sql_row *row;
     void *context;
+    bool is_locked;
 };
 
 static bool select_rows(struct sql *sql, void *context) {
-    const struct selection *selection = context;
-    return sql_select(sql, selection->row, selection->context, "%s", selection->query.at);
+    struct selection *selection = context;
+    const bool ok = sql_select(sql, selection->row, selection->context, "%s", selection->query.at);
+    selection->is_locked = !ok && sql->error == ER_LOCK_WAIT_TIMEOUT;
+    return ok;
 }
 
 bool errand_select(sql_row *row, void *context, const char *query, const char *const *values) {
@@ -95,6 +99,20 @@ bool errand_select(sql_row *row, void *context, const char *query, const char *c
     }
     const bool ok = !selection.query.failed && errand_run(select_rows, &selection);
     text_free(&selection.query);
+    return ok;
+}
+
+bool errand_read_table(sql_row *row, void *context, const char *columns, const char *table, const char *condition) {
+    struct selection selection = {.row = row, .context = context};
+    text_format(&selection.query, "SELECT /*+ SET_VAR(lock_wait_timeout = 1) */ %s FROM %s WHERE %s", columns, table, condition);
+    const bool ok = !selection.query.failed && errand_run(select_rows, &selection);
+    text_free(&selection.query);
+    if (selection.is_locked) {
+        server_raise(ER_LOCK_WAIT_TIMEOUT, "Carillon must read %s before this statement, and a session has locked that table. Run UNLOCK "
+                     "TABLES there, and try again", table);
+    } else if (!ok) {
+        error_not_ready();
+    }
     return ok;
 }
 

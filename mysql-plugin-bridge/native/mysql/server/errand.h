@@ -15,6 +15,9 @@ void errands_stop(void);
 bool errand_run(errand *work, void *context);
 // Each ? in the query stands for the next of `values`, as a string. `row` runs on the errand's thread.
 bool errand_select(sql_row *row, void *context, const char *query, const char *const *values);
+// For a client's thread, and a query of one of the server's own tables. That client may have locked the table, so the wait for its lock is
+// short. False: the client has its error.
+bool errand_read_table(sql_row *row, void *context, const char *columns, const char *table, const char *condition);
 // A mixed_ask.
 bool errand_ask(const char *query, struct text *answer);
 // For a statement without a result. False: `error` says why it failed.
