@@ -22,6 +22,7 @@ AUTO_INCREMENT = re.compile(r' AUTO_INCREMENT=\d+')
 COLLATIONS = re.compile(r' AUTO_INCREMENT=\d+| CHARACTER SET \w+| COLLATE \w+')
 # MySQL 8.4 prints the conversions that a generated column's expression implies, and 9.7 does not.
 COLLATIONS_AND_CONVERSIONS = re.compile(COLLATIONS.pattern + r'|convert\(| using \w+\)')
+QUERY_OF_VIEW = re.compile(r' AS .*', re.DOTALL)
 OF_EACH_SERVER = re.compile(r'mysql`?\.`?(innodb_\w+_stats|general_log|slow_log|servers)\b')
 CLIENT_ERRORS = range(2000, 3000)
 
@@ -92,6 +93,15 @@ def compared_columns(nodes: Nodes, name: str) -> str:
     return ', '.join(quoted(column[0]) for column in columns if 'VIRTUAL GENERATED' not in column[-1]) or '1'
 
 
+def require_same_rows(nodes: Nodes, name: str, columns: str) -> None:
+    rows = {node: sorted(map(str, admin.execute(f'SELECT {columns} FROM {name}'))) for node, admin in nodes.admins.items()}
+    for node in nodes.numbers[1:]:
+        if rows[node] != rows[1]:
+            only = [sorted(set(rows[one]) - set(rows[other]))[:2] for one, other in ((1, node), (node, 1))]
+            raise Finding('nodes differ', f'{name} has {len(rows[1])} rows on n1, with {str(only[0])[:500]}, '
+                                          f'and {len(rows[node])} on n{node}, with {str(only[1])[:500]}') from None
+
+
 def compare_table(nodes: Nodes, name: str) -> None:
     try:
         require_same(nodes, f'SHOW CREATE TABLE {name}')
@@ -101,13 +111,19 @@ def compare_table(nodes: Nodes, name: str) -> None:
     try:
         require_same(nodes, f'CHECKSUM TABLE {name}')
     except Finding:  # a checksum also covers bytes that belong to no value, so the rows decide
-        select = f'SELECT {compared_columns(nodes, name)} FROM {name}'
-        rows = {node: sorted(map(str, admin.execute(select))) for node, admin in nodes.admins.items()}
-        for node in nodes.numbers[1:]:
-            if rows[node] != rows[1]:
-                only = [sorted(set(rows[one]) - set(rows[other]))[:2] for one, other in ((1, node), (node, 1))]
-                raise Finding('nodes differ', f'{name} has {len(rows[1])} rows on n1, with {str(only[0])[:500]}, '
-                                              f'and {len(rows[node])} on n{node}, with {str(only[1])[:500]}') from None
+        require_same_rows(nodes, name, compared_columns(nodes, name))
+
+
+def compare_view(nodes: Nodes, name: str) -> None:
+    try:
+        require_same(nodes, f'SHOW CREATE VIEW {name}')
+    except Finding:  # each series stores a query with its own spelling of implied conversions, so columns and rows decide
+        if not nodes.has_several_series:
+            raise
+        require_same(nodes, f'SHOW CREATE VIEW {name}', QUERY_OF_VIEW)
+        require_same(nodes, f'SHOW FULL COLUMNS FROM {name}')
+        if isinstance(answer(nodes.admins[1], f'SELECT 1 FROM {name} LIMIT 0'), list):  # else its table is gone
+            require_same_rows(nodes, name, '*')
 
 
 def compare_before_drop(nodes: Nodes, database: str, sql: str) -> None:
@@ -129,6 +145,8 @@ def compare_before_drop(nodes: Nodes, database: str, sql: str) -> None:
             continue
         elif kind == 'TABLE':
             compare_table(nodes, qualified)
+        elif kind == 'VIEW':
+            compare_view(nodes, qualified)
         else:
             require_same(nodes, f'SHOW CREATE {kind} {qualified}')
 

@@ -117,8 +117,8 @@ KILL = {
     'DDL of other tables': Story(OLD, setup=OTHER, others=(
         'alter table other add column v int', 'create table c (b int primary key)', 'create view w as select 1', 'drop table other',
         'create procedure p() select * from b')),
-    # A limit: the keys of this DDL name the table that it copies, and the sidecar counts each table that they name as changed.
-    'a copy of the table': Story(REFUSED, others=('create table c like b', 'create table d as select * from b')),
+    # A limit: MariaDB's keys of this DDL name the table that it copies, and the sidecar counts each table that they name as changed.
+    'a copy of the table': Story(OLD if IS_MYSQL else REFUSED, others=('create table c like b', 'create table d as select * from b')),
     'a table of that name elsewhere': Story(OLD, others=('create database elsewhere', 'create table elsewhere.b (id int primary key)',
                                                          'insert into elsewhere.b values (1)', 'drop database elsewhere')),
 }
