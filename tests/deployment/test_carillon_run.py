@@ -86,6 +86,7 @@ def test_mistakes_are_named(place, variables, words):
 
 @pytest.mark.parametrize('variable, words', [
     ('MARIADB_ROOT_PASSWORD_HASH_FILE=/etc/passwd', 'MYSQL_ROOT_PASSWORD_HASH is set, but this image does not support it'),
+    ('MYSQL_DATABASE=shop', 'a new cluster needs one of MYSQL_ROOT_PASSWORD'),
     ('CARILLON_SERVER=mariadb', 'this is the image with mysql'),
 ])
 def test_what_mysql_lacks_is_named(place, variable, words):

@@ -37,7 +37,8 @@ check_first_start_variables() {
     case $MARIADB_USER in
         root | mysql) fail "${PREFIX}_USER is $MARIADB_USER, which the installation creates itself: choose another name" ;;
     esac
-    [ "$MARIADB_DATABASE" != carillon ] || fail "${PREFIX}_DATABASE is carillon, but the node keeps its state under that name: choose another"
+    [ "$MARIADB_DATABASE" != carillon ] ||
+        fail "${PREFIX}_DATABASE is carillon, but the node keeps its state under that name: choose another name"
 }
 
 sql_text() { printf "'%s'" "${1//\'/\'\'}"; }

@@ -49,6 +49,7 @@ is_told_to_begin() {
 
 make_placeholder() {
     local new=$datadir/$ASIDE
+    [ ${#nodes[@]} -gt 0 ] || check_first_start_variables # a single node is sure to need them
     say "The volume is empty: installing system tables, with which the server can look for its cluster"
     install_aside "$new" print_placeholder
     complete_first_start "$new"
@@ -67,6 +68,7 @@ has_data() { [ -d "$datadir/mysql" ] && [ ! -d "$datadir/$PLACEHOLDER" ]; }
 
 # The placeholder's server has the files and the socket that the first data needs.
 release_volume() {
+    say "Stopping the server, to replace its empty system tables. It will log that it has not joined the cluster, which is expected"
     kill -TERM "$server"
     await "$server" || fail "the server has not stopped cleanly; its log is above"
     server=
