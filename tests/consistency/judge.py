@@ -24,6 +24,7 @@ COLLATIONS = re.compile(r' AUTO_INCREMENT=\d+| CHARACTER SET \w+| COLLATE \w+')
 COLLATIONS_AND_CONVERSIONS = re.compile(COLLATIONS.pattern + r'|convert\(| using \w+\)')
 QUERY_OF_VIEW = re.compile(r' AS .*', re.DOTALL)
 OF_EACH_SERVER = re.compile(r'mysql`?\.`?(innodb_\w+_stats|general_log|slow_log|servers)\b')
+OF_EACH_SERIES = re.compile(r'`?mysql`?\.`?help_')
 CLIENT_ERRORS = range(2000, 3000)
 
 
@@ -103,6 +104,8 @@ def require_same_rows(nodes: Nodes, name: str, columns: str) -> None:
 
 
 def compare_table(nodes: Nodes, name: str) -> None:
+    if nodes.has_several_series and OF_EACH_SERIES.match(name):
+        return
     try:
         require_same(nodes, f'SHOW CREATE TABLE {name}')
     except Finding:  # after CREATE TABLE ... SELECT the other nodes spell out collations that the origin only implies
