@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # settings.sh sets them
+# shellcheck shell=bash disable=SC2153,SC2154 # the other files set them
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 #
