@@ -53,9 +53,10 @@ def everywhere(cluster, *statements):
 @pytest.fixture(scope='module')
 def running(shared_endpoints):
     """The plugins are installed while the servers run."""
-    everywhere(shared_endpoints[0].cluster, *(f"install soname '{LIBRARIES[plugin]}'" for plugin in PLUGINS),
-               f"create user curve identified via ed25519 using password('{PASSWORD}')", 'create user boss identified via ed25519 using '
-               "password('other')")
+    # MariaDB closes a connection with TLS after it has installed caching_sha2_password without key files, so that plugin comes last.
+    everywhere(shared_endpoints[0].cluster, *(f"install soname '{LIBRARIES[plugin]}'" for plugin in PLUGINS))
+    everywhere(shared_endpoints[0].cluster, f"create user curve identified via ed25519 using password('{PASSWORD}')",
+               "create user boss identified via ed25519 using password('other')")
     for node in shared_endpoints[0].cluster.nodes:
         until(lambda: first_answer(shared_endpoints[0].cluster, node, 'mysql', 'carillon-vouches') == OK, f'the provider of n{node} knows')
     return shared_endpoints
@@ -106,6 +107,27 @@ def test_session_moves_unless_its_account_has_changed(running, plugin):
         stack.callback(drain, cluster, int(former[1:]), '--off')
         present = writer(running, former)
         assert {change: client.node() for change, client in clients.items()} == {**dict.fromkeys(CHANGES, 'ended'), 'unchanged': present}
+
+
+SETTERS = ['do 1', "alter user {0} identified via {1} using password('{2}')", "set password for {0} = password('{2}')",
+           "grant usage on *.* to {0} identified via {1} using password('{2}')",
+           "create or replace user {0} identified via unix_socket or {1} using password('{2}')"]
+
+
+@pytest.mark.parametrize('plugin', PLUGINS)
+def test_session_moves_whichever_statement_has_set_its_password(running, plugin):
+    """Each node draws its own salt. There are several users for each statement, since some salts hold quotes or backslashes."""
+    cluster, former = running[0].cluster, writer(running)
+    setters = {f'set_{plugin}_{number}': setter for number, setter in enumerate(SETTERS * 6)}
+    everywhere(cluster, *(f"create user {user} identified via {plugin} using password('{PASSWORD}')" for user in setters),
+               *(setter.format(user, plugin, PASSWORD) for user, setter in setters.items()))
+    with ExitStack() as stack:
+        clients = {user: stack.enter_context(CommandLineClient(running[0], user)) for user in setters}
+        assert {client.node() for client in clients.values()} == {former}
+        drain(cluster, int(former[1:]))
+        stack.callback(drain, cluster, int(former[1:]), '--off')
+        present = writer(running, former)
+        assert {user: client.node() for user, client in clients.items()} == dict.fromkeys(setters, present)
 
 
 def test_account_that_cannot_move_is_named_once_in_the_log_and_by_the_doctor(running):

@@ -3,7 +3,6 @@
 
 package io.carillon.endpoint.login;
 
-import io.carillon.endpoint.state.Texts;
 import io.carillon.wsrep.ClusterMember;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -40,7 +39,7 @@ public final class AccountSecrets {
 
     /** Asks {@code member}'s server where it must. {@code found} gets an empty text, or why it cannot be. */
     public void find(final Credentials credentials, final ClusterMember member, final EventLoop loop, final Consumer<String> found) {
-        final String user = literal(credentials);
+        final String user = credentials.userLiteral();
         if (credentials.isKnown() || byUser.getOrDefault(user, List.of()).stream().anyMatch(credentials::accept)) {
             found.accept("");
             return;
@@ -62,17 +61,13 @@ public final class AccountSecrets {
 
     /** Tells whether nobody has tried to read that user's accounts, and a second login would need them; from any thread. */
     public boolean isNew(final Credentials credentials) {
-        return !credentials.isKnown() && byUser.size() < USERS_MAX && !byUser.containsKey(literal(credentials));
+        return !credentials.isKnown() && byUser.size() < USERS_MAX && !byUser.containsKey(credentials.userLiteral());
     }
 
     /** Tries it once, on the session's {@code loop}; from any thread. */
     public void readAhead(final Credentials credentials, final ClusterMember member, final EventLoop loop) {
-        byUser.putIfAbsent(literal(credentials), List.of());
+        byUser.putIfAbsent(credentials.userLiteral(), List.of());
         loop.execute(() -> find(credentials, member, loop, trouble -> LOG.debug("an account was read ahead: {}", trouble)));
-    }
-
-    private static String literal(final Credentials credentials) {
-        return Texts.hexadecimal(credentials.login.user(), "utf8mb4");
     }
 
     private static List<byte[]> hashes(final List<List<@Nullable String>> rows) {

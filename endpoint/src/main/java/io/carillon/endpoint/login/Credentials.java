@@ -6,6 +6,7 @@ package io.carillon.endpoint.login;
 import io.carillon.endpoint.protocol.Greeting;
 import io.carillon.endpoint.protocol.LoginPacket;
 import io.carillon.endpoint.protocol.ServerKind;
+import io.carillon.endpoint.state.Texts;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -41,6 +42,8 @@ public final class Credentials {
     private byte @Nullable [] secret;
     /** Of the account as it was at the login; null: not known, so the endpoint cannot vouch. */
     private volatile byte @Nullable [] digest;
+    /** Of an account whose password has a salt, as {@link SaltedPasswords} makes it; null: there is none. */
+    private volatile byte @Nullable [] datedDigest;
 
     private Credentials(final LoginPacket login, final Transport transport, final ServerKind kind, final Way way, final byte[] scramble,
         final byte[] proof) {
@@ -77,14 +80,27 @@ public final class Credentials {
         return way == Way.VOUCHED || way == Way.OWN && kind == ServerKind.MYSQL;
     }
 
-    /** Tells whether a login by the client's {@code plugin} becomes reusable by {@link #keepAccount}. */
+    /** Tells whether a login by the client's {@code plugin} becomes reusable by {@link SaltedPasswords#keepAccount}. */
     public boolean needsAccount(final String plugin) {
         return kind == ServerKind.MARIADB && way == Way.VOUCHED && VOUCHED_IN_MARIADB.contains(plugin);
     }
 
     /** {@code definition} is that of the account, as MariaDB has shown it directly after the login. */
-    public void keepAccount(final String definition) {
+    void keepAccount(final String definition) {
         digest = digest(definition);
+    }
+
+    void keepDatedDigest(final byte @Nullable [] dated) {
+        datedDigest = dated;
+    }
+
+    byte @Nullable [] datedDigest() {
+        return datedDigest;
+    }
+
+    /** The user's name for a query. */
+    String userLiteral() {
+        return Texts.hexadecimal(login.user(), "utf8mb4");
     }
 
     boolean hasAccount(final String definition) {
@@ -96,7 +112,7 @@ public final class Credentials {
         return own != null && Arrays.equals(own, other);
     }
 
-    private static byte[] digest(final String definition) {
+    static byte[] digest(final String definition) {
         return hash("SHA-256", definition.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -148,6 +164,7 @@ public final class Credentials {
         final Credentials copy = new Credentials(login, transport, kind, way, scramble, proof);
         copy.secret = secret == null ? null : secret.clone();
         copy.digest = digest;
+        copy.datedDigest = datedDigest;
         return copy;
     }
 

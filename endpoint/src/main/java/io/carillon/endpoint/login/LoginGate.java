@@ -12,6 +12,7 @@ import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.Greeting;
 import io.carillon.endpoint.protocol.LoginPacket;
 import io.carillon.endpoint.protocol.ServerKind;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -101,15 +102,37 @@ public final class LoginGate extends OwnCommands {
     }
 
     /** {@code judged} gets the refusal of the account that a second login with {@code credentials} has got at {@code server}, or null. */
-    static void judgeAccount(final ServerConnection server, final Credentials credentials, final Consumer<@Nullable ErrorPacket> judged) {
+    static void judgeAccount(final ServerConnection server, final Credentials credentials, final SaltedPasswords salted,
+        final Consumer<@Nullable ErrorPacket> judged) {
         final String user = credentials.login.userName();
         if (credentials.isVouched()) {
-            readAccount(server, account -> judged.accept(account != null && credentials.hasAccount(account) ? null : changed(user)));
+            readAccount(server, account -> {
+                if (account != null && credentials.hasAccount(account)) {
+                    judged.accept(null);
+                } else if (account == null || !SaltedPasswords.hasSalt(account)) {
+                    judged.accept(changed(user));
+                } else {
+                    salted.findDatedDigest(credentials, account, server.member, server.link().channel().eventLoop(), dated -> {
+                        if (!server.isClosed()) {
+                            judged.accept(refusalOfOtherHash(credentials, dated));
+                        }
+                    });
+                }
+            });
         } else if (server.mapsSystemUsers) {
             readAccount(server, account -> judged.accept(refusal(user, account)));
         } else {
             judged.accept(null);
         }
+    }
+
+    private static @Nullable ErrorPacket refusalOfOtherHash(final Credentials credentials, final byte @Nullable [] dated) {
+        final String user = credentials.login.userName();
+        if (dated == null || credentials.datedDigest() == null) {
+            return denied(user, ": this server stores another hash for the account, and mysql.global_priv has not shown that the password"
+                + " is the same");
+        }
+        return Arrays.equals(dated, credentials.datedDigest()) ? null : changed(user);
     }
 
     /** The refusal of an account, as {@link #readAccount} gave it, that may have let in an endpoint's process; null: it has not. */

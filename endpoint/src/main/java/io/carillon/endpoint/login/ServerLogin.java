@@ -23,6 +23,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
@@ -51,42 +52,35 @@ public final class ServerLogin implements ServerConnection.Login {
     private final LoginPacket login;
     private final byte[] header;
     private final Credentials credentials;
+    /** Null for the endpoint's own account, which is not compared with an earlier login. */
+    private final @Nullable SaltedPasswords salted;
     private final BiConsumer<@Nullable ServerConnection, String> done;
     private boolean isGreeted;
     private @Nullable AccountReport report;
     private @Nullable ScheduledFuture<?> patience;
 
-    private ServerLogin(final LoginPacket login, final byte[] header, final Credentials credentials,
-        final BiConsumer<@Nullable ServerConnection, String> done) {
-        this.login = login;
-        this.header = credentials.isOwn() && credentials.kind == ServerKind.MYSQL ? OWN_SESSION : header;
-        this.credentials = credentials;
-        this.done = done;
-    }
-
     /**
-     * Logs in as a client did, whose address {@code header} tells. {@code done} gets the connection, whose {@link ServerConnection#ready}
-     * is the caller's to say, or null and the reason.
+     * A login as that of a client, whose address {@code header} tells. {@code done} gets the connection, whose
+     * {@link ServerConnection#ready} is the caller's to say, or null and the reason.
      */
-    public static void begin(final ServerLinks links, final ClusterMember member, final EventLoop loop, final Credentials credentials,
-        final byte[] header, final @Nullable String schema, final BiConsumer<@Nullable ServerConnection, String> done) {
-        if (!credentials.isReusable() || credentials.kind != ServerKind.of(member.product())) {
-            loop.execute(() -> done.accept(null, credentials.isReusable() ? OTHER_KIND : "the account wants a login " + NEEDS_CLIENT));
-            return;
-        }
+    public ServerLogin(final Credentials credentials, final byte[] header, final @Nullable String schema,
+        final @Nullable SaltedPasswords salted, final BiConsumer<@Nullable ServerConnection, String> done) {
         final LoginPacket first = credentials.login;
         // Without that capability MySQL refuses an account whose password has expired, as a server does for a new connection.
         final int capabilities = (first.capabilities() | Capability.PLUGIN_AUTH)
             & ~(credentials.isVouched() ? Capability.EXPIRED_PASSWORDS : 0);
-        final LoginPacket login = first.with(capabilities, credentials.kind == ServerKind.MYSQL ? Sha2Password.PLUGIN : Credentials.NATIVE,
-            NONE, schema == null ? first.database() : schema.getBytes(StandardCharsets.UTF_8));
-        new ServerLogin(login, header, credentials.forOneLogin(), done).connect(links, member, loop);
+        login = first.with(capabilities, credentials.kind == ServerKind.MYSQL ? Sha2Password.PLUGIN : Credentials.NATIVE, NONE,
+            schema == null ? first.database() : schema.getBytes(StandardCharsets.UTF_8));
+        this.header = credentials.isOwn() && credentials.kind == ServerKind.MYSQL ? OWN_SESSION : header;
+        this.credentials = credentials.forOneLogin();
+        this.salted = salted;
+        this.done = done;
     }
 
     /** Logs in as {@code user}, whom the server takes from this process without a password. */
     public static void beginSystem(final ServerLinks links, final ClusterMember member, final EventLoop loop, final String user,
         final BiConsumer<@Nullable ServerConnection, String> done) {
-        begin(links, member, loop, Credentials.own(user, ServerKind.of(member.product())), NONE, null, done);
+        new ServerLogin(Credentials.own(user, ServerKind.of(member.product())), NONE, null, null, done).begin(links, member, loop);
     }
 
     /** Tells whether further logins would fail alike, and only count against the account. */
@@ -105,7 +99,11 @@ public final class ServerLogin implements ServerConnection.Login {
         return SYSTEM_CAPABILITIES;
     }
 
-    private void connect(final ServerLinks links, final ClusterMember member, final EventLoop loop) {
+    public void begin(final ServerLinks links, final ClusterMember member, final EventLoop loop) {
+        if (!credentials.isReusable() || credentials.kind != ServerKind.of(member.product())) {
+            loop.execute(() -> finish(null, credentials.isReusable() ? OTHER_KIND : "the account wants a login " + NEEDS_CLIENT));
+            return;
+        }
         final ServerConnection connection = new ServerConnection(member, this);
         patience = loop.schedule(() -> connection.end("no answer to a login within " + PATIENCE_S + " seconds"), PATIENCE_S,
             TimeUnit.SECONDS);
@@ -180,7 +178,7 @@ public final class ServerLogin implements ServerConnection.Login {
         if (from.kind == ServerKind.MARIADB) {
             gate.judgeTransport(credentials, refusal -> {
                 if (refusal == null) {
-                    LoginGate.judgeAccount(from, credentials, its -> judged(from, its));
+                    LoginGate.judgeAccount(from, credentials, Objects.requireNonNull(salted), its -> judged(from, its));
                 } else {
                     judged(from, refusal);
                 }

@@ -268,20 +268,23 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         }
         LoginGate.readAccount(from, account -> {
             final ErrorPacket refusal = from.mapsSystemUsers ? LoginGate.refusal(credentials.login.userName(), account) : null;
-            if (needsAccount && account != null) {
-                credentials.keepAccount(account);
-            }
-            if (refusal == null) {
-                admit(from, credentials, ok, certificate == null || account == null ? NONE
-                    : certificate.text(account, exchange.plugin(), credentials, firstScramble));
-            } else {
+            if (refusal != null) {
                 refuse(refusal);
+                return;
+            }
+            final byte[] text = certificate == null || account == null ? NONE
+                : certificate.text(account, exchange.plugin(), credentials, firstScramble);
+            if (needsAccount && account != null) {
+                sessions.saltedPasswords().keepAccount(credentials, account, from.member, channel.eventLoop(),
+                    () -> admit(from, credentials, ok, text));
+            } else {
+                admit(from, credentials, ok, text);
             }
         });
     }
 
     private void admit(final ServerConnection from, final Credentials credentials, final OkPacket ok, final byte[] text) {
-        if (isEnded) {
+        if (isEnded || from.isClosed()) { // the login begins anew where its server is lost
             return;
         }
         if (isBefore41) {

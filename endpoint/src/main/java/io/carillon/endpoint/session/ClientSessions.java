@@ -12,6 +12,7 @@ import io.carillon.endpoint.link.ProxyHeader;
 import io.carillon.endpoint.link.ServerLinks;
 import io.carillon.endpoint.login.AccountSecrets;
 import io.carillon.endpoint.login.LoginQueue;
+import io.carillon.endpoint.login.SaltedPasswords;
 import io.carillon.endpoint.login.SystemQueries;
 import io.carillon.endpoint.programs.ProgramCatalogs;
 import io.carillon.endpoint.protocol.ErrorPacket;
@@ -48,6 +49,7 @@ public final class ClientSessions {
     private final Supplier<@Nullable SslContext> tls;
     private final SystemQueries queries;
     private final AccountSecrets secrets;
+    private final SaltedPasswords saltedPasswords;
     private final ProgramCatalogs programs;
     private final ClientLimits limits;
     private final SessionDirectory directory;
@@ -77,6 +79,7 @@ public final class ClientSessions {
         directory = new SessionDirectory(open, cluster, links);
         queries = new SystemQueries(cluster, links, settings.systemUser());
         secrets = new AccountSecrets(queries);
+        saltedPasswords = new SaltedPasswords(queries);
         programs = new ProgramCatalogs(cluster, links, settings.systemUser());
         for (final SessionFigure figure : SessionFigure.values()) {
             figures.put(figure, new LongAdder());
@@ -198,6 +201,10 @@ public final class ClientSessions {
 
     AccountSecrets secrets() {
         return secrets;
+    }
+
+    SaltedPasswords saltedPasswords() {
+        return saltedPasswords;
     }
 
     ProgramCatalogs programs() {

@@ -44,16 +44,15 @@ final class SecondLogin {
 
     private void logIn() {
         final String schema = session.state().schema();
-        ServerLogin.begin(session.sessions().links(), member, session.loop(), session.credentials(), session.header(), schema,
-            (server, trouble) -> {
-                if (server == null) {
-                    failed(trouble);
-                } else {
-                    server.schema = schema;
-                    server.ready(session.credentials().login.capabilities(), session);
-                    done.accept(server, "");
-                }
-            });
+        new ServerLogin(session.credentials(), session.header(), schema, session.sessions().saltedPasswords(), (server, trouble) -> {
+            if (server == null) {
+                failed(trouble);
+            } else {
+                server.schema = schema;
+                server.ready(session.credentials().login.capabilities(), session);
+                done.accept(server, "");
+            }
+        }).begin(session.sessions().links(), member, session.loop());
     }
 
     private void failed(final String trouble) {

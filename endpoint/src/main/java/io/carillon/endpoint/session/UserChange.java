@@ -185,13 +185,19 @@ final class UserChange {
             final ErrorPacket refusal = server.mapsSystemUsers ? LoginGate.refusal(login.userName(), account) : null;
             if (refusal != null) {
                 session.end(refusal.message());
-            } else if (session.isTurn(turn)) {
-                if (needsAccount && account != null) {
-                    credentials.keepAccount(account);
-                }
-                session.sessions().log().loggedIn(credentials, exchange.plugin());
-                session.resume();
+            } else if (needsAccount && account != null) {
+                session.sessions().saltedPasswords().keepAccount(credentials, account, server.member, session.loop(),
+                    () -> resume(session, turn));
+            } else {
+                resume(session, turn);
             }
         });
+    }
+
+    private void resume(final ClientSession session, final int turn) {
+        if (session.isTurn(turn)) {
+            session.sessions().log().loggedIn(session.credentials(), exchange.plugin());
+            session.resume();
+        }
     }
 }
