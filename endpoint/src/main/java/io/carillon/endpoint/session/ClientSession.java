@@ -586,7 +586,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     /** Commands that change the session itself. A server resets it even where it refuses the other user. */
     private void changed(final Command command) {
         if (command.type == CommandType.RESET_CONNECTION && command.errorCode == 0 || command.type == CommandType.CHANGE_USER) {
-            state.reset();
+            state.reset(command.type);
             programs.clear();
             route.spare().close();
             statements.clear();

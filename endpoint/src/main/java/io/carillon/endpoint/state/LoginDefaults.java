@@ -5,9 +5,12 @@ package io.carillon.endpoint.state;
 
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.SessionChanges;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,10 +19,16 @@ import java.util.stream.Stream;
  * The variables that change what statements do, with the values that a session got at its login. The session keeps them when it moves,
  * also if the global values have changed since, or differ between servers.
  *
+ * <p>A reset does not lead to the values of a login, which is what the next server gives: it undoes {@code init_connect}, and MySQL forgets
+ * the client's character set. So more variables are kept after a reset.
+ *
  * <p><b>Threading:</b> the client's event loop.
  */
 final class LoginDefaults implements SessionChanges {
     private static final List<String> NAMES = List.of("completion_type", SystemVariables.SQL_MODE, "time_zone");
+    private static final List<String> AFTER_RESET = List.of("autocommit", "wait_timeout");
+    private static final String CLIENT = "character_set_client";
+    private static final String RESULTS = "character_set_results";
     private static final String STEP = "auto_increment_increment";
     /** A session of MySQL keeps these when the cluster's size changes. */
     private static final List<String> OF_KEYS = List.of(STEP, KeyOffset.NAME);
@@ -32,6 +41,10 @@ final class LoginDefaults implements SessionChanges {
     private String isolation = "";
     /** A driver remembers it beyond a reset of the session. Empty until MySQL has reported it. */
     private String firstStep = "";
+    private boolean isReset;
+    private boolean isOfUserChange;
+    /** Of the report that is under way, whose variables come in any order. */
+    private final Map<String, String> charsets = new HashMap<>(4);
 
     LoginDefaults(final SystemVariables variables, final KeyOffset keyOffset) {
         this.variables = variables;
@@ -44,12 +57,39 @@ final class LoginDefaults implements SessionChanges {
         keyOffset.beginAt(server);
         final String isolationName = server.hasTransactionIsolation ? ISOLATION : ISOLATION_BEFORE_11_1;
         final boolean isMysql = server.kind == ServerKind.MYSQL;
-        server.queryReporting(Stream.of(NAMES, List.of(isolationName), isMysql ? OF_KEYS : List.<String>of()).flatMap(List::stream)
-            .map(name -> ", " + name + '=' + value(name)).collect(Collectors.joining("", SessionState.TRACK, "")), this, answered);
+        final String statement = Stream.of(NAMES, List.of(isolationName), isMysql ? OF_KEYS : List.<String>of(), namesAfterReset(isMysql))
+            .flatMap(List::stream).map(name -> ", " + name + '=' + value(name)).collect(Collectors.joining("", SessionState.TRACK, ""));
+        server.queryReporting(statement, this, done -> {
+            keepCharsets();
+            answered.accept(done);
+        });
         server.open().getLast().holdsClient = isMysql; // only its sql_mode tells what a double quote means in the first statement
     }
 
+    void resetBy(final int commandType) {
+        isReset = true;
+        isOfUserChange = commandType == CommandType.CHANGE_USER;
+    }
+
+    private List<String> namesAfterReset(final boolean isMysql) {
+        return !isReset ? List.of() : Stream.of(AFTER_RESET, List.of(SystemVariables.CONNECTION, SystemVariables.COLLATION),
+            isMysql && !isOfUserChange ? List.of(CLIENT, RESULTS) : List.<String>of()).flatMap(List::stream).toList();
+    }
+
+    private void keepCharsets() {
+        final String charset = charsets.get(SystemVariables.CONNECTION);
+        final String collation = charsets.get(SystemVariables.COLLATION);
+        if (charset != null && collation != null) {
+            List.of(CLIENT, RESULTS, SystemVariables.CONNECTION).forEach(name -> variables.put(name, charsets.getOrDefault(name, charset)));
+            variables.setNames(collation);
+        }
+        charsets.clear();
+    }
+
     private String value(final String name) {
+        if (CLIENT.equals(name) || RESULTS.equals(name)) {
+            return "DEFAULT"; // that is their value, and an assignment by name would lose the collation that result sets name
+        }
         return STEP.equals(name) && !firstStep.isEmpty()
             ? "CAST(IF(@@wsrep_auto_increment_control, " + firstStep + ", @@" + STEP + ") AS UNSIGNED)" : "@@" + name;
     }
@@ -57,8 +97,10 @@ final class LoginDefaults implements SessionChanges {
     @Override
     public void variable(final String name, final String value) {
         firstStep = firstStep.isEmpty() && STEP.equals(name) ? value : firstStep;
-        if (NAMES.contains(name) || STEP.equals(name)) {
+        if (NAMES.contains(name) || AFTER_RESET.contains(name) || STEP.equals(name)) {
             variables.put(name, value);
+        } else if (name.startsWith("character_set_") || SystemVariables.COLLATION.equals(name)) {
+            charsets.put(name, value);
         } else if (KeyOffset.NAME.equals(name)) {
             keyOffset.reported(value);
         } else if (ISOLATION.equals(name) || ISOLATION_BEFORE_11_1.equals(name)) {

@@ -646,8 +646,9 @@ public final class SessionState implements SessionChanges {
         hasOtherUser = false;
     }
 
-    /** The session begins anew, with the user and the role that it has. */
-    public void reset() {
+    /** The session begins anew by a command of that {@code type}, with the user and the role that it has. */
+    public void reset(final int type) {
+        loginDefaults.resetBy(type);
         variables.clear();
         objects.clear();
         sequences.clear();

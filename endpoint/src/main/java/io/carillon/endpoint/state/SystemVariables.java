@@ -22,10 +22,10 @@ final class SystemVariables {
     static final String TIMESTAMP = "timestamp";
     static final String INSERT_ID = "insert_id";
     static final String COLLATION = "collation_connection";
+    static final String CONNECTION = "character_set_connection";
     static final String SQL_MODE = "sql_mode";
     /** No variable: stands for {@code SET NAMES}, which also chooses the collation that result sets name. No assignment does that. */
     private static final String NAMES = "NAMES";
-    private static final String CONNECTION = "character_set_connection";
     /** Since MariaDB 11.5, {@code SET NAMES} and a literal choose another collation than an assignment of the character set does. */
     private static final Pattern DEFAULT_COLLATION = Pattern.compile("COLLATION\\(_\\w+''\\)");
     private static final Pattern WORD = Pattern.compile("\\w+");
