@@ -1,6 +1,7 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """A cluster follows a server without the plugin: what passes, what is refused, and who replicates."""
+import json
 import os
 import shutil
 import subprocess
@@ -9,7 +10,7 @@ import uuid
 import pymysql
 import pytest
 
-from rig import mysql, until, versions
+from rig import ROOT, mysql, until, versions
 from rig.mysql_clients import REFUSED, error_of, run
 from rig.mysql_source import PASSWORD, Load, change_source, contents, gtids, replica_errors, replica_status, running_move
 
@@ -149,6 +150,26 @@ def test_stop_and_start_move_the_role(move):
         load.await_commits()
     move.require_equal('moved')
     assert roles(move) == ['Active', 'Standby', 'Standby']
+
+
+def test_doctor_names_a_channel_that_is_stopped_or_cannot_connect(move):
+    node = move.replicating()
+
+    def findings():
+        done = subprocess.run([f'{ROOT}/dist/bin/carillon', 'doctor', '--json', f'--server-config={move.group.directory(node)}/my.cnf',
+                               '--user=root', move.group.socket(node)], stdout=subprocess.PIPE, text=True, check=False)
+        return ' '.join(finding['text'] for finding in json.loads(done.stdout)['findings'] if finding['subject'] == 'replica')
+    assert findings() == ''
+    move.group.sql(node, 'stop replica')
+    move.replicating(state='Stopped')
+    assert findings().startswith(f'A replication channel of n{node} is stopped')
+    move.group.sql(node, "change replication source to source_password = 'mistyped'", 'start replica')
+    assert move.replicating() == node
+    until(lambda: 'Access denied' in replica_errors(move.group, node), 'the source has refused the channel')
+    said = findings()
+    assert said.startswith(f"n{node} cannot connect to the cluster's source") and 'Access denied' in said and 'mistyped' not in said
+    move.group.sql(node, 'stop replica')
+    move.follow([node])
 
 
 def test_channel_that_no_other_node_could_continue_is_refused(move):

@@ -18,7 +18,7 @@ public interface Examination {
         return List.of(new GaleraMoveCheck(), new ServerSettingsCheck(), new ProviderOptionsCheck(), new ConfigurationFilesCheck(),
             new SnapshotToolsCheck(), new HostNameCheck(), new PortCheck(), new DiskCheck(), new ClockCheck(), new CertificateCheck(),
             new HttpAccessCheck(), new AppArmorCheck(), new VersionCheck(), new TableKindCheck(), new EndpointAccountsCheck(),
-            new NodeDifferenceCheck(), new RunningNodeCheck());
+            new ReplicaCheck(), new NodeDifferenceCheck(), new RunningNodeCheck());
     }
 
     /** In a word or two. */
