@@ -57,9 +57,9 @@ PROGRAMS = {
          'create procedure p() alter table t add constraint named check (id > 2)', 'call p()', 'alter table t drop check named',
          'call p()'), "select count(*) from information_schema.check_constraints where constraint_schema = 'd'", [5]),
     'variables of DDL': (('create table t (id int primary key, d date)', "insert into t values (1, '2023-01-01')",
-                          'set default_week_format = 1, div_precision_increment = 12',
-                          'alter table t add w int as (week(d)) stored, add q decimal(20, 12) as (id / 3) stored'),
-                         "select concat(w, ' ', q) from t", ['0 0.333333333333']),
+                          'set default_week_format = 1, div_precision_increment = 12', 'alter table t add w int as (week(d)) stored',
+                          'create table u select 1 as id, 1 / 3 as q'),
+                         "select concat(w, ' ', q) from t, u", ['0 0.333333333333']),
     'errors that are handled': (
         ('create table t (id int primary key)', 'create table log like t',
          'create function f(i int) returns int deterministic begin declare exit handler for sqlexception return 5; '

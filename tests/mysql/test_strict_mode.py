@@ -1,9 +1,12 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """What would make nodes differ or leave is refused with the way round; wsrep_strict_mode can make a warning of that."""
+from concurrent.futures import ThreadPoolExecutor
+
 import pytest
 from pymysql.constants import COMMAND
 
+from rig import until
 from rig.mysql_clients import REFUSED, error_of, fresh, run
 
 HEAP = ('create table t (v int)', 'insert into t values (1)')
@@ -77,6 +80,15 @@ HAZARDS = {
                               'create trigger z before delete on t for each row call p()', THIRDS[1], 'delete from t'),
     'division by an assignment': ('div_precision_increment', *THIRDS, 'set @q = (select max(q) from thirds)'),
     'division by DDL': ('div_precision_increment', *THIRDS, 'create view v as select * from thirds'),
+    'division by a hint': ('div_precision_increment', THIRDS[0], 'select /*+ set_var(div_precision_increment = 0) */ * from thirds'),
+    'new division': ('new expressions', *KEYED, THIRDS[1], 'alter table t add q double as (id / 3) stored'),
+    'new default with a division': ('new expressions', *KEYED, THIRDS[1], 'alter table t add q double default (id / 3)'),
+    'new index with a difference': ('new expressions', *KEYED, "set sql_mode = 'NO_UNSIGNED_SUBTRACTION'",
+                                    'create index i on t ((id - 1))'),
+    'new check with a name of a day': ('new expressions', *KEYED, "set lc_time_names = 'de_DE'",
+                                       "alter table t add d date, add constraint c check (dayname(d) <> 'Sunday')"),
+    'new default with a backslash': ('new expressions', *KEYED, "set sql_mode = 'NO_BACKSLASH_ESCAPES'",
+                                     "alter table t add s char(5) default ('\\\\')"),
     'division in a copy': ('new table', THIRDS[1], f'{THIRDS[0]} select 1 as id'),
     'unnamed check of a procedure': ('CONSTRAINT name', *KEYED, 'create procedure p() alter table t add constraint check (id > 0)',
                                      'call p()', 'call p()'),
@@ -189,6 +201,25 @@ def test_way_round_numbers_all_nodes_alike(shared_mysql_group):
 def test_odd_session_may_use_other_tables(shared_mysql_group):
     fresh(shared_mysql_group, 'd', 'create table days (d date primary key, n char(20) as (dayname(d)) stored)', *KEYED)
     assert shared_mysql_group.sql(1, "set lc_time_names = 'de_DE'", "select dayname('2024-01-07') from d.t") == (('Sonntag',),)
+
+
+@pytest.mark.parametrize('origin, statement', [(1, 'insert into t (id) values (0)'), (2, 'insert into t (id) values (0)'),
+                                               (2, 'select * from t for update')])
+def test_odd_session_that_has_waited_for_a_new_division_leaves_no_table_open(shared_mysql_group, origin, statement):
+    group = shared_mysql_group
+    fresh(group, 'd', 'create table t (id int primary key)', f'insert into t values {", ".join(f"({-row})" for row in range(1, 9))}')
+    slow = "slow char(128) as (if(id < 0, sha2(repeat('x', 30000000), 512), '')) stored"
+    with ThreadPoolExecutor() as pool, group.connect(1, database='d') as odd:
+        run(odd, 'set div_precision_increment = 0')
+        altered = pool.submit(group.sql, origin, f'alter table d.t add q decimal(9, 4) as (id / 7) stored, add {slow}')
+        until(lambda: any(group.directory(1).glob('data/d/#sql*')), 'n1 copies the table', 30, 0.01)
+        number, _ = error_of(lambda: run(odd, statement))
+        altered.result()
+    assert number == (REFUSED if statement.startswith('insert') else 0)
+    for row in range(1, 33):  # the server has 16 caches of open tables, and a session's id chooses one
+        group.sql(1, f'insert into d.t (id) values ({row})')
+    assert group.value(1, 'select count(*) from d.t where id >= 0 and q <> round(id / 7, 4)') == 0
+    group.require_equal('d')
 
 
 # The server opens a table for these commands of the protocol, too, and no query begins.

@@ -221,12 +221,12 @@ static bool admit(THD *thread, const struct audit_query *query, enum statement_k
         return false;
     }
     const bool is_ordinary = kind == STATEMENT_LOCAL || kind == STATEMENT_ROWS || kind == STATEMENT_CONTAINER || kind == STATEMENT_PREPARE;
-    if (is_ordinary && opening_is_as_usual(thread)) {
-        return true; // as for nearly all statements, whose text is not read
+    const struct bytes text = {(const uint8_t *)query->text, query->length};
+    if (is_ordinary && opening_is_as_usual(thread, text)) {
+        return true; // as for nearly all statements, whose text is not cut into words
     }
     struct text converted = {0};
-    const struct statement statement =
-        names_readable((struct bytes){(const uint8_t *)query->text, query->length}, query->charset, server_sql_mode(thread), &converted);
+    const struct statement statement = names_readable(text, query->charset, server_sql_mode(thread), &converted);
     const bool ok = admit_text(thread, query, kind, &statement);
     text_free(&converted);
     return ok;
@@ -239,6 +239,15 @@ static void refuse_unlogged_rows(void) {
                  "nodes. SHOW WARNINGS has that error: remove its cause");
 }
 
+// The statement is not committed yet, and an error rolls it back.
+static void judge_opening_again(THD *thread, const struct audit_query *query) {
+    struct text converted = {0};
+    const struct statement statement =
+        names_readable((struct bytes){(const uint8_t *)query->text, query->length}, query->charset, server_sql_mode(thread), &converted);
+    (void)opening_allows(thread, &statement);
+    text_free(&converted);
+}
+
 int admission_command(THD *thread, const struct audit_command *command) {
     if (!settings.is_on || sql_is_own_thread()) {
         return 0;
@@ -249,12 +258,12 @@ int admission_command(THD *thread, const struct audit_command *command) {
 
 // To prepare a statement, the server opens its tables.
 int admission_parse(THD *thread, const struct audit_parse *parse) {
-    if (!settings.is_on || sql_is_own_thread() || !prepared_parse_begins(thread, parse->text) || opening_is_as_usual(thread)) {
+    const struct bytes text = {(const uint8_t *)parse->text.at, parse->text.length};
+    if (!settings.is_on || sql_is_own_thread() || !prepared_parse_begins(thread, parse->text) || opening_is_as_usual(thread, text)) {
         return 0;
     }
     struct text converted = {0};
-    const struct statement statement = names_readable((struct bytes){(const uint8_t *)parse->text.at, parse->text.length},
-                                                      server.client_charset(thread), server_sql_mode(thread), &converted);
+    const struct statement statement = names_readable(text, server.client_charset(thread), server_sql_mode(thread), &converted);
     const bool ok = opening_allows(thread, &statement);
     text_free(&converted);
     return !ok;
@@ -265,6 +274,7 @@ int admission_audit(THD *thread, int event_class, const void *event) {
         return 0;
     }
     if (event_class != AUDIT_QUERY) {
+        opening_command_ends(thread);
         turn_end(thread, ANY_COMMAND);
         return 0;
     }
@@ -276,10 +286,14 @@ int admission_audit(THD *thread, int event_class, const void *event) {
             replicates(thread)) {
             refuse_unlogged_rows();
         }
+        if (opening_was_overtaken(thread) && kind == STATEMENT_ROWS && query->status == 0 && query->text) {
+            judge_opening_again(thread, query);
+        }
         if (query->status == 0) {
             channels_follow(kind);
         }
         evaluation_statement_ends(thread, kind);
+        opening_statement_ends(thread);
         turn_end(thread, query->command);
         return 0;
     }

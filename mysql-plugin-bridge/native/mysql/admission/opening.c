@@ -7,26 +7,32 @@
 #include "mysql/node/node.h"
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
+#include "mysql/server/settings.h"
 #include "mysql/statements/statement.h"
 #include "mysql/statements/table_ddl.h"
 #include "strict.h"
 #include "upgrade.h"
 
 #include <string.h>
+#include <strings.h>
 
 #define ALL_BITS UINT64_MAX
+// The server's TDC_RT_MARK_FOR_REOPEN: it closes each open table when its user is done, and makes nobody wait.
+#define MARK_FOR_REOPEN 4
 
 static const struct hazard {
     enum server_variable variable;
     uint64_t bits;
     const char *setting;
     const char *pattern; // of the expressions that depend on it, as the dictionary writes them
+    const char *tokens;  // the same in a statement; NULL: strings with a backslash or quote
     const char *way_round;
 } HAZARDS[] = {
-    {VARIABLE_DIVISION_DIGITS, ALL_BITS, "div_precision_increment", " / ", "CAST the dividend where more digits are needed"},
-    {VARIABLE_LOCALE, ALL_BITS, "lc_time_names", "(day|month)name[(]", "use DATE_FORMAT in the table instead of DAYNAME and MONTHNAME"},
-    {VARIABLE_SQL_MODE, MODE_NO_UNSIGNED_SUBTRACTION, "sql_mode NO_UNSIGNED_SUBTRACTION", " - ", "CAST operands AS SIGNED"},
-    {VARIABLE_SQL_MODE, MODE_NO_BACKSLASH_ESCAPES, "sql_mode NO_BACKSLASH_ESCAPES", "\\\\\\\\",
+    {VARIABLE_DIVISION_DIGITS, ALL_BITS, "div_precision_increment", " / ", "/ ", "CAST the dividend where more digits are needed"},
+    {VARIABLE_LOCALE, ALL_BITS, "lc_time_names", "(day|month)name[(]", "DAYNAME MONTHNAME ",
+     "use DATE_FORMAT in the table instead of DAYNAME and MONTHNAME"},
+    {VARIABLE_SQL_MODE, MODE_NO_UNSIGNED_SUBTRACTION, "sql_mode NO_UNSIGNED_SUBTRACTION", " - ", "- ", "CAST operands AS SIGNED"},
+    {VARIABLE_SQL_MODE, MODE_NO_BACKSLASH_ESCAPES, "sql_mode NO_BACKSLASH_ESCAPES", "\\\\\\\\", NULL,
      "write the table's expressions without backslashes and quotes in strings"},
 };
 
@@ -118,12 +124,33 @@ static bool allows_names(size_t hazard, const struct statement *statement) {
     }
     for (const char *database = NULL, *name = NULL; ok && names_next(&tables[hazard].names, &database, &name);) {
         ok = (statement && !has_name(statement, name)) ||
-             strict_allows("This session's %s is not the server's, so this node would compute the expressions that %s.%s has or uses "
-                           "otherwise than the other nodes. Give the session the global value, or %s", HAZARDS[hazard].setting, database,
-                           name, HAZARDS[hazard].way_round);
+             strict_allows("This session's or hint's %s is not the server's, so this node would compute the expressions that %s.%s has "
+                           "or uses otherwise than the other nodes. Use the global value, or %s", HAZARDS[hazard].setting, database, name,
+                           HAZARDS[hazard].way_round);
     }
     pthread_mutex_unlock(&lock);
     return ok;
+}
+
+static bool has_escape(struct token token) {
+    const struct token text = token_unquoted(token);
+    return token.kind == TOKEN_QUOTED && token.length > 2 && (memchr(text.at, '\\', text.length) || memchr(text.at, '\'', text.length));
+}
+
+// Each expression of a table stands in parentheses.
+static bool may_add_expression(const struct hazard *hazard, const struct statement *statement) {
+    int depth = 0;
+    for (struct lexer lexer = lexer_begin(statement); lexer_advance(&lexer);) {
+        depth += token_is(lexer.token, "( ") - token_is(lexer.token, ") ");
+        if (depth > 0 && (hazard->tokens ? token_is(lexer.token, hazard->tokens) : has_escape(lexer.token))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool changes_table(const struct statement *statement) {
+    return statement_is_about(statement, statement_begins_with(statement, "ALTER ") ? "TABLE " : "INDEX UNIQUE ");
 }
 
 static bool allows(size_t hazard, const struct statement *statement) {
@@ -135,6 +162,10 @@ static bool allows(size_t hazard, const struct statement *statement) {
         return strict_allows("This session's %s is not the server's, so the nodes could compute the new table's expressions differently. "
                              "Give the session the global value", HAZARDS[hazard].setting);
     }
+    if (changes_table(statement) && may_add_expression(&HAZARDS[hazard], statement)) { // the table stays open, on every node
+        return strict_allows("This session's %s is not the server's, so the nodes could compute the table's new expressions differently. "
+                             "Give the session the global value", HAZARDS[hazard].setting);
+    }
     return statement_begins_with(statement, "DROP ") || allows_names(hazard, statement);
 }
 
@@ -143,20 +174,75 @@ static bool differs(THD *thread, const struct hazard *hazard) {
     return (*(const uint64_t *)server.session_place(variable, thread) ^ *(const uint64_t *)server.global_place(variable)) & hazard->bits;
 }
 
-bool opening_is_as_usual(THD *thread) {
-    bool is = true;
-    for (size_t i = 0; i < HAZARD_COUNT; i++) {
-        is &= !differs(thread, &HAZARDS[i]);
+// The server applies a hint SET_VAR only after it has announced the statement. Whatever value the hint gives counts as another one.
+static bool hints_at(struct bytes text, const struct hazard *hazard) {
+    const char *at = (const char *)text.at;
+    const char *end = at + text.length;
+    const char *name = server_variable_name(hazard->variable);
+    const size_t length = strlen(name);
+    for (bool is_in_hint = false; (size_t)(end - at) >= length; at++) {
+        is_in_hint = memcmp(at, "/*+", 3) == 0 || (is_in_hint && memcmp(at, "*/", 2) != 0);
+        if (is_in_hint && strncasecmp(at, name, length) == 0) {
+            return true;
+        }
     }
-    return is;
+    return false;
 }
 
+// A bit for each hazard.
+static unsigned unusual_settings(THD *thread, struct bytes text) {
+    const bool has_hint = text.at && memmem(text.at, text.length, "/*+", 3);
+    unsigned found = 0;
+    for (size_t i = 0; i < HAZARD_COUNT; i++) {
+        found |= (unsigned)(differs(thread, &HAZARDS[i]) || (has_hint && hints_at(text, &HAZARDS[i]))) << i;
+    }
+    return found;
+}
+
+bool opening_is_as_usual(THD *thread, struct bytes text) { return unusual_settings(thread, text) == 0; }
+
 bool opening_allows(THD *thread, const struct statement *statement) {
+    const struct bytes text = {statement ? (const uint8_t *)statement->text : NULL, statement ? statement->length : 0};
     // Until the node is ready, no statement on tables runs but those of sessions that work on this server alone.
-    for (size_t i = 0; i < HAZARD_COUNT && node_is_ready(); i++) {
-        if (differs(thread, &HAZARDS[i]) && !allows(i, statement)) {
+    const unsigned unusual = node_is_ready() ? unusual_settings(thread, text) : 0;
+    if (unusual) {
+        uint64_t *noted = session_value(thread, SESSION_UNUSUAL_SETTINGS);
+        if (!*noted || *session_value(thread, SESSION_RUNNING_STATEMENTS) == 0) { // else an outer statement has opened the tables
+            *session_value(thread, SESSION_OPENS_SINCE) = catalog_changes();
+        }
+        *noted |= unusual;
+    }
+    for (size_t i = 0; i < HAZARD_COUNT; i++) {
+        if (unusual >> i & 1 && !allows(i, statement)) {
             return false;
         }
     }
     return true;
+}
+
+bool opening_was_overtaken(THD *thread) {
+    const uint64_t unusual = *session_value(thread, SESSION_UNUSUAL_SETTINGS);
+    if (!unusual || *session_value(thread, SESSION_OPENS_SINCE) == catalog_changes()) {
+        return false;
+    }
+    pthread_mutex_lock(&lock);
+    for (size_t i = 0; i < HAZARD_COUNT; i++) {
+        const bool is_known = unusual >> i & 1 && look_up(i);
+        for (const char *database = NULL, *name = NULL; is_known && names_next(&tables[i].names, &database, &name);) {
+            server.remove_open_table(thread, MARK_FOR_REOPEN, database, name, false);
+        }
+    }
+    pthread_mutex_unlock(&lock);
+    return true;
+}
+
+void opening_statement_ends(THD *thread) {
+    if (*session_value(thread, SESSION_RUNNING_STATEMENTS) == 0) {
+        *session_value(thread, SESSION_UNUSUAL_SETTINGS) = 0;
+    }
+}
+
+void opening_command_ends(THD *thread) {
+    (void)opening_was_overtaken(thread); // the server opens tables to prepare a statement, and says nothing before it is done
+    *session_value(thread, SESSION_UNUSUAL_SETTINGS) = 0;
 }

@@ -8,11 +8,18 @@
 
 #include "base/lexer.h"
 #include "mysql/server/server.h"
+#include "write_set/binlog.h"
 
-// Whether the session has the global values of all these variables.
-bool opening_is_as_usual(THD *thread);
+// Whether the session has the global values of all these variables, and no hint in the statement's `text` names one.
+bool opening_is_as_usual(THD *thread, struct bytes text);
 // False: the statement would open a table otherwise than other nodes do, and the client has its error. NULL stands for a command that may
 // open any table.
 bool opening_allows(THD *thread, const struct statement *statement);
+// A statement may wait for DDL after it was allowed, and then open a table that it could not know. This makes the server open such tables
+// anew for the next session, so it belongs where the statement still has them. True: the statement has to be judged again.
+bool opening_was_overtaken(THD *thread);
+// After evaluation_statement_ends, which counts the statements that still run.
+void opening_statement_ends(THD *thread);
+void opening_command_ends(THD *thread);
 
 #endif

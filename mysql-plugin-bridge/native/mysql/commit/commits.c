@@ -19,6 +19,7 @@
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
 #include "mysql/server/settings.h"
+#include "mysql/statements/kinds.h"
 #include "order/hold.h"
 #include "order/trx.h"
 #include "wsrep/api.h"
@@ -233,6 +234,8 @@ int commits_after(struct observed *observed) {
             provider_committed(node_provider(), commit->trx);
         }
         free(commit);
+    } else if (kind_is_ddl(kind_of_command(server.command_of(server.current_thread())))) {
+        catalog_forget(); // an applier's DDL still has its locks, so a client that waits for them will notice the change
     }
     return 0;
 }

@@ -140,6 +140,8 @@ void *settings_variables[] = {
     &session_variables[SESSION_SUSPICIOUS_WARNINGS],
     &session_variables[SESSION_PREPARES_AS],
     &session_variables[SESSION_RUNS_PREPARED],
+    &session_variables[SESSION_UNUSUAL_SETTINGS],
+    &session_variables[SESSION_OPENS_SINCE],
     &session_variables[SESSION_RUNNING_STATEMENTS],
     &session_variables[SESSION_STATEMENT_WRITES],
     &session_variables[SESSION_MODES_THAT_ONLY_WARN],

@@ -67,6 +67,7 @@ static const struct {
     {"thd_sql_command", &server.command_of},
     {"_Z12push_warningP3THDN13Sql_condition19enum_severity_levelEjPKc", &server.warn},
     {"_Z20find_temporary_tableP3THDPKcS2_", &server.find_temporary},
+    {"_Z16tdc_remove_tableP3THD26enum_tdc_remove_table_typePKcS3_b", &server.remove_open_table},
     {"_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type", &server.engine_of_type},
     {"thd_get_ha_data", &server.engine_data},
     {"_Z19intern_find_sys_varPKcm", &server.find_variable},

@@ -86,6 +86,7 @@ struct server {
     void *(*allocate)(THD *, size_t); // until the statement ends
     const void *(*default_engine)(THD *);
     const void *(*find_temporary)(THD *, const char *database, const char *table);
+    void (*remove_open_table)(THD *, int how, const char *database, const char *table, bool has_cache_lock);
     const char *(*engine_name)(const void *engine);
     const void *(*engine_of_type)(THD *, int type);
     char *(*engine_data)(const THD *, const void *engine);

@@ -41,7 +41,9 @@ enum session_value {
     SESSION_SUSPICIOUS_WARNINGS, // not 0: with so many warnings its DDL may have shortened a key
     SESSION_PREPARES_AS,        // its id while it prepares a statement, else 0
     SESSION_RUNS_PREPARED,
-    SESSION_RUNNING_STATEMENTS, // the rest is evaluation.c's
+    SESSION_UNUSUAL_SETTINGS,   // those of opening.c with which its command may have opened tables
+    SESSION_OPENS_SINCE,        // catalog_changes() when that was allowed
+    SESSION_RUNNING_STATEMENTS, // evaluation.c keeps the rest
     SESSION_STATEMENT_WRITES,
     SESSION_MODES_THAT_ONLY_WARN,
     SESSION_EVALUATION_IS_UNKNOWN,
