@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 final class SaltedPasswordsTest {
     private static final String USER = "signer";
-    private static final String QUERY = SaltedPasswords.QUERY.formatted(Texts.hexadecimal(USER.getBytes(StandardCharsets.UTF_8), "utf8mb4"));
+    private static final String QUERY =
+        SaltedPasswords.QUERY.formatted(Texts.hexadecimal(USER.getBytes(StandardCharsets.UTF_8), "utf8mb4"));
     private static final String PARSEC = "parsec USING 'P0:%1$.24s:%1$s'";
     private static final int NOW = 2000;
     private static final int SET_AT = 1000;
