@@ -56,6 +56,11 @@ public final class SaltedPasswords {
     /** {@code found} gets null if the password has no salt, or if the server does not tell when it was set. */
     void findDatedDigest(final Credentials credentials, final String definition, final ClusterMember member, final EventLoop loop,
         final Consumer<byte @Nullable []> found) {
+        find(credentials, definition, member, loop, true, found);
+    }
+
+    private void find(final Credentials credentials, final String definition, final ClusterMember member, final EventLoop loop,
+        final boolean mayWait, final Consumer<byte @Nullable []> found) {
         if (!hasSalt(definition)) {
             found.accept(null);
             return;
@@ -69,11 +74,11 @@ public final class SaltedPasswords {
         queries.ask(member, QUERY.formatted(credentials.userLiteral()), -1, loop, answer -> {
             final List<@Nullable String> row = rowOf(definition, answer.rows());
             final String setAt = row == null ? null : row.get(1);
-            if (row == null || setAt == null) {
+            if (row == null || setAt == null || !mayWait && setAt.equals(row.get(2))) {
                 found.accept(null);
             } else if (setAt.equals(row.get(2))) {
                 // Until this second is over, another password could be set with the same time.
-                final Future<?> _ = loop.schedule(() -> findDatedDigest(credentials, definition, member, loop, found), 1, TimeUnit.SECONDS);
+                final Future<?> _ = loop.schedule(() -> find(credentials, definition, member, loop, false, found), 1, TimeUnit.SECONDS);
             } else {
                 final byte[] dated = Credentials.digest(HASH.matcher(definition).replaceAll("$1") + " SET AT " + setAt);
                 if (datedDigests.size() >= ACCOUNTS_MAX) {

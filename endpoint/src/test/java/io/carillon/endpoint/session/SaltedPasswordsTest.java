@@ -109,6 +109,15 @@ final class SaltedPasswordsTest {
     }
 
     @Test
+    void aLoginWaitsOnlyOnceForAClockThatStandsStill() throws Exception {
+        try (SessionBed bed = new SessionBed(directory)) {
+            account(bed, 1, PARSEC, stored(1, SET_AT, SET_AT), stored(1, SET_AT, SET_AT), stored(1, SET_AT, NOW));
+            account(bed, 2, PARSEC, stored(2, SET_AT, NOW));
+            assertEnded(afterFailover(bed));
+        }
+    }
+
+    @Test
     void anUnknownTimeEndsTheSession() throws Exception {
         try (SessionBed bed = new SessionBed(directory)) {
             account(bed, 1, PARSEC, MockAnswer.error(1142));
