@@ -81,6 +81,8 @@ HAZARDS = {
     'division by an assignment': ('div_precision_increment', *THIRDS, 'set @q = (select max(q) from thirds)'),
     'division by DDL': ('div_precision_increment', *THIRDS, 'create view v as select * from thirds'),
     'division by a hint': ('div_precision_increment', THIRDS[0], 'select /*+ set_var(div_precision_increment = 0) */ * from thirds'),
+    'difference by a hint': ('AS SIGNED', 'create table t (id int unsigned primary key, less int as (id - 5))',
+                             "select /*+ set_var(sql_mode = 'NO_UNSIGNED_SUBTRACTION') */ * from t"),
     'new division': ('new expressions', *KEYED, THIRDS[1], 'alter table t add q double as (id / 3) stored'),
     'new default with a division': ('new expressions', *KEYED, THIRDS[1], 'alter table t add q double default (id / 3)'),
     'new index with a difference': ('new expressions', *KEYED, "set sql_mode = 'NO_UNSIGNED_SUBTRACTION'",
