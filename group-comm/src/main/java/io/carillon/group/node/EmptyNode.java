@@ -4,7 +4,7 @@
 package io.carillon.group.node;
 
 import io.carillon.group.message.Emptiness;
-import io.carillon.group.transport.EngineLoop;
+import io.carillon.group.transport.EngineScheduler;
 import io.carillon.group.transport.LoopTimer;
 import io.carillon.wsrep.DataContents;
 import org.jspecify.annotations.Nullable;
@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 final class EmptyNode {
     private static final long REVIEW_NS = 100_000_000L;
 
-    private final EngineLoop loop;
+    private final EngineScheduler loop;
     private final LoopTimer timer;
     private int expected;
     private @Nullable DataContents data;
     /** Null once the node has a log, and while it is in no group. */
     private @Nullable RingDriver membership;
 
-    EmptyNode(final EngineLoop loop) {
+    EmptyNode(final EngineScheduler loop) {
         this.loop = loop;
         timer = loop.timer(this::review);
     }

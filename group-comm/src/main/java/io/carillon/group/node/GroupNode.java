@@ -25,6 +25,7 @@ import io.carillon.group.ring.RingStateStore;
 import io.carillon.group.transport.Admission;
 import io.carillon.group.transport.ChannelSecurity;
 import io.carillon.group.transport.EngineLoop;
+import io.carillon.group.transport.EngineScheduler;
 import io.carillon.group.transport.LinkHello;
 import io.carillon.group.transport.LinkStatus;
 import io.carillon.group.transport.Mesh;
@@ -56,7 +57,8 @@ public final class GroupNode implements Group {
     private static final Logger LOG = LoggerFactory.getLogger(GroupNode.class);
     private static final int DELIVERIES_MAX = 8;
 
-    private final EngineLoop loop;
+    private final NodeEnvironment environment;
+    private final EngineScheduler loop;
     private final DurableRingLog log;
     private final RingStateStore store;
     private final Consumer<String> failed;
@@ -99,9 +101,22 @@ public final class GroupNode implements Group {
      */
     public GroupNode(final EngineLoop loop, final RingConfig ringConfig, final TransportConfig transportConfig, final DurableRingLog log,
         final RingStateStore store, final Consumer<String> failed) {
-        this.loop = loop;
+        final MeshSettings settings = new MeshSettings(transportConfig);
+        this(settings.environment(loop), settings, ringConfig, log, store, failed);
+    }
+
+    /** A node without sockets, for a simulator. The settings of the transport have no effect on it. */
+    public GroupNode(final NodeEnvironment environment, final RingConfig ringConfig, final DurableRingLog log, final RingStateStore store,
+        final Consumer<String> failed) {
+        this(environment, new MeshSettings(TransportConfig.defaults()), ringConfig, log, store, failed);
+    }
+
+    private GroupNode(final NodeEnvironment environment, final MeshSettings meshes, final RingConfig ringConfig, final DurableRingLog log,
+        final RingStateStore store, final Consumer<String> failed) {
+        this.environment = environment;
+        loop = environment.loop();
         this.ringConfig = ringConfig;
-        meshes = new MeshSettings(loop, transportConfig);
+        this.meshes = meshes;
         empty = new EmptyNode(loop);
         this.log = log;
         this.store = store;
@@ -109,7 +124,7 @@ public final class GroupNode implements Group {
         journal = new RingJournal(loop.nowNs());
         reporter = new RingReporter(journal, log);
         final RingState kept = store.load();
-        state = kept != null ? kept : store.unproven().inheritedBy(MemberId.create());
+        state = kept != null ? kept : store.unproven().inheritedBy(environment.newIds().get());
         LOG.info("{} member id {}", kept == null ? "no provable state of an earlier run: new" : "continuing as", state.self());
     }
 
@@ -304,14 +319,14 @@ public final class GroupNode implements Group {
         final GroupGate gate = new GroupGate(state.self(), ringConfig.name(), !addresses.isEmpty(), loop.nowNs(),
             () -> new GroupGate.Situation(m.latestConfiguration(), dataGroup, founds || view() != null && view().primary(), m::isMajority),
             m::onStranger);
-        final Mesh mesh = meshes.open(clusterName, ringConfig, state.self(), gate, m);
+        final Mesh mesh = environment.network().open(clusterName, ringConfig, state.self(), gate, m);
         m.begin(ringConfig, state, mesh, gate, diagnostics);
         membership = m;
         mesh.isolate(isolation);
         m.call(ring -> ring.overrides(loop.nowNs(), ignoresSplitBrain, ignoresQuorum));
         m.call(ring -> {
             ring.history(history);
-            ring.process(MemberId.create().lsb() | 1, !ranOn);
+            ring.process(environment.newIds().get().lsb() | 1, !ranOn);
             ring.outagePolicy(outagePolicy);
             ring.minVoters(minVoters);
             ring.start(loop.nowNs(), found, wantedSeqno, info);
@@ -364,7 +379,7 @@ public final class GroupNode implements Group {
     public void startOver() {
         Check.that(membership == null, "a node starts over outside of a group");
         log.reset(0, 0, 0);
-        state = RingState.fresh(MemberId.create());
+        state = RingState.fresh(environment.newIds().get());
         store.persist(state, () -> { });
     }
 
@@ -544,7 +559,7 @@ public final class GroupNode implements Group {
 
     /** The votes and promises of the former id stay with the running process. The log is kept, as after a loss of memory. */
     private void joinUnderNewId() {
-        final MemberId id = MemberId.create();
+        final MemberId id = environment.newIds().get();
         LOG.warn("The running member {} has this node's member id {}, so one disk was copied from the other: this node joins as a new"
             + " member, {}", LinkHello.printable(membership.gate().twin()), self(), id);
         abandon();

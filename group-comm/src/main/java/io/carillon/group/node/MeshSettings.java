@@ -20,6 +20,7 @@ import io.carillon.group.transport.TransportConfig;
 import io.carillon.group.transport.tcp.TcpMesh;
 import io.carillon.group.transport.udp.UdpMesh;
 import java.security.SecureRandom;
+import java.time.InstantSource;
 
 /**
  * What a node's links are made by, and the mesh of each stay in a group made of that.
@@ -27,7 +28,6 @@ import java.security.SecureRandom;
  * <p><b>Threading:</b> the loop's thread.
  */
 final class MeshSettings {
-    private final EngineLoop loop;
     private final EvictedLives evicted = new EvictedLives();
     private TransportConfig transport;
     private ChannelSecurity security = ChannelSecurity.NONE;
@@ -35,8 +35,7 @@ final class MeshSettings {
     private int segment;
     private long life;
 
-    MeshSettings(final EngineLoop loop, final TransportConfig transport) {
-        this.loop = loop;
+    MeshSettings(final TransportConfig transport) {
         this.transport = transport;
     }
 
@@ -67,8 +66,14 @@ final class MeshSettings {
         return life;
     }
 
+    /** The real machine, with sockets on {@code loop} that are made by these settings. */
+    NodeEnvironment environment(final EngineLoop loop) {
+        return new NodeEnvironment(loop, (clusterName, ring, self, gate, listener) -> open(loop, clusterName, ring, self, gate, listener),
+            MemberId::create, InstantSource.system());
+    }
+
     /** A mesh that is not started yet, for a new life of the member {@code self}. */
-    Mesh open(final String clusterName, final RingConfig ring, final MemberId self, final LinkGate gate,
+    private Mesh open(final EngineLoop loop, final String clusterName, final RingConfig ring, final MemberId self, final LinkGate gate,
         final MeshListener meshListener) {
         final long newLife = new SecureRandom().nextLong();
         life = newLife;

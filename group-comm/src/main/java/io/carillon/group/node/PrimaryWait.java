@@ -5,7 +5,7 @@ package io.carillon.group.node;
 
 import io.carillon.group.RingView;
 import io.carillon.group.message.Obstacle;
-import io.carillon.group.transport.EngineLoop;
+import io.carillon.group.transport.EngineScheduler;
 import io.carillon.group.transport.LinkStatus;
 import java.util.List;
 import java.util.StringJoiner;
@@ -31,7 +31,7 @@ final class PrimaryWait {
     }
 
     /** The node looks for its group from now on, until {@link #end}: says once what is in the way. */
-    void begin(final EngineLoop loop) {
+    void begin(final EngineScheduler loop) {
         said = loop.schedule(() -> {
             // Within a primary ring its view is on its way, behind what this node's log lacks.
             if (!isPrimary(node.view()) && node.startSeqno() < 0) {

@@ -21,7 +21,7 @@ import io.carillon.group.ring.RingState;
 import io.carillon.group.ring.RingStateStore;
 import io.carillon.group.ring.TraceEvent;
 import io.carillon.group.ring.TrafficClass;
-import io.carillon.group.transport.EngineLoop;
+import io.carillon.group.transport.EngineScheduler;
 import io.carillon.group.transport.LinkGate;
 import io.carillon.group.transport.LinkHello;
 import io.carillon.group.transport.LinkStatus;
@@ -49,7 +49,7 @@ final class RingDriver implements RingEffects, MeshListener {
     private static final Logger LOG = LoggerFactory.getLogger(RingDriver.class);
     private static final int ROUNDS_MAX = 16;
 
-    private final EngineLoop loop;
+    private final EngineScheduler loop;
     private final DurableRingLog log;
     private final RingStateStore store;
     private final GroupEvents events;
@@ -75,7 +75,7 @@ final class RingDriver implements RingEffects, MeshListener {
     private boolean ended;
     private RuntimeException broken;
 
-    RingDriver(final EngineLoop loop, final DurableRingLog log, final RingStateStore store, final GroupEvents events,
+    RingDriver(final EngineScheduler loop, final DurableRingLog log, final RingStateStore store, final GroupEvents events,
         final GroupListener listener, final LossListener losses, final RingJournal journal, final Consumer<RingState> stateKept,
         final Consumer<String> listenFailed) {
         this.loop = loop;

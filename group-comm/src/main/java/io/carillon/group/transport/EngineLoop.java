@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threading:</b> {@link #execute}, {@link #close}, {@link #onFailure} and the hooks' list from any thread; everything
  * else on the loop's thread.
  */
-public final class EngineLoop implements AutoCloseable {
+public final class EngineLoop implements EngineScheduler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EngineLoop.class);
     private static final int PAGE_LENGTH = 8192;
     private static final int CHUNK_ORDER = 8;
@@ -112,11 +112,13 @@ public final class EngineLoop implements AutoCloseable {
     }
 
     /** Monotonic time in nanoseconds. */
+    @Override
     public long nowNs() {
         return System.nanoTime();
     }
 
     /** Tells whether the caller is the loop's thread. */
+    @Override
     public boolean inLoop() {
         return loop.inEventLoop();
     }
@@ -125,11 +127,13 @@ public final class EngineLoop implements AutoCloseable {
      * Runs {@code task} on the loop's thread, in a pass of its own or a coming one. Throws {@link
      * RejectedExecutionException} when closed.
      */
+    @Override
     public void execute(final Runnable task) {
         loop.execute(guarded(task));
     }
 
     /** Has another pass come after this one. Loop's thread; leaves no garbage. */
+    @Override
     public void again() {
         loop.execute(NOTHING);
     }
@@ -144,16 +148,13 @@ public final class EngineLoop implements AutoCloseable {
     }
 
     /** Runs {@code task} after {@code delayNs}. The future cancels it. */
+    @Override
     public Future<?> schedule(final Runnable task, final long delayNs) {
         return loop.schedule(guarded(task), Math.max(0, delayNs), TimeUnit.NANOSECONDS);
     }
 
-    /** A timer that costs nothing while its deadline moves away. */
-    public LoopTimer timer(final Runnable due) {
-        return new LoopTimer(this, due);
-    }
-
     /** Adds a hook that runs at the end of every pass, in the order of adding. It must be cheap when there is nothing to do. */
+    @Override
     public synchronized void onPassEnd(final Runnable hook) {
         if (failed) {
             return;

@@ -12,13 +12,13 @@ import io.netty.util.concurrent.Future;
  * <p><b>Threading:</b> the loop's thread.
  */
 public final class LoopTimer {
-    private final EngineLoop loop;
+    private final EngineScheduler loop;
     private final Runnable due;
     private long deadlineNs = Long.MAX_VALUE;
     private long armedNs = Long.MAX_VALUE;
     private Future<?> armed;
 
-    LoopTimer(final EngineLoop loop, final Runnable due) {
+    LoopTimer(final EngineScheduler loop, final Runnable due) {
         this.loop = loop;
         this.due = due;
     }
