@@ -5,8 +5,8 @@
 
 #include "frames.h"
 #include "provider.h"
+#include "symbols.h"
 
-#include <dlfcn.h>
 #include <limits.h>
 
 static uint8_t keys[LOG_KEYS_MAX][LOG_KEY_LENGTH];
@@ -43,7 +43,7 @@ void log_encryption_ask_mariadb(const struct provider *p) {
     if (atomic_exchange(&has_asked, true)) {
         return;
     }
-    unsigned (*const *latest_version)(unsigned key) = dlsym(RTLD_DEFAULT, "encryption_handler");
+    unsigned (*const *latest_version)(unsigned key) = symbol_address(SYMBOL_ENCRYPTION_HANDLER);
     if (latest_version && *latest_version && (*latest_version)(1) != UINT_MAX) {
         log_encryption_needed(p);
     }

@@ -5,7 +5,8 @@
 // quote it as they should.
 #include "shell.h"
 
-#include <dlfcn.h>
+#include "symbols.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -32,7 +33,7 @@ bool shell_is_guarded(const char *version) {
 }
 
 void shell_disarm(char *text) {
-    if (shell_is_guarded(dlsym(RTLD_DEFAULT, "server_version"))) {
+    if (shell_is_guarded(symbol_address(SYMBOL_SERVER_VERSION))) {
         return;
     }
     for (; *text; text++) {

@@ -3,11 +3,11 @@
 
 #include "batch_proof.h"
 
+#include "base/protections.h"
 #include "base/provider.h"
+#include "base/symbols.h"
 #include "write_set/batch.h"
 
-#include <dlfcn.h>
-#include <link.h>
 #include <string.h>
 
 #define XXH_INLINE_ALL
@@ -25,19 +25,16 @@ static struct {
 } server;
 
 static void find_symbols(void) {
-    *(void **)&server.current_session = dlsym(RTLD_DEFAULT, "_current_thd");
-    *(void **)&server.state_of = dlsym(RTLD_DEFAULT, "wsrep_thd_transaction_state_str");
-    *(void **)&server.has_changed_for_good = dlsym(RTLD_DEFAULT, "thd_non_transactional_update");
-    const char *has_binary_log = dlsym(RTLD_DEFAULT, "opt_bin_log");
-    const char *logs_applied = dlsym(RTLD_DEFAULT, "opt_log_slave_updates");
-    server.gtid_words = dlsym(RTLD_DEFAULT, "wsrep_gtid_server");
-    Dl_info place;
-    const ElfW(Sym) *symbol = NULL;
-    if (server.gtid_words && dladdr1(server.gtid_words, &place, (void **)&symbol, RTLD_DL_SYMENT) && symbol) {
-        server.gtid_word_count = symbol->st_size / sizeof(uint64_t);
-    }
+    *(void **)&server.current_session = symbol_address(SYMBOL_CURRENT_THD);
+    *(void **)&server.state_of = symbol_address(SYMBOL_WSREP_THD_TRANSACTION_STATE_STR);
+    *(void **)&server.has_changed_for_good = symbol_address(SYMBOL_THD_NON_TRANSACTIONAL_UPDATE);
+    const char *has_binary_log = symbol_address(SYMBOL_OPT_BIN_LOG);
+    const char *logs_applied = symbol_address(SYMBOL_OPT_LOG_SLAVE_UPDATES);
+    server.gtid_words = symbol_address(SYMBOL_WSREP_GTID_SERVER);
+    server.gtid_word_count = symbol_size(SYMBOL_WSREP_GTID_SERVER) / sizeof(uint64_t);
     if (!server.current_session || !server.state_of || !server.has_changed_for_good || !has_binary_log || !logs_applied ||
         server.gtid_word_count == 0 || server.gtid_word_count > GTID_SERVER_WORDS_MAX) {
+        protection_turn_off(PROTECTION_BATCHES);
         server.obstacle = "this server does not show what a batch needs";
     } else if (*has_binary_log && *logs_applied) {
         server.obstacle = "with log_bin and log_slave_updates each write set needs its own transaction in the binary log";
@@ -113,6 +110,7 @@ static void conclude(struct provider *p, bool is_proved) {
     if (is_proved) {
         p->batch_proof->state = PROOF_HOLDS;
     } else {
+        protection_turn_off(PROTECTION_BATCHES);
         batch_proof_give_up(p, "this server does not count its commits for GTIDs in the known way");
     }
 }

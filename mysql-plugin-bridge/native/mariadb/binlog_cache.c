@@ -7,9 +7,9 @@
 // does with log_bin (docs/internals/replication.md, "Partial rollbacks").
 #include "binlog_cache.h"
 
+#include "base/protections.h"
 #include "base/provider.h"
-
-#include <dlfcn.h>
+#include "base/symbols.h"
 
 // Bits of a session's options: autocommit is off, and BEGIN was given.
 static const long long IN_TRANSACTION = 1LL << 19 | 1LL << 20;
@@ -26,27 +26,27 @@ static struct {
 } server;
 
 static void find_symbols(void) {
-    *(void **)&server.current_session = dlsym(RTLD_DEFAULT, "_current_thd");
-    *(void **)&server.test_options = dlsym(RTLD_DEFAULT, "thd_test_options");
-    *(void **)&server.mark_statement_start = dlsym(RTLD_DEFAULT, "_ZN3THD27binlog_start_trans_and_stmtEv");
-    server.participant = dlsym(RTLD_DEFAULT, "binlog_tp");
-    server.handlerton = dlsym(RTLD_DEFAULT, "binlog_hton");
-    *(void **)&server.join = dlsym(RTLD_DEFAULT, server.participant ? "_Z17trans_register_haP3THDbP23transaction_participanty"
-                                                                    : "_Z17trans_register_haP3THDbP10handlertony");
-    server.emulation = dlsym(RTLD_DEFAULT, "wsrep_emulate_bin_log");
+    *(void **)&server.current_session = symbol_address(SYMBOL_CURRENT_THD);
+    *(void **)&server.test_options = symbol_address(SYMBOL_THD_TEST_OPTIONS);
+    *(void **)&server.mark_statement_start = symbol_address(SYMBOL_BINLOG_START_TRANS_AND_STMT);
+    const bool has_participant = symbol_has_newest_name(SYMBOL_BINLOG_PARTICIPANT);
+    server.participant = has_participant ? symbol_address(SYMBOL_BINLOG_PARTICIPANT) : NULL;
+    server.handlerton = has_participant ? NULL : symbol_address(SYMBOL_BINLOG_PARTICIPANT);
+    if (has_participant == symbol_has_newest_name(SYMBOL_TRANS_REGISTER_HA)) { // or it takes an object of another type
+        *(void **)&server.join = symbol_address(SYMBOL_TRANS_REGISTER_HA);
+    }
+    server.emulation = symbol_address(SYMBOL_WSREP_EMULATE_BIN_LOG);
     if (server.current_session && server.test_options && server.mark_statement_start && server.join &&
         (server.participant || server.handlerton)) {
         server.is_emulated = server.emulation;
     }
 }
 
-void binlog_cache_init(struct provider *p) {
+void binlog_cache_init(void) {
     static pthread_once_t looked_for = PTHREAD_ONCE_INIT;
     pthread_once(&looked_for, find_symbols);
-    const char *has_binary_log = dlsym(RTLD_DEFAULT, "opt_bin_log");
-    if (!server.is_emulated && server.emulation && !(has_binary_log && *has_binary_log)) {
-        provider_log(p, WSREP_LOG_WARN, "This version of the server may replicate rows that a failed statement or ROLLBACK TO SAVEPOINT "
-                     "has undone, which makes the nodes differ. Set log_bin to prevent that");
+    if (!server.is_emulated) {
+        protection_turn_off(PROTECTION_PARTIAL_ROLLBACKS);
     }
 }
 

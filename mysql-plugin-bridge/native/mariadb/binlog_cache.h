@@ -7,9 +7,7 @@
 
 #include <stdbool.h>
 
-struct provider;
-
-void binlog_cache_init(struct provider *p);
+void binlog_cache_init(void);
 bool is_mariadb_without_binlog(void);
 // The client's thread is about to change a row: a rollback of its statement, or to a savepoint, must take the row out of the write set.
 void binlog_cache_follow_rollbacks(void);

@@ -7,9 +7,10 @@
 #include "checkpoint.h"
 
 #include "base/frames.h"
+#include "base/protections.h"
+#include "base/symbols.h"
 #include "xid.h"
 
-#include <dlfcn.h>
 #include <link.h>
 #include <pthread.h>
 #include <stdatomic.h>
@@ -95,11 +96,11 @@ static bool probe(_Atomic(engine_function *) *slot, int candidate) {
 
 static void find_slot(void) {
     void **(*engine)(void *thread, int type);
-    *(void **)&engine = dlsym(RTLD_DEFAULT, "_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type");
-    *(void **)&server.get = dlsym(RTLD_DEFAULT, "_Z23wsrep_get_SE_checkpointR5xid_t");
-    *(void **)&server.set = dlsym(RTLD_DEFAULT, "_Z23wsrep_set_SE_checkpointR5xid_t");
-    *(void **)&server.flush = dlsym(RTLD_DEFAULT, "_Z13ha_flush_logsv");
-    *(void **)&server.restore_count = dlsym(RTLD_DEFAULT, "_Z15wsrep_init_gtidv");
+    *(void **)&engine = symbol_address(SYMBOL_HA_RESOLVE_BY_LEGACY_TYPE);
+    *(void **)&server.get = symbol_address(SYMBOL_WSREP_GET_SE_CHECKPOINT);
+    *(void **)&server.set = symbol_address(SYMBOL_WSREP_SET_SE_CHECKPOINT);
+    *(void **)&server.flush = symbol_address(SYMBOL_HA_FLUSH_LOGS);
+    *(void **)&server.restore_count = symbol_address(SYMBOL_WSREP_INIT_GTID);
     if (!engine || !server.get || !server.set || !server.flush || !server.restore_count) {
         return;
     }
@@ -123,6 +124,8 @@ bool checkpoint_guard(bool (*may_write)(void *argument), void *argument) {
         guard.may_write = may_write;
         guard.argument = argument;
         *server.slot = stand_ins[server.candidate];
+    } else {
+        protection_turn_off(PROTECTION_LONG_DDL);
     }
     return server.slot != NULL;
 }

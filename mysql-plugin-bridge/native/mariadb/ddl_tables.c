@@ -3,11 +3,11 @@
 
 #include "ddl_tables.h"
 
+#include "base/symbols.h"
 #include "ddl_statement.h"
 #include "local_query.h"
 #include "server_locks.h"
 
-#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -39,7 +39,7 @@ struct foreign_key {
 
 static bool locate(const char *data_dir, struct table_name name, struct table *table) {
     unsigned (*encode)(const char *from, char *to, size_t size);
-    *(void **)&encode = dlsym(RTLD_DEFAULT, "_Z21tablename_to_filenamePKcPcm");
+    *(void **)&encode = symbol_address(SYMBOL_TABLENAME_TO_FILENAME);
     if (!encode) {
         return false;
     }
@@ -125,7 +125,7 @@ bool ddl_tables_sync(const char *data_dir, struct bytes names) {
 // InnoDB has a table as `database/table`, spelled as in the names of files.
 static bool hash_of_path(char *path, uint64_t *hash) {
     unsigned (*decode)(const char *from, char *to, size_t size, bool is_quiet);
-    *(void **)&decode = dlsym(RTLD_DEFAULT, "_Z21filename_to_tablenamePKcPcmb");
+    *(void **)&decode = symbol_address(SYMBOL_FILENAME_TO_TABLENAME);
     char *slash = strchr(path, '/');
     if (!decode || !slash) {
         return false;
@@ -182,7 +182,7 @@ static struct foreign_key *read_foreign_keys(const char *data_dir, size_t *count
 
 // Which locks an applier takes for foreign keys has changed from series to series.
 static bool is_tested_with_foreign_keys(void) {
-    const char *version = dlsym(RTLD_DEFAULT, "server_version");
+    const char *version = symbol_address(SYMBOL_SERVER_VERSION);
     return version && (strncmp(version, "10.11.", strlen("10.11.")) == 0 || strncmp(version, "11.8.", strlen("11.8.")) == 0);
 }
 

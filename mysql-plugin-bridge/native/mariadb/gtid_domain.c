@@ -4,13 +4,12 @@
 #include "gtid_domain.h"
 
 #include "base/provider.h"
-
-#include <dlfcn.h>
+#include "base/symbols.h"
 
 static _Atomic bool is_guess; // from the settings, which may differ between servers
 
 // The object begins with the domain; a server that does not export it is left alone.
-static uint32_t *domain_of_server(void) { return dlsym(RTLD_DEFAULT, "wsrep_gtid_server"); }
+static uint32_t *domain_of_server(void) { return symbol_address(SYMBOL_WSREP_GTID_SERVER); }
 
 void gtid_domain_recovered(uint32_t recovered) {
     uint32_t *domain = domain_of_server();
@@ -24,7 +23,7 @@ void gtid_domain_recovered(uint32_t recovered) {
 // counts, until the group says what it has.
 void gtid_domain_settle(void) {
     uint32_t *domain = domain_of_server();
-    const uint32_t *setting = dlsym(RTLD_DEFAULT, "wsrep_gtid_domain_id");
+    const uint32_t *setting = symbol_address(SYMBOL_WSREP_GTID_DOMAIN_ID);
     if (domain && setting && *domain == 0) {
         *domain = *setting;
         atomic_store(&is_guess, true);
@@ -38,7 +37,7 @@ void gtid_domain_adopt(const struct provider *p, uint32_t group) {
             provider_log(p, WSREP_LOG_INFO, "GTIDs of write sets have the group's domain %u, not %u", group, *domain);
             *domain = group;
         }
-        uint32_t *setting = dlsym(RTLD_DEFAULT, "wsrep_gtid_domain_id");
+        uint32_t *setting = symbol_address(SYMBOL_WSREP_GTID_DOMAIN_ID);
         if (setting) {
             *setting = group; // what SHOW VARIABLES says, as after a snapshot
         }

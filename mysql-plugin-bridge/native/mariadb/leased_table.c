@@ -3,7 +3,8 @@
 
 #include "leased_table.h"
 
-#include <dlfcn.h>
+#include "base/symbols.h"
+
 #include <stdio.h>
 
 enum { ER_ERROR_DURING_COMMIT = 1180 }; // the one that the server does not replace by its own
@@ -24,7 +25,7 @@ bool leased_table_admits(struct lease *lease, wsrep_conn_id_t connection, const 
         copy_name(table, keys[i].key_parts[1]);
         if (lease_refuses(lease, connection, database, table)) {
             void (*raise_error)(unsigned error, const char *format, unsigned long flags, ...);
-            *(void **)&raise_error = dlsym(RTLD_DEFAULT, "my_printf_error");
+            *(void **)&raise_error = symbol_address(SYMBOL_MY_PRINTF_ERROR);
             if (raise_error) {
                 raise_error(ER_ERROR_DURING_COMMIT, LEASE_REFUSAL, 0, database, table);
             }

@@ -3,9 +3,9 @@
 
 #include "local_query.h"
 
+#include "base/symbols.h"
 #include "base/text.h"
 
-#include <dlfcn.h>
 #include <pthread.h>
 #include <string.h>
 
@@ -38,18 +38,17 @@ struct call {
     bool succeeded;
 };
 
-static bool find(void *function, const char *name) {
-    void *found = dlsym(RTLD_DEFAULT, name);
-    memcpy(function, &found, sizeof found);
-    return found != NULL;
-}
-
 static void find_service(void) {
-    is_found = find(&service.enter_thread, "my_thread_init") && find(&service.leave_thread, "my_thread_end") &&
-               find(&service.init, "server_mysql_init") && find(&service.connect, "mysql_real_connect_local") &&
-               find(&service.query, "server_mysql_real_query") && find(&service.store_result, "server_mysql_store_result") &&
-               find(&service.fetch_row, "server_mysql_fetch_row") && find(&service.free_result, "server_mysql_free_result") &&
-               find(&service.error, "server_mysql_error") && find(&service.close, "server_mysql_close");
+    is_found = symbol_bind(&service.enter_thread, SYMBOL_MY_THREAD_INIT) &&
+               symbol_bind(&service.leave_thread, SYMBOL_MY_THREAD_END) &&
+               symbol_bind(&service.init, SYMBOL_SERVER_MYSQL_INIT) &&
+               symbol_bind(&service.connect, SYMBOL_MYSQL_REAL_CONNECT_LOCAL) &&
+               symbol_bind(&service.query, SYMBOL_SERVER_MYSQL_REAL_QUERY) &&
+               symbol_bind(&service.store_result, SYMBOL_SERVER_MYSQL_STORE_RESULT) &&
+               symbol_bind(&service.fetch_row, SYMBOL_SERVER_MYSQL_FETCH_ROW) &&
+               symbol_bind(&service.free_result, SYMBOL_SERVER_MYSQL_FREE_RESULT) &&
+               symbol_bind(&service.error, SYMBOL_SERVER_MYSQL_ERROR) &&
+               symbol_bind(&service.close, SYMBOL_SERVER_MYSQL_CLOSE);
 }
 
 bool local_query_is_possible(void) {

@@ -3,13 +3,14 @@
 
 #include "mixed_mariadb.h"
 
+#include "base/protections.h"
 #include "base/provider.h"
+#include "base/symbols.h"
 #include "local_query.h"
 #include "write_set/binlog.h"
 #include "write_set/mixed.h"
 #include "write_set/write_set.h"
 
-#include <dlfcn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -60,6 +61,9 @@ static const char *refusal(struct provider *p, const struct write_set *ws, uint3
     for (struct bytes event; binlog_next(&rest, &event);) {
         struct table_map map;
         if (binlog_type(event) == BINLOG_TABLE_MAP && binlog_read_table_map(event, &map)) {
+            if (protection_is_off(PROTECTION_MIXED_CLUSTER)) {
+                return "This build of MariaDB does not let Carillon check whether MySQL nodes can apply these rows: write on another node";
+            }
             if (local_query_is_possible() && !mixed_may_write(p, &map, local_query, reason)) {
                 return reason;
             }
@@ -77,7 +81,7 @@ bool mixed_admit(struct provider *p, const struct write_set *ws, uint32_t flags)
     const char *why = refusal(p, ws, flags, reason);
     if (why) {
         void (*raise_error)(unsigned error, const char *format, unsigned long flags, ...);
-        *(void **)&raise_error = dlsym(RTLD_DEFAULT, "my_printf_error");
+        *(void **)&raise_error = symbol_address(SYMBOL_MY_PRINTF_ERROR);
         // A fragment is sent in a session of the server's own, whose errors no client sees.
         if (raise_error && flags & (WSREP_FLAG_TRX_END | WSREP_FLAG_ISOLATION)) {
             raise_error(ER_ERROR_DURING_COMMIT, "%s", 0, why);

@@ -7,13 +7,13 @@
 
 #include "base/frames.h"
 #include "base/provider.h"
+#include "base/symbols.h"
 #include "base/uuid.h"
 #include "gtid_domain.h"
 #include "recovery_server.h"
 #include "saved_state.h"
 #include "xid.h"
 
-#include <dlfcn.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -70,8 +70,8 @@ static void __attribute__((destructor)) note_end(void) {
 static bool open_engines_say(struct position *position) {
     bool (*later)(void);
     bool (*checkpoint)(struct xid *);
-    *(void **)&later = dlsym(RTLD_DEFAULT, "_Z15wsrep_before_SEv");
-    *(void **)&checkpoint = dlsym(RTLD_DEFAULT, "_Z23wsrep_get_SE_checkpointR5xid_t");
+    *(void **)&later = symbol_address(SYMBOL_WSREP_BEFORE_SE);
+    *(void **)&checkpoint = symbol_address(SYMBOL_WSREP_GET_SE_CHECKPOINT);
     if (!later || !checkpoint || later()) {
         return false;
     }
@@ -120,7 +120,7 @@ static void refuse_false_position(struct provider *p, const struct saved *saved)
 }
 
 void recovery_find(struct provider *p) {
-    const uint8_t *recovers = dlsym(RTLD_DEFAULT, "wsrep_recovery"); // the option of that name, which only such a server has
+    const uint8_t *recovers = symbol_address(SYMBOL_WSREP_RECOVERY); // the option of that name, which only such a server has
     char *path = NULL;
     if (!recovers || *recovers || asprintf(&path, "%s/grastate.dat", p->args.data_dir) < 0) {
         return;

@@ -9,9 +9,9 @@
 #include "base/descriptors.h"
 #include "base/detach.h"
 #include "base/park.h"
+#include "base/symbols.h"
 #include "base/uuid.h"
 
-#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -84,8 +84,8 @@ static char *found(const char *option, const char *value) {
     return value && *value && asprintf(&text, "%s%s", option, value) >= 0 ? text : NULL;
 }
 
-static char *find_file(const char *option, const char *variable) {
-    const char *const *file = dlsym(RTLD_DEFAULT, variable);
+static char *find_file(const char *option, enum symbol variable) {
+    const char *const *file = symbol_address(variable);
     return found(option, file ? *file : NULL);
 }
 
@@ -105,10 +105,10 @@ static bool command_make(struct command *c) {
     if (!c->arguments || !c->environment) {
         return false;
     }
-    c->defaults = find_file(defaults, "my_defaults_file");
-    c->extra = find_file(extra, "my_defaults_extra_file");
-    c->base = found("--basedir=", dlsym(RTLD_DEFAULT, "mysql_home"));
-    c->data = found("--datadir=", dlsym(RTLD_DEFAULT, "mysql_real_data_home"));
+    c->defaults = find_file(defaults, SYMBOL_MY_DEFAULTS_FILE);
+    c->extra = find_file(extra, SYMBOL_MY_DEFAULTS_EXTRA_FILE);
+    c->base = found("--basedir=", symbol_address(SYMBOL_MYSQL_HOME));
+    c->data = found("--datadir=", symbol_address(SYMBOL_MYSQL_REAL_DATA_HOME));
     char **to = c->arguments;
     for (char *from = c->text; from < c->text + length; from += strlen(from) + 1) {
         *to++ = c->defaults && begins(from, defaults) ? c->defaults : c->extra && begins(from, extra) ? c->extra : from;

@@ -3,8 +3,10 @@
 
 #include "server_locks.h"
 
+#include "base/protections.h"
+#include "base/symbols.h"
+
 #include <ctype.h>
-#include <dlfcn.h>
 #include <pthread.h>
 #include <string.h>
 
@@ -62,33 +64,32 @@ static struct {
     long long (*seqno_of)(const void *thread);
 } server;
 
-static bool resolve(void *function, const char *name) {
-    void *symbol = dlsym(RTLD_DEFAULT, name);
-    memcpy(function, &symbol, sizeof symbol);
-    return symbol != NULL;
-}
-
 // Its own visitor of the same class shows where the methods stand.
 static bool methods_are_known(void) {
-    void *const *own = dlsym(RTLD_DEFAULT, "_ZTV26Deadlock_detection_visitor");
-    return own && own[2] && own[2] == dlsym(RTLD_DEFAULT, "_ZN26Deadlock_detection_visitor10enter_nodeEP11MDL_context") &&
-           own[3] == dlsym(RTLD_DEFAULT, "_ZN26Deadlock_detection_visitor10leave_nodeEP11MDL_context") &&
-           own[4] == dlsym(RTLD_DEFAULT, "_ZN26Deadlock_detection_visitor12inspect_edgeEP11MDL_context");
+    void *const *own = symbol_address(SYMBOL_DEADLOCK_VISITOR_VTABLE);
+    return own && own[2] && own[2] == symbol_address(SYMBOL_ENTER_NODE) &&
+           own[3] == symbol_address(SYMBOL_LEAVE_NODE) &&
+           own[4] == symbol_address(SYMBOL_INSPECT_EDGE);
 }
 
 static void look_up(void) {
-    server.known = resolve(&server.current, "_current_thd") & resolve(&server.locks_of, "thd_mdl_context") &
-                   resolve(&server.id_of, "thd_get_thread_id") & resolve(&server.command_of, "thd_current_command") &
-                   resolve(&server.query_of, "thd_query_safe") & resolve(&server.lock_kill, "wsrep_thd_kill_LOCK") &
-                   resolve(&server.unlock_kill, "wsrep_thd_kill_UNLOCK") & resolve(&server.lock_data, "wsrep_thd_LOCK") &
-                   resolve(&server.unlock_data, "wsrep_thd_UNLOCK") & resolve(&server.abort, "wsrep_thd_bf_abort") &
-                   resolve(&server.end, "_ZN3THD14awake_no_mutexE12killed_state") &
-                   resolve(&server.find, "_Z17find_thread_by_idxb") &
-                   resolve(&server.release, "_ZN11MDL_context27release_transactional_locksEP3THD") &
-                   resolve(&server.visit, "_ZN11MDL_context14visit_subgraphEP26MDL_wait_for_graph_visitor") & methods_are_known();
-    if (!(resolve(&server.visit_ticket, "_ZN10MDL_ticket14accept_visitorEP26MDL_wait_for_graph_visitor") &
-          resolve(&server.seqno_of, "wsrep_thd_trx_seqno") & resolve(&server.each_ticket, "_Z11mdl_iteratePFiP10MDL_ticketPvbES1_"))) {
+    server.known = symbol_bind(&server.current, SYMBOL_CURRENT_THD) & symbol_bind(&server.locks_of, SYMBOL_THD_MDL_CONTEXT) &
+                   symbol_bind(&server.id_of, SYMBOL_THD_GET_THREAD_ID) & symbol_bind(&server.command_of, SYMBOL_THD_CURRENT_COMMAND) &
+                   symbol_bind(&server.query_of, SYMBOL_THD_QUERY_SAFE) & symbol_bind(&server.lock_kill, SYMBOL_WSREP_THD_KILL_LOCK) &
+                   symbol_bind(&server.unlock_kill, SYMBOL_WSREP_THD_KILL_UNLOCK) & symbol_bind(&server.lock_data, SYMBOL_WSREP_THD_LOCK) &
+                   symbol_bind(&server.unlock_data, SYMBOL_WSREP_THD_UNLOCK) & symbol_bind(&server.abort, SYMBOL_WSREP_THD_BF_ABORT) &
+                   symbol_bind(&server.end, SYMBOL_AWAKE_NO_MUTEX) &
+                   symbol_bind(&server.find, SYMBOL_FIND_THREAD_BY_ID) &
+                   symbol_bind(&server.release, SYMBOL_RELEASE_TRANSACTIONAL_LOCKS) &
+                   symbol_bind(&server.visit, SYMBOL_VISIT_SUBGRAPH) & methods_are_known();
+    if (!(symbol_bind(&server.visit_ticket, SYMBOL_ACCEPT_VISITOR) &
+          symbol_bind(&server.seqno_of, SYMBOL_WSREP_THD_TRX_SEQNO) & symbol_bind(&server.each_ticket, SYMBOL_MDL_ITERATE))) {
         server.each_ticket = NULL;
+    }
+    if (!server.known) {
+        protection_turn_off(PROTECTION_LOCK_WATCH);
+        protection_turn_off(PROTECTION_LONG_DDL);
+        protection_turn_off(PROTECTION_DDL_WAITS);
     }
 }
 
@@ -113,7 +114,7 @@ void *server_own_thread(uint64_t connection) {
 bool server_may_hold_table_lock(const char *database, const char *table) {
     bool (*is_owner)(void *locks, int kind, const char *database, const char *table, int at_least);
     void *thread = server_thread();
-    return !thread || !resolve(&is_owner, "_ZN11MDL_context13is_lock_ownerEN7MDL_key18enum_mdl_namespaceEPKcS3_13enum_mdl_type") ||
+    return !thread || !symbol_bind(&is_owner, SYMBOL_IS_LOCK_OWNER) ||
            is_owner(server.locks_of(thread), LOCK_OF_TABLE, database, table, LOCK_SHARED_WRITE);
 }
 

@@ -3,11 +3,11 @@
 
 #include "server_threads.h"
 
-#include <dlfcn.h>
+#include "base/symbols.h"
 
 void server_thread_enter(void) {
     char (*enter)(void);
-    *(void **)&enter = dlsym(RTLD_DEFAULT, "my_thread_init");
+    *(void **)&enter = symbol_address(SYMBOL_MY_THREAD_INIT);
     if (enter) {
         enter();
     }
@@ -15,7 +15,7 @@ void server_thread_enter(void) {
 
 void server_thread_leave(void) {
     void (*leave)(void);
-    *(void **)&leave = dlsym(RTLD_DEFAULT, "my_thread_end");
+    *(void **)&leave = symbol_address(SYMBOL_MY_THREAD_END);
     if (leave) {
         leave();
     }
@@ -23,6 +23,6 @@ void server_thread_leave(void) {
 
 bool server_start_applier(void) {
     bool (*fails_to_start)(long count, bool has_lock);
-    *(void **)&fails_to_start = dlsym(RTLD_DEFAULT, "_Z21wsrep_create_applierslb");
+    *(void **)&fails_to_start = symbol_address(SYMBOL_WSREP_CREATE_APPLIERS);
     return fails_to_start && !fails_to_start(1, false);
 }

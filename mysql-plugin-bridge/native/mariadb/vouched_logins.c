@@ -4,8 +4,8 @@
 #include "vouched_logins.h"
 
 #include "base/endpoint_peer.h"
+#include "base/symbols.h"
 
-#include <dlfcn.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
@@ -83,10 +83,10 @@ static const struct {
 static bool finds_server(void) {
     if (!server.was_looked_for) {
         server.was_looked_for = true;
-        *(void **)&server.lock_plugin = dlsym(RTLD_DEFAULT, "_Z19plugin_lock_by_nameP3THDPK25st_mysql_const_lex_stringi");
-        *(void **)&server.unlock_plugin = dlsym(RTLD_DEFAULT, "_Z13plugin_unlockP3THDP13st_plugin_int"); // a debug build has another type
-        *(void **)&server.current_session = dlsym(RTLD_DEFAULT, "_current_thd");
-        *(void **)&server.command_of = dlsym(RTLD_DEFAULT, "thd_current_command");
+        *(void **)&server.lock_plugin = symbol_address(SYMBOL_PLUGIN_LOCK_BY_NAME);
+        *(void **)&server.unlock_plugin = symbol_address(SYMBOL_PLUGIN_UNLOCK); // a debug build has another type
+        *(void **)&server.current_session = symbol_address(SYMBOL_CURRENT_THD);
+        *(void **)&server.command_of = symbol_address(SYMBOL_THD_CURRENT_COMMAND);
     }
     return server.lock_plugin && server.unlock_plugin && server.current_session && server.command_of;
 }

@@ -3,9 +3,9 @@
 
 #include "waiting_client.h"
 
+#include "base/symbols.h"
 #include "server_locks.h"
 
-#include <dlfcn.h>
 #include <pthread.h>
 
 enum { ER_LOCK_DEADLOCK = 1213, SCOPE_SESSION = 1, DEFAULT_TIMEOUT = 86400 };
@@ -24,12 +24,11 @@ static struct {
 } server;
 
 static void look_up(void) {
-    *(void **)&server.set_state = dlsym(RTLD_DEFAULT, "set_thd_proc_info");
-    *(void **)&server.kill_level = dlsym(RTLD_DEFAULT, "thd_kill_level");
-    void *since_11 = dlsym(RTLD_DEFAULT, "_Z12find_sys_varP3THDPKcmbb");
-    *(void **)&server.find_variable = since_11 ? since_11 : dlsym(RTLD_DEFAULT, "_Z12find_sys_varP3THDPKcmb"); // without the last argument
-    *(void **)&server.value_of = dlsym(RTLD_DEFAULT, "_ZN7sys_var7val_intEPbP3THD13enum_var_typePK25st_mysql_const_lex_string");
-    *(void **)&server.raise_error = dlsym(RTLD_DEFAULT, "my_printf_error");
+    *(void **)&server.set_state = symbol_address(SYMBOL_SET_THD_PROC_INFO);
+    *(void **)&server.kill_level = symbol_address(SYMBOL_THD_KILL_LEVEL);
+    *(void **)&server.find_variable = symbol_address(SYMBOL_FIND_SYS_VAR);
+    *(void **)&server.value_of = symbol_address(SYMBOL_SYS_VAR_VAL_INT);
+    *(void **)&server.raise_error = symbol_address(SYMBOL_MY_PRINTF_ERROR);
 }
 
 void waiting_client_begin(struct waiting_client *client, uint64_t connection, const char *state) {

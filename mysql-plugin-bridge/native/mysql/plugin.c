@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // What the server finds in libcarillon_mysql.so: the plugin "wsrep", and an audit plugin by which that one hears of statements.
+#include "base/symbols.h"
 #include "mysql/admission/admission.h"
 #include "mysql/admission/persist.h"
 #include "mysql/commit/catalog.h"
@@ -17,7 +18,6 @@
 #include "mysql/server/settings.h"
 #include "mysql/statements/kinds.h"
 
-#include <dlfcn.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -48,7 +48,7 @@ static _Noreturn void refuse_start(void) { _exit(EXIT_FAILURE); }
 
 // mysqld --initialize reads the same my.cnf, and exits before it serves a client. It needs the plugin only to know the plugin's variables.
 static bool is_initializing(void) {
-    const bool *initializes = dlsym(RTLD_DEFAULT, "opt_initialize");
+    const bool *initializes = symbol_address(SYMBOL_OPT_INITIALIZE);
     return initializes && *initializes;
 }
 

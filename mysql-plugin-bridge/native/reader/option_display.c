@@ -7,6 +7,7 @@
 
 #include "base/frames.h"
 #include "base/provider.h"
+#include "base/symbols.h"
 #include "base/text.h"
 #include "incoming.h"
 #include "mariadb/local_query.h"
@@ -14,7 +15,6 @@
 #include "session/health.h"
 #include "session/session.h"
 
-#include <dlfcn.h>
 #include <stdlib.h>
 
 void option_display_init(struct option_display *display) {
@@ -37,7 +37,7 @@ static bool server_runs_statements(void) {
 
 static bool has_variable_for_each_option(void) {
     bool (*is_enabled)(void);
-    *(void **)&is_enabled = dlsym(RTLD_DEFAULT, "_Z29wsrep_provider_plugin_enabledv");
+    *(void **)&is_enabled = symbol_address(SYMBOL_WSREP_PROVIDER_PLUGIN_ENABLED);
     return is_enabled && is_enabled();
 }
 

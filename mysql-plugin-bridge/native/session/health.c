@@ -10,11 +10,10 @@
 #include "base/log_encryption.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "base/symbols.h"
 #include "mariadb/vouched_logins.h"
 #include "session.h"
 
-#include <dlfcn.h>
-#include <link.h>
 #include <sys/socket.h>
 
 #define HEALTH_PERIOD (250 * MS)
@@ -25,13 +24,7 @@ struct variable {
 };
 
 // The width of a variable differs between series: read_only is a truth value in 10.11, and a number later. The symbol says it.
-static struct variable find_variable(const char *name) {
-    const void *at = dlsym(RTLD_DEFAULT, name);
-    Dl_info info;
-    void *entry = NULL;
-    const bool found = at && dladdr1(at, &info, &entry, RTLD_DL_SYMENT) && entry;
-    return (struct variable){at, found ? ((const ElfW(Sym) *)entry)->st_size : 0};
-}
+static struct variable find_variable(enum symbol symbol) { return (struct variable){symbol_address(symbol), symbol_size(symbol)}; }
 
 // Acquiring, since callers go on to read what the server has set up before it said that it has started.
 static bool read_variable(struct variable variable, uint64_t *value) {
@@ -45,26 +38,26 @@ static bool read_variable(struct variable variable, uint64_t *value) {
 }
 
 static const struct {
-    const char *variable;
+    enum symbol variable;
     uint32_t bit;
 } shown[] = {
-    {"mysqld_server_started", FRAME_HEALTH_ACCEPTS},
-    {"opt_readonly", FRAME_HEALTH_READ_ONLY}, // what statements obey; read_only is what was last asked for
-    {"wsrep_reject_queries", FRAME_HEALTH_REJECTS},
-    {"wsrep_sst_donor_rejects_queries", FRAME_HEALTH_DONOR_REJECTS},
-    {"offline_mode", FRAME_HEALTH_OFFLINE}, // only MySQL has it
-    {"WSREP_ON_", FRAME_HEALTH_REPLICATES}, // the global wsrep_on, which only MariaDB has
+    {SYMBOL_MYSQLD_SERVER_STARTED, FRAME_HEALTH_ACCEPTS},
+    {SYMBOL_OPT_READONLY, FRAME_HEALTH_READ_ONLY}, // what statements obey; read_only is what was last asked for
+    {SYMBOL_WSREP_REJECT_QUERIES, FRAME_HEALTH_REJECTS},
+    {SYMBOL_WSREP_SST_DONOR_REJECTS_QUERIES, FRAME_HEALTH_DONOR_REJECTS},
+    {SYMBOL_OFFLINE_MODE, FRAME_HEALTH_OFFLINE}, // only MySQL has it
+    {SYMBOL_WSREP_ON, FRAME_HEALTH_REPLICATES}, // the global wsrep_on, which only MariaDB has
 };
 
 static struct variable variables[sizeof shown / sizeof *shown];
 static struct variable stops;
 
-// Once only: dladdr1 walks all symbols of the server, which takes a third of a millisecond.
+// Once only: symbol_size walks all symbols of the server, which takes a third of a millisecond.
 static void find_variables(void) {
     for (size_t i = 0; i < sizeof shown / sizeof *shown; i++) {
         variables[i] = find_variable(shown[i].variable);
     }
-    stops = find_variable("abort_loop");
+    stops = find_variable(SYMBOL_ABORT_LOOP);
 }
 
 static pthread_once_t looked_for = PTHREAD_ONCE_INIT;
@@ -95,7 +88,7 @@ uint32_t health_read(uint32_t *known) {
         set |= plugin_traits.health();
     }
     // bool wsrep_ready_get(): the variable behind it is hidden.
-    bool (*ready)(void) = (bool (*)(void))dlsym(RTLD_DEFAULT, "_Z15wsrep_ready_getv");
+    bool (*ready)(void) = (bool (*)(void))symbol_address(SYMBOL_WSREP_READY_GET);
     if (ready) {
         *known |= FRAME_HEALTH_READY;
         set |= ready() ? FRAME_HEALTH_READY : 0;

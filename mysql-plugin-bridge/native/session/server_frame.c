@@ -5,17 +5,17 @@
 
 #include "base/frames.h"
 #include "base/provider.h"
+#include "base/symbols.h"
 #include "mariadb/gtid_domain.h"
 #include "session.h"
 
-#include <dlfcn.h>
 #include <stdio.h>
 
 enum { SERVER_BODY = 6, PRODUCT_MAX = 64 };
 
 // As a str, without what a packager has added to the version. Its length; 0: the server does not say.
 static size_t put_product(uint8_t *at) {
-    const char *version = dlsym(RTLD_DEFAULT, "server_version");
+    const char *version = symbol_address(SYMBOL_SERVER_VERSION);
     if (!version) {
         return 0;
     }

@@ -8,9 +8,9 @@
 
 #include "base/confined.h"
 #include "base/provider.h"
+#include "base/symbols.h"
 #include "session.h"
 
-#include <dlfcn.h>
 #include <errno.h>
 #include <grp.h>
 #include <pwd.h>
@@ -194,7 +194,7 @@ void state_link_make(struct provider *p) {
 
 void state_link_begin(struct provider *p) {
     void (*ignore)(const char *name);
-    *(void **)&ignore = dlsym(RTLD_DEFAULT, "_Z21ignore_db_dirs_appendPKc");
+    *(void **)&ignore = symbol_address(SYMBOL_IGNORE_DB_DIRS_APPEND);
     if (p->session->state_link && ignore) {
         ignore(strrchr(p->session->state_link, '/') + 1); // MariaDB lists a link to a directory as a database
     }

@@ -6,6 +6,7 @@
 #include "applier.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "base/symbols.h"
 #include "base/uuid.h"
 #include "long_ddl.h"
 #include "mariadb/checkpoint.h"
@@ -15,12 +16,11 @@
 #include "order/feed.h"
 #include "order/passing.h"
 
-#include <dlfcn.h>
 #include <stdlib.h>
 
 void ddl_repeat_find(struct provider *p) {
     struct ddl_repeat *repeat = p->ddl_repeat;
-    const uint8_t *only_recovers = dlsym(RTLD_DEFAULT, "wsrep_recovery");
+    const uint8_t *only_recovers = symbol_address(SYMBOL_WSREP_RECOVERY);
     if (!only_recovers || *only_recovers) {
         return;
     }

@@ -7,7 +7,9 @@
 #include "base/frames.h"
 #include "base/lease.h"
 #include "base/park.h"
+#include "base/protections.h"
 #include "base/provider.h"
+#include "base/symbols.h"
 #include "ddl_repeat.h"
 #include "long_ddl.h"
 #include "mariadb/batch_proof.h"
@@ -15,6 +17,7 @@
 #include "mariadb/coordinator.h"
 #include "mariadb/gtid_domain.h"
 #include "mariadb/recovery.h"
+#include "mariadb/unsafe_settings.h"
 #include "order/feed.h"
 #include "order/hold.h"
 #include "order/passing.h"
@@ -188,6 +191,12 @@ struct provider *provider_create(const struct wsrep_init_args *args) {
     return p;
 }
 
+// A server that only reports its position replicates nothing, and may lack the options of the real start.
+static bool server_may_be_node(const struct provider *p) {
+    const uint8_t *only_recovers = symbol_address(SYMBOL_WSREP_RECOVERY);
+    return (only_recovers && *only_recovers) || (unsafe_settings_guard(p) && protections_allow_start(p));
+}
+
 wsrep_status_t provider_init(wsrep_t *w, const struct wsrep_init_args *args) {
     struct provider *p = provider_create(args);
     w->ctx = p;
@@ -195,7 +204,12 @@ wsrep_status_t provider_init(wsrep_t *w, const struct wsrep_init_args *args) {
         return WSREP_NODE_FAIL;
     }
     debug_sync_set(&p->debug_sync, args->options ? args->options : "");
-    binlog_cache_init(p);
+    binlog_cache_init();
+    if (!server_may_be_node(p)) {
+        w->ctx = NULL;
+        provider_destroy(p);
+        return WSREP_NODE_FAIL;
+    }
     startup_watch(p);
     coordinator_forget(p); // first, since the engines do not open with it either
     recovery_find(p);

@@ -4,8 +4,8 @@
 // The table of functions that the server calls, and those of them that answer without the sidecar or do nothing.
 #include "api.h"
 #include "base/provider.h"
+#include "base/symbols.h"
 
-#include <dlfcn.h>
 #include <stdio.h>
 
 // Read by the server's tools as data: the version of the interface.
@@ -102,7 +102,7 @@ static wsrep_bool_t provider_is_locked(wsrep_t *w, const char *name, uint64_t *c
 }
 
 // Percona XtraDB Cluster calls its version 26, too, and has other functions at the same places.
-static bool is_percona(void) { return dlsym(RTLD_DEFAULT, "pxc_strict_mode") || dlsym(RTLD_DEFAULT, "wsrep_pfs_instr_cb"); }
+static bool is_percona(void) { return symbol_address(SYMBOL_MARK_OF_PERCONA_CLUSTER) != NULL; }
 
 EXPORT int wsrep_loader(wsrep_t *w) {
     if (is_percona()) {

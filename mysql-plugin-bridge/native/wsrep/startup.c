@@ -4,13 +4,14 @@
 #include "startup.h"
 
 #include "base/park.h"
+#include "base/protections.h"
 #include "base/provider.h"
+#include "base/symbols.h"
 #include "order/transfers.h"
 #include "session/calls.h"
 #include "session/health.h"
 #include "session/session.h"
 
-#include <dlfcn.h>
 #include <signal.h>
 #include <stdlib.h>
 
@@ -46,7 +47,7 @@ static bool is_told_to_end(void) {
 // With wsrep_sst_method=mysqldump the server opens its engines and takes signals before it connects.
 static bool engines_are_open(void) {
     bool (*opens_them_later)(void);
-    *(void **)&opens_them_later = dlsym(RTLD_DEFAULT, "_Z15wsrep_before_SEv");
+    *(void **)&opens_them_later = symbol_address(SYMBOL_WSREP_BEFORE_SE);
     return opens_them_later && !opens_them_later();
 }
 
@@ -86,6 +87,7 @@ void startup_watch(struct provider *p) {
     const int failed = thread_start(&p->startup->thread, startup_main, p);
     p->startup->started = !failed;
     if (failed) {
+        protection_turn_off(PROTECTION_EARLY_SHUTDOWN);
         provider_log(p, WSREP_LOG_ERROR, "No thread to look for SIGTERM: the server ignores it until it has started (%s)",
                      strerror(failed));
     }

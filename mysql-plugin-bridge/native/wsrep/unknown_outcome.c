@@ -6,18 +6,17 @@
 #include "unknown_outcome.h"
 
 #include "base/provider.h"
+#include "base/symbols.h"
 #include "order/trx.h"
-
-#include <dlfcn.h>
 
 typedef void *current_thread(void);
 typedef void disconnect_thread(void *thread);
 
 // The server's own, as its KILL and its shutdown use them; NULL in a server that does not export both.
 static disconnect_thread *find_disconnect(current_thread **current) {
-    *(void **)current = dlsym(RTLD_DEFAULT, "_current_thd");
+    *(void **)current = symbol_address(SYMBOL_CURRENT_THD);
     disconnect_thread *disconnect = NULL;
-    *(void **)&disconnect = dlsym(RTLD_DEFAULT, "_ZN3THD10disconnectEv");
+    *(void **)&disconnect = symbol_address(SYMBOL_THD_DISCONNECT);
     return *current && (*current)() ? disconnect : NULL;
 }
 

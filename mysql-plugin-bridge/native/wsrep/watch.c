@@ -6,6 +6,7 @@
 
 #include "base/lease.h"
 #include "base/park.h"
+#include "base/protections.h"
 #include "base/provider.h"
 #include "lockup.h"
 
@@ -68,6 +69,7 @@ void watch_enter(struct provider *p, struct applier *applier) {
     watch->appliers = applier;
     if (applier->thread && !watch->started && !watch->stop) { // a server that shows nobody's locks needs no thread
         watch->started = thread_start(&watch->thread, watch_main, p) == 0;
+        protection_set(PROTECTION_LOCK_WATCH, watch->started); // the next applier or replay tries again
     }
     const bool is_blind = !applier->thread && !has_plugin() && !watch->blindness_said;
     watch->blindness_said |= is_blind;

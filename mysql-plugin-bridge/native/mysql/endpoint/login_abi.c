@@ -3,40 +3,37 @@
 
 #include "login_abi.h"
 
+#include "base/symbols.h"
 #include "mysql/server/server.h"
 
-#include <dlfcn.h>
 #include <pthread.h>
-#include <string.h>
 
 struct login_server login_server;
 
 static const struct {
-    const char *name;
+    enum symbol symbol;
     void *slot;
 } symbols[] = {
-    {"_ZNK3THD19is_classic_protocolEv", &login_server.has_client_protocol},
-    {"_Z10thd_get_fdP3THD", &login_server.socket_of},
-    {"opt_skip_name_resolve", &login_server.skips_names},
-    {"opt_require_secure_transport", &login_server.requires_secure_transport},
-    {"my_localhost", &login_server.localhost},
-    {"_Z14ip_to_hostnameP16sockaddr_storagePKcPPcPj", &login_server.resolve},
-    {"_Z25reset_host_connect_errorsPKc", &login_server.forget_errors},
-    {"_Z7my_freePv", &login_server.free},
-    {"_ZN16Security_context18clear_active_rolesEv", &login_server.clear_roles},
+    {SYMBOL_IS_CLASSIC_PROTOCOL, &login_server.has_client_protocol},
+    {SYMBOL_THD_GET_FD, &login_server.socket_of},
+    {SYMBOL_OPT_SKIP_NAME_RESOLVE, &login_server.skips_names},
+    {SYMBOL_OPT_REQUIRE_SECURE_TRANSPORT, &login_server.requires_secure_transport},
+    {SYMBOL_MY_LOCALHOST, &login_server.localhost},
+    {SYMBOL_IP_TO_HOSTNAME, &login_server.resolve},
+    {SYMBOL_RESET_HOST_CONNECT_ERRORS, &login_server.forget_errors},
+    {SYMBOL_MY_FREE, &login_server.free},
+    {SYMBOL_CLEAR_ACTIVE_ROLES, &login_server.clear_roles},
 };
 
 static bool is_bound;
 
 static void find_symbols(void) {
     for (size_t i = 0; i < sizeof symbols / sizeof *symbols; i++) {
-        void *address = dlsym(RTLD_DEFAULT, symbols[i].name);
-        if (!address) {
+        if (!symbol_bind(symbols[i].slot, symbols[i].symbol)) {
             server_log(WSREP_LOG_WARN, "No endpoint can log in at this server: this build of MySQL %s does not export %s",
-                       server.version_text, symbols[i].name);
+                       server.version_text, symbol_names(symbols[i].symbol));
             return;
         }
-        memcpy(symbols[i].slot, &address, sizeof address);
     }
     is_bound = true;
 }

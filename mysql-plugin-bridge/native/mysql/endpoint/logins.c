@@ -4,10 +4,10 @@
 #include "logins.h"
 
 #include "base/endpoint_peer.h"
+#include "base/symbols.h"
 #include "client_address.h"
 #include "mysql/server/settings.h"
 
-#include <dlfcn.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <string.h>
@@ -84,13 +84,13 @@ static int check_native(struct login_channel *channel, struct login *login) { re
 // These are built into the server, and judge by nothing but what the account stores. MySQL 9 lacks the last one.
 static void stand_before_password_plugins(void) {
     static const struct {
-        const char *declaration;
+        enum symbol declaration;
         authenticate *check;
-    } known[PLUGINS] = {[CACHING_SHA2] = {"builtin_caching_sha2_password_plugin", check_caching_sha2},
-                        [SHA256] = {"builtin_sha256_password_plugin", check_sha256},
-                        [NATIVE] = {"builtin_mysql_native_password_plugin", check_native}};
+    } known[PLUGINS] = {[CACHING_SHA2] = {SYMBOL_BUILTIN_CACHING_SHA2_PASSWORD_PLUGIN, check_caching_sha2},
+                        [SHA256] = {SYMBOL_BUILTIN_SHA256_PASSWORD_PLUGIN, check_sha256},
+                        [NATIVE] = {SYMBOL_BUILTIN_MYSQL_NATIVE_PASSWORD_PLUGIN, check_native}};
     for (size_t i = 0; i < PLUGINS; i++) {
-        const struct plugin_descriptor *plugin = dlsym(RTLD_DEFAULT, known[i].declaration);
+        const struct plugin_descriptor *plugin = symbol_address(known[i].declaration);
         if (plugin) {
             struct password_functions *functions = plugin->info;
             servers_own[i] = functions->check;

@@ -4,10 +4,10 @@
 #include "keyring.h"
 
 #include "base/log_encryption.h"
+#include "base/symbols.h"
 #include "mysql/server/settings.h"
 #include "node.h"
 
-#include <dlfcn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -29,12 +29,11 @@ static struct {
 static bool has_keyring(void) { return keyring.is_usable && keyring.is_usable(); }
 
 static bool find_functions(void) {
-    *(void **)&keyring.is_usable = dlsym(RTLD_DEFAULT, "_Z23keyring_status_no_errorv");
-    keyring.reader = dlsym(RTLD_DEFAULT, "srv_keyring_reader");
-    keyring.generator = dlsym(RTLD_DEFAULT, "srv_keyring_generator");
-    *(void **)&keyring.read =
-        dlsym(RTLD_DEFAULT, "_ZN25keyring_operations_helper11read_secretEPK34s_mysql_keyring_reader_with_statusPKcS4_PPhPmPPcj");
-    *(void **)&keyring.free = dlsym(RTLD_DEFAULT, "_Z7my_freePv");
+    *(void **)&keyring.is_usable = symbol_address(SYMBOL_KEYRING_STATUS_NO_ERROR);
+    keyring.reader = symbol_address(SYMBOL_SRV_KEYRING_READER);
+    keyring.generator = symbol_address(SYMBOL_SRV_KEYRING_GENERATOR);
+    *(void **)&keyring.read = symbol_address(SYMBOL_READ_SECRET);
+    *(void **)&keyring.free = symbol_address(SYMBOL_MY_FREE);
     return keyring.reader && *keyring.reader && keyring.generator && *keyring.generator && keyring.read && keyring.free;
 }
 

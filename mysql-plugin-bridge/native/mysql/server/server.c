@@ -3,7 +3,8 @@
 
 #include "server.h"
 
-#include <dlfcn.h>
+#include "base/symbols.h"
+
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -22,73 +23,61 @@ static const bool is_amd64 = false;
 static const struct series known[] = {{80027, 80099, 40, 64}, {80400, 80499, 96, 160}, {90700, 90799, 96, 160}};
 
 static const struct {
-    const char *name;
+    enum symbol symbol;
     void *slot;
 } symbols[] = {
-    {"mysqld_server_started", &server.has_started},
-    {"lower_case_table_names", &server.folds_names},
-    {"mysqld_port", &server.port},
-    {"server_uuid", &server.uuid},
-    {"register_trans_observer", &server.observe_transactions},
-    {"unregister_trans_observer", &server.ignore_transactions},
-    {"register_server_state_observer", &server.observe_state},
-    {"unregister_server_state_observer", &server.ignore_state},
-    {"register_binlog_relay_io_observer", &server.observe_receivers},
-    {"unregister_binlog_relay_io_observer", &server.ignore_receivers},
-    {"_Z10kill_mysqlv", &server.shut_down},
-    {"_Z15my_printf_errorjPKciz", &server.raise},
-    {"_ZN16Security_context11skip_grantsEPKcS1_", &server.skip_grants},
-    {"_Z19thd_get_current_thdv", &server.current_thread},
-    {"_Z25thd_is_transaction_activeP3THD", &server.has_transaction},
-    {"key_thread_one_connection", &server.connection_instrument},
-    {"_Z17pfs_new_thread_vcjjPKvy", &server.new_instrumented},
-    {"_Z17pfs_set_thread_vcP10PSI_thread", &server.set_instrumented},
-    {"_Z28pfs_delete_current_thread_vcv", &server.end_instrumented},
-    {"thd_killed", &server.is_killed},
-    {"_Z16thd_slave_threadPK3THD", &server.is_replica_thread},
-    {"_ZN20Commit_order_manager4waitEP3THD", &server.await_source_order},
-    {"_Z17thd_binlog_formatPK3THD", &server.binlog_format},
-    {"thd_tx_isolation", &server.isolation},
-    {"thd_test_options", &server.options},
-    {"thd_mark_transaction_to_rollback", &server.roll_back_all},
-    {"_Z9thd_allocP3THDm", &server.allocate},
-    {"_Z21ha_default_handlertonP3THD", &server.default_engine},
-    {"_Z30ha_resolve_storage_engine_namePK10handlerton", &server.engine_name},
-    {"_ZNK29IO_CACHE_binlog_cache_storage6lengthEv", &server.cache_length},
-    {"_ZN29IO_CACHE_binlog_cache_storage5beginEPPhPy", &server.cache_begin},
-    {"_ZN29IO_CACHE_binlog_cache_storage4nextEPPhPy", &server.cache_next},
-    {"_Z11get_charsetji", &server.charset},
-    {"_Z11thd_charsetP3THD", &server.client_charset},
-    {"_Z19innobase_casedn_strPc", &server.to_lower},
-    {"_Z10my_convertPcmPK12CHARSET_INFOPKcmS2_Pj", &server.convert},
-    {"sql_statement_names", &server.command_names},
-    {"sql_command_flags", &server.command_flags},
-    {"_Z16thd_query_unsafeP3THD", &server.query},
-    {"thd_sql_command", &server.command_of},
-    {"_Z12push_warningP3THDN13Sql_condition19enum_severity_levelEjPKc", &server.warn},
-    {"_Z20find_temporary_tableP3THDPKcS2_", &server.find_temporary},
-    {"_Z16tdc_remove_tableP3THD26enum_tdc_remove_table_typePKcS3_b", &server.remove_open_table},
-    {"_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type", &server.engine_of_type},
-    {"thd_get_ha_data", &server.engine_data},
-    {"_Z19intern_find_sys_varPKcm", &server.find_variable},
-    {"_ZN7sys_var15session_var_ptrEP3THD", &server.session_place},
-    {"_ZN7sys_var14global_var_ptrEv", &server.global_place},
-    {"_ZTV16Time_zone_system", &server.system_zone_functions},
-    {"_ZNK16Time_zone_system8get_nameEv", &server.system_zone_name},
-};
-
-// The types of these functions' arguments change between patch versions, and so do their names. A server that has none of the names still
-// starts; server.h says what is missing then.
-static const struct {
-    const char *name;
-    void *slot;
-} optional_symbols[] = {
-    {"_Z20check_routine_accessP3THDmPKcPcbb", &server.lacks_routine_access},
-    {"_Z20check_routine_accessP3THDjPKcPcbb", &server.lacks_routine_access},
-    {"_Z20check_routine_accessP3THDjPKcS2_bb", &server.lacks_routine_access},
-    {"_Z20check_routine_accessP3THDjPKcS2_8Acl_typeb", &server.lacks_access_by_type},
-    {"_ZN7sys_var9value_ptrEP3THD13enum_var_typeP16MYSQL_LEX_STRING", &server.computed_value},
-    {"_ZN7sys_var9value_ptrEP3THD13enum_var_typeSt17basic_string_viewIcSt11char_traitsIcEE", &server.computed_value},
+    {SYMBOL_MYSQLD_SERVER_STARTED, &server.has_started},
+    {SYMBOL_LOWER_CASE_TABLE_NAMES, &server.folds_names},
+    {SYMBOL_MYSQLD_PORT, &server.port},
+    {SYMBOL_SERVER_UUID, &server.uuid},
+    {SYMBOL_REGISTER_TRANS_OBSERVER, &server.observe_transactions},
+    {SYMBOL_UNREGISTER_TRANS_OBSERVER, &server.ignore_transactions},
+    {SYMBOL_REGISTER_SERVER_STATE_OBSERVER, &server.observe_state},
+    {SYMBOL_UNREGISTER_SERVER_STATE_OBSERVER, &server.ignore_state},
+    {SYMBOL_REGISTER_BINLOG_RELAY_IO_OBSERVER, &server.observe_receivers},
+    {SYMBOL_UNREGISTER_BINLOG_RELAY_IO_OBSERVER, &server.ignore_receivers},
+    {SYMBOL_KILL_MYSQL, &server.shut_down},
+    {SYMBOL_MYSQL_PRINTF_ERROR, &server.raise},
+    {SYMBOL_SKIP_GRANTS, &server.skip_grants},
+    {SYMBOL_THD_GET_CURRENT_THD, &server.current_thread},
+    {SYMBOL_THD_IS_TRANSACTION_ACTIVE, &server.has_transaction},
+    {SYMBOL_KEY_THREAD_ONE_CONNECTION, &server.connection_instrument},
+    {SYMBOL_PFS_NEW_THREAD_VC, &server.new_instrumented},
+    {SYMBOL_PFS_SET_THREAD_VC, &server.set_instrumented},
+    {SYMBOL_PFS_DELETE_CURRENT_THREAD_VC, &server.end_instrumented},
+    {SYMBOL_THD_KILLED, &server.is_killed},
+    {SYMBOL_THD_SLAVE_THREAD, &server.is_replica_thread},
+    {SYMBOL_COMMIT_ORDER_WAIT, &server.await_source_order},
+    {SYMBOL_THD_BINLOG_FORMAT, &server.binlog_format},
+    {SYMBOL_THD_TX_ISOLATION, &server.isolation},
+    {SYMBOL_THD_TEST_OPTIONS, &server.options},
+    {SYMBOL_THD_MARK_TRANSACTION_TO_ROLLBACK, &server.roll_back_all},
+    {SYMBOL_THD_ALLOC, &server.allocate},
+    {SYMBOL_HA_DEFAULT_HANDLERTON, &server.default_engine},
+    {SYMBOL_HA_RESOLVE_STORAGE_ENGINE_NAME, &server.engine_name},
+    {SYMBOL_CACHE_LENGTH, &server.cache_length},
+    {SYMBOL_CACHE_BEGIN, &server.cache_begin},
+    {SYMBOL_CACHE_NEXT, &server.cache_next},
+    {SYMBOL_GET_CHARSET, &server.charset},
+    {SYMBOL_THD_CHARSET, &server.client_charset},
+    {SYMBOL_INNOBASE_CASEDN_STR, &server.to_lower},
+    {SYMBOL_MY_CONVERT, &server.convert},
+    {SYMBOL_SQL_STATEMENT_NAMES, &server.command_names},
+    {SYMBOL_SQL_COMMAND_FLAGS, &server.command_flags},
+    {SYMBOL_THD_QUERY_UNSAFE, &server.query},
+    {SYMBOL_THD_SQL_COMMAND, &server.command_of},
+    {SYMBOL_PUSH_WARNING, &server.warn},
+    {SYMBOL_FIND_TEMPORARY_TABLE, &server.find_temporary},
+    {SYMBOL_TDC_REMOVE_TABLE, &server.remove_open_table},
+    {SYMBOL_HA_RESOLVE_BY_LEGACY_TYPE, &server.engine_of_type},
+    {SYMBOL_THD_GET_HA_DATA, &server.engine_data},
+    {SYMBOL_INTERN_FIND_SYS_VAR, &server.find_variable},
+    {SYMBOL_SESSION_VAR_PTR, &server.session_place},
+    {SYMBOL_GLOBAL_VAR_PTR, &server.global_place},
+    {SYMBOL_SYSTEM_ZONE_VTABLE, &server.system_zone_functions},
+    {SYMBOL_SYSTEM_ZONE_NAME, &server.system_zone_name},
+    {SYMBOL_SYS_VAR_VALUE_PTR, &server.computed_value},
+    {SYMBOL_CACHE_VTABLE, &server.cache_functions},
 };
 
 static const char *const variable_names[SERVER_VARIABLES] = {
@@ -160,7 +149,7 @@ bool server_bind(void *plugin) {
         server_log(WSREP_LOG_ERROR, "Carillon's plugin for MySQL runs only on amd64: use MariaDB on this machine, or a machine with amd64");
         return false;
     }
-    const char *version = dlsym(RTLD_DEFAULT, "server_version");
+    const char *version = symbol_address(SYMBOL_SERVER_VERSION);
     server.plugin = plugin;
     server.version_text = version ? version : "of unknown version";
     server.series = server_series(server.version_text, &server.version);
@@ -169,19 +158,16 @@ bool server_bind(void *plugin) {
         return false;
     }
     for (size_t i = 0; i < sizeof symbols / sizeof *symbols; i++) {
-        void *address = dlsym(RTLD_DEFAULT, symbols[i].name);
-        if (!address) {
+        if (!symbol_bind(symbols[i].slot, symbols[i].symbol)) {
             server_log(WSREP_LOG_ERROR, "This build of MySQL %s does not export %s, which Carillon needs: use Oracle's build", version,
-                       symbols[i].name);
+                       symbol_names(symbols[i].symbol));
             return false;
         }
-        memcpy(symbols[i].slot, &address, sizeof address);
     }
-    for (size_t i = 0; i < sizeof optional_symbols / sizeof *optional_symbols; i++) {
-        void *address = dlsym(RTLD_DEFAULT, optional_symbols[i].name);
-        if (address) {
-            memcpy(optional_symbols[i].slot, &address, sizeof address);
-        }
+    if (symbol_has_newest_name(SYMBOL_CHECK_ROUTINE_ACCESS)) {
+        symbol_bind(&server.lacks_access_by_type, SYMBOL_CHECK_ROUTINE_ACCESS);
+    } else {
+        symbol_bind(&server.lacks_routine_access, SYMBOL_CHECK_ROUTINE_ACCESS);
     }
     if (!hashes_by_collation()) {
         server_log(WSREP_LOG_ERROR, "This build of MySQL %s compares texts otherwise than Carillon expects: use Oracle's build", version);

@@ -99,12 +99,13 @@ struct server {
     void *(*find_variable)(const char *name, size_t length);
     const void *(*session_place)(void *variable, THD *);
     const void *(*global_place)(void *variable);
-    // The last two arguments are the name of a key cache, which is none. Where it is NULL, all such values seem to be 0.
+    // The last two arguments are the name of a key cache, which is none.
     const void *(*computed_value)(void *variable, THD *, int scope, size_t, const char *);
     void *const *system_zone_functions;
     void *system_zone_name;
     size_t zone_name_slot; // among the virtual functions of any time zone
 
+    void *const *cache_functions; // the virtual functions of the class that the next three belong to
     unsigned long long (*cache_length)(const void *storage);
     bool (*cache_begin)(void *storage, unsigned char **at, unsigned long long *length);
     bool (*cache_next)(void *storage, unsigned char **at, unsigned long long *length);

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // The account by which a joiner clones its donor. It exists on the donor alone, and for one clone.
+#include "base/symbols.h"
 #include "snapshot.h"
 
-#include <dlfcn.h>
 #include <string.h>
 
 enum { SALT_LENGTH = 20, DIGEST_LENGTH = 43, DIGEST_OFFSET = 3 + SALT_LENGTH + 1, ROUNDS = 5000, CRYPT_BYTES = 256 };
@@ -14,7 +14,7 @@ typedef char *crypt_function(char *out, size_t room, const char *password, size_
 
 // A password policy does not judge a hash, and no password could satisfy every policy. The server's own function gives "$5$salt$digest".
 static void add_authentication(const char *password, struct text *clause) {
-    crypt_function *hash = (crypt_function *)dlsym(RTLD_DEFAULT, "_Z16my_crypt_genhashPcmPKcmS1_PS1_Pj");
+    crypt_function *hash = (crypt_function *)symbol_address(SYMBOL_MY_CRYPT_GENHASH);
     char salt[SECRET_DIGITS + 1];
     char hashed[CRYPT_BYTES] = "";
     if (hash && snapshot_make_secret(salt)) {
