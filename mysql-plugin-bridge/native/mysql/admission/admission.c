@@ -210,6 +210,11 @@ static bool admit(THD *thread, const struct audit_query *query, enum statement_k
     if ((kind >= STATEMENT_MAINTENANCE || kind == STATEMENT_UNKNOWN) && !replica_may_define(thread)) {
         return false;
     }
+    const char *unknown = name_of_unknown_command(query->command);
+    if (unknown && server.command_flags[query->command] & (COMMAND_CHANGES_DATA | COMMAND_COMMITS_AT_END) && replicates(thread)) {
+        server_raise(ER_NOT_SUPPORTED_YET, UNKNOWN_COMMAND_REFUSAL, unknown); // at its commit it may be too late for a rollback
+        return false;
+    }
     if (kind == STATEMENT_IMPORT && replicates(thread)) {
         server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and IMPORT TABLE makes tables of MyISAM. With sql_log_bin=0 "
                      "the statement runs on this server alone");

@@ -160,11 +160,14 @@ static void add_statement(struct changes *changes, const struct statement *state
     if (statement_begins_with(statement, "BEGIN COMMIT SAVEPOINT ")) {
         return;
     }
-    const enum statement_kind kind = kind_of_command(server.command_of(server.current_thread()));
+    const int command = server.command_of(server.current_thread());
+    const enum statement_kind kind = kind_of_command(command);
     // The server marks most DDL as such. The exception that matters is CREATE TABLE ... SELECT, whose rows follow.
     const bool reads_as_ddl = statement_begins_with(statement, "CREATE ALTER DROP RENAME TRUNCATE GRANT REVOKE ") &&
                               !statement_is_about(statement, "TEMPORARY ");
-    if (is_transactional ? is_definition || reads_as_ddl : kind == STATEMENT_UNKNOWN) {
+    if (is_transactional && name_of_unknown_command(command)) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, UNKNOWN_COMMAND_REFUSAL, name_of_unknown_command(command));
+    } else if (is_transactional ? is_definition || reads_as_ddl : kind == STATEMENT_UNKNOWN) {
         add_ddl(changes, kind, statement, query, event);
     } else if (statement_is_maintenance(statement)) {
         if (!changes->keys.is_mixed) { // else it stays on this server

@@ -7,8 +7,12 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
+
+enum { TABLE_HEAD = 2 }; // a table of virtual functions begins with two other words
 
 struct server server;
 
@@ -136,7 +140,7 @@ static bool finds_variables(void) {
         server.variables[i] = server.find_variable(variable_names[i], strlen(variable_names[i]));
         found &= server.variables[i] || i == VARIABLE_GENERATES_KEYS;
     }
-    enum { TABLE_HEAD = 2, SLOTS_MAX = 8 }; // a table of virtual functions begins with two other words
+    enum { SLOTS_MAX = 8 };
     void *const *functions = server.system_zone_functions + TABLE_HEAD;
     while (server.zone_name_slot < SLOTS_MAX && functions[server.zone_name_slot] != server.system_zone_name) {
         server.zone_name_slot++;
@@ -245,8 +249,22 @@ static char *binlog_data(THD *thread) {
     return server.engine_data(thread, engine);
 }
 
+static bool is_known_cache(const char *cache) {
+    return cache && *(void *const *const *)(cache + CACHE_STORAGE_OFFSET) == server.cache_functions + TABLE_HEAD;
+}
+
+// With other offsets a transaction could seem empty, and commit on this node alone. Nothing has been committed yet, so an exit is safe.
+static void verify_caches(const struct observed_caches *caches) {
+    if (!is_known_cache(caches->transaction) || !is_known_cache(caches->statement)) {
+        server_log(WSREP_LOG_ERROR, "This build of MySQL %s keeps the rows of a transaction otherwise than Carillon expects: use Oracle's "
+                   "build", server.version_text);
+        _exit(EXIT_FAILURE);
+    }
+}
+
 void server_learn_cache(THD *thread, const struct observed *observed) {
     if (cache_offset < 0 && binlog_data(thread)) {
+        verify_caches(observed_caches(observed));
         cache_offset = observed_caches(observed)->transaction - binlog_data(thread);
     }
 }

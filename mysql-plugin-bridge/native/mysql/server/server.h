@@ -137,6 +137,7 @@ const char *server_computed_text(THD *thread, enum server_variable variable);
 // `zone` is a value of the variable time_zone.
 const struct server_text *server_time_zone_name(const void *zone);
 // Any commit shows where a session has its cache; appliers commit before the first client may write.
+// The server exits if the cache is not of the class that the plugin reads.
 void server_learn_cache(THD *thread, const struct observed *observed);
 // The number of bytes that the session's transaction has written to its cache so far.
 uint64_t server_cache_position(THD *thread);

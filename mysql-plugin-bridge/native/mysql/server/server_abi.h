@@ -263,6 +263,7 @@ struct security_service {
 };
 
 enum { COMMAND_QUERY = 3, RESULTS_AS_TEXT = 1, COMMAND_ALLOWED_TO_PLUGINS = 1 << 16 };
+enum { COMMAND_CHANGES_DATA = 1 << 0, COMMAND_COMMITS_AT_END = 1 << 7 }; // further bits of sql_command_flags
 
 struct command_query {
     const char *text;

@@ -56,6 +56,7 @@ static const char *const COMMANDS[] = {
 };
 
 static enum statement_kind kinds[COMMANDS_MAX];
+static int command_count;
 
 static enum statement_kind kind_of_name(struct server_text name) {
     for (size_t kind = 0; kind < sizeof COMMANDS / sizeof *COMMANDS; kind++) {
@@ -74,6 +75,7 @@ static bool ends_the_list(struct server_text name) { return !name.at || strcmp(n
 void kinds_learn(void) {
     for (size_t command = 0; command < COMMANDS_MAX && !ends_the_list(server.command_names[command]); command++) {
         kinds[command] = kind_of_name(server.command_names[command]);
+        command_count = (int)command + 1;
     }
 }
 
@@ -86,3 +88,7 @@ void kinds_allow_to_appliers(void) {
 }
 
 enum statement_kind kind_of_command(int command) { return command >= 0 && command < COMMANDS_MAX ? kinds[command] : STATEMENT_UNKNOWN; }
+
+const char *name_of_unknown_command(int command) {
+    return command >= 0 && command < command_count && kinds[command] == STATEMENT_UNKNOWN ? server.command_names[command].at : NULL;
+}

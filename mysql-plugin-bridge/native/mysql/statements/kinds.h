@@ -8,7 +8,7 @@
 #include <stdbool.h>
 
 enum statement_kind {
-    STATEMENT_UNKNOWN,      // whatever it writes to the binary log is ordered against everything
+    STATEMENT_UNKNOWN,      // is refused if it writes to the binary log; where that is too late, it is ordered against everything
     STATEMENT_LOCAL,        // reads, or acts on its session or on this server in a way that no write set depends on
     STATEMENT_ROWS,         // writes rows, which its transaction replicates
     STATEMENT_ROW_EVENTS,   // BINLOG does the same, but the server calls no hook before it
@@ -46,6 +46,12 @@ void kinds_learn(void);
 void kinds_allow_to_appliers(void);
 // `command` is the server's number for a statement, which differs between versions.
 enum statement_kind kind_of_command(int command);
+// Returns the server's name for a statement that another vendor or a later version has added. Returns NULL for a known statement, and for
+// the number that a session has between statements.
+const char *name_of_unknown_command(int command);
+#define UNKNOWN_COMMAND_REFUSAL \
+    "Carillon does not know the statement '%s' of this build of MySQL, and cannot replicate it. With sql_log_bin=0 the statement runs on " \
+    "this server alone"
 static inline bool kind_is_ddl(enum statement_kind kind) { return kind >= STATEMENT_TABLE; }
 static inline bool kind_has_body(enum statement_kind kind) {
     return kind == STATEMENT_TRIGGER || kind == STATEMENT_NEW_ROUTINE || kind == STATEMENT_EVENT || kind == STATEMENT_VIEW;

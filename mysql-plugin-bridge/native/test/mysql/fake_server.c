@@ -39,6 +39,8 @@ static const char *executed_others = "";
 static _Atomic uint32_t executed[SEQNOS_MAX];
 
 // ---- caches. Each piece is a block of its own, so that the sanitizer sees a read beyond it, or after the next call.
+static void *const cache_functions[3];
+
 static struct cache *cache_of(const void *storage) { return (struct cache *)((const char *)storage - CACHE_STORAGE_OFFSET); }
 
 static unsigned long long cache_length(const void *storage) { return cache_of(storage)->rest.length; }
@@ -199,6 +201,7 @@ static void thread_init(THD *thread) {
     memcpy(thread->variables, globals, sizeof globals);
     thread->observed.thread_id = ++last_thread_id;
     thread->observed.flags = OBSERVED_WHOLE;
+    thread->transaction.functions = thread->statement.functions = &cache_functions[2];
     thread->caches = (struct observed_caches){.transaction = (char *)&thread->transaction, .statement = (char *)&thread->statement};
 }
 
@@ -475,7 +478,8 @@ void fake_server_start(void) {
                              .command_names = command_names, .command_of = command_of, .session_place = session_place,
                              .global_place = global_place, .engine_of_type = engine_of_type, .engine_data = engine_data, .warn = warn,
                              .lacks_routine_access = lacks_routine_access, .command_flags = command_flags, .query = query_of,
-                             .client_charset = client_charset, .is_replica_thread = is_replica_thread, .uuid = SERVER_UUID};
+                             .client_charset = client_charset, .is_replica_thread = is_replica_thread, .uuid = SERVER_UUID,
+                             .cache_functions = cache_functions};
     for (size_t i = 0; i < COUNT(COMMANDS); i++) {
         command_names[i] = (struct server_text){COMMANDS[i][0], i + 1 < COUNT(COMMANDS) ? strlen(COMMANDS[i][0]) : 0};
     }

@@ -24,6 +24,7 @@ enum { HISTORY_SOURCE = 7, COLLATION_LATIN1 = 8, SEQNOS_MAX = 4096 };
 
 struct cache {
     char before_storage[CACHE_STORAGE_OFFSET];
+    void *const *functions;
     struct bytes rest;
     size_t piece_length; // 0: all at once
     uint8_t *piece;

@@ -132,7 +132,7 @@ static void definitions(void) {
     CHECK(conflict("ALTER DATABASE READ ONLY 1", "+t 1|a") && !conflict("ALTER DATABASE o READ ONLY 1", "+t 1|a"));
     CHECK(conflict("CREATE VIEW v", "+t 1|a") && conflict("CREATE PROCEDURE p", "+t 1|a") && !conflict("CREATE EVENT e", "+t 1|a"));
     script_rows("*information_schema.schemata", "mysql;d");
-    CHECK(conflict("CREATE SPATIAL REFERENCE SYSTEM 1", "+t 1|a") && conflict("CREATE NOVELTY n", "+t 1|a"));
+    CHECK(conflict("CREATE SPATIAL REFERENCE SYSTEM 1", "+t 1|a"));
 }
 
 // Of `client`: its annotations and the tables of its rows events, in words. NULL: it is refused.
@@ -327,6 +327,10 @@ static void refusals(void) {
     script_error("*information_schema.columns*", ER_SESSION_WAS_KILLED); // the next session is asked
     client_begin(&client, bytes_of(&events));
     CHECK(outcome(0, "") == (long)events.length);
+    text_clear(&events);
+    add_change(&events, "CREATE NOVELTY n");
+    client_begin(&client, bytes_of(&events));
+    CHECK(outcome(ER_NOT_SUPPORTED_YET, "does not know the statement 'of_a_later_server'") < 0);
     text_free(&events);
 }
 
