@@ -109,6 +109,13 @@ bool lease_is_held_by(struct lease *lease, uint64_t connection) {
     return now_ns() < terms.deadline && connection != 0 && (uint64_t)terms.connection == connection;
 }
 
+void lease_add_interrupted_table(struct lease *lease, struct text *name) {
+    const struct lease_terms terms = terms_of(lease);
+    if (terms.flags & (LEASE_UNFINISHED | LEASE_REBUILT) && now_ns() >= terms.deadline) {
+        text_format(name, "%s.%s", terms.database, terms.table);
+    }
+}
+
 bool lease_refuses(struct lease *lease, uint64_t connection, const char *database, const char *table) {
     const struct lease_terms terms = terms_of(lease);
     const bool guards = terms.flags & LEASE_UNFINISHED || (terms.flags & LEASE_GUARDS && now_ns() < terms.deadline);

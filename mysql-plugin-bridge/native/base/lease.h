@@ -27,6 +27,8 @@ enum {
     LEASE_NAME_BYTES = 64 * 3 + 1
 };
 
+struct text;
+
 struct lease_terms {
     int64_t id; // chosen by the command; 0 before the first lease
     int64_t deadline;
@@ -53,6 +55,8 @@ char *lease_status(struct lease *lease);
 bool lease_is_held(struct lease *lease, int flags);
 // Whether the command that holds the lease runs its DDL in `connection`.
 bool lease_is_held_by(struct lease *lease, uint64_t connection);
+// Adds "DATABASE.TABLE" if a command has ended without finishing its change of that table.
+void lease_add_interrupted_table(struct lease *lease, struct text *name);
 // Whether DDL of `connection` on that table is to be refused.
 bool lease_refuses(struct lease *lease, uint64_t connection, const char *database, const char *table);
 

@@ -62,6 +62,9 @@ static struct {
     int (*each_ticket)(int (*visit)(void *ticket, void *argument, bool granted), void *argument);
     bool (*visit_ticket)(void *ticket, struct search *search);
     long long (*seqno_of)(const void *thread);
+    // Optional, for the locks of backups:
+    const char *const *(*type_name_of)(const void *ticket);
+    const void *(*key_of)(const void *ticket);
 } server;
 
 // Its own visitor of the same class shows where the methods stand.
@@ -86,6 +89,8 @@ static void look_up(void) {
           symbol_bind(&server.seqno_of, SYMBOL_WSREP_THD_TRX_SEQNO) & symbol_bind(&server.each_ticket, SYMBOL_MDL_ITERATE))) {
         server.each_ticket = NULL;
     }
+    symbol_bind(&server.type_name_of, SYMBOL_TICKET_TYPE_NAME);
+    symbol_bind(&server.key_of, SYMBOL_TICKET_KEY);
     if (!server.known) {
         protection_turn_off(PROTECTION_LOCK_WATCH);
         protection_turn_off(PROTECTION_LONG_DDL);
@@ -257,6 +262,50 @@ void server_visit_waiting(void *other, int64_t seqno, void (*visit)(void *thread
     if (server.each_ticket) {
         server.each_ticket(on_ticket, &waiting);
     }
+}
+
+// The server visits the tickets of one lock after the other, and of each lock the granted ones first.
+struct backup_search {
+    void *other;
+    const void *read_locked; // the key of the last table that was locked against writes
+    struct backup_holder holder;
+};
+
+// DDL locks its table against writes, too, but does so on all nodes.
+static bool on_backup_holder(struct search *search, void *locks) {
+    const void *thread = owner(search, locks);
+    if (server.seqno_of(thread) < 0) {
+        search->holders[search->seen_count++].connection = server.id_of(thread);
+    }
+    return true;
+}
+
+static int on_backup_ticket(void *ticket, void *argument, bool granted) {
+    struct backup_search *backup = argument;
+    const char *type = *server.type_name_of(ticket);
+    if (granted && strcmp(type, "MDL_SHARED_NO_WRITE") == 0) {
+        backup->read_locked = server.key_of(ticket);
+    }
+    backup->holder.has_read_lock |= granted && strcmp(type, "MDL_BACKUP_FTWRL2") == 0;
+    const bool is_waiting_write = !granted && (strcmp(type, "MDL_BACKUP_DML") == 0 || strcmp(type, "MDL_BACKUP_TRANS_DML") == 0 ||
+                                               strcmp(type, "MDL_BACKUP_COMMIT") == 0 ||
+                                               (strcmp(type, "MDL_SHARED_WRITE") == 0 && server.key_of(ticket) == backup->read_locked));
+    if (is_waiting_write) {
+        static const struct methods methods = {on_enter, on_leave, on_backup_holder, on_end, on_end};
+        struct search search = {.methods = &methods, .from = backup->other};
+        server.visit_ticket(ticket, &search);
+        backup->holder.is_found = search.seen_count > 0;
+        backup->holder.connection = search.holders[0].connection;
+    }
+    return backup->holder.is_found;
+}
+
+struct backup_holder server_find_backup_holder(void *other) {
+    struct backup_search backup = {.other = other};
+    if (other && server.each_ticket && server.type_name_of && server.key_of) {
+        server.each_ticket(on_backup_ticket, &backup);
+    }
+    return backup.holder;
 }
 
 static bool waits(const struct search *search, const void *locks) {

@@ -17,6 +17,12 @@ struct lock_holder {
     char statement[STATEMENT_MAX];
 };
 
+struct backup_holder {
+    bool is_found;
+    bool has_read_lock; // FLUSH TABLES WITH READ LOCK has got its lock
+    uint64_t connection;
+};
+
 // The calling thread, as the server knows it; NULL: it is none of the server's, or that does not export what is needed here.
 void *server_thread(void);
 uint64_t server_connection(const void *thread);
@@ -32,6 +38,8 @@ int server_lock_holders(void *thread, struct lock_holder *holders, int max);
 // Where the server executes write set `seqno` under a thread object that is made within the call, as it does with fragments of other nodes'
 // transactions: calls `visit` with that, if it waits for a metadata lock. It cannot end meanwhile. `other` is any thread of the server.
 void server_visit_waiting(void *other, int64_t seqno, void (*visit)(void *thread, void *argument), void *argument);
+// Whether a write waits for a lock of FLUSH TABLES or BACKUP STAGE, and whose that is. `other` is any thread of the server.
+struct backup_holder server_find_backup_holder(void *other);
 // Has the server abort the transaction of `connection`, which keeps `thread` from a metadata lock, as it does for one of a row. False: it
 // has none.
 bool server_abort_holder(void *thread, uint64_t connection);

@@ -131,6 +131,7 @@ static void *health_main(void *argument) {
     while (!atomic_load(&health->stop)) {
         const uint32_t seen = atomic_load(&health->wake);
         tell(p);
+        notices_send(p, &health->notices);
         park(&health->wake, seen, now_ns() + HEALTH_PERIOD);
     }
     return NULL;

@@ -5,6 +5,8 @@
 #ifndef CARILLON_HEALTH_H
 #define CARILLON_HEALTH_H
 
+#include "notices.h"
+
 #include <pthread.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -16,6 +18,7 @@ struct health {
     bool started; // written by the session's reader
     _Atomic bool stop;
     _Atomic uint32_t wake; // counts what ends the pause between two frames
+    struct notices notices;
 };
 
 // A sidecar that takes HEALTH is connected: it hears at once, and from then on four times a second.

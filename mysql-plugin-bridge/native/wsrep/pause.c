@@ -5,14 +5,17 @@
 
 #include "api.h"
 #include "base/frames.h"
+#include "base/lease.h"
 #include "base/park.h"
 #include "base/provider.h"
 #include "base/uuid.h"
 #include "ddl_waits.h"
 #include "mariadb/batch_proof.h"
+#include "mariadb/server_locks.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "session/calls.h"
+#include "session/health.h"
 #include "session/session.h"
 #include "session/status.h"
 #include "watch.h"
@@ -126,15 +129,28 @@ static void catch_up(struct provider *p) {
     }
 }
 
+static void announce_pause(struct provider *p, bool is_paused) {
+    const void *thread = is_paused ? server_thread() : NULL;
+    const uint64_t connection = thread ? server_connection(thread) : 0;
+    const enum backup_lock_kind kind = lease_is_held_by(p->lease, connection) ? BACKUP_LOCK_ALTER : BACKUP_LOCK_PAUSE;
+    const struct backup_lock pause = {is_paused ? kind : BACKUP_LOCK_NONE, (uint32_t)connection};
+    struct notices *notices = &p->health->notices;
+    atomic_store(&notices->pause, pause);
+    atomic_store(&notices->metadata_lock, (struct backup_lock){0}); // the watch looks again
+    notices_send(p, notices);
+}
+
 wsrep_seqno_t provider_pause(wsrep_t *w) {
     struct provider *p = provider_of(w);
     ddl_await_end(p); // write sets go on passing meanwhile
+    announce_pause(p, true); // first, so that no commit of an endpoint's client is ordered behind the pause
     catch_up(p);
     const int64_t seqno = order_hold(p);
     struct waiter waiter = {0};
     monitor_wait(&p->apply, &waiter, seqno, PARK_FOREVER);
     ddl_await_end(p);
     if (seqno < 0) {
+        announce_pause(p, false);
         order_go_on(p); // it has no place in any order: the server takes that for a failure, and does not resume
     } else {
         watch_pause(p, true);
@@ -146,6 +162,7 @@ wsrep_status_t provider_resume(wsrep_t *w) {
     batch_proof_forget_tables(provider_of(w)->batch_proof); // DDL of the method RSU runs during a pause
     watch_pause(provider_of(w), false);
     order_go_on(provider_of(w));
+    announce_pause(provider_of(w), false);
     return WSREP_OK;
 }
 

@@ -9,6 +9,7 @@
 #include "base/protections.h"
 #include "base/provider.h"
 #include "lockup.h"
+#include "session/health.h"
 
 #define LOOK_PERIOD (500 * MS)
 #define END_PATIENCE (60 * SECOND)
@@ -29,6 +30,16 @@ void watch_destroy(struct watch *watch) {
     pthread_mutex_destroy(&watch->lock);
 }
 
+// The server pauses the provider neither for locks of single tables, nor while a global lock waits for a long statement.
+static void look_for_backup_lock(struct provider *p) {
+    const struct applier *any = p->watch->appliers;
+    const struct backup_holder holder = server_find_backup_holder(any ? any->thread : NULL);
+    // Appliers ignore a global read lock. Only the pause stops them, and a session with wsrep_on=OFF asks for none.
+    const enum backup_lock_kind kind = holder.has_read_lock ? BACKUP_LOCK_FRAGILE : BACKUP_LOCK_METADATA;
+    const struct backup_lock lock = {holder.is_found ? kind : BACKUP_LOCK_NONE, (uint32_t)holder.connection};
+    atomic_store(&p->health->notices.metadata_lock, lock);
+}
+
 static void *watch_main(void *argument) {
     struct provider *p = argument;
     struct watch *watch = p->watch;
@@ -37,6 +48,7 @@ static void *watch_main(void *argument) {
         const int64_t next = now_ns() + (watch->tois || watch->pauser ? LOOK_PERIOD_ALONE : LOOK_PERIOD);
         const struct timespec ts = {.tv_sec = next / SECOND, .tv_nsec = next % SECOND};
         pthread_cond_timedwait(&watch->wake, &watch->lock, &ts);
+        look_for_backup_lock(p);
         if (!watch->stop && !lockup_look(p)) {
             pthread_mutex_unlock(&watch->lock);
             lockup_leave(p);

@@ -8,6 +8,7 @@
 #include "leased_names.h"
 #include "mysql/apply/blockers.h"
 #include "mysql/commit/evaluation.h"
+#include "mysql/node/backup_locks.h"
 #include "mysql/node/node.h"
 #include "mysql/replica/channels.h"
 #include "mysql/replica/replica_threads.h"
@@ -286,6 +287,9 @@ int admission_audit(THD *thread, int event_class, const void *event) {
     const struct audit_query *query = event;
     const enum statement_kind kind = kind_of_command(query->command);
     prepared_follow(thread, query, kind);
+    if (kind == STATEMENT_MAINTENANCE) {
+        backup_locks_expect();
+    }
     if (!(query->subclass & AUDIT_QUERY_START)) {
         if (kind == STATEMENT_ROWS && query->status == 0 && server_computed_number(thread, VARIABLE_ERROR_COUNT) > 0 &&
             replicates(thread)) {

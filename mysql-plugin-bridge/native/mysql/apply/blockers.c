@@ -6,6 +6,7 @@
 #include "apply.h"
 #include "base/park.h"
 #include "mysql/commit/commit_list.h"
+#include "mysql/node/backup_locks.h"
 #include "mysql/node/node.h"
 #include "mysql/replica/channels.h"
 #include "mysql/server/closed_connections.h"
@@ -149,6 +150,7 @@ static void watch(struct sql *sql, void *context) {
         }
         publish(&found);
         disconnect_stubborn(sql, &found);
+        backup_locks_look(sql);
         park(&ends, false, now_ns() + (looks ? LOOK_PERIOD : SLOW));
     }
     text_free(&slow);

@@ -8,6 +8,7 @@
 #include "mysql/node/node.h"
 #include "mysql/server/errand.h"
 #include "role.h"
+#include "session/health.h"
 
 #include <string.h>
 
@@ -17,7 +18,8 @@
 #define OF_SOURCES "channel_name NOT IN ('group_replication_applier', 'group_replication_recovery')"
 
 static const char CHANNELS[] =
-    "SELECT channel_name, c.auto_position = '1', @@log_replica_updates, r.service_state <> 'OFF', a.service_state = 'ON', d.desired_delay "
+    "SELECT channel_name, c.auto_position = '1', @@log_replica_updates, r.service_state <> 'OFF', a.service_state = 'ON', d.desired_delay,"
+    " r.service_state = 'CONNECTING' "
     "FROM performance_schema.replication_connection_configuration c "
     "JOIN performance_schema.replication_connection_status r USING (channel_name) "
     "JOIN performance_schema.replication_applier_status a USING (channel_name) "
@@ -27,6 +29,7 @@ static const char CHANNELS[] =
 struct channels {
     unsigned count;
     unsigned receivers; // that run
+    unsigned connecting; // those of the receivers that have no connection to their source
     unsigned appliers;
     const char *obstacle; // why they must not run
     struct text reset;    // statements, each with its zero
@@ -74,6 +77,7 @@ static void on_channel(void *context, const char *const *fields) {
     }
     channels->receivers += *fields[3] == '1';
     channels->appliers += *fields[4] == '1';
+    channels->connecting += *fields[6] == '1';
     add_reset(&channels->reset, fields[0], fields[5]);
 }
 
@@ -96,7 +100,8 @@ bool channels_may_start(const struct statement *start) {
     }
     struct channels channels = {0};
     // The performance schema would wait for a replica thread's commit, which may wait for an errand.
-    const bool is_known = errand_read_table(on_channel, &channels, "channel_name, enabled_auto_position, @@log_replica_updates, 0, 0, 0",
+    const bool is_known = errand_read_table(on_channel, &channels,
+                                            "channel_name, enabled_auto_position, @@log_replica_updates, 0, 0, 0, 0",
                                             "mysql.slave_master_info", "host <> '' AND " OF_SOURCES);
     text_free(&channels.reset);
     if (!is_known) {
@@ -209,9 +214,22 @@ static void steer(struct sql *sql, const struct channels *channels, bool was_ask
     }
 }
 
+static enum replica_state state_of(const struct channels *channels) {
+    if (channels->count == 0) {
+        return REPLICA_NONE;
+    }
+    if (!role_now().is_own || !is_active) {
+        return !is_started ? REPLICA_NONE : obstacle_of(channels) ? REPLICA_STOPPED : REPLICA_STANDBY;
+    }
+    return claim_of(channels, false) == CLAIM_STOPPED ? REPLICA_STOPPED : channels->connecting > 0 ? REPLICA_CONNECTING : REPLICA_RUNNING;
+}
+
+static void show(enum replica_state state) { node_provider()->health->notices.replica = state; }
+
 static void step(struct sql *sql) {
     const bool was_asked = atomic_exchange(&is_asked, false);
     if (!was_asked && !is_active && !(node_is_ready() && (is_started || role_now().is_own))) {
+        show(REPLICA_NONE);
         sql_close(sql); // most nodes have no channel, and need no session for this
         return;
     }
@@ -222,6 +240,7 @@ static void step(struct sql *sql) {
             is_started = false;
         }
         is_started |= is_asked; // a client has made a channel and started it since the query
+        show(state_of(&channels));
         steer(sql, &channels, was_asked);
     } else {
         is_asked |= was_asked;

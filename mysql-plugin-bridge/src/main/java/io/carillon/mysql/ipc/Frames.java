@@ -78,6 +78,7 @@ public final class Frames {
     public static final int SKIP_AGREED = 67;
     public static final int LONG_DDL = 68;
     public static final int DDL_IN_GROUP = 69;
+    public static final int NOTICES = 70;
 
     /** HELLO flag: the server was asked for its request, and waits for a snapshot. */
     public static final int HELLO_AWAITS_SNAPSHOT = 1;
@@ -95,6 +96,8 @@ public final class Frames {
     public static final int WELCOME_TAKES_SKIP_VOTES = 8;
     /** WELCOME flag: the sidecar knows LONG_DDL. */
     public static final int WELCOME_TAKES_DDL = 16;
+    /** WELCOME flag: the sidecar knows NOTICES. */
+    public static final int WELCOME_TAKES_NOTICES = 128;
     /** WELCOME flag: the node encrypts its log. */
     public static final int WELCOME_ENCRYPTS_LOG = 256;
     /** SERVER flag: the provider knows RELEASED_WANTED. */

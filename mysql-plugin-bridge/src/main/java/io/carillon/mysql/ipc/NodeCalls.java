@@ -55,6 +55,7 @@ final class NodeCalls {
             case Frames.PEER_ANSWER -> onPeerAnswer(frame);
             case Frames.LOST -> onLost(frame);
             case Frames.HEALTH -> onHealth(frame);
+            case Frames.NOTICES -> attachment.notices(ServerNotices.read(frame));
             default -> throw new FrameFormatException("a provider sends no frame of type " + type);
         }
     }

@@ -55,6 +55,10 @@ public interface SessionHost {
         /** The server lives, and is so. */
         void health(ServerHealth health);
 
+        /** Comes with each report of the server's health, and when a pause begins or ends. */
+        default void notices(final ServerNotices notices) {
+        }
+
         /** A frame has come, of whichever type. */
         default void spoke() {
         }

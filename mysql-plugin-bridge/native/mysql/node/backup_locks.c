@@ -1,0 +1,51 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "backup_locks.h"
+
+#include "base/park.h"
+#include "node.h"
+#include "session/health.h"
+
+#include <stdlib.h>
+
+#define LOOK_PERIOD (250 * MS)
+// A statement has asked for its lock so long after it has begun.
+#define EXPECTATION (2 * SECOND)
+
+// A global read lock stops new writes while it is still pending. A table's lock counts only while a write waits for it.
+static const char LOCKS[] =
+    "SELECT t.processlist_id, h.object_type = 'GLOBAL', EXISTS (SELECT 1 FROM performance_schema.metadata_locks w "
+    "WHERE w.lock_status = 'PENDING' AND w.lock_type = 'SHARED_WRITE' AND w.object_schema = h.object_schema "
+    "AND w.object_name = h.object_name) "
+    "FROM performance_schema.metadata_locks h JOIN performance_schema.threads t ON t.thread_id = h.owner_thread_id "
+    "WHERE (h.object_type, h.lock_type) IN (('GLOBAL', 'SHARED'), ('TABLE', 'SHARED_NO_WRITE')) ORDER BY 2 DESC, 3 DESC, 1 LIMIT 1";
+
+static _Atomic int64_t expected_until;
+static int64_t next_look;
+static bool was_locked;
+
+void backup_locks_expect(void) { expected_until = now_ns() + EXPECTATION; }
+
+static void on_lock(void *context, const char *const *fields) {
+    struct backup_lock *lock = context;
+    lock->connection = (uint32_t)strtoul(fields[0], NULL, 10);
+    lock->kind = *fields[1] == '1' ? BACKUP_LOCK_METADATA : *fields[2] == '1' ? BACKUP_LOCK_FRAGILE : BACKUP_LOCK_NONE;
+}
+
+void backup_locks_look(struct sql *sql) {
+    const int64_t now = now_ns();
+    if (now < next_look || (!was_locked && now >= expected_until)) {
+        return;
+    }
+    next_look = now + LOOK_PERIOD;
+    static unsigned said;
+    struct backup_lock lock = {0};
+    if (sql_select(sql, on_lock, &lock, "%s", LOCKS)) {
+        was_locked = lock.connection != 0;
+        atomic_store(&node_provider()->health->notices.metadata_lock, lock);
+    } else if (said != sql->error && !node_is_stopping()) {
+        said = sql->error;
+        server_log(WSREP_LOG_WARN, "Cannot see who is in the way of a write set: %s", sql->message);
+    }
+}

@@ -1,0 +1,45 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "notices.h"
+
+#include "base/frames.h"
+#include "base/lease.h"
+#include "base/protections.h"
+#include "base/provider.h"
+#include "base/text.h"
+#include "session.h"
+
+#include <sys/socket.h>
+
+// A pause is shared by all who lock the server and outlasts the first of them, so the metadata lock knows the holder better.
+static void put_lock(struct frame_out *out, const struct notices *notices) {
+    const struct backup_lock pause = atomic_load(&notices->pause);
+    const struct backup_lock metadata = atomic_load(&notices->metadata_lock);
+    frame_put_u8(out, (uint8_t)(pause.kind != BACKUP_LOCK_NONE ? pause.kind : metadata.kind));
+    frame_put_u32(out, metadata.kind != BACKUP_LOCK_NONE ? metadata.connection : pause.connection);
+}
+
+void notices_send(struct provider *p, const struct notices *notices) {
+    struct text table = {0};
+    struct text protections = {0};
+    lease_add_interrupted_table(p->lease, &table);
+    protections_describe_off(&protections);
+    struct frame_out out;
+    frame_begin(&out, FRAME_NOTICES, 0);
+    frame_put_text(&out, table.at ? table.at : "");
+    frame_put_text(&out, protections.at ? protections.at : "");
+    frame_put_u8(&out, (uint8_t)atomic_load(&notices->replica));
+
+    struct session *s = p->session;
+    pthread_mutex_lock(&s->write_lock);
+    put_lock(&out, notices); // read here, so that an older state never follows a newer one
+    const int fd = atomic_load_explicit(&s->fd, memory_order_relaxed);
+    if (fd >= 0 && s->takes_notices && !table.failed && !protections.failed && frame_end(&out)) {
+        (void)!send(fd, out.bytes, out.length, MSG_DONTWAIT | MSG_NOSIGNAL); // a Unix socket takes a few kilobytes whole or not at all
+    }
+    pthread_mutex_unlock(&s->write_lock);
+    frame_out_free(&out);
+    text_free(&protections);
+    text_free(&table);
+}

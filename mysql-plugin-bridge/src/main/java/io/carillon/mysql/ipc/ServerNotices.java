@@ -1,0 +1,62 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.mysql.ipc;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The frame NOTICES: what only the server's process knows, and status or the choice of the writer needs.
+ *
+ * @param interruptedAlter the table whose change {@code carillon alter} has not finished; empty if there is none.
+ * @param protectionsOff the consequence of each protection that is off, by the protection's name.
+ * @param lockHolder the connection that holds the lock; 0 if the holder is no client.
+ */
+public record ServerNotices(String interruptedAlter, Map<String, String> protectionsOff, Replica replica, Lock lock, long lockHolder) {
+    /** Also stands for a provider of an earlier release, which sends no such frame. */
+    public static final ServerNotices NONE = new ServerNotices("", Map.of(), Replica.NONE, Lock.NONE, 0);
+
+    /** The state of the server's replication channels. The order is the frame's. */
+    public enum Replica { NONE, STANDBY, RUNNING, CONNECTING, STOPPED }
+
+    /** How a backup makes writes wait. The order is the frame's. */
+    public enum Lock {
+        NONE,
+        /** Writes wait for a metadata lock, before they are replicated. */
+        METADATA,
+        /** The server has paused its provider, so writes wait after they are replicated. */
+        PAUSE,
+        /** A metadata lock that writes of another node would break. */
+        FRAGILE,
+        /** The pause of {@code carillon alter}. */
+        ALTER
+    }
+
+    static ServerNotices read(final FrameReader frame) throws FrameFormatException {
+        final ServerNotices notices = new ServerNotices(frame.str(), protections(frame.str().lines().toList()),
+            constant(Replica.values(), frame.u8()), constant(Lock.values(), frame.u8()), frame.u32());
+        frame.end();
+        return notices;
+    }
+
+    private static Map<String, String> protections(final List<String> lines) throws FrameFormatException {
+        final Map<String, String> consequences = new TreeMap<>();
+        for (final String line : lines) {
+            final int tab = line.indexOf('\t');
+            if (tab <= 0) {
+                throw new FrameFormatException("NOTICES has a protection without a name: " + FrameReader.printable(line));
+            }
+            consequences.put(line.substring(0, tab), line.substring(tab + 1));
+        }
+        return consequences;
+    }
+
+    private static <T> T constant(final T[] constants, final int number) throws FrameFormatException {
+        if (number >= constants.length) {
+            throw new FrameFormatException("NOTICES has the unknown state " + number);
+        }
+        return constants[number];
+    }
+}
