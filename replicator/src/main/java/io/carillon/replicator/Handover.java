@@ -23,6 +23,7 @@ final class Handover implements OwnTerm.Gate {
     private final TermGate gate;
     private final OwnTerm term = new OwnTerm(this);
     private boolean hasFenced;
+    private boolean isServerPaused;
     private long awaited = -1;
     private long awaitedSinceNs;
     private boolean hasWarned;
@@ -34,6 +35,18 @@ final class Handover implements OwnTerm.Gate {
 
     OwnTerm term() {
         return term;
+    }
+
+    void serverPauses(final boolean isPaused) {
+        isServerPaused = isPaused;
+    }
+
+    /**
+     * A paused server cannot answer a commit. If its term then ends, an endpoint can repeat a statement that was never sent, but must
+     * disconnect the client of one that the cluster has committed.
+     */
+    boolean holdsWrites() {
+        return isServerPaused && gate.isInUse();
     }
 
     /** A pass of the engine ends. */

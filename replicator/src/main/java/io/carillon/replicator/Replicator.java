@@ -272,10 +272,17 @@ public final class Replicator implements ReplicationEngine {
         }
     }
 
-    /** The application's server refuses {@code writes} ({@code read_only}), or all {@code queries}, or neither. */
+    /** The application's server refuses {@code writes} ({@code read_only}, a backup's lock), or all {@code queries}, or neither. */
     public void refuses(final boolean writes, final boolean queries) {
         if (node.local.reach.refuses(writes, queries)) {
             tellOthers();
+        }
+    }
+
+    /** Whether the application's server commits nothing for now, and may soon cease to be the writer for that. */
+    public void pauses(final boolean isPaused) {
+        if (node.handover != null) {
+            node.handover.serverPauses(isPaused);
         }
     }
 

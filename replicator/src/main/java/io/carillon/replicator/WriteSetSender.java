@@ -145,7 +145,8 @@ final class WriteSetSender {
     }
 
     private boolean isHolding(final long nowNs) {
-        return flow.isHolding(nowNs) || !node.fences.areKnown() || node.addresses.holdsWrites(nowNs);
+        return flow.isHolding(nowNs) || !node.fences.areKnown() || node.addresses.holdsWrites(nowNs)
+            || node.handover != null && node.handover.holdsWrites();
     }
 
     /** Forgets the fragments of {@code call}, here and in the group. */

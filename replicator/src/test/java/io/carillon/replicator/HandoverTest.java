@@ -135,6 +135,20 @@ final class HandoverTest {
     }
 
     @Test
+    void aCommitThatWaitsAtAPausedServerIsNeverOrderedIfTheWriterChanges() {
+        a.replicator.pauses(true);
+        final long before = c.replicator.counts().commits();
+        a.write("x", "1");
+        a.replicator.refuses(true, false);
+        assertTerm(Phase.CLOSING, a);
+        a.tick(OwnTerm.CLOSE_NS);
+        assertTerm(Phase.OPEN, b);
+        a.replicator.pauses(false);
+        cluster.settle();
+        assertEquals(before, c.replicator.counts().commits());
+    }
+
+    @Test
     void aServerThatRejectsQueriesIsNoWriter() {
         a.replicator.refuses(false, true);
         assertTerm(Phase.OPEN, b);

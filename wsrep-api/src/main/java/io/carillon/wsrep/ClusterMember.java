@@ -19,7 +19,7 @@ import java.util.UUID;
  * @param isDraining whether it is to get no more clients, by an operator's word.
  * @param isLost whether its server has ended, or stands still, or has not caught up since, or rejects queries.
  * @param product its server's kind and version, as {@code MySQL 8.0.33}; empty: it does not say.
- * @param isReadOnly whether its server has {@code read_only} set.
+ * @param isReadOnly whether its server has {@code read_only} set, or leaves the writes to others during a backup's lock.
  */
 public record ClusterMember(String id, UUID session, String name, String incoming, int segment, int weight, NodeState state, String comment,
     boolean isSelf, String endpoint, boolean isDraining, boolean isLost, String product, boolean isReadOnly) {

@@ -112,6 +112,17 @@ public final class TermGate {
         return false;
     }
 
+    /** Tells whether {@code connection} has a seat in the open term, and so belongs to a client of an endpoint. */
+    public boolean hasSeat(final int connection) {
+        final long taken = seat(TAKEN, openTerm(), connection);
+        for (int nth = 0; nth < SEATS && seat(nth) != 0; nth++) {
+            if (seat(nth) == taken) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Ends the last term, unless it has ended. Gives the ids of the connections that have not left it in order. */
     public List<Long> shut() {
         final long term = Math.abs(load(TERM_OFFSET));

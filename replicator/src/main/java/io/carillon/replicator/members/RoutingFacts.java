@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param isLost whether its server's process is gone, or stands still, or has not caught up since, or it rejects queries.
  * @param inSyncSince index of the order since which it has been in sync, donations included; -1: it is not.
  * @param writer by its knowledge; {@link MemberId#NONE}: nobody, or it does not know.
- * @param isReadOnly whether its server has {@code read_only} set.
+ * @param isReadOnly whether its server has {@code read_only} set, or leaves the writes to others during a backup's lock.
  * @param claimsTerm whether a term of it may have begun, and may not have ended ({@link Terms}).
  * @param addresses the moving addresses that it can hold. {@link MemberInfo} encodes them, since they came later than its other fields.
  */

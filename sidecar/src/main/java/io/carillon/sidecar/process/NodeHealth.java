@@ -4,7 +4,9 @@
 package io.carillon.sidecar.process;
 
 import io.carillon.mysql.ipc.ServerHealth;
+import io.carillon.mysql.ipc.ServerNotices;
 import io.carillon.sidecar.admin.HealthChecks;
+import io.carillon.sidecar.admin.NodeNotices;
 import io.carillon.sidecar.admin.ServerCondition;
 import io.carillon.wsrep.NodeState;
 import io.carillon.wsrep.options.ProviderOptions;
@@ -17,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Whether clients may be sent to this node's server. The engine's thread finds out and publishes it, ten times a second and with each word
  * of the server; who asks reads what was published, so that neither the engine nor the server has work with him.
  *
- * <p><b>Threading:</b> {@link #trouble} and {@link #checks} from any thread, everything else on the engine's.
+ * <p><b>Threading:</b> {@link #trouble}, {@link #checks} and {@link #notices} from any thread, everything else on the engine's.
  */
 final class NodeHealth {
     private static final Logger LOG = LoggerFactory.getLogger(NodeHealth.class);
@@ -39,8 +41,10 @@ final class NodeHealth {
     }
 
     private final LongSupplier clock;
+    private final BackupLock lock = new BackupLock();
     private Runnable changed = () -> { };
     private volatile Finding finding;
+    private volatile NodeNotices notices = NodeNotices.NONE;
     private boolean isConnected;
     /** A server that hangs loses its session, and still needs a restart. */
     private boolean hangs;
@@ -72,6 +76,7 @@ final class NodeHealth {
     /** It is gone. */
     void detached() {
         isConnected = false;
+        noticed(ServerNotices.NONE, false);
         publish(hangs ? new HealthChecks(SERVER_HANGS, SERVER_HANGS, SERVER_HANGS, SERVER_HANGS, ServerCondition.HUNG)
             : new HealthChecks(NOT_CONNECTED, null, NOT_CONNECTED, NOT_CONNECTED, ServerCondition.ABSENT));
     }
@@ -90,6 +95,20 @@ final class NodeHealth {
         server = health;
         heardNs = clock.getAsLong();
         silentLooks = 0;
+    }
+
+    /** {@code isLockOfEndpoint} tells whether the holder of the lock is a client of an endpoint. */
+    void noticed(final ServerNotices said, final boolean isLockOfEndpoint) {
+        lock.heard(said.lock(), said.lockHolder(), isLockOfEndpoint, clock.getAsLong());
+        notices = new NodeNotices(lock.lasting(), said.lockHolder(), said.replica(), said.interruptedAlter(), said.protectionsOff());
+    }
+
+    NodeNotices notices() {
+        return notices;
+    }
+
+    BackupLock lock() {
+        return lock;
     }
 
     /** The server says anything. One that fills its socket with write sets leaves no room to say how it is. */
@@ -162,7 +181,7 @@ final class NodeHealth {
         return silentNs < SILENCE_NS ? null : SERVER_HANGS;
     }
 
-    private static String trouble(final NodeStanding node, final ServerHealth server, final ProviderOptions options) {
+    private String trouble(final NodeStanding node, final ServerHealth server, final ProviderOptions options) {
         final NodeState state = node.state();
         if (!server.accepts()) {
             return "The server starts or stops.";
@@ -190,6 +209,10 @@ final class NodeHealth {
         }
         if (server.rejectsQueries()) {
             return "The server rejects queries (wsrep_reject_queries).";
+        }
+        // MariaDB desyncs itself for most locks, and MySQL for none.
+        if (lock.yieldsWriter() && !options.bool(WHEN_DONOR)) {
+            return "The server is locked, as for a backup.";
         }
         return options.bool(WHEN_READ_ONLY) ? null : node.whyNoWrites(server);
     }

@@ -8,6 +8,7 @@ import io.carillon.group.transport.EngineLoop;
 import io.carillon.group.transport.LoopTimer;
 import io.carillon.mysql.ipc.Hello;
 import io.carillon.mysql.ipc.ServerHealth;
+import io.carillon.mysql.ipc.ServerNotices;
 import io.carillon.mysql.ipc.SessionHost;
 import io.carillon.mysql.ipc.SessionRefusedException;
 import io.carillon.replicator.NodeSession;
@@ -68,6 +69,7 @@ final class NodeHost implements SessionHost {
     private long stampedSeqno;
     private @Nullable StatePlacement placement;
     private SharedPositions positions = SharedPositions.unshared();
+    private TermGate gate = TermGate.unshared();
     /** The server's options that it was opened with, as they were typed. */
     private String options;
     /** The server that was here last: it adds to its options what is set while it runs. */
@@ -120,7 +122,8 @@ final class NodeHost implements SessionHost {
         looks.deadline(loop.nowNs() + NodeHealth.LOOK_NS);
         final long standstillNs = health.standstillNs();
         node.replicator().standsStill(standstillNs > 0);
-        node.replicator().refuses(health.isReadOnly(), health.isUnusable(node.replicator().state()));
+        node.replicator().pauses(health.lock().isPauseBeforeHandover());
+        node.replicator().refuses(health.isReadOnly() || health.lock().yieldsWriter(), health.isUnusable(node.replicator().state()));
         if (standstillNs > 0 && standstillNs >= node.settings().options().durationNs("evs.suspect_timeout") && hasOthers()) {
             standstill.run();
         }
@@ -193,7 +196,6 @@ final class NodeHost implements SessionHost {
     }
 
     private void share() {
-        TermGate gate = TermGate.unshared();
         try {
             gate = TermGate.create(directory);
             positions = SharedPositions.create(directory);
@@ -302,6 +304,12 @@ final class NodeHost implements SessionHost {
         public void health(final ServerHealth said) {
             health.heard(said);
             node.replicator().leased(said.isLeased(), said.isDrainedByLease());
+            look();
+        }
+
+        @Override
+        public void notices(final ServerNotices said) {
+            health.noticed(said, said.lockHolder() != 0 && gate.hasSeat((int) said.lockHolder()));
             look();
         }
 
