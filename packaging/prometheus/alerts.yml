@@ -48,7 +48,7 @@ groups:
           severity: critical
         annotations:
           summary: 'The cluster of {{ $labels.instance }} has a majority, but takes no writes'
-          description: 'All servers are down or read-only, or wait for DDL. "carillon status" shows which.'
+          description: 'All servers are down or read-only, or writes wait for DDL or a lock. "carillon status" shows which.'
 
       - alert: CarillonMemberMissing
         expr: carillon_cluster_missing_members > 0
@@ -123,6 +123,33 @@ groups:
         annotations:
           summary: 'The certificate at {{ $labels.instance }} expires within 14 days'
           description: 'Replace its file. The node notices that by itself.'
+
+      - alert: CarillonAlterInterrupted
+        expr: carillon_alter_interrupted == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The node at {{ $labels.instance }} knows of a schema change that was interrupted'
+          description: '"carillon status" names the table. Run the same "carillon alter" again.'
+
+      - alert: CarillonReplicaNotRunning
+        expr: carillon_replica_state{state=~"stopped|connecting"} == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A replication channel at {{ $labels.instance }} is {{ $labels.state }}'
+          description: 'It brings no transactions from its source. SHOW REPLICA STATUS there names the cause.'
+
+      - alert: CarillonProtectionOff
+        expr: carillon_protections_off > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A protection of the provider is off at {{ $labels.instance }}'
+          description: '"carillon status" names it, and says what can happen without it.'
 
       - alert: CarillonEndpointNotReady
         expr: carillon_endpoint_ready == 0 and carillon_endpoint_draining == 0

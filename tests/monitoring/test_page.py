@@ -98,6 +98,8 @@ def test_a_killed_node_is_missing_and_then_catches_up(page):
     page.await_text('h1', 'survives no further failure', 5)
     page.await_text('#problems', 'n3 is missing: its connection was closed, as after a crash.', 5)
     assert 'gone: n3' in page.text('#history') and 'Missing' in page.text('#ring')
+    page.driver.refresh()
+    until(lambda: 'n3' in page.driver.execute_script('return curves.names'), 'a new page draws the past of n3', pause=0.2)
     page.photograph('killed')
     by_keyboard(page)
     before = int(page.cluster.status(1, 'wsrep_last_committed'))

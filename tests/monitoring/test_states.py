@@ -14,7 +14,7 @@ import pytest
 
 from monitoring.watched_site import NODE, Site, writers
 from rig import until
-from rig.observers import NO_ANSWER, PROMETHEUS_FILES, Prometheus, browser, carillon, get, overview
+from rig.observers import NO_ANSWER, PROMETHEUS_FILES, Prometheus, browser, carillon, get, install, overview
 
 pytestmark = pytest.mark.long
 TRUE_WITHIN = 5
@@ -75,6 +75,9 @@ STATES = {
                                 UNKNOWN.replace('n3', 'n1'), r'n3 waits for voting members .*n1 +Missing', 'EndpointNotReady'),
 }
 OTHER_ALERTS = 'WritersHeldBack ManyConflicts CertificateExpires EndpointLosesSessions CommitsMayBeLost'
+# These need other servers or commands than this site has. The tests of those await the metrics.
+ALERTS_BY_METRIC = {'AlterInterrupted': 'carillon_alter_interrupted', 'ProtectionOff': 'carillon_protections_off',
+                    'ReplicaNotRunning': 'carillon_replica_state{state="stopped"}'}
 
 
 @pytest.fixture(scope='module')
@@ -142,8 +145,19 @@ def test_promtool_accepts_names_and_rules(healthy):
 
 
 def test_every_alert_is_awaited_here():
-    awaited = ' '.join([OTHER_ALERTS, *(state.alerts for state in STATES.values())]).split()
+    awaited = ' '.join([OTHER_ALERTS, *ALERTS_BY_METRIC, *(state.alerts for state in STATES.values())]).split()
     assert set(re.findall(r'alert: Carillon(\w+)', (PROMETHEUS_FILES / 'alerts.yml').read_text())) == set(awaited)
+
+
+@pytest.mark.parametrize(('alert', 'series'), ALERTS_BY_METRIC.items())
+def test_alert_follows_its_metric(tmp_path, alert, series):
+    install('prometheus')
+    firing = f'count(ALERTS{{alertname="Carillon{alert}", alertstate="firing"}})'
+    test = {'interval': '1m', 'input_series': [{'series': series, 'values': '0x10 1x10'}], 'promql_expr_test': [
+        {'expr': firing, 'eval_time': '10m', 'exp_samples': []},
+        {'expr': firing, 'eval_time': '20m', 'exp_samples': [{'labels': '{}', 'value': 1}]}]}
+    (tmp_path / 'test.json').write_text(json.dumps({'rule_files': [str(PROMETHEUS_FILES / 'alerts.yml')], 'tests': [test]}))
+    subprocess.run(['promtool', 'test', 'rules', tmp_path / 'test.json'], check=True)
 
 
 @pytest.mark.parametrize('name', STATES)

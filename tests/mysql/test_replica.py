@@ -13,6 +13,7 @@ import pytest
 from rig import ROOT, mysql, until, versions
 from rig.mysql_clients import REFUSED, error_of, run
 from rig.mysql_source import PASSWORD, Load, change_source, contents, gtids, replica_errors, replica_status, running_move
+from rig.observers import await_problem, overview
 
 ROUTINES = ('select routine_name, definer, routine_definition from information_schema.routines where routine_schema = "objects"',
             'select trigger_name, definer, action_statement from information_schema.triggers where trigger_schema = "objects"',
@@ -152,7 +153,7 @@ def test_stop_and_start_move_the_role(move):
     assert roles(move) == ['Active', 'Standby', 'Standby']
 
 
-def test_doctor_names_a_channel_that_is_stopped_or_cannot_connect(move):
+def test_doctor_and_status_name_a_channel_that_is_stopped_or_cannot_connect(move):
     node = move.replicating()
 
     def findings():
@@ -160,14 +161,19 @@ def test_doctor_names_a_channel_that_is_stopped_or_cannot_connect(move):
                                '--user=root', move.group.socket(node)], stdout=subprocess.PIPE, text=True, check=False)
         return ' '.join(finding['text'] for finding in json.loads(done.stdout)['findings'] if finding['subject'] == 'replica')
     assert findings() == ''
+    http = move.group.http(node)
+    until(lambda: sorted(member['replica'] for member in overview(http)['members']) == ['running', 'standby', 'standby'],
+          'status shows who replicates', pause=0.2)
     move.group.sql(node, 'stop replica')
     move.replicating(state='Stopped')
     assert findings().startswith(f'A replication channel of n{node} is stopped')
+    await_problem(http, 'replica-stopped', f'n{node}', 'carillon_replica_state{state="stopped"} 1')
     move.group.sql(node, "change replication source to source_password = 'mistyped'", 'start replica')
     assert move.replicating() == node
     until(lambda: 'Access denied' in replica_errors(move.group, node), 'the source has refused the channel')
     said = findings()
     assert said.startswith(f"n{node} cannot connect to the cluster's source") and 'Access denied' in said and 'mistyped' not in said
+    await_problem(http, 'replica-connecting', f'n{node}', 'carillon_replica_state{state="connecting"} 1')
     move.group.sql(node, 'stop replica')
     move.follow([node])
 

@@ -12,6 +12,7 @@ import pytest
 
 from rig import alter, check, until
 from rig.alter import REFUSED, STOPPED
+from rig.observers import await_problem, get
 
 ADD = 'ALTER TABLE shop.t ADD INDEX by_b (b)'
 GUARDED = 'carillon alter has not finished its change of shop.t'
@@ -250,8 +251,10 @@ class AlterScenarios:
         changed, _ = interrupt_at_second_node(nodes, ADD)
         for node in nodes.nodes:
             require_guarded(nodes, node)
+        await_problem(nodes.http(1), 'alter-interrupted', 'shop.t', 'carillon_alter_interrupted 1')
         assert 'another change of shop.t was interrupted' in alter.run(nodes, 'DROP INDEX by_b ON shop.t', status=REFUSED)
         assert 'accept other DDL on shop.t again' in alter.run(nodes, '--abandon')
+        until(lambda: 'carillon_alter_interrupted 0' in get(nodes.http(1), '/metrics')[1], 'the alert ends', pause=0.2)
         assert indexed_nodes(nodes) == [changed]
         alter.run(nodes, 'DROP INDEX by_b ON shop.t')
         assert indexed_nodes(nodes) == []

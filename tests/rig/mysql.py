@@ -219,6 +219,9 @@ class Group(Servers):
                 'wsrep_provider_options': f'base_port={self.port(node)};gmcast.listen_addr=tcp://127.0.0.1:{self.port(node)};'
                                           f'carillon.http=127.0.0.1:{self.port(node) + 7}'}
 
+    def http(self, node: int) -> tuple[str, int]:
+        return '127.0.0.1', self.port(node) + 7
+
     def is_up(self, node: int) -> bool:
         return self.status(node, 'wsrep_ready') == 'ON'
 

@@ -33,6 +33,9 @@ class ServedGroup(CopiedGroup):
                 'wsrep_provider_options': f'base_host={own};base_port={self.port(node)};gmcast.listen_addr=tcp://{own}:{self.port(node)};'
                                           f'carillon.http={own}:{self.port(node) + 7};carillon.sidecar=unix:{self.directory(node)}/c.sock'}
 
+    def http(self, node: int) -> tuple[str, int]:
+        return self.address(node), self.port(node) + 7
+
     def do(self, *arguments: object, check: bool = True, quiet: bool = False) -> str:
         """The commands of tests/rig/cluster that these tests need."""
         command, node = arguments[0], int(str(arguments[1])) if len(arguments) > 1 else 0

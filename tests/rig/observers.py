@@ -38,6 +38,13 @@ def overview(address: Address) -> dict[str, Any]:
     return json.loads(body)['overview']
 
 
+def await_problem(address: Address, code: str, text: str, metric: str) -> None:
+    """Waits until the node's status has such a problem, and its metrics have a line that begins with `metric`."""
+    until(lambda: any(problem['code'] == code and text in problem['text'] for problem in overview(address)['problems']),
+          f'status has the problem {code}', pause=0.2)
+    until(lambda: f'\n{metric}' in get(address, '/metrics')[1], f'the metrics have {metric}', pause=0.2)
+
+
 def carillon(cluster: Cluster, node: int, *arguments: str) -> subprocess.CompletedProcess[str]:
     """Runs a command that asks the node."""
     return subprocess.run([program(cluster), *arguments, '--dir', state_directory(cluster, node)], stdout=subprocess.PIPE,

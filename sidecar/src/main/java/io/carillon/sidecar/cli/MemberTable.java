@@ -51,6 +51,9 @@ final class MemberTable {
         if (member.path("draining").asBoolean()) {
             role.add("draining");
         }
+        if (!member.path("replica").asText().isEmpty()) {
+            role.add("replica " + member.path("replica").asText());
+        }
         return List.of((member.path("self").asBoolean() ? "* " : "  ") + name, member.path("state").asText(),
             member.path("missing").asBoolean() ? "-" : "weight " + member.path("weight").asInt(), lag(member),
             clients < 0 ? "-" : Units.count(clients), orDash(member.path("address").asText(member.path("incoming").asText())),

@@ -13,17 +13,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** What one node knows of its cluster at one moment, and what follows from that for writes. */
 record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMember> missing, long timeMs) {
-    /** {@code answers} are by the members' ids. */
+    /** {@code answers} are by the members' ids, and {@code locked} has the ids of those whose pulse tells of a lock. */
     static ClusterFacts of(final NodeSample sample, final MemberReport own, final Map<String, PeerReports.Answer> answers,
-        final long timeMs) {
+        final Set<String> locked, final long timeMs) {
         final RingReport ring = sample.ring();
         final PeerReports.Answer itself = new PeerReports.Answer(own, 0, false);
         if (!sample.isInGroup() || ring.members().isEmpty()) {
             final RingReport.Member self = new RingReport.Member(ring.id(), ring.node(), 0, true, false, true, 0, 0, 0, 0, 0);
-            return new ClusterFacts(sample, List.of(new SeenMember(self, null, itself, -1)), MissingMember.of(sample), timeMs);
+            return new ClusterFacts(sample, List.of(new SeenMember(self, null, itself, -1, false)), MissingMember.of(sample), timeMs);
         }
         final List<SeenMember> members = new ArrayList<>();
         for (final RingReport.Member member : ring.members()) {
@@ -32,7 +33,7 @@ record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMem
             final ClusterMember ordered = !sample.isPrimary() ? null
                 : sample.view().members().stream().filter(one -> one.id().equals(member.id())).findAny().orElse(null);
             members.add(new SeenMember(member, ordered, answer, ordered == null || progress == null || progress.released() < 0 ? -1
-                : Math.max(0, sample.counts().groupSeqno() - progress.released())));
+                : Math.max(0, sample.counts().groupSeqno() - progress.released()), locked.contains(member.id())));
         }
         members.sort(Comparator.comparing(SeenMember::name));
         return new ClusterFacts(sample, members, MissingMember.of(sample), timeMs);
@@ -42,6 +43,14 @@ record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMem
     Optional<DdlStatus> blockingDdl() {
         return sample.status().ddl().stream().filter(ddl -> ddl.nodes().stream().allMatch(node -> node.state().equals("blocking")))
             .findFirst();
+    }
+
+    /** The locked server at which clients wait: the writer, the one whose term has yet to end, or any if no other takes writes. */
+    Optional<SeenMember> blockingLock() {
+        final List<SeenMember> writable = members.stream().filter(SeenMember::takesWrites).toList();
+        final List<String> writers = List.of(sample.view().writer(), sample.view().term().holder());
+        return members.stream().filter(member -> member.isLocked() && writers.contains(member.ring().id())).findFirst()
+            .or(() -> writable.stream().allMatch(SeenMember::isLocked) ? writable.stream().findFirst() : Optional.empty());
     }
 
     private boolean hasWritableServer() {
@@ -67,7 +76,7 @@ record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMem
     }
 
     boolean takesWrites() {
-        return hasWritableServer() && blockingDdl().isEmpty();
+        return hasWritableServer() && blockingDdl().isEmpty() && blockingLock().isEmpty();
     }
 
     /** A majority must remain, and a server that takes writes. */
@@ -113,6 +122,10 @@ record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMem
         final int failures = failuresSurvived();
         final String survives = failures == 0 ? "survives no further failure."
             : "survives " + failures + " more " + (failures == 1 ? "failure." : "failures.");
+        final Optional<SeenMember> locked = blockingLock();
+        if (locked.isPresent()) {
+            return "Writes wait for a lock on " + locked.get().name() + "; the cluster " + survives;
+        }
         return (!takesWrites() ? "All writes wait for a DDL statement; the cluster " : failures == 0 ? "The cluster takes writes, but "
             : "The cluster takes writes, and ") + survives;
     }

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> the monitor's thread.
  */
 public final class Curves {
-    private static final int POINTS_MAX = 300;
+    static final int POINTS_MAX = 300;
+    /** An engine that has stood still takes its samples in quick succession, and one commit between two of them is no rate. */
+    private static final double SECONDS_MIN = 0.5;
     private static final int TREND_POINTS = 5;
     private static final int SLOWING_POINTS = 3;
     private static final double SLOWING_SHARE = 0.1;
@@ -37,6 +39,9 @@ public final class Curves {
      */
     public record Point(long timeMs, double commits, double ownWriteSets, double conflicts, double aborts, double latencyMs, long lag,
         double heldShare, double flowRequests) {
+        Point later(final long byMs) {
+            return new Point(timeMs + byMs, commits, ownWriteSets, conflicts, aborts, latencyMs, lag, heldShare, flowRequests);
+        }
     }
 
     private record Entry(long atNs, long groupSeqno, Point point) {
@@ -49,16 +54,20 @@ public final class Curves {
     private long firstSeqno = -1;
     private long firstNs;
 
+    /** Both times are those at which the counts were taken. */
     void add(final ReplicationCounts now, final long nowNs, final long timeMs) {
         final ReplicationCounts then = before;
         final double seconds = (nowNs - beforeNs) / 1e9;
+        if (then != null && seconds < SECONDS_MIN) {
+            return;
+        }
         before = now;
         beforeNs = nowNs;
         if (firstSeqno < 0) {
             firstSeqno = now.groupSeqno();
             firstNs = nowNs;
         }
-        if (then == null || seconds <= 0) {
+        if (then == null) {
             return;
         }
         final ToDoubleFunction<ToLongFunction<ReplicationCounts>> rate =

@@ -51,6 +51,7 @@ final class Diagnosis {
             }
         }
         diagnosis.cluster();
+        diagnosis.problems.addAll(NoticeDiagnosis.of(facts));
         diagnosis.problems.sort(Comparator.comparing(Overview.Problem::level));
         return diagnosis.problems;
     }
@@ -135,7 +136,7 @@ final class Diagnosis {
         } else if (report != null && report.slowsWriters()) {
             add(Level.WARNING, "flow-control", name, name + " applies write sets more slowly than they come, and slows all writers.",
                 appliers, commands(name).sql("SHOW PROCESSLIST"));
-        } else if (member.is(NodeState.DONOR) && !isDonor) {
+        } else if (member.is(NodeState.DONOR) && !isDonor && !member.isLocked()) {
             add(Level.NOTE, "desynced", name, name + " is desynced, as for a backup, and may fall behind.",
                 "If no backup or schema change runs there, resync it:", commands(name).sql("SET GLOBAL wsrep_desync = OFF"));
         }

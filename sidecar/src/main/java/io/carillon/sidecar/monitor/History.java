@@ -45,7 +45,7 @@ final class History {
             add(timeMs, now.name() + (now.isDraining() ? " is draining." : " gets clients again."));
         }
         if (now.isReadOnly() != then.isReadOnly()) {
-            add(timeMs, "The server of " + now.name() + (now.isReadOnly() ? " is read-only." : " takes writes again."));
+            add(timeMs, "The server of " + now.name() + (now.isReadOnly() ? " is read-only or locked." : " takes writes again."));
         }
         if (now.isLost() != then.isLost()) {
             add(timeMs, "The server of " + now.name() + (now.isLost() ? " is down, hangs or rejects queries." : " is back."));

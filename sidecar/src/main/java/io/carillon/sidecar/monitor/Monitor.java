@@ -14,6 +14,7 @@ import io.carillon.sidecar.admin.AdminRequests;
 import io.carillon.sidecar.admin.AdminService;
 import io.carillon.sidecar.admin.ConflictsStatus;
 import io.carillon.sidecar.admin.HealthChecks;
+import io.carillon.sidecar.admin.NodeNotices;
 import io.carillon.sidecar.admin.NodeSample;
 import io.carillon.sidecar.admin.NodeStatus;
 import io.carillon.sidecar.admin.Report;
@@ -39,8 +40,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches a member for its operators. Each second it takes a few counts from the engine, for the curves. Everything else is collected only
- * when somebody asks. The engine's thread only copies values; files, JSON and text are this class's work, on a thread of its own.
+ * Watches a member for its operators. Each second it takes a few counts from the engine, for the curves and the {@link Pulses}. Everything
+ * else is collected only when somebody asks. The engine's thread only copies values; files, JSON and text are this class's work, on a
+ * thread of its own.
  *
  * <p><b>Threading:</b> any thread.
  */
@@ -57,7 +59,9 @@ public final class Monitor implements AutoCloseable {
     private record Document(@JsonUnwrapped @Nullable NodeStatus status, @Nullable String error, Overview overview) {
     }
 
-    private record Tick(ReplicationCounts counts, @Nullable Path dataDirectory, @Nullable TlsSecurity tls) {
+    /** The engine dates its counts, since they may wait for this thread for longer than a second. */
+    private record Tick(String node, ReplicationCounts counts, long atNs, long timeMs, @Nullable Path dataDirectory,
+        @Nullable TlsSecurity tls) {
     }
 
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1,
@@ -65,6 +69,7 @@ public final class Monitor implements AutoCloseable {
     private final AdminService service;
     private final Supplier<HealthChecks> health;
     private final Curves curves = new Curves();
+    private final Pulses pulses = new Pulses();
     private final TransferWatch transfers = new TransferWatch();
     private final History history = new History();
     private final Semaphore payloads = new Semaphore(PAYLOADS_MAX);
@@ -75,6 +80,7 @@ public final class Monitor implements AutoCloseable {
     private final SharedRounds<String> reportsWithCurve = new SharedRounds<>(thread, () -> makeReport(true));
     private final PeerReports peers = new PeerReports(new EngineLinks(), thread, curve -> (curve ? reportsWithCurve : reports).join());
     private volatile Supplier<@Nullable List<SessionGroup>> sessions = () -> null;
+    private volatile Supplier<NodeNotices> notices = () -> NodeNotices.NONE;
     private volatile String page = "";
     // On the monitor's thread:
     /** A question that the engine has not answered in time. No other is asked until it has, so that none pile up. */
@@ -107,6 +113,11 @@ public final class Monitor implements AutoCloseable {
     /** Sets who knows the sessions of the node's endpoint; null from there means that no endpoint is connected. */
     public void sessions(final Supplier<@Nullable List<SessionGroup>> source) {
         sessions = source;
+    }
+
+    /** Sets who knows the notices of the node's server. An arbitrator has none. */
+    public void notices(final Supplier<NodeNotices> source) {
+        notices = source;
     }
 
     /** Sets the address of the live page. */
@@ -177,7 +188,8 @@ public final class Monitor implements AutoCloseable {
     private void tick() {
         ask(report -> {
             final String data = report.member().settings().options().text("base_dir");
-            return new Tick(report.counts(), data.startsWith("/") ? Path.of(data) : null, report.member().tls());
+            return new Tick(report.member().settings().name(), report.counts(), System.nanoTime(), System.currentTimeMillis(),
+                data.startsWith("/") ? Path.of(data) : null, report.member().tls());
         }).thenAcceptAsync(this::onTick, thread).exceptionally(failure -> {
             LOG.debug("the curves lack a point", failure);
             return null;
@@ -185,10 +197,12 @@ public final class Monitor implements AutoCloseable {
     }
 
     private void onTick(final Tick tick) {
-        curves.add(tick.counts, System.nanoTime(), System.currentTimeMillis());
+        curves.add(tick.counts, tick.atNs, tick.timeMs);
+        curves.last(1).forEach(point -> sendPulse(Pulses.encode(tick.node, notices.get().lock() != NodeNotices.Lock.NONE, point)));
+        pulses.forgetOld(tick.atNs);
         dataDirectory = tick.dataDirectory;
         if (tick.dataDirectory != null) {
-            transfers.tick(tick.counts, tick.dataDirectory, System.currentTimeMillis());
+            transfers.tick(tick.counts, tick.dataDirectory, tick.timeMs);
         }
         if (tick.tls != tls) {
             if (certificates != null) {
@@ -197,6 +211,19 @@ public final class Monitor implements AutoCloseable {
             tls = tick.tls;
             certificates = tls == null ? null : new FileWatch(tls.settings().files(), thread).start(tls::reload, FileWatch.PERIOD_MS);
         }
+    }
+
+    private void sendPulse(final byte[] pulse) {
+        service.submit(report -> broadcast(report, pulse));
+    }
+
+    /** On the engine's thread. */
+    private static List<MemberId> broadcast(final Report report, final byte[] payload) {
+        return report.member().group().diagnostics().broadcast(report.member().group().view(), payload);
+    }
+
+    private ClusterFacts facts(final NodeSample sample, final MemberReport own, final Map<String, PeerReports.Answer> answers) {
+        return ClusterFacts.of(sample, own, answers, pulses.locked(System.nanoTime()), System.currentTimeMillis());
     }
 
     private MemberReport report(final NodeSample sample, final boolean withCurve) {
@@ -212,7 +239,7 @@ public final class Monitor implements AutoCloseable {
             sample.otherGroupsNode(), MemberReport.linksOf(sample.ring()),
             transfers.figures(counts, curves, nowNs, System.currentTimeMillis()), groups != null, groups == null ? List.of() : groups,
             conflicts.subList(Math.max(0, conflicts.size() - OverviewBuilder.CONFLICTS_MAX), conflicts.size()), sample.settings(),
-            curves.last(withCurve ? Integer.MAX_VALUE : 1));
+            curves.last(withCurve ? Integer.MAX_VALUE : 1), notices.get());
     }
 
     private CompletableFuture<String> makeReport(final boolean withCurve) {
@@ -222,7 +249,7 @@ public final class Monitor implements AutoCloseable {
     /** The others are asked first, so that this node's own part is fresh even if one of them is slow. */
     private CompletableFuture<ClusterFacts> collect(final boolean withCurves) {
         return peers.ask(withCurves).thenCompose(answers -> ask(Report::sample)
-            .thenApply(sample -> ClusterFacts.of(sample, report(sample, withCurves), answers, System.currentTimeMillis())));
+            .thenApply(sample -> facts(sample, report(sample, withCurves), answers)));
     }
 
     private CompletableFuture<String> makeStatus() {
@@ -250,9 +277,10 @@ public final class Monitor implements AutoCloseable {
                 LOG.debug("there are no curves", excuse(failure));
                 return MonitorJson.write(all);
             }
+            pulses.names().forEach(name -> all.put(name, pulses.curve(name, List.of(), 0)));
             for (final SeenMember member : facts.members()) {
                 final MemberReport report = member.report();
-                all.put(member.name(), report == null ? List.of() : report.curve());
+                all.put(member.name(), pulses.curve(member.name(), report == null ? List.of() : report.curve(), member.clockOffsetMs()));
             }
             return MonitorJson.write(all);
         });
@@ -267,7 +295,7 @@ public final class Monitor implements AutoCloseable {
                 return metrics.reply();
             }
             final MemberReport own = report(sample, false);
-            return metrics.with(ClusterFacts.of(sample, own, Map.of(), System.currentTimeMillis()), own).reply();
+            return metrics.with(facts(sample, own, Map.of()), own).reply();
         });
     }
 
@@ -278,6 +306,7 @@ public final class Monitor implements AutoCloseable {
             thread.execute(() -> {
                 payloads.release();
                 peers.onPayload(from, payload, receivedMs);
+                pulses.onPayload(from.toString(), payload, receivedMs, System.nanoTime());
             });
         }
     }
@@ -285,7 +314,7 @@ public final class Monitor implements AutoCloseable {
     private final class EngineLinks implements PeerReports.Links {
         @Override
         public CompletableFuture<List<MemberId>> broadcast(final byte[] payload) {
-            return ask(report -> report.member().group().diagnostics().broadcast(report.member().group().view(), payload));
+            return ask(report -> Monitor.broadcast(report, payload));
         }
 
         @Override

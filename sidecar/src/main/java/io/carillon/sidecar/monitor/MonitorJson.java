@@ -8,6 +8,8 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.carillon.sidecar.admin.NodeNotices;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -30,10 +32,12 @@ final class MonitorJson {
     }
 
     static MemberReport readReport(final byte[] bytes, final int offset) throws IOException {
-        final MemberReport report = MAPPER.readValue(bytes, offset, bytes.length - offset, MemberReport.class);
-        if (report == null) {
+        if (!(MAPPER.readTree(bytes, offset, bytes.length - offset) instanceof ObjectNode report)) {
             throw new IOException("no report");
         }
-        return report;
+        if (!report.has("notices")) { // an earlier release has none
+            report.set("notices", MAPPER.valueToTree(NodeNotices.NONE));
+        }
+        return MAPPER.treeToValue(report, MemberReport.class);
     }
 }

@@ -4,11 +4,13 @@
 package io.carillon.sidecar.monitor;
 
 import io.carillon.group.RingReport;
+import io.carillon.mysql.ipc.ServerNotices;
 import io.carillon.replicator.ReplicationCounts;
 import io.carillon.service.http.HttpReply;
 import io.carillon.service.metrics.MetricsText;
 import io.carillon.sidecar.admin.DdlStatus;
 import io.carillon.sidecar.admin.HealthChecks;
+import io.carillon.sidecar.admin.NodeNotices;
 import io.carillon.sidecar.admin.NodeSample;
 import io.carillon.sidecar.admin.ServerCondition;
 import io.carillon.wsrep.ClusterMember;
@@ -42,6 +44,7 @@ final class NodeMetrics {
         cluster(facts, sample);
         replication(sample, own);
         resources(sample, own);
+        notices(own.notices());
         links(sample.ring().links());
         return this;
     }
@@ -53,7 +56,7 @@ final class NodeMetrics {
         metrics.gauges("state", "1 for the state that the node is in, as wsrep_local_state has it", "state", Stream.of(NodeState.values())
             .collect(Collectors.toMap(one -> one.name().toLowerCase(Locale.ROOT), one -> one == state ? 1 : 0)));
         metrics.flag("draining", "Whether endpoints send the node's clients to other servers", self != null && self.isDraining());
-        metrics.flag("cluster_takes_writes", "Whether the node sees a server that takes writes", facts.takesWrites());
+        metrics.flag("cluster_takes_writes", "Whether a server takes writes, and they wait for no lock or DDL", facts.takesWrites());
         metrics.gauge("cluster_members", "Members of the node's view, with arbitrators", facts.members().size());
         metrics.gauge("cluster_missing_members", "Nodes that belong to the cluster, and are not in the view", facts.missing().size());
         metrics.gauge("cluster_survivable_failures", "How many more nodes may fail at once", facts.failuresSurvived());
@@ -91,6 +94,17 @@ final class NodeMetrics {
             metrics.gauge("certificate_expiry_timestamp_seconds", "When the node's certificate expires, in seconds since 1970",
                 own.certificateExpiryMs() / 1e3);
         }
+    }
+
+    private void notices(final NodeNotices notices) {
+        metrics.flag("server_locked", "Whether writes at this server wait for a backup's lock", notices.lock() != NodeNotices.Lock.NONE);
+        metrics.flag("alter_interrupted", "Whether carillon alter has left a change unfinished", !notices.interruptedAlter().isEmpty());
+        metrics.gauges("replica_state", "1 for the state of the replication channels of this node, if it runs MySQL", "state",
+            Stream.of(ServerNotices.Replica.values())
+                .collect(Collectors.toMap(one -> one.name().toLowerCase(Locale.ROOT), one -> one == notices.replica() ? 1 : 0)));
+        metrics.gauge("protections_off", "How many protections of the provider are off", notices.protectionsOff().size());
+        metrics.gauges("protection_off", "1 for each protection of the provider that is off", "protection",
+            notices.protectionsOff().keySet().stream().collect(Collectors.toMap(name -> name, name -> 1)));
     }
 
     private void links(final List<RingReport.Link> links) {

@@ -46,10 +46,12 @@ public record Overview(long timeMs, String cluster, String node, String page, St
      * @param clockOffsetMs by at least this much its clock is ahead; 0 if no difference is seen.
      * @param logReachSeconds its log has all write sets of at least this time.
      * @param settings options that should be the same on all nodes.
+     * @param replica its replication channels: {@code running}, {@code connecting}, {@code stopped} or {@code standby}; empty without any.
      */
     public record Member(String name, String id, String state, Level level, boolean self, boolean missing, int weight, boolean writer,
         boolean token, boolean draining, String address, String server, String version, long lagWriteSets, double lagSeconds, int clients,
-        long clockOffsetMs, long diskFreeBytes, long logReachSeconds, Map<String, String> settings, Curves.@Nullable Point now) {
+        long clockOffsetMs, long diskFreeBytes, long logReachSeconds, Map<String, String> settings, Curves.@Nullable Point now,
+        String replica) {
     }
 
     /**

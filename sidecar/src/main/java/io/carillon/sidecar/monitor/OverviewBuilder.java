@@ -4,6 +4,7 @@
 package io.carillon.sidecar.monitor;
 
 import io.carillon.group.RingReport;
+import io.carillon.mysql.ipc.ServerNotices;
 import io.carillon.sidecar.admin.ConflictsStatus;
 import io.carillon.sidecar.admin.NodeSample;
 import io.carillon.wsrep.ClusterMember;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -62,7 +64,7 @@ final class OverviewBuilder {
         final boolean hasEndpoints = reports().anyMatch(MemberReport::hasEndpoint);
         return Stream.concat(facts.members().stream().map(member -> member(member, hasEndpoints)),
                 facts.missing().stream().map(one -> new Overview.Member(one.name(), one.id(), "Missing", Level.ERROR, false, true, 0, false,
-                    false, false, one.address(), "", "", -1, -1, -1, 0, -1, -1, Map.of(), null)))
+                    false, false, one.address(), "", "", -1, -1, -1, 0, -1, -1, Map.of(), null, "")))
             .sorted(Comparator.comparing(Overview.Member::name)).toList();
     }
 
@@ -81,7 +83,8 @@ final class OverviewBuilder {
             hasEndpoints && !member.isArbitrator() ? clients(member) : -1, member.clockOffsetMs(),
             report.map(one -> one.disks().logFreeBytes()).orElse(-1L), report.map(one -> one.disks().logReachSeconds()).orElse(-1L),
             report.map(MemberReport::settings).orElse(Map.of()),
-            report.map(MemberReport::curve).filter(curve -> !curve.isEmpty()).map(List::getLast).orElse(null));
+            report.map(MemberReport::curve).filter(curve -> !curve.isEmpty()).map(List::getLast).orElse(null),
+            member.notices().replica() == ServerNotices.Replica.NONE ? "" : member.notices().replica().name().toLowerCase(Locale.ROOT));
     }
 
     /** MariaDB says AUTO or port 0 if it listens on all addresses; the host at which its peers reach it is of more use. */

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the other members for their reports, and answers when they ask (docs/internals/formats.md, "Reports between sidecars"). Nothing is
- * sent while nobody looks at the cluster.
+ * Asks the other members for their reports, and answers when they ask (docs/internals/formats.md, "Reports between sidecars"). No report
+ * is sent while nobody looks at the cluster.
  *
  * <p><b>Threading:</b> the monitor's thread.
  */

@@ -5,6 +5,7 @@ package io.carillon.sidecar.monitor;
 
 import io.carillon.group.RingReport;
 import io.carillon.replicator.members.MemberState;
+import io.carillon.sidecar.admin.NodeNotices;
 import io.carillon.sidecar.admin.ServerCondition;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.NodeState;
@@ -16,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param ordered what the order says of it; null without a majority.
  * @param answer what it says of itself; a member of an earlier version is not asked.
  * @param announcedLag by the position that it has last announced; -1 if there is none.
+ * @param wasLocked whether its last pulse has said that its server is locked.
  */
-record SeenMember(RingReport.Member ring, @Nullable ClusterMember ordered, PeerReports.Answer answer, long announcedLag) {
+record SeenMember(RingReport.Member ring, @Nullable ClusterMember ordered, PeerReports.Answer answer, long announcedLag,
+    boolean wasLocked) {
     private static final long SILENCE_MS = 1000;
 
     @Nullable MemberReport report() {
@@ -53,7 +56,17 @@ record SeenMember(RingReport.Member ring, @Nullable ClusterMember ordered, PeerR
     ServerCondition server() {
         final MemberReport report = report();
         return report != null ? report.server() : isArbitrator() ? ServerCondition.NONE
-            : ordered != null && ordered.isReadOnly() ? ServerCondition.READ_ONLY : ServerCondition.RUNNING;
+            : ordered != null && ordered.isReadOnly() && !wasLocked ? ServerCondition.READ_ONLY : ServerCondition.RUNNING;
+    }
+
+    NodeNotices notices() {
+        final MemberReport report = report();
+        return report != null ? report.notices() : NodeNotices.NONE;
+    }
+
+    /** Whether writes at its server wait for a backup's lock. */
+    boolean isLocked() {
+        return report() != null ? notices().lock() != NodeNotices.Lock.NONE : wasLocked;
     }
 
     boolean isDraining() {
@@ -96,6 +109,7 @@ record SeenMember(RingReport.Member ring, @Nullable ClusterMember ordered, PeerR
             case OFFLINE, REJECTING -> "Rejecting";
             case STARTING, READ_ONLY, RUNNING -> ordered == null ? "Waiting" : isTooSlow() ? "Too slow"
                 : is(NodeState.JOINER) || is(NodeState.UNDEFINED) ? "Joining" : isLost() && report == null ? "Server lost"
+                : isLocked() && is(NodeState.SYNCED) ? "Locked"
                 : server() == ServerCondition.READ_ONLY && is(NodeState.SYNCED) ? "Read-only" : ordered.state().comment();
         };
     }

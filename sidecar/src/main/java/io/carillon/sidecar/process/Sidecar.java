@@ -96,6 +96,7 @@ public final class Sidecar implements SessionListener {
         server = new ProviderServer(loop.eventLoop(), loop.allocator(), loop::afterPass, config.socket(), host, this);
         service = new AdminService(loop, () -> host.node() == null ? null : new NodeReport(host.node(), server.session()), successor);
         monitor = new Monitor(service, host.health()::checks);
+        monitor.notices(host.health()::notices);
     }
 
     /** Runs until the end; the exit status. */

@@ -49,7 +49,10 @@ function lose() {
 async function loadCurves(overview) {
   try {
     const all = new Map(Object.entries(await (await fetch(addressOf('api/curves'))).json()));
-    overview.members.forEach(member => (all.get(member.name) || []).forEach(point => curves.add(member, point)));
+    all.forEach((points, name) => {
+      const member = overview.members.find(one => one.name === name) || {name, clockOffsetMs: 0};
+      points.forEach(point => curves.add(member, point));
+    });
     return true;
   } catch (failure) {
     console.warn('The earlier part of the curves is asked for again.', failure);

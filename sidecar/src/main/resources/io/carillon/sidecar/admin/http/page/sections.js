@@ -53,7 +53,8 @@ function ddlSection(ddl) {
 }
 
 function role(member) {
-  return [member.self && 'this node', member.writer && 'writer', member.draining && 'draining'].filter(Boolean).join(', ') || '–';
+  return [member.self && 'this node', member.writer && 'writer', member.draining && 'draining',
+    member.replica && `replica ${member.replica}`].filter(Boolean).join(', ') || '–';
 }
 
 function memberTable({members}) {

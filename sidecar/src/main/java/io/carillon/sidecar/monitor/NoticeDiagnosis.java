@@ -1,0 +1,93 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.sidecar.monitor;
+
+import io.carillon.sidecar.admin.NodeNotices;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The part of the {@link Diagnosis} that comes from the members' {@link NodeNotices}. */
+final class NoticeDiagnosis {
+    private final ClusterFacts facts;
+    private final List<Overview.Problem> problems = new ArrayList<>();
+
+    private NoticeDiagnosis(final ClusterFacts facts) {
+        this.facts = facts;
+    }
+
+    static List<Overview.Problem> of(final ClusterFacts facts) {
+        final NoticeDiagnosis diagnosis = new NoticeDiagnosis(facts);
+        for (final SeenMember member : facts.members()) {
+            if (member.isLocked()) {
+                diagnosis.lock(member);
+            }
+            diagnosis.replica(member);
+            diagnosis.protections(member);
+        }
+        facts.members().stream().map(member -> member.notices().interruptedAlter()).filter(table -> !table.isEmpty()).distinct()
+            .forEach(diagnosis::interruptedAlter);
+        return diagnosis.problems;
+    }
+
+    private String sql(final SeenMember member, final String statement) {
+        return ServerCommands.of(facts.sample(), member.name()).sql(statement);
+    }
+
+    private void lock(final SeenMember member) {
+        final NodeNotices notices = member.notices();
+        final boolean blocks = facts.blockingLock().filter(member::equals).isPresent();
+        final boolean isOfAlter = notices.lock() == NodeNotices.Lock.OF_ALTER;
+        final boolean isDonor = facts.members().stream().anyMatch(joiner -> facts.donorOf(joiner).filter(member::equals).isPresent());
+        final boolean isOfClient = notices.lockHolder() != 0 && !isOfAlter && !isDonor;
+        final String cause = isOfClient ? " by connection " + notices.lockHolder() + ", as for a backup"
+            : isOfAlter ? " by carillon alter" : isDonor ? " while it gives a snapshot" : "";
+        problems.add(new Overview.Problem(blocks ? Level.ERROR : Level.NOTE, "locked", member.name(), -1,
+            "The server of " + member.name() + " is locked" + cause + ". "
+                + (blocks ? whyClientsWait(member) : "It may fall behind, and writes of its direct clients wait."),
+            "Wait until the lock is released." + (isOfClient ? " To end it now, which spoils that backup, run there:" : ""),
+            isOfClient ? sql(member, "KILL " + notices.lockHolder()) : ""));
+    }
+
+    private String whyClientsWait(final SeenMember member) {
+        if (facts.members().stream().anyMatch(other -> !other.isLocked() && other.takesWrites()
+            && other.ring().id().equals(facts.sample().view().writer()))) {
+            return "Another server is about to become the writer.";
+        }
+        return switch (member.notices().lock()) {
+            case OF_ENDPOINT -> "It stays the writer, because the lock came through an endpoint. Connect backups to a server directly.";
+            case OF_ALTER -> "It stays the writer, because the command has not drained it.";
+            case FRAGILE -> "It stays the writer, because writes of another node would break this kind of lock.";
+            case YIELDS -> "No other server can become the writer.";
+            case NONE -> "It is the writer.";
+        };
+    }
+
+    private void replica(final SeenMember member) {
+        final String name = member.name();
+        switch (member.notices().replica()) {
+            case STOPPED -> problems.add(new Overview.Problem(Level.WARNING, "replica-stopped", name, -1,
+                "A replication channel of " + name + " is stopped, and brings no transactions from its source.",
+                "Remove the cause and run START REPLICA there, or RESET REPLICA ALL if the source is no longer needed. The server's log"
+                    + " names the cause, and so does this:", sql(member, "SHOW REPLICA STATUS") + " --vertical"));
+            case CONNECTING -> problems.add(new Overview.Problem(Level.WARNING, "replica-connecting", name, -1,
+                "A replication channel of " + name + " has no connection to its source.",
+                "Check the source, the network and the channel's account. This shows the last error there:",
+                sql(member, "SHOW REPLICA STATUS") + " --vertical"));
+            case NONE, STANDBY, RUNNING -> {
+                // The table of members shows these states.
+            }
+        }
+    }
+
+    private void protections(final SeenMember member) {
+        member.notices().protectionsOff().forEach((protection, consequence) -> problems.add(new Overview.Problem(Level.WARNING,
+            "protection", member.name(), -1, "The protection " + protection + " is off on " + member.name() + ".", consequence, "")));
+    }
+
+    private void interruptedAlter(final String table) {
+        problems.add(new Overview.Problem(Level.WARNING, "alter-interrupted", "", -1,
+            "carillon alter was interrupted, and has not finished its change of " + table + ". Only some nodes may have the change.",
+            "Run the same command again. To give the change up instead:", "carillon alter --abandon"));
+    }
+}

@@ -1,0 +1,23 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.sidecar.monitor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.carillon.sidecar.admin.NodeNotices;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+
+final class MonitorJsonTest {
+    @Test
+    void reportOfAReleaseWithoutNoticesIsRead() throws IOException {
+        final MemberReport report = MonitorJson.readReport("""
+            {"version": "0.1.0", "server": "RUNNING", "stoppedBecause": "", "lag": 7, "disks": {"logDirectory": "", "dataDirectory": ""},
+             "losses": [], "otherGroupsNode": "", "links": [], "transfer": {}, "sessions": [], "conflicts": [], "settings": {}, "curve": []}
+            """.getBytes(StandardCharsets.UTF_8), 0);
+        assertEquals(7, report.lag());
+        assertEquals(NodeNotices.NONE, report.notices());
+    }
+}
