@@ -21,8 +21,8 @@ MANUAL = re.search(r'(?s)    \[mariadb\]\n(.*?)\n\n', Path(ROOT, 'docs/install.m
 RIG = {'CONFIG': 'file', 'POOL': '32M', 'BASE': '20700', 'EXTRA': '--innodb-snapshot-isolation=ON'}
 
 
-def doctor(*arguments, before=''):
-    """The findings that are no notes. `before` is run by a shell, in namespaces for mounts and networks of the command's own."""
+def report_of(*arguments, before=''):
+    """What the doctor prints. `before` is run by a shell, in namespaces for mounts and networks of the command's own."""
     command = [f'{ROOT}/dist/bin/carillon', 'doctor', '--json', *map(str, arguments)]
     if before:
         command = ['unshare', '--mount', '--net', 'bash', '-ec', f'ip link set lo up; {before}; exec {shlex.join(command)}']
@@ -31,7 +31,13 @@ def doctor(*arguments, before=''):
     mistakes = [finding for finding in report['findings'] if finding['level'] != 'note']
     assert done.returncode == (1 if mistakes else 0)
     assert all(finding['remedy'] and (finding['type'] or not finding['remedy'].endswith(':')) for finding in mistakes)
-    return [finding['text'] for finding in (report['findings'] if '--galera' in arguments else mistakes)]
+    return report
+
+
+def doctor(*arguments, before=''):
+    """The findings that are no notes."""
+    findings = report_of(*arguments, before=before)['findings']
+    return [finding['text'] for finding in findings if finding['level'] != 'note' or '--galera' in arguments]
 
 
 def only(findings, expected):

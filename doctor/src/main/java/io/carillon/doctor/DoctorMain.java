@@ -11,6 +11,9 @@ import io.carillon.check.CheckMain;
 import io.carillon.check.LoginOptions;
 import io.carillon.doctor.checks.Advice;
 import io.carillon.doctor.checks.Examination;
+import io.carillon.doctor.checks.Remedies;
+import io.carillon.doctor.program.OptionReading;
+import io.carillon.doctor.program.ServerProgram;
 import io.carillon.doctor.setup.ExaminedMachine;
 import io.carillon.doctor.setup.NodeConfiguration;
 import io.carillon.doctor.setup.ServerSession;
@@ -22,6 +25,7 @@ import io.carillon.service.process.UnixSockets;
 import io.carillon.sidecar.admin.AdminSocket;
 import io.carillon.sidecar.cli.Terminal;
 import io.carillon.sidecar.monitor.Level;
+import io.carillon.wsrep.text.Supervisor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -62,6 +66,10 @@ public final class DoctorMain implements Callable<Integer> {
     @Option(names = "--server-config", paramLabel = "FILE", description = "The server's my.cnf; default: the files that the server reads.")
     private @Nullable Path serverFile;
 
+    @Option(names = "--server-program", paramLabel = "FILE", description = "The mariadbd or mysqld that the next start will run, such as "
+        + "that of a new version; default: the installed one.")
+    private @Nullable Path programFile;
+
     @Option(names = "--sidecar-config", paramLabel = "FILE", defaultValue = "/etc/carillon/carillon.conf",
         description = "The file of a standalone sidecar; default: ${DEFAULT-VALUE}.")
     private Path sidecarFile;
@@ -81,9 +89,6 @@ public final class DoctorMain implements Callable<Integer> {
 
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     private boolean help;
-
-    /** Where the server's settings come from. */
-    private String source = "the option files that the machine's server reads; name another with --server-config";
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
@@ -111,15 +116,15 @@ public final class DoctorMain implements Callable<Integer> {
             System.err.println("carillon: only root and user " + node.user() + " can read the node's files. Run the doctor as root");
             return UNREADABLE;
         }
-        final Advice advice = new Advice();
-        final JsonNode status = askSidecar(node, advice);
+        final Advice advice = new Advice(new Remedies(Supervisor.ofMachine(), serverFile));
         final List<ServerSession> servers = connect(node, advice);
-        final ExaminedMachine machine = new ExaminedMachine(node, status, servers,
-            !status.isMissingNode() || UnixSockets.isListening(Path.of(node.socket())), movesFromGalera);
+        final ExaminedMachine machine = examine(node, servers, advice);
         Examination.all().forEach(check -> advice.take(check, machine));
         for (final ServerSession server : servers) {
             server.close();
         }
+        final String source = serverFile != null ? serverFile.toString()
+            : "the option files that the machine's server reads; name another with --server-config";
         System.out.print(!json ? AdviceText.of(advice, source, Terminal.detect())
             : new ObjectMapper().writeValueAsString(Map.of("findings", advice.findings(), "unchecked", advice.unchecked())) + "\n");
         return advice.count(Level.ERROR) + advice.count(Level.WARNING) == 0 ? 0 : 1;
@@ -133,13 +138,49 @@ public final class DoctorMain implements Callable<Integer> {
             : state != null ? Optional.of(state.toAbsolutePath()).filter(Quickstart::runs)
             : usual.namesCarillon() ? Optional.empty() : StateDirectories.PACKAGED.ofQuickstart(AdminSocket.NAME);
         if (ofQuickstart.isEmpty()) {
-            source = serverFile == null ? source : serverFile.toString();
             return usual;
         }
         final Path directory = ofQuickstart.get();
-        source = directory.resolveSibling("my.cnf").toString();
-        return NodeConfiguration.of(ServerOptions.read(directory.resolveSibling("my.cnf")), sidecarFile,
+        serverFile = directory.resolveSibling("my.cnf");
+        state = directory;
+        return NodeConfiguration.of(ServerOptions.read(serverFile), sidecarFile,
             endpointFile != null ? endpointFile : directory.resolveSibling("endpoint.conf"), directory);
+    }
+
+    private ExaminedMachine examine(final NodeConfiguration written, final List<ServerSession> servers, final Advice advice) {
+        final Optional<ServerProgram> program = findProgram(written, servers, advice);
+        final OptionReading reading = program.map(found -> readOptions(found, advice)).orElse(OptionReading.NONE);
+        final NodeConfiguration node = NodeConfiguration.of(reading.spellOut(written.server()), sidecarFile, written.endpointFile(), state);
+        final JsonNode status = askSidecar(node, advice);
+        return new ExaminedMachine(node, status, servers, !status.isMissingNode() || UnixSockets.isListening(Path.of(node.socket())),
+            movesFromGalera, program, reading);
+    }
+
+    private Optional<ServerProgram> findProgram(final NodeConfiguration node, final List<ServerSession> servers, final Advice advice) {
+        try {
+            final ServerProgram program = programFile != null ? ServerProgram.at(programFile) : ServerProgram.find(node.isMySql(),
+                node.server().text("basedir", ""), servers.isEmpty() ? "" : servers.getFirst().variable("basedir"));
+            if (program.isMySql() != node.isMySql()) {
+                throw new IOException(program.path() + " is " + program.product() + ", and the option files "
+                    + (node.isMySql() ? "load" : "do not load") + " Carillon's plugin for MySQL");
+            }
+            return Optional.of(program);
+        } catch (final IOException e) {
+            if (programFile != null) {
+                throw new CommandLine.ParameterException(spec.commandLine(), "--server-program cannot be examined: " + e.getMessage(), e);
+            }
+            advice.unchecked("The server's program, and how it reads its options: " + e.getMessage() + ". Name it with --server-program");
+            return Optional.empty();
+        }
+    }
+
+    private OptionReading readOptions(final ServerProgram program, final Advice advice) {
+        try {
+            return program.readOptions(serverFile);
+        } catch (final IOException e) {
+            advice.unchecked("How " + program.path() + " reads its options: " + e.getMessage());
+            return OptionReading.NONE;
+        }
     }
 
     private JsonNode askSidecar(final NodeConfiguration node, final Advice advice) {

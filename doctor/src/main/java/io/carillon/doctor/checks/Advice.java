@@ -28,7 +28,16 @@ public final class Advice {
 
     private final List<Finding> findings = new ArrayList<>();
     private final List<String> unchecked = new ArrayList<>();
+    private final Remedies remedies;
     private String subject = "";
+
+    public Advice(final Remedies remedies) {
+        this.remedies = remedies;
+    }
+
+    Remedies remedies() {
+        return remedies;
+    }
 
     /** The first of {@code names}, for the text of a finding. */
     static String listed(final List<String> names) {
@@ -57,6 +66,25 @@ public final class Advice {
 
     void warning(final String text, final String remedy, final String type) {
         add(Level.WARNING, text, remedy, type);
+    }
+
+    /** A finding that {@code line} in the server's option file corrects. */
+    void set(final Level level, final String text, final String line) {
+        add(level, text, remedies.writeSetting(), line);
+    }
+
+    /** A finding that goes away with the server's {@code option}. */
+    void remove(final Level level, final String text, final String option) {
+        add(level, text, "Remove that line from " + remedies.optionFile() + ". This finds it:", remedies.findSetting(option));
+    }
+
+    /** An error that the latest version of {@code debianPackage} corrects. */
+    void install(final String text, final String remedy, final String debianPackage) {
+        if (remedies.supervisor().isContainer()) {
+            error(text, "Use an image that has the latest " + debianPackage + ".", "");
+        } else {
+            error(text, remedy, "apt-get install " + debianPackage);
+        }
     }
 
     /** {@code what} could not be checked, and why. */

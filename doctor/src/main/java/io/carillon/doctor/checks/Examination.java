@@ -10,15 +10,12 @@ import java.util.List;
 
 /** One check. */
 public interface Examination {
-    /** Said before a line that belongs into the server's option file. */
-    String WRITE = "Write this into my.cnf, and restart the server:";
-
     /** All checks, in the order in which they run. */
     static List<Examination> all() {
-        return List.of(new GaleraMoveCheck(), new ServerSettingsCheck(), new ProviderOptionsCheck(), new ConfigurationFilesCheck(),
-            new SnapshotToolsCheck(), new HostNameCheck(), new PortCheck(), new DiskCheck(), new ClockCheck(), new CertificateCheck(),
-            new HttpAccessCheck(), new AppArmorCheck(), new VersionCheck(), new TableKindCheck(), new EndpointAccountsCheck(),
-            new ReplicaCheck(), new NodeDifferenceCheck(), new RunningNodeCheck());
+        return List.of(new GaleraMoveCheck(), new ServerSettingsCheck(), new OptionSyntaxCheck(), new ProviderOptionsCheck(),
+            new ConfigurationFilesCheck(), new SnapshotToolsCheck(), new HostNameCheck(), new PortCheck(), new DiskCheck(),
+            new ClockCheck(), new CertificateCheck(), new HttpAccessCheck(), new AppArmorCheck(), new VersionCheck(), new ProtectionCheck(),
+            new TableKindCheck(), new EndpointAccountsCheck(), new ReplicaCheck(), new NodeDifferenceCheck(), new RunningNodeCheck());
     }
 
     /** In a word or two. */

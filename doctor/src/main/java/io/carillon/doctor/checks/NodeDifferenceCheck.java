@@ -37,7 +37,8 @@ final class NodeDifferenceCheck implements Examination {
             final Map<String, List<String>> nodes = new TreeMap<>();
             machine.servers().stream().filter(server -> server.hasVariable(name))
                 .forEach(server -> nodes.computeIfAbsent(server.variable(name), any -> new ArrayList<>()).add(server.name()));
-            report(name, nodes, harm, "Choose one value, write it into my.cnf on all nodes, and restart one after the other:", advice);
+            report(name, nodes, harm, "Choose one value, write it into " + advice.remedies().optionFile()
+                + " on all nodes, and restart one after the other:", advice);
         });
         final Map<String, Map<String, List<String>>> options = new TreeMap<>();
         machine.members().forEach(member -> member.path("settings").properties().forEach(option -> options

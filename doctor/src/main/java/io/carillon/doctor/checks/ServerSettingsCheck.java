@@ -5,15 +5,24 @@ package io.carillon.doctor.checks;
 
 import io.carillon.doctor.setup.ExaminedMachine;
 import io.carillon.doctor.setup.NodeConfiguration;
-import io.carillon.doctor.setup.Programs;
-import io.carillon.service.process.ServerOptions;
+import io.carillon.sidecar.monitor.Level;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The settings of my.cnf that replication needs. */
 final class ServerSettingsCheck implements Examination {
+    private static final String SKIPS_CASCADES = "APPLIER_SKIP_FK_CHECKS_IN_IST";
+    /** The defaults of MySQL that the plugin demands at its start. */
+    private static final Map<String, String> MYSQL_DEFAULTS = new TreeMap<>(Map.of("binlog_format", "ROW", "binlog_row_value_options", "",
+        "binlog_transaction_compression", "OFF", "binlog_error_action", "ABORT_SERVER", "super_read_only", "OFF",
+        "performance_schema", "ON"));
+
     @Override
     public String subject() {
         return "configuration";
@@ -23,34 +32,31 @@ final class ServerSettingsCheck implements Examination {
     public void run(final ExaminedMachine machine, final Advice advice) throws IOException {
         final NodeConfiguration node = machine.configuration();
         if (node.isMySql()) {
-            mySql(node.server(), advice);
+            mySql(machine, advice);
         } else {
             if (!machine.movesFromGalera()) {
                 provider(machine, advice);
             }
-            mariaDb(node.server(), advice);
-            spelling(node.server(), advice);
+            mariaDb(machine, advice);
+            settingsOfMariaDb12(machine, advice);
         }
-        clusterAddress(node, advice);
+        filters(node, advice);
+        clusterAddress(machine, advice);
         clusterName(machine, advice);
-        if (!node.server().text("default_storage_engine", "InnoDB").equalsIgnoreCase("InnoDB")) {
-            advice.error("default_storage_engine is not InnoDB. The rows of new tables would stay on the node that writes them.", WRITE,
+        if (!machine.setting("default_storage_engine", "InnoDB").equalsIgnoreCase("InnoDB")) {
+            advice.set(Level.ERROR, "default_storage_engine is not InnoDB. The rows of new tables would stay on the node that writes them.",
                 "default_storage_engine = InnoDB");
         }
-        if (!node.server().text("binlog_row_image", "FULL").equalsIgnoreCase("FULL")) {
-            advice.error("binlog_row_image is not FULL. A REPLACE that leaves columns out would make the nodes differ.", WRITE,
+        if (!machine.setting("binlog_row_image", "FULL").equalsIgnoreCase("FULL")) {
+            advice.set(Level.ERROR, "binlog_row_image is not FULL. A REPLACE that leaves columns out would make the nodes differ.",
                 "binlog_row_image = FULL");
         }
         for (final String timeout : List.of("innodb_lock_wait_timeout", "lock_wait_timeout")) {
-            if (node.server().text(timeout, "").equals("0")) {
-                advice.error(timeout + " is 0. The appliers would fail at the first lock, and the node would leave the cluster.", WRITE,
+            if (machine.setting(timeout, "").equals("0")) {
+                advice.set(Level.ERROR, timeout + " is 0. The appliers would fail at the first lock, and the node would leave the cluster.",
                     timeout + " = 50");
             }
         }
-    }
-
-    private static boolean isOn(final ServerOptions server, final String name) {
-        return server.text(name, "OFF").matches("(?i)on|1|true|yes");
     }
 
     private static void provider(final ExaminedMachine machine, final Advice advice) throws IOException {
@@ -60,66 +66,97 @@ final class ServerSettingsCheck implements Examination {
             advice.error("wsrep_provider is " + provider + ", which is Galera's. Such a node cannot join Carillon's nodes.",
                 "This shows what a move would meet:", "carillon doctor --galera");
         } else if (!provider.contains("libcarillon") && (!provider.contains("/") || Files.exists(Path.of(provider)))) {
-            advice.error("wsrep_provider is " + provider + ", so the server replicates nothing.", WRITE, right);
+            advice.set(Level.ERROR, "wsrep_provider is " + provider + ", so the server replicates nothing.", right);
         } else if (!Files.exists(Path.of(provider)) || machine.isDenied("-r", Path.of(provider))) {
             advice.error("wsrep_provider is " + provider + ", which is missing, or cannot be read by user " + machine.configuration().user()
-                + ". The server would not start.", "Install the package. " + WRITE, right);
+                + ". The server would not start.", "Install the package. " + advice.remedies().writeSetting(), right);
         }
     }
 
-    private static void mariaDb(final ServerOptions server, final Advice advice) {
-        if (!isOn(server, "wsrep_on")) {
-            advice.error("wsrep_on is not ON. The server would take writes, and replicate none of them.", WRITE, "wsrep_on = ON");
+    private static void mariaDb(final ExaminedMachine machine, final Advice advice) {
+        if (!machine.isOn("wsrep_on", false)) {
+            advice.set(Level.ERROR, "wsrep_on is not ON. The server would take writes, and replicate none of them.", "wsrep_on = ON");
         }
-        if (!server.text("binlog_format", "").equalsIgnoreCase("ROW")) {
-            advice.error("binlog_format is not ROW. Only rows can be certified and applied alike on all nodes.", WRITE,
+        if (!machine.setting("binlog_format", "").equalsIgnoreCase("ROW")) {
+            advice.set(Level.ERROR, "binlog_format is not ROW. Only rows can be certified and applied alike on all nodes.",
                 "binlog_format = ROW");
         }
-        if (!server.text("innodb_autoinc_lock_mode", "").equals("2")) {
-            advice.warning("innodb_autoinc_lock_mode is not 2. Its table locks can deadlock with the appliers.", WRITE,
+        if (!machine.setting("innodb_autoinc_lock_mode", "").equals("2")) {
+            advice.set(Level.WARNING, "innodb_autoinc_lock_mode is not 2. Its table locks can deadlock with the appliers.",
                 "innodb_autoinc_lock_mode = 2");
         }
         // Newer servers have it on by default.
-        if (server.has("innodb_snapshot_isolation") && !isOn(server, "innodb_snapshot_isolation")) {
-            advice.warning("innodb_snapshot_isolation is off. A transaction can overwrite, without an error, what another one has committed"
-                + " after its snapshot.", WRITE, "innodb_snapshot_isolation = ON");
+        if (machine.configuration().server().has("innodb_snapshot_isolation") && !machine.isOn("innodb_snapshot_isolation", false)) {
+            advice.set(Level.WARNING, "innodb_snapshot_isolation is off. A transaction can overwrite, without an error, what another"
+                + " one has committed after its snapshot.", "innodb_snapshot_isolation = ON");
         }
-    }
-
-    /** Only the options of wsrep: others may belong to plugins that the server finds in its data. It accepts the beginning of a name. */
-    private static void spelling(final ServerOptions server, final Advice advice) throws IOException {
-        final String help = Programs.output("mariadbd", "--no-defaults", "--help", "--verbose").orElse("").replace('-', '_');
-        if (!help.contains("__wsrep_on")) {
-            return;
-        }
-        server.values().keySet().stream()
-            .filter(name -> name.startsWith("wsrep") && !name.startsWith("wsrep_provider_") && !help.contains("__" + name))
-            .forEach(name -> advice.warning("The server has no option " + name + ". With a misspelt option it would not start.",
-                "Correct or remove that line of my.cnf. This lists the options:", "mariadbd --help --verbose | grep ^wsrep"));
     }
 
     private static void clusterName(final ExaminedMachine machine, final Advice advice) {
         final String running = machine.status().at("/overview/cluster").asText();
         final String next = machine.configuration().server().text("wsrep_cluster_name", running);
         if (!running.isEmpty() && !next.equals(running)) {
-            advice.error("wsrep_cluster_name is " + next + ", and the running cluster is " + running + ". After a restart the other nodes"
-                + " would refuse this node.", WRITE, "wsrep_cluster_name = " + running);
+            advice.set(Level.ERROR, "wsrep_cluster_name is " + next + ", and the running cluster is " + running + ". After a restart the"
+                + " other nodes would refuse this node.", "wsrep_cluster_name = " + running);
         }
     }
 
-    private static void mySql(final ServerOptions server, final Advice advice) {
+    private static void mySql(final ExaminedMachine machine, final Advice advice) {
         for (final String name : List.of("gtid_mode", "enforce_gtid_consistency")) {
-            if (!isOn(server, name)) {
-                advice.error(name + " is not ON. The plugin needs GTIDs to know the server's position, and would not start.", WRITE,
+            // MySQL's help shows the default for an enforce_gtid_consistency that stands without a value, although that turns it on.
+            if (!machine.isOn(name, false) && !machine.configuration().server().text(name, "").equals("ON")) {
+                advice.set(Level.ERROR, name + " is not ON. The plugin needs GTIDs to know the server's position, and would not start.",
                     name + " = ON");
+            }
+        }
+        if (!machine.hasBinaryLog()) {
+            advice.remove(Level.ERROR, "log_bin is turned off. The plugin takes the rows of transactions from the binary log, and would"
+                + " not start.", "log_bin");
+        }
+        MYSQL_DEFAULTS.forEach((name, needed) -> {
+            final boolean holds = needed.matches("ON|OFF") ? machine.isOn(name, needed.equals("ON")) == needed.equals("ON")
+                : machine.setting(name, needed).equalsIgnoreCase(needed);
+            if (!holds) {
+                advice.remove(Level.ERROR, name + " is not " + (needed.isEmpty() ? "empty" : needed) + ". The plugin would not start.",
+                    name);
+            }
+        });
+    }
+
+    /** An older server rejects both settings itself. The option files' text then counts, so that the reason is named all the same. */
+    private static void settingsOfMariaDb12(final ExaminedMachine machine, final Advice advice) {
+        final List<String> flags = List.of(machine.setting("wsrep_mode", "").toUpperCase(Locale.ROOT).split("\\s*,\\s*"));
+        if (flags.contains(SKIPS_CASCADES)) {
+            advice.set(Level.ERROR, "wsrep_mode has " + SKIPS_CASCADES + ". A node that catches up would keep the children of deleted"
+                + " rows, so Carillon does not start with that flag.",
+                flags.stream().filter(flag -> !flag.equals(SKIPS_CASCADES)).collect(Collectors.joining(",", "wsrep_mode = \"", "\"")));
+        }
+        if (!machine.setting("binlog_storage_engine", "").isEmpty()) {
+            advice.remove(Level.ERROR, "binlog_storage_engine is set. MariaDB does not support it on the nodes of a cluster, so Carillon"
+                + " does not start on a server that obeys it.", "binlog_storage_engine");
+        }
+    }
+
+    /** MySQL applies the options {@code replicate_*} only to its channels, and MariaDB also to its connection "wsrep". */
+    private static void filters(final NodeConfiguration node, final Advice advice) {
+        for (final String name : node.server().values().keySet()) {
+            if (name.matches("binlog_(do|ignore)_db")) {
+                advice.remove(Level.ERROR, name + " keeps changes of this node from the other nodes. "
+                    + (node.isMySql() ? "The plugin would not start." : "The nodes would differ."), name);
+            } else if (!node.isMySql() && name.matches("(wsrep\\.)?replicate_(do|ignore)_db")) {
+                advice.remove(Level.ERROR, name + " also skips DDL statements of the other nodes. This node would lack their tables, and"
+                    + " leave the cluster.", name);
+            } else if (!node.isMySql() && name.matches("replicate_((wild_)?(do|ignore)_table|rewrite_db)")) {
+                advice.add(Level.NOTE, name + " names no replication connection, so MariaDB also gives it to the cluster's appliers.",
+                    "If it is meant for an asynchronous source, name that connection:", "CONNECTION." + name + " = ...");
             }
         }
     }
 
-    private static void clusterAddress(final NodeConfiguration node, final Advice advice) {
+    private static void clusterAddress(final ExaminedMachine machine, final Advice advice) {
         final String example = "wsrep_cluster_address = gcomm://HOST1,HOST2,HOST3";
         try {
-            if (node.members().isEmpty()) {
+            if (machine.configuration().members().isEmpty()) {
                 advice.error("wsrep_cluster_address names no node. At its next start the server would begin a cluster of its own, or join"
                     + " none.", "Name all nodes in my.cnf:", example);
             }
@@ -127,9 +164,9 @@ final class ServerSettingsCheck implements Examination {
             advice.error("The node's addresses cannot be used: " + e.getMessage() + ". The server would not start.",
                 "Correct them in my.cnf. The list of nodes looks like this:", example);
         }
-        if (isOn(node.server(), "wsrep_new_cluster")) {
-            advice.error("wsrep_new_cluster stands in my.cnf. Each start of this server would begin a new cluster beside the running one.",
-                "Remove that line. This finds it:", "grep -rn 'wsrep.new.cluster' /etc/mysql");
+        if (machine.isOn("wsrep_new_cluster", false)) {
+            advice.remove(Level.ERROR, "wsrep_new_cluster stands in my.cnf. Each start of this server would begin a new cluster beside the"
+                + " running one.", "wsrep_new_cluster");
         }
     }
 }

@@ -3,9 +3,10 @@
 
 package io.carillon.doctor.checks;
 
+import io.carillon.doctor.program.Programs;
 import io.carillon.doctor.setup.ExaminedMachine;
-import io.carillon.doctor.setup.Programs;
-import io.carillon.service.process.ServerOptions;
+import io.carillon.sidecar.monitor.Level;
+import java.nio.file.Files;
 import java.util.stream.Stream;
 
 /** The programs by which a node gives or takes a snapshot. Their lack shows only when a node needs one. */
@@ -17,14 +18,18 @@ final class SnapshotToolsCheck implements Examination {
 
     @Override
     public void run(final ExaminedMachine machine, final Advice advice) {
-        final ServerOptions server = machine.configuration().server();
         if (machine.configuration().isMySql()) {
             return; // its plugin clones, and refuses to start if it cannot
         }
-        final String method = server.text("wsrep_sst_method", "rsync");
-        if (Programs.find("wsrep_sst_" + method).isEmpty() && !method.equals("skip")) {
-            advice.error("wsrep_sst_method is " + method + ", and there is no program wsrep_sst_" + method + ". No node could join.", WRITE,
-                "wsrep_sst_method = mariabackup");
+        final String method = machine.setting("wsrep_sst_method", "rsync");
+        if (!hasScript(machine, "wsrep_sst_" + method) && !method.equals("skip")) {
+            final String lack =
+                "wsrep_sst_method is " + method + ", and there is no program wsrep_sst_" + method + ". No node could join.";
+            if (method.matches("rsync|rsync_wan|mariabackup|mysqldump")) {
+                advice.install(lack, "Install the package that has MariaDB's snapshot scripts:", packageOfScripts(machine));
+            } else {
+                advice.set(Level.ERROR, lack, "wsrep_sst_method = mariabackup");
+            }
         } else if (method.startsWith("rsync")) {
             need(method, "rsync", advice, "rsync");
         } else if (method.equals("mariabackup")) {
@@ -33,10 +38,22 @@ final class SnapshotToolsCheck implements Examination {
         }
     }
 
+    /** The server adds its own directory to the PATH of its scripts. */
+    private static boolean hasScript(final ExaminedMachine machine, final String name) {
+        return Programs.find(name).isPresent()
+            || machine.program().filter(program -> Files.isExecutable(program.path().resolveSibling(name))).isPresent();
+    }
+
+    /** MariaDB 12.3 has moved the scripts out of the server's package. */
+    private static String packageOfScripts(final ExaminedMachine machine) {
+        final boolean isOlder = machine.program().filter(program -> program.version().matches("(10|11|12\\.[012])\\..*")).isPresent();
+        return isOlder ? "mariadb-server" : "mariadb-server-galera";
+    }
+
     private static void need(final String method, final String debianPackage, final Advice advice, final String... anyOf) {
         if (Stream.of(anyOf).allMatch(name -> Programs.find(name).isEmpty())) {
-            advice.error("The snapshot method " + method + " needs " + anyOf[0] + ", which is not installed. This node could neither join"
-                + " nor help another node to join.", "Install it:", "apt-get install " + debianPackage);
+            advice.install("The snapshot method " + method + " needs " + anyOf[0] + ", which is not installed. This node could neither"
+                + " join nor help another node to join.", "Install it:", debianPackage);
         }
     }
 }

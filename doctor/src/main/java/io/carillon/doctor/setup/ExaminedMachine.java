@@ -5,6 +5,9 @@ package io.carillon.doctor.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.carillon.doctor.program.OptionReading;
+import io.carillon.doctor.program.Programs;
+import io.carillon.doctor.program.ServerProgram;
 import io.carillon.sidecar.admin.AdminClient;
 import io.carillon.sidecar.admin.AdminSocket;
 import io.carillon.sidecar.monitor.Monitor;
@@ -22,15 +25,32 @@ import java.util.stream.Stream;
  * @param servers sessions on the servers that could be reached; the first is this machine's, or the first that the operator has named.
  * @param isRunning whether this machine's server or its sidecar runs, and so has its ports.
  * @param movesFromGalera whether the operator asks what a move from Galera would meet.
+ * @param program the server's program; empty if none was found.
+ * @param reading how that program has read the option files.
  */
 public record ExaminedMachine(NodeConfiguration configuration, JsonNode status, List<ServerSession> servers, boolean isRunning,
-    boolean movesFromGalera) {
+    boolean movesFromGalera, Optional<ServerProgram> program, OptionReading reading) {
     /** What the sidecar with {@code stateDirectory} says. */
     public static JsonNode askSidecar(final Path stateDirectory) throws IOException {
         final Path socket = AdminSocket.of(stateDirectory);
         final JsonNode answer = new ObjectMapper().readTree(AdminClient.ask(socket, Monitor.REQUEST));
         return answer.path("error").asText().startsWith("unknown request") ? new ObjectMapper().readTree(AdminClient.ask(socket, "status"))
             : answer;
+    }
+
+    /** The value that the server's program takes for an option. If the program has not said it, the option files' text counts. */
+    public String setting(final String name, final String otherwise) {
+        return reading.values().getOrDefault(name, configuration.server().text(name, otherwise));
+    }
+
+    /** Both servers read every other word, such as {@code yes}, as OFF. */
+    public boolean isOn(final String name, final boolean byDefault) {
+        return setting(name, String.valueOf(byDefault)).matches("(?i)on|1|true");
+    }
+
+    /** The option's value is the name of the log's files, which MariaDB gives as 0 after {@code skip-log-bin}. */
+    public boolean hasBinaryLog() {
+        return !setting("log_bin", configuration.isMySql() ? "binlog" : "").matches("0?");
     }
 
     /** The members of the running node's view. */

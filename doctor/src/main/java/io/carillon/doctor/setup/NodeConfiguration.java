@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +30,12 @@ import org.jspecify.annotations.Nullable;
  * @param server its option files.
  * @param options the provider's options, but for those that are wrong.
  * @param named the provider's options that the operator has set.
- * @param mistakes why the others cannot be taken.
+ * @param mistakes why the others cannot be taken, each behind the name of the setting that has it.
  */
 public record NodeConfiguration(ServerOptions server, ProviderOptions options, Map<String, String> named, List<String> mistakes,
     Path sidecarFile, Path endpointFile, Path stateDirectory) {
     private static final String OPTIONS = "wsrep_provider_options";
+    private static final String ADDRESS = "wsrep_cluster_address";
     private static final Path SHARED = StateDirectories.PACKAGED.shared();
 
     /** {@code state} is null unless the operator has named the state directory. */
@@ -44,17 +46,34 @@ public record NodeConfiguration(ServerOptions server, ProviderOptions options, M
         final List<String> mistakes = new ArrayList<>();
         final Optional<SidecarConfig> sidecar = server.text(OPTIONS, "").matches("(?s).*carillon\\.sidecar\\s*=\\s*unix:.*")
             ? readSidecar(sidecarFile) : Optional.empty();
-        // One by one, so that each mistake is found.
-        for (final String option : (sidecar.map(SidecarConfig::options).orElse("") + ";" + server.text(OPTIONS, "")).split("(?<!\\\\);")) {
+        final BiConsumer<String, String> take = (setting, option) -> {
             try {
                 named.putAll(options.initialise(option));
             } catch (final OptionException e) {
-                mistakes.add(String.valueOf(e.getMessage()));
+                mistakes.add(setting + ": " + e.getMessage());
             }
+        };
+        // One by one, so that each mistake is found. The options in the cluster's address override the others.
+        for (final String option : (sidecar.map(SidecarConfig::options).orElse("") + ";" + server.text(OPTIONS, "")).split("(?<!\\\\);")) {
+            take.accept(OPTIONS, option);
         }
+        optionsInAddress(server).forEach((name, value) -> take.accept(ADDRESS, name + "=" + value.replace(";", "\\;")));
         final Path directory = state != null ? state
             : sidecar.map(SidecarConfig::directory).orElseGet(() -> stateOf(options.text("carillon.dir"), dataOf(server)));
         return new NodeConfiguration(server, options, named, mistakes, sidecarFile, endpointFile, directory);
+    }
+
+    private static Map<String, String> optionsInAddress(final ServerOptions server) {
+        try {
+            return GroupUrl.parse(server.text(ADDRESS, "gcomm://"), PeerAddress.DEFAULT_PORT).options();
+        } catch (final IllegalArgumentException unusable) {
+            return Map.of(); // ServerSettingsCheck reports it
+        }
+    }
+
+    /** The setting of my.cnf from which the provider's option {@code name} has its value. */
+    public String settingWith(final String name) {
+        return optionsInAddress(server).containsKey(name) ? ADDRESS : OPTIONS;
     }
 
     private static Optional<SidecarConfig> readSidecar(final Path file) {
@@ -106,8 +125,8 @@ public record NodeConfiguration(ServerOptions server, ProviderOptions options, M
 
     /** The nodes in {@code wsrep_cluster_address}. Throws {@link IllegalArgumentException} if that is malformed. */
     public List<PeerAddress> members() {
-        return !server.has("wsrep_cluster_address") ? List.of()
-            : GroupUrl.parse(server.text("wsrep_cluster_address", ""), listen().port()).addresses().stream()
+        return !server.has(ADDRESS) ? List.of()
+            : GroupUrl.parse(server.text(ADDRESS, ""), listen().port()).addresses().stream()
                 .map(address -> PeerAddress.parse(address, PeerAddress.DEFAULT_PORT)).toList();
     }
 
