@@ -88,8 +88,10 @@ final class ReplicatorStatus {
             weight += member.weight();
         }
         final boolean isIn = !node.lifecycle.is(NodePhase.CLOSED) && !node.lifecycle.is(NodePhase.CONNECTING);
-        sink.add(Metric.INCOMING_ADDRESSES, isIn ? incoming.toString() : "");
-        if (!isIn) {
+        // A server is synced without a view while it stands in for its former members, and while its new sidecar rejoins the group.
+        final boolean servesMeanwhile = node.takeover.holds();
+        sink.add(Metric.INCOMING_ADDRESSES, isIn ? incoming.toString() : servesMeanwhile ? node.local.session.incoming() : "");
+        if (!isIn && !servesMeanwhile) {
             return;
         }
         // Text, these and all that follow, as with Galera.
@@ -98,7 +100,8 @@ final class ReplicatorStatus {
         sink.add(Metric.EVS_DELAYED, "");
         sink.add(Metric.EVS_EVICT_LIST, node.eviction.automatic().list());
         sink.add(Metric.EVS_REPL_LATENCY, sender.latency().toString());
-        sink.add(Metric.EVS_STATE, node.lifecycle.primary || node.local.state() != NodeState.UNDEFINED ? "OPERATIONAL" : "GATHER");
+        final boolean isOperational = node.lifecycle.primary || servesMeanwhile || node.local.state() != NodeState.UNDEFINED;
+        sink.add(Metric.EVS_STATE, isOperational ? "OPERATIONAL" : "GATHER");
         // As views have it, and the server's table of members.
         sink.add(Metric.GCOMM_UUID, node.local.session.session().toString());
         sink.add(Metric.GMCAST_SEGMENT, Integer.toString(node.config.segment()));
