@@ -90,7 +90,7 @@ bool child_prepare(struct provider *p, char *reason, size_t size) {
     }
     static const char scheme[] = "unix:";
     const char *path = p->options.sidecar + sizeof scheme - 1;
-    if (strncmp(p->options.sidecar, scheme, sizeof scheme - 1) != 0 || *path != '/' || strlen(path) > SOCKET_PATH_MAX) {
+    if (strncasecmp(p->options.sidecar, scheme, sizeof scheme - 1) != 0 || *path != '/' || strlen(path) > SOCKET_PATH_MAX) {
         snprintf(reason, size, "carillon.sidecar=%s: expected unix: and an absolute path of at most %d bytes", p->options.sidecar,
                  (int)SOCKET_PATH_MAX);
         return false;
@@ -188,7 +188,7 @@ void child_end_hanging(struct provider *p, int64_t since) {
     pthread_mutex_lock(&p->options.lock);
     char *durability = options_find(p->options.for_sidecar, "carillon.log.durability");
     pthread_mutex_unlock(&p->options.lock);
-    const bool kept = !durability || strcmp(durability, "memory") != 0;
+    const bool kept = !durability || strcasecmp(durability, "memory") != 0;
     free(durability);
     provider_log(p, WSREP_LOG_WARN, "The sidecar hangs: process %d gave no answer, and has not ended %lld s later. %s", (int)s->child,
                  (long long)(since / SECOND), kept ? "The server kills it and starts another one"

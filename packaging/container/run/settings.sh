@@ -25,7 +25,7 @@ read_nodes() {
 read_tls() {
     local file
     tls=${CARILLON_TLS_DIR:-/etc/carillon/tls}
-    if [ "$tls" = none ] || { [ ${#nodes[@]} = 0 ] && [ -z "${CARILLON_TLS_DIR:-}" ] && [ ! -e "$tls/tls.crt" ]; }; then
+    if [ "${tls,,}" = none ] || { [ ${#nodes[@]} = 0 ] && [ -z "${CARILLON_TLS_DIR:-}" ] && [ ! -e "$tls/tls.crt" ]; }; then
         tls=
         return
     fi

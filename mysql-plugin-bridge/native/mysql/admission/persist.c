@@ -28,7 +28,7 @@ struct rule {
 
 static _Thread_local bool is_running;
 
-static bool names_members(const char *value) { return value && strncmp(value, "gcomm://", 8) == 0 && value[8] && value[8] != '?'; }
+static bool names_members(const char *value) { return value && strncasecmp(value, "gcomm://", 8) == 0 && value[8] && value[8] != '?'; }
 
 static bool is_address(const char *value) {
     static const struct address any = {.host = "localhost", .port = 1};

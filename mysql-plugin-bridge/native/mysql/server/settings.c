@@ -7,7 +7,7 @@
 
 struct settings settings;
 
-bool settings_begin_cluster(void) { return settings.new_cluster || strcmp(settings.cluster_address, "gcomm://") == 0; }
+bool settings_begin_cluster(void) { return settings.new_cluster || strcasecmp(settings.cluster_address, "gcomm://") == 0; }
 
 #define OF_SESSION(name, flags, most, comment)                                                                                             \
     { {VARIABLE_NUMBER | VARIABLE_OF_SESSION | (flags), name, comment, NULL, NULL}, -1, 0, 0, most, 0, NULL }

@@ -143,7 +143,7 @@ public final class NodeSettings {
             options.derive(LISTEN, listenText());
         }
         if (options.bool("socket.ssl") && !options.bool("socket.dynamic")) {
-            options.derive(LISTEN, options.text(LISTEN).replaceFirst("^tcp://", "ssl://"));
+            options.derive(LISTEN, options.text(LISTEN).replaceFirst("^(?i:tcp)://", "ssl://"));
         }
         options.derive(BASE_PORT, Integer.toString(transport().listen().port()));
         options.connect();

@@ -106,7 +106,7 @@ public record ArbitratorConfig(String name, String address, String group, String
     /** {@code GALERA_NODES} has hosts only. */
     private static String gcomm(final String address) {
         final String text = SavedText.strip(address);
-        return text.isEmpty() || text.contains("://") && !text.startsWith("tcp://") ? text : SCHEME + text;
+        return text.isEmpty() || text.contains("://") && !text.toLowerCase(Locale.ROOT).startsWith("tcp://") ? text : SCHEME + text;
     }
 
     private static Path path(final String text) {

@@ -38,7 +38,7 @@ public record SidecarConfig(Path socket, Path directory, String options) {
             }
         }
         final Path socket = file.path(SOCKET);
-        return new SidecarConfig(socket != null && socket.toString().startsWith(UNIX)
+        return new SidecarConfig(socket != null && socket.toString().regionMatches(true, 0, UNIX, 0, UNIX.length())
             ? Path.of(socket.toString().substring(UNIX.length())) : socket, file.path(DIRECTORY), options.toString());
     }
 

@@ -4,6 +4,7 @@
 package io.carillon.wsrep.options;
 
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * One option: what it may be, and what it is when nobody says.
@@ -17,9 +18,13 @@ import java.util.Locale;
  * @param max greatest number, of the numeric types.
  */
 record ProviderOption(String name, Type type, String defaultText, boolean atConnect, boolean dynamic, double min, double max) {
+    /** Options that take an address or a file, or else the word {@code none}. */
+    private static final Set<String> MAY_BE_NONE = Set.of("carillon.http", "carillon.ring.key");
+
     /** Forms of values. */
     enum Type {
-        TEXT, BOOL, INTEGER, REAL, DURATION, BOOL_OR_INTEGER, SIZE_OR_AUTO, KEY_FORMAT, DURABILITY, STABILITY, TOKEN, LINK_MODE, TRANSPORT
+        TEXT, BOOL, INTEGER, REAL, DURATION, BOOL_OR_INTEGER, SIZE_OR_AUTO, KEY_FORMAT, DURABILITY, STABILITY, TOKEN, LINK_MODE, TRANSPORT,
+        BOOL_OR_AUTO
     }
 
     static ProviderOption fixed(final String name, final Type type, final String defaultText) {
@@ -47,6 +52,7 @@ record ProviderOption(String name, Type type, String defaultText, boolean atConn
             case REAL -> range(OptionValue.real(text));
             case DURATION -> DurationText.nanoseconds(text);
             case BOOL_OR_INTEGER -> checkBoolOrInteger(text);
+            case BOOL_OR_AUTO -> checkBoolOrAuto(text);
             case SIZE_OR_AUTO -> {
                 if (!"auto".equals(text)) {
                     range(OptionValue.integer(text));
@@ -66,7 +72,24 @@ record ProviderOption(String name, Type type, String defaultText, boolean atConn
         if (name.equals("repl.max_ws_size")) {
             return inDigits(text); // MariaDB copies it to wsrep_max_ws_size, and would read 1G as one byte
         }
-        return type == Type.DURATION ? DurationText.portable(text) : text;
+        return type == Type.DURATION ? DurationText.portable(text) : inUsualCase(text);
+    }
+
+    /** Keywords are kept in lower case, so that no reader of a value needs to care how the operator has written it. */
+    String inUsualCase(final String text) {
+        final String lower = text.toLowerCase(Locale.ROOT);
+        final boolean isKeyword = switch (type) {
+            case DURABILITY, STABILITY, TOKEN, TRANSPORT, LINK_MODE -> true;
+            case SIZE_OR_AUTO, BOOL_OR_AUTO -> lower.equals("auto");
+            case TEXT -> lower.equals("none") && MAY_BE_NONE.contains(name);
+            case BOOL, INTEGER, REAL, DURATION, BOOL_OR_INTEGER, KEY_FORMAT -> false;
+        };
+        return isKeyword ? lower : text;
+    }
+
+    /** Tells whether {@code text} repeats the {@code present} value, which may be null. Only in free text does the letter case matter. */
+    boolean isSame(final String text, final String present) {
+        return type == Type.TEXT ? written(text).equals(present) : written(text).equalsIgnoreCase(present);
     }
 
     /** What is no number stays as it is, for {@link #check} to refuse. */
@@ -75,6 +98,14 @@ record ProviderOption(String name, Type type, String defaultText, boolean atConn
             return Long.toString(OptionValue.integer(text));
         } catch (final IllegalArgumentException noNumber) {
             return text;
+        }
+    }
+
+    private static void checkBoolOrAuto(final String text) {
+        try {
+            OptionValue.bool(text);
+        } catch (final IllegalArgumentException notBool) {
+            oneOf(text, "auto", "yes", "no");
         }
     }
 

@@ -39,6 +39,7 @@ public final class ProviderOptions {
         Map.entry("carillon.fate_timeout", "PT10S"),
         Map.entry("carillon.gather", "yes"),
         Map.entry("carillon.http", "127.0.0.1:9200"),
+        Map.entry("carillon.http.answer_silence", "auto"),
         Map.entry("carillon.log.durability", "os"),
         Map.entry("carillon.log.key_version", "1"),
         Map.entry("carillon.log.retention", "PT1M"),
@@ -295,7 +296,7 @@ public final class ProviderOptions {
             throw new OptionException(Kind.UNKNOWN, "Unknown parameter '" + name + "'"
                 + NearestName.hint(name, ProviderOptionTable.all().keySet()));
         }
-        if (option.written(value).equals(values.get(name)) || isSameDuration(option, value, values.get(name))) {
+        if (option.isSame(value, values.get(name)) || isSameDuration(option, value, values.get(name))) {
             return;
         }
         if (running && !option.dynamic()) {
@@ -304,7 +305,7 @@ public final class ProviderOptions {
                 + text(name) + "'); set it in wsrep_provider_options and restart");
         }
         try {
-            option.check(value);
+            option.check(option.inUsualCase(value));
         } catch (final IllegalArgumentException e) {
             throw new OptionException(Kind.BAD_VALUE, "Setting '" + name + "' to '" + value + "' failed: expected " + e.getMessage());
         }

@@ -27,6 +27,17 @@ class ProviderOptionsTest {
         assertFalse(text.contains("gmcast.isolate"), text);
     }
 
+    @Test
+    void keywordsWorkInAnyLetterCaseAndFileNamesKeepTheirs() throws OptionException {
+        final String keywords = "carillon.log.durability = DISK; carillon.ring.stability = All; carillon.ring.token = ROTATE;"
+            + " carillon.ring.transport = UDP; carillon.ring.link_mode = Active; socket.recv_buf_size = AUTO; carillon.http = NONE;"
+            + " carillon.ring.key = None";
+        assertEquals("disk all rotate udp active auto none none", String.join(" ", options.initialise(keywords).values()));
+        assertEquals("disk", options.change(keywords + "; gcache.size = 128m").get("carillon.log.durability"), "nothing changes");
+        assertEquals("/etc/Key NONE",
+            String.join(" ", options.initialise("carillon.ring.key = /etc/Key; carillon.dir = NONE").values()));
+    }
+
     /** What Galera 26.4.23 adds to its list when it connects, and nothing else. */
     @Test
     void connectingListsTheRingsDefaults() throws OptionException {
