@@ -23,6 +23,8 @@
 // After so many more write sets a vote is history: what differed was found out, or nobody remembers what it was about.
 enum { VOTE_TEXT_MAX = 16 << 10, VOTE_SEQNOS = 1024 }; // a post is short
 
+#define HASH_OF_ABSTENTION UINT64_MAX
+
 static void make_frame(struct frame_out *out, const struct vote *vote) {
     frame_begin(out, FRAME_VOTE, 0);
     frame_put_u64(out, (uint64_t)vote->seqno);
@@ -30,19 +32,17 @@ static void make_frame(struct frame_out *out, const struct vote *vote) {
     frame_put_str(out, vote->error, vote->length);
 }
 
-void vote(struct provider *p, int64_t seqno, const void *error, size_t length) {
-    struct vote vote = {.seqno = seqno, .hash = XXH3_64bits(error, length) | 1ULL << 63}; // 0 means success
+static void cast(struct provider *p, int64_t seqno, uint64_t hash, const void *error, size_t length) {
+    struct vote vote = {.seqno = seqno, .hash = hash};
     const int64_t reached = monitor_reached(&p->apply);
     vote.cast_at = reached > seqno ? reached : seqno;
-    provider_log(p, WSREP_LOG_INFO, "Write set %lld was not applied as elsewhere; the group votes: %.*s", (long long)seqno,
-                 (int)(length < 400 ? length : 400), (const char *)error);
     saved_state_doubt(p);
     vote.length = length < VOTE_TEXT_MAX ? length : VOTE_TEXT_MAX;
     vote.error = malloc(vote.length + 1);
     if (vote.error) {
         memcpy(vote.error, error, vote.length);
     } else {
-        vote.length = 0; // the hash decides, the text is for people
+        vote.length = 0; // the sidecar then votes with the hash of the whole text
     }
     pthread_mutex_lock(&p->vote_lock);
     struct vote *slot = &p->votes[p->votes_cast++ % VOTES_KEPT];
@@ -55,14 +55,23 @@ void vote(struct provider *p, int64_t seqno, const void *error, size_t length) {
     frame_out_free(&out);
 }
 
-// Runs on the reader's thread.
+void vote(struct provider *p, int64_t seqno, const void *error, size_t length) {
+    provider_log(p, WSREP_LOG_INFO, "Write set %lld was not applied as elsewhere; the group votes: %.*s", (long long)seqno,
+                 (int)(length < 400 ? length : 400), (const char *)error);
+    cast(p, seqno, XXH3_64bits(error, length) | 1ULL << 63, error, length); // 0 means success
+}
+
+void vote_abstain(struct provider *p, int64_t seqno, const char *reason) { cast(p, seqno, HASH_OF_ABSTENTION, reason, strlen(reason)); }
+
+// Runs on the reader's thread. The oldest vote goes first, because the group decides in the order of seqnos.
 void votes_again(struct provider *p) {
     const int64_t reached = monitor_reached(&p->apply);
     pthread_mutex_lock(&p->vote_lock);
     for (int i = 0; i < VOTES_KEPT; i++) {
-        if (p->votes[i].hash && p->votes[i].cast_at > reached - VOTE_SEQNOS) {
+        const struct vote *kept = &p->votes[(p->votes_cast + (uint64_t)i) % VOTES_KEPT];
+        if (kept->hash && kept->cast_at > reached - VOTE_SEQNOS) {
             struct frame_out out;
-            make_frame(&out, &p->votes[i]);
+            make_frame(&out, kept);
             session_post_frame(p, &out);
             frame_out_free(&out);
         }

@@ -11,6 +11,8 @@
 struct provider;
 
 void vote(struct provider *p, int64_t seqno, const void *error, size_t length);
+// The server cannot continue after `seqno`, whatever the others have made of it. Such nodes must not outvote those that can continue.
+void vote_abstain(struct provider *p, int64_t seqno, const char *reason);
 // There is a primary component again.
 void votes_again(struct provider *p);
 void votes_forget(struct provider *p);

@@ -35,7 +35,7 @@ static void commit_is_missing(struct provider *p, uint64_t id, int64_t seqno) {
     char reason[160];
     snprintf(reason, sizeof reason, "the group committed write set %lld of this node's call %llu, of which the provider knows nothing",
              (long long)seqno, (unsigned long long)id);
-    vote(p, seqno, reason, strlen(reason));
+    vote_abstain(p, seqno, reason);
     feed_fail(p, reason);
 }
 

@@ -180,7 +180,7 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
 static void fail(struct provider *p, int64_t seqno) {
     char reason[128];
     snprintf(reason, sizeof reason, "applying write set %lld failed", (long long)seqno);
-    vote(p, seqno, reason, strlen(reason));
+    vote_abstain(p, seqno, reason);
     feed_fail(p, reason);
 }
 

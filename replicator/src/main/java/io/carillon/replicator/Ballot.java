@@ -4,14 +4,18 @@
 package io.carillon.replicator;
 
 import io.carillon.group.MemberId;
+import io.carillon.replicator.members.MemberState;
+import io.carillon.replicator.members.VoteRounds;
 import io.carillon.replicator.members.Votes;
 import io.carillon.replicator.message.Control;
 import io.carillon.replicator.submission.SubmissionQueue;
+import io.carillon.wsrep.Gtid;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,17 +24,22 @@ final class Ballot {
     private static final Logger LOG = LoggerFactory.getLogger(Ballot.class);
     private static final int KEPT_MAX = 1024;
 
-    private record Own(long hash, String error) {
-    }
-
     private final ReplicatorContext node;
     private final Votes votes = new Votes();
-    private final Map<Long, Own> own = new LinkedHashMap<>();
+    private final VoteRounds rounds = new VoteRounds();
+    /** The application's results that wait for a decision. */
+    private final NavigableMap<Long, ApplyResult> own = new TreeMap<>();
     private final Set<Long> said = new LinkedHashSet<>();
     /** Late votes of this view that were, or are being, answered. */
     private final Set<Long> answered = new LinkedHashSet<>();
     /** Decided elsewhere before this node had a result. */
     private final Map<Long, Long> awaited = new LinkedHashMap<>();
+    /** A server that was running before this sidecar repeats its errors before it releases this seqno. */
+    private long errorsKnownAt = -1;
+    /** Whether the server leaves whatever the group decides. Its vote must not remove the members that could go on. */
+    private boolean hasGivenUp;
+    /** Why this node has lost a vote, or null. */
+    private String lostBecause;
 
     Ballot(final ReplicatorContext node) {
         this.node = node;
@@ -45,7 +54,19 @@ final class Ballot {
         if (hash != Votes.SUCCESS) {
             node.saved.doubt(seqno);
         }
-        keep(seqno, new Own(hash, error));
+        if (hash == Votes.ABSTAINS) {
+            giveUp(seqno);
+        } else {
+            keep(seqno, ApplyResult.of(hash, error));
+        }
+    }
+
+    /** The last node with data keeps its saved position, because nobody could give it a snapshot. */
+    private void giveUp(final long seqno) {
+        hasGivenUp = true;
+        if (node.isActive() && node.state.members().stream().allMatch(member -> !member.hasData() || member.id().equals(node.self()))) {
+            node.saved.agreed(seqno);
+        }
     }
 
     /** The server has not passed {@code seqno}, so its saved position is in no doubt. It repeats its vote until it has an answer. */
@@ -61,31 +82,83 @@ final class Ballot {
         if (!own.containsKey(seqno) && votes.decision(seqno) == null && node.skipped.isRecorded(seqno)) {
             votes.adopt(seqno, Votes.SKIPS);
         }
-        keep(seqno, new Own(Votes.SKIPS, error));
+        keep(seqno, new ApplyResult(Votes.SKIPS, Votes.SKIPS, error));
     }
 
-    private void keep(final long seqno, final Own result) {
+    private void keep(final long seqno, final ApplyResult result) {
         own.put(seqno, result);
         bound(own);
         final Long decision = awaited.containsKey(seqno) ? awaited.remove(seqno) : votes.decision(seqno);
         if (decision != null) {
             compare(seqno, decision);
-        } else {
-            say(seqno, result.hash);
         }
+        sendVotes();
     }
 
     /** An ordered vote. */
+    void vote(final MemberId from, final Control.RoundVote vote) {
+        final boolean counts = rounds.add(from, vote);
+        if (vote.isDecision()) {
+            if (counts) {
+                endRound(vote.result(), true);
+            }
+        } else if (counts || from.equals(node.progress.copiedFrom) || votes.decision(vote.seqno()) != null) {
+            votes.remember(from, vote.seqno(), vote.result());
+            shareResultOfDonor(from, vote.seqno());
+        }
+    }
+
+    /** An ordered vote in the form before protocol 5. */
     void vote(final MemberId from, final Control.Vote vote) {
+        if (isCountedInRounds()) {
+            return; // The vote was on its way when the last older member left. Its sender repeats it in the new form.
+        }
         if (votes.vote(from, vote.seqno(), vote.hash(), node.state.members(), node.config.votePolicy())) {
             decide(vote.seqno());
         } else if (!from.equals(node.self()) && votes.isDecidedEarlier(vote.seqno())) {
             answer(vote.seqno());
         }
-        if (from.equals(node.progress.copiedFrom) && isCopied(vote.seqno()) && node.progress.released >= vote.seqno()) {
-            decide(vote.seqno()); // the others may have been quicker than the donor
-        }
+        shareResultOfDonor(from, vote.seqno());
         released();
+    }
+
+    private void shareResultOfDonor(final MemberId voter, final long seqno) {
+        if (voter.equals(node.progress.copiedFrom) && isCopied(seqno) && node.progress.released >= seqno) {
+            decide(seqno); // the others may have been quicker than the donor
+        }
+    }
+
+    private boolean isCountedInRounds() {
+        return node.state.protocol() >= Control.RoundVote.SINCE;
+    }
+
+    private void countRound() {
+        final Long winner = rounds.winner(node.state.members(), node.config.votePolicy());
+        if (winner != null) {
+            endRound(winner, false);
+        }
+    }
+
+    /**
+     * Ends the present round. If the result {@code isRepeated} for a late voter, a node without an error is not judged by it: that node may
+     * have agreed with the result before its last restart.
+     */
+    private void endRound(final long result, final boolean isRepeated) {
+        final long seqno = rounds.seqno();
+        rounds.restart(node.progress.stateCursor);
+        said.clear();
+        votes.close(seqno);
+        final Long earlier = votes.decision(seqno);
+        // Nothing overrules a skip, since its record in the log judges every node.
+        if (result == Votes.ABSTAINS || earlier != null && (earlier == result || earlier == Votes.SKIPS)) {
+            return;
+        }
+        votes.decide(seqno, result);
+        if (earlier != null && !awaited.containsKey(seqno)) {
+            lose(seqno, result, earlier, "the result of an earlier vote, which the other members do not know");
+        } else if (!isRepeated || own.containsKey(seqno) || awaited.containsKey(seqno)) {
+            compare(seqno, result);
+        }
     }
 
     /** Who was away when the others decided, or has forgotten it, must not stay with another result. */
@@ -99,6 +172,9 @@ final class Ballot {
     /** An ordered answer to a late vote. It counts for whoever has a result to compare, and knows no decision. */
     void result(final Control.VoteResult answer, final boolean isOwn) {
         answered.add(answer.seqno());
+        if (answer.seqno() == rounds.seqno()) {
+            endRound(answer.result(), true);
+        }
         if (votes.adopt(answer.seqno(), answer.result()) && own.containsKey(answer.seqno())) {
             decide(answer.seqno());
         }
@@ -123,10 +199,11 @@ final class Ballot {
      * it has reported its data. Earlier versions count again only with the next vote or view, and all members must decide alike.
      */
     void statesMayHaveChanged() {
-        final Iterable<Long> rounds = node.state.protocol() >= SkippedWriteSets.SINCE ? votes.open() : List.of();
-        votes.evaluate(rounds, node.state.members(), node.config.votePolicy());
-        rounds.forEach(this::decide);
+        if (node.state.protocol() >= SkippedWriteSets.SINCE) {
+            count();
+        }
         compareAwaited();
+        sendVotes();
     }
 
     /** Members changed: rounds may be decided, and what was under way may be lost. */
@@ -134,15 +211,24 @@ final class Ballot {
         said.clear();
         answered.clear();
         votes.view();
+        rounds.restart(node.progress.stateCursor);
         fewerVote();
     }
 
     /** Who was waited for is gone, or too slow: rounds may be decided. */
     void fewerVote() {
+        count();
+        released();
+    }
+
+    private void count() {
+        if (isCountedInRounds()) {
+            countRound();
+            return;
+        }
         final Iterable<Long> open = votes.open();
         votes.evaluate(node.state.members(), node.config.votePolicy());
         open.forEach(this::decide);
-        released();
     }
 
     /** More is released: whatever is voted on below that was a success here. */
@@ -150,21 +236,77 @@ final class Ballot {
         if (node.saved != null) {
             node.saved.released(node.progress.released);
         }
-        for (final long seqno : votes.open()) {
-            final Own mine = own.get(seqno);
-            if (mine != null) {
-                say(seqno, mine.hash);
-            } else if (node.progress.hasEnded(seqno)) {
-                say(seqno, isCopied(seqno) ? Votes.ABSTAINS : Votes.SUCCESS);
-            }
+        if (lostBecause != null && node.isActive()) {
+            leave(lostBecause); // The server's connection was broken at the time of the decision.
         }
         compareAwaited();
+        sendVotes();
+    }
+
+    private void sendVotes() {
+        if (!node.lifecycle.primary || hasGivenUp || lostBecause != null) {
+            return;
+        }
+        final long firstError = own.isEmpty() ? VoteRounds.NONE : own.firstKey();
+        if (isCountedInRounds()) {
+            long lowest = Math.min(firstError, rounds.seqno());
+            for (final long seqno : votes.open()) {
+                lowest = Math.min(lowest, seqno);
+            }
+            sendRoundVote(lowest);
+            return;
+        }
+        // Older members also count the votes of a loser. So this node keeps back all that follows its first undecided error.
+        for (final long seqno : votes.open()) {
+            if (seqno < firstError && hasResult(seqno)) {
+                say(seqno, resultWithoutError(seqno));
+            }
+        }
+        if (!own.isEmpty()) {
+            say(firstError, own.get(firstError).reportedHash());
+        }
+    }
+
+    private void sendRoundVote(final long seqno) {
+        if (seqno == VoteRounds.NONE || said.contains(seqno) || !mayWin()) {
+            return;
+        }
+        final Long decision = votes.decision(seqno);
+        final ApplyResult mine = own.get(seqno);
+        if (decision != null || mine != null || hasResult(seqno)) {
+            final long result = decision != null ? decision : mine != null ? mine.hash() : resultWithoutError(seqno);
+            said.add(seqno);
+            node.send(new Control.RoundVote(rounds.asOf(), seqno, result, decision != null), SubmissionQueue.NOBODY);
+        }
+    }
+
+    /**
+     * Tells whether this node would stay if it won a round: it has data, and has compared its results with all decisions. A server that
+     * waits to skip a write set cannot reach the later seqnos first.
+     */
+    private boolean mayWin() {
+        final MemberState self = node.state.member(node.self());
+        return node.application != null && self != null && self.hasData() && areErrorsKnown()
+            && (awaited.isEmpty() || node.skipped.isAwaited());
+    }
+
+    private boolean areErrorsKnown() {
+        return node.progress.released >= errorsKnownAt || node.skipped.isAwaited();
+    }
+
+    /** Tells whether the application has ended {@code seqno}, and would have reported an error by now. */
+    private boolean hasResult(final long seqno) {
+        return node.progress.hasEnded(seqno) && areErrorsKnown();
+    }
+
+    private long resultWithoutError(final long seqno) {
+        return isCopied(seqno) ? Votes.ABSTAINS : Votes.SUCCESS;
     }
 
     private void compareAwaited() {
         if (!awaited.isEmpty()) {
             for (final Map.Entry<Long, Long> decided : new LinkedHashMap<>(awaited).entrySet()) {
-                if (node.progress.hasEnded(decided.getKey()) && awaited.remove(decided.getKey()) != null) {
+                if (hasResult(decided.getKey()) && awaited.remove(decided.getKey()) != null) {
                     compare(decided.getKey(), decided.getValue());
                 }
             }
@@ -174,6 +316,8 @@ final class Ballot {
     /** An own vote was not sent. */
     void rejected(final Control control) {
         if (control instanceof Control.Vote v) {
+            said.remove(v.seqno());
+        } else if (control instanceof Control.RoundVote v) {
             said.remove(v.seqno());
         } else if (control instanceof Control.VoteResult r) {
             answered.remove(r.seqno());
@@ -185,7 +329,12 @@ final class Ballot {
         return seqno <= node.progress.copiedThrough && !own.containsKey(seqno);
     }
 
-    void clear() {
+    /** The node enters the group with the view that has the seqno {@code viewSeqno}. */
+    void entered(final long viewSeqno) {
+        errorsKnownAt = node.local.session != null && node.local.session.isRunning() ? viewSeqno : -1;
+        hasGivenUp = false;
+        lostBecause = null;
+        rounds.restart(node.progress.stateCursor);
         votes.clear();
         own.clear();
         said.clear();
@@ -200,7 +349,7 @@ final class Ballot {
     }
 
     private void say(final long seqno, final long hash) {
-        if (node.lifecycle.primary && said.add(seqno)) {
+        if (said.add(seqno)) {
             node.send(new Control.Vote(seqno, hash), SubmissionQueue.NOBODY);
         }
     }
@@ -214,8 +363,8 @@ final class Ballot {
     }
 
     private void compare(final long seqno, final long decision) {
-        final Own mine = own.remove(seqno);
-        if (mine == null && !node.progress.hasEnded(seqno)) {
+        final ApplyResult mine = own.remove(seqno);
+        if (mine == null && !hasResult(seqno)) {
             awaited.put(seqno, decision);
             bound(awaited);
             return;
@@ -227,19 +376,22 @@ final class Ballot {
         if (mine == null && isCopied(seqno) && (copied == null || copied == Votes.ABSTAINS)) {
             return; // unknown
         }
-        final long hash = mine != null ? mine.hash : copied != null ? copied : Votes.SUCCESS;
-        if (hash == decision) {
+        final long hash = mine != null ? mine.hash() : copied != null ? copied : Votes.SUCCESS;
+        if (mine != null ? mine.matches(decision) : hash == decision) {
             node.saved.agreed(seqno);
-            return;
+        } else {
+            lose(seqno, decision, hash, mine != null ? mine.error() : "the result of the donor of its data");
         }
+    }
+
+    private void lose(final long seqno, final long decision, final long result, final String error) {
         leave("Inconsistent by consensus on " + node.groupUuid + ":" + seqno + ": the group's result is " + describe(decision)
-            + ", this node's " + describe(hash)
-            + (hash == Votes.SUCCESS ? "" : " (" + (mine != null ? mine.error : "the result of the donor of its data") + ")"));
+            + ", this node's " + describe(result) + (result == Votes.SUCCESS ? "" : " (" + error + ")"));
     }
 
     /** The group skips {@code seqno}. False: this node has another result, and must leave. */
-    private boolean settlesSkip(final long seqno, final Own mine) {
-        if (mine != null && mine.hash == Votes.SKIPS) {
+    private boolean settlesSkip(final long seqno, final ApplyResult mine) {
+        if (mine != null && mine.hash() == Votes.SKIPS) {
             node.skipped.agree(seqno);
             return true;
         }
@@ -258,11 +410,13 @@ final class Ballot {
     }
 
     private void leave(final String why) {
+        lostBecause = why;
         if (node.application == null || node.saved.isCorrupt()) {
             return; // a server that is gone asks for a snapshot; one that leaves already said why
         }
         LOG.error("Inconsistency detected: {}", why);
         node.saved.corrupt();
+        node.progress.position = Gtid.UNDEFINED; // A server that has just restarted may be about to enter with this position.
         node.stop(why);
     }
 }

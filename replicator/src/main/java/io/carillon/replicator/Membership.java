@@ -268,7 +268,7 @@ final class Membership {
         node.groupUuid = joinView.group();
         node.lifecycle.primary = true;
         bootstrap.end();
-        ballot.clear();
+        ballot.entered(joinView.seqno());
         node.progress.copiedThrough = -1;
         feed.forgetChoices();
         LOG.info("Entered group {} in view {} at seqno {} with {} members", joinView.group(), joinView.number(),

@@ -42,6 +42,11 @@ final class SkippedWriteSets {
         awaited = seqno;
     }
 
+    /** Tells whether the server stands before a write set until the group has decided on it. */
+    boolean isAwaited() {
+        return awaited > node.progress.released;
+    }
+
     /** The group and this node agree to skip {@code seqno}. */
     void agree(final long seqno) {
         if (isRecordedHere(seqno)) {

@@ -161,6 +161,7 @@ final class StableCursor {
             }
             case Control.Ddl c -> node.ddl.ordered(from, c);
             case Control.DdlRelease c -> node.ddl.ordered(from, c);
+            case Control.RoundVote c -> ballot.vote(from, c);
             case Control.Vote c -> ballot.vote(from, c);
             case Control.VoteResult c -> ballot.result(c, own);
             case Control.Position c -> node.state.position(from, c.released());

@@ -21,6 +21,8 @@ import java.util.TreeMap;
  *
  * <p>A vote for skipping a write set holds up only its own server, and may cost a committed transaction. So such a round also waits for
  * slow members, and for those that are just entering with their data.
+ *
+ * <p>From protocol 5 on {@link VoteRounds} does the counting, and this class only remembers the votes and decisions that a member has seen.
  */
 public final class Votes {
     /** Result of a member that applied it without error. */
@@ -42,15 +44,25 @@ public final class Votes {
 
     /** A VOTE entry. True when it decides its round. */
     public boolean vote(final MemberId member, final long seqno, final long hash, final List<MemberState> members, final int policy) {
+        remember(member, seqno, hash);
         if (decided.containsKey(seqno)) {
-            closed.computeIfAbsent(seqno, s -> new HashMap<>()).putIfAbsent(member, hash);
-            bound(closed);
             return false;
         }
-        open.computeIfAbsent(seqno, s -> new HashMap<>()).putIfAbsent(member, hash);
         evaluate(members, policy);
-        bound(open);
         return decided.containsKey(seqno);
+    }
+
+    /** Remembers a vote without counting it. */
+    public void remember(final MemberId member, final long seqno, final long hash) {
+        final Map<Long, Map<MemberId, Long>> rounds = decided.containsKey(seqno) ? closed : open;
+        rounds.computeIfAbsent(seqno, s -> new HashMap<>()).putIfAbsent(member, hash);
+        bound(rounds);
+    }
+
+    /** Remembers a decision of {@link VoteRounds}, in place of any earlier one. */
+    public void decide(final long seqno, final long result) {
+        decided.remove(seqno);
+        adopt(seqno, result);
     }
 
     /** Members changed. */
@@ -82,7 +94,8 @@ public final class Votes {
         return votes == null ? null : votes.get(member);
     }
 
-    private void close(final long seqno) {
+    /** Nobody needs to vote on {@code seqno} any more. */
+    public void close(final long seqno) {
         final Map<MemberId, Long> votes = open.remove(seqno);
         if (votes != null) {
             closed.put(seqno, votes);
@@ -104,12 +117,7 @@ public final class Votes {
 
     /** Decides the rounds that need nobody any more. */
     public void evaluate(final List<MemberState> members, final int policy) {
-        evaluate(open(), members, policy);
-    }
-
-    /** Decides those of the open {@code rounds} that need nobody any more. */
-    public void evaluate(final Iterable<Long> rounds, final List<MemberState> members, final int policy) {
-        for (final long seqno : rounds) {
+        for (final long seqno : open()) {
             final Long winner = winner(open.get(seqno), members, policy);
             if (winner != null) {
                 decided.put(seqno, winner);
@@ -120,7 +128,7 @@ public final class Votes {
         bound(decided);
     }
 
-    private static Long winner(final Map<MemberId, Long> votes, final List<MemberState> members, final int policy) {
+    static Long winner(final Map<MemberId, Long> votes, final List<MemberState> members, final int policy) {
         int voters = 0;
         int voted = 0;
         // Unsigned order puts success first, then the same hash everywhere.

@@ -169,6 +169,22 @@ public sealed interface Control {
     record Desync(boolean on) implements Control {
     }
 
+    /**
+     * A vote that counts only until the next view or decision ({@link io.carillon.replicator.members.VoteRounds}). It replaces
+     * {@link Vote}.
+     *
+     * @param asOf index of the last view or decision that the sender has seen.
+     * @param isDecision whether {@code result} is what the group has decided earlier, as the answer to a member that votes late.
+     */
+    record RoundVote(long asOf, long seqno, long result, boolean isDecision) implements Control {
+        public static final int SINCE = 5;
+
+        @Override
+        public int since() {
+            return SINCE;
+        }
+    }
+
     /** Result of applying {@code seqno} at the sender: 0, or a hash of its error. */
     record Vote(long seqno, long hash) implements Control {
     }

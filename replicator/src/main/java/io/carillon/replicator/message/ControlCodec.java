@@ -51,6 +51,7 @@ public final class ControlCodec {
     private static final int DDL = 25;
     private static final int DDL_RELEASE = 26;
     private static final int ADDRESSES = 27;
+    private static final int ROUND_VOTE = 28;
     /** The same of a member of version 1, which does not say which life. */
     private static final int EVICT_ANY = 17;
 
@@ -86,6 +87,7 @@ public final class ControlCodec {
                 c.present());
             case Control.Flow c -> out.u8(FLOW).i32(c.queueLength()).i32(c.leaseMs());
             case Control.Transfer(TransferMessage.Gives c) -> member(out.u8(GIVES), c.joiner()).uuid(c.session()).i32(c.outcome());
+            case Control.RoundVote c -> out.u8(ROUND_VOTE).i64(c.asOf()).i64(c.seqno()).i64(c.result()).u8(c.isDecision() ? 1 : 0);
             case Control.VoteResult c -> out.u8(VOTE_RESULT).i64(c.seqno()).i64(c.result());
         };
     }
@@ -135,6 +137,7 @@ public final class ControlCodec {
             case VERDICTS -> new Control.Transfer(new TransferMessage.Verdicts(member(), in.bytes(WINDOW_MAX), present()));
             case FLOW -> new Control.Flow(in.i32(), in.i32());
             case GIVES -> new Control.Transfer(new TransferMessage.Gives(member(), in.uuid(), in.i32()));
+            case ROUND_VOTE -> new Control.RoundVote(in.i64(), in.i64(), in.i64(), in.u8() != 0);
             case VOTE_RESULT -> new Control.VoteResult(in.i64(), in.i64());
             default -> throw new FlatReader.Malformed("control type " + type);
         };

@@ -20,7 +20,11 @@ public final class OrderedControls {
     /** The vote that a CONTROL entry brings; null for another message. */
     public Control.Vote vote(final byte[] payload) {
         buffer.wrap(payload);
-        return codec.decode(1, buffer, 0, payload.length) instanceof Control.Vote vote ? vote : null;
+        return switch (codec.decode(Control.RoundVote.SINCE, buffer, 0, payload.length)) {
+            case Control.Vote vote -> vote;
+            case Control.RoundVote vote when !vote.isDecision() -> new Control.Vote(vote.seqno(), vote.result());
+            case null, default -> null;
+        };
     }
 
     /** Tells whether a CONTROL entry brings verdicts for a joiner. */
