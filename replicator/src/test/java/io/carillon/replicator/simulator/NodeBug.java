@@ -49,5 +49,7 @@ enum NodeBug {
     /** A transaction that has read a table while DDL was changing it claims to have seen that DDL. */
     OLD_ROWS_HAVE_SEEN_DDL,
     /** A causal read passes an open DDL statement, whose client may have its answer. */
-    READ_PASSES_ANSWERED_DDL
+    READ_PASSES_ANSWERED_DDL,
+    /** As before protocol 5, a node votes on each error at once, and its votes count although it has lost an earlier round. */
+    LOSERS_COUNTED
 }

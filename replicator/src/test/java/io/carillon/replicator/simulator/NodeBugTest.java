@@ -34,11 +34,20 @@ class NodeBugTest {
     private static void isFoundBy(final NodeBug bug, final KeptSeeds.Kept kept) {
         final SimulationFailure failure = assertThrows(SimulationFailure.class, () -> runWith(bug, kept.seed()));
         assertTrue(failure.getMessage().contains(kept.why()), failure.getMessage());
-        NodeRuns.run(kept.seed(), NodeRuns.EVENTS, NodeBug.NONE, without(bug));
+        run(bug, NodeBug.NONE, kept.seed());
     }
 
     private static void runWith(final NodeBug bug, final long seed) {
-        NodeRuns.run(seed, NodeRuns.EVENTS, bug, without(bug));
+        run(bug, bug, seed);
+    }
+
+    /** Makes the kind of run that finds {@code sought}. */
+    private static void run(final NodeBug sought, final NodeBug planted, final long seed) {
+        if (sought == NodeBug.LOSERS_COUNTED) {
+            NodeRuns.runWithFailingAppliers(seed, NodeRuns.FEW_EVENTS, planted);
+        } else {
+            NodeRuns.run(seed, NodeRuns.EVENTS, planted, without(sought));
+        }
     }
 
     /** Without what came later a seed means what it meant when it found this one. */

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 final class NodeRuns {
     static final long EVENTS = 20_000;
     static final long MESSAGES = 200;
+    static final long FEW_EVENTS = 1_500;
 
     private NodeRuns() {
     }
@@ -35,6 +36,18 @@ final class NodeRuns {
     /** The same {@code without} some kinds of trouble: names of {@link Trouble} and {@link NodeTrouble}. */
     static SimulationReport run(final long seed, final long events, final NodeBug bug, final Set<String> without) {
         return run(seed, events, new SimulatedNodes(seed, bug, nodeTrouble(without)), without);
+    }
+
+    /**
+     * Runs {@code seed} with appliers that fail, and gives the number of nodes that were outvoted. The run leaves out what costs much time,
+     * the operators' bootstraps, and the older protocol versions, whose votes can remove all nodes.
+     */
+    static long runWithFailingAppliers(final long seed, final long events, final NodeBug bug) {
+        final SimulatedNodes nodes = new SimulatedNodes(seed, bug, Set.of(NodeTrouble.LARGE_WRITE_SETS, NodeTrouble.BOOTSTRAPS),
+            ApplyFailures.draw(seed));
+        Simulator.run(seed, events, 0, nodes,
+            Set.of(Trouble.UPGRADES, Trouble.OUTSIDERS, Trouble.EXTREMES, Trouble.LOAD, Trouble.ROTATION));
+        return nodes.marks().counts()[NodeMark.OUTVOTED.ordinal()];
     }
 
     /** Those of {@code names} that are of whole nodes. */

@@ -22,14 +22,16 @@ final class ObservedVotes {
         this.hosts = hosts;
     }
 
+    /** Some server has reported an error for {@code seqno}. */
+    void failed(final long seqno) {
+        failed.add(seqno);
+    }
+
     /** The next stable CONTROL entry. */
-    void stable(final MemberId origin, final byte[] payload) {
+    void stable(final MemberId origin, final byte[] payload, final ReferenceOrder order) {
         final Control.Vote vote = controls.vote(payload);
-        if (vote == null || vote.hash() == Votes.ABSTAINS) {
+        if (vote == null || vote.hash() == Votes.ABSTAINS || !order.at(vote.seqno()).isolated()) {
             return;
-        }
-        if (vote.hash() != Votes.SUCCESS) {
-            failed.add(vote.seqno());
         }
         for (final ServerHost host : hosts) {
             Check.that(!host.is(origin) || host.completed() >= vote.seqno(), "a node votes on DDL only after it has ended there",

@@ -213,7 +213,7 @@ final class ServerDdl {
         host.completed(table.seqno());
         if (!isEnding && (run.statement.failsEverywhere() || run.statement.failsOn() == host.number() && !host.isHealed())) {
             marks.hit(wasOpen ? NodeMark.OPEN_DDL_FAILED : NodeMark.BLOCKING_DDL_FAILED);
-            votes.failed(run.seqno);
+            votes.failed(run.seqno, "duplicate key");
         }
         if (run.call != 0) {
             clients.ended(run.seqno, run.call);

@@ -25,6 +25,7 @@ final class ServerFeed {
     private final ServerApplier applier;
     private final ServerClients clients;
     private final ServerDdl ddl;
+    private final ServerVotes votes;
     private final DdlWorkload workload;
     private final LargeData large = new LargeData();
     private long given;
@@ -34,12 +35,13 @@ final class ServerFeed {
     private int named = Tables.ALL;
 
     ServerFeed(final NodeProcess process, final ServerHost host, final UUID session, final ServerApplier applier,
-        final ServerClients clients, final ServerDdl ddl) {
+        final ServerClients clients, final ServerDdl ddl, final ServerVotes votes) {
         this.process = process;
         this.session = session;
         this.applier = applier;
         this.clients = clients;
         this.ddl = ddl;
+        this.votes = votes;
         workload = host.nodes().ddl();
         order = host.nodes().order();
         marks = host.nodes().marks();
@@ -176,7 +178,10 @@ final class ServerFeed {
             final int row = rows[i];
             Check.that(read < seqno, "a writer read what was before", read, row);
         }
-        applier.add(() -> ddl.letsPass(tables), () -> table.commit(seqno, true, call, rows));
+        applier.add(() -> ddl.letsPass(tables), () -> {
+            table.commit(seqno, true, call, rows);
+            votes.applied(seqno);
+        });
     }
 
     void part(final DirectBuffer data, final int offset, final int length) {

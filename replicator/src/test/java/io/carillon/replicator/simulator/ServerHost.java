@@ -5,17 +5,21 @@ package io.carillon.replicator.simulator;
 
 import io.carillon.certification.log.Durability;
 import io.carillon.certification.log.WriteSetLog;
+import io.carillon.group.Check;
 import io.carillon.group.DurableRingLog;
+import io.carillon.group.EntryKind;
 import io.carillon.group.Group;
 import io.carillon.group.GroupListener;
 import io.carillon.group.MemberId;
-import io.carillon.group.message.Configuration;
 import io.carillon.group.ring.RingState;
 import io.carillon.group.simulator.NodeProcess;
 import io.carillon.group.simulator.SimulatedHost;
 import io.carillon.group.simulator.UpperLayer;
 import io.carillon.group.simulator.Xoshiro256;
 import io.carillon.replicator.Replicator;
+import io.carillon.replicator.message.Control;
+import io.carillon.replicator.message.ControlCodec;
+import io.carillon.replicator.message.FlatWriter;
 
 /**
  * A node as it is: the production log, node state, verdicts and replicator, over a simulated disk and below a simulated
@@ -112,6 +116,21 @@ final class ServerHost implements SimulatedHost, UpperLayer {
         return operations;
     }
 
+    /** The node has lost a vote. Where appliers fail, its next server needs a snapshot, whether or not anybody can give one. */
+    void outvoted(final String reason) {
+        tell("outvoted", 0);
+        if (nodes.failures().happen()) {
+            table.markInconsistent();
+            Check.that(nodes.othersWithData(number) > 0, "after any votes at least one node serves: " + reason);
+        }
+    }
+
+    /** Lets a planted bug send what the replicator keeps back. */
+    void sendPastReplicator(final Control control) {
+        final FlatWriter encoded = new ControlCodec().encode(control);
+        member.offer(EntryKind.CONTROL, encoded.buffer(), 0, encoded.length());
+    }
+
     /** Tells whether nothing is to fail any more. */
     boolean isHealed() {
         return healed;
@@ -199,7 +218,7 @@ final class ServerHost implements SimulatedHost, UpperLayer {
 
     @Override
     public boolean hasDataOf(final long seqno) {
-        return table.history() != null && table.seqno() >= seqno;
+        return table.isUsable() && table.seqno() >= seqno;
     }
 
     @Override
@@ -238,7 +257,7 @@ final class ServerHost implements SimulatedHost, UpperLayer {
         member = group;
         final NodeProcess of = process;
         final WriteSetLog opened = files.log();
-        replicator = new Replicator(nodes.config(number), Configuration::viewOf, nodes.donors(), index -> {
+        replicator = new Replicator(nodes.config(number), nodes.views(), nodes.donors(), index -> {
             if (healed) {
                 return; // a log keeps what is young, and who is to come back then may have to find it
             }
@@ -264,6 +283,9 @@ final class ServerHost implements SimulatedHost, UpperLayer {
     }
 
     private void startServer(final boolean first) {
+        if (table.isInconsistent()) {
+            table.spoil();
+        }
         // Whose log is lost knows nobody to ask, and would begin a history of its own.
         final boolean again = table.history() != null && files.log().endIndex() > 0 && nodes.isToBootstrap();
         final boolean founds = first || again;

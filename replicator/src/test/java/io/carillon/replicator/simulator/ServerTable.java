@@ -17,6 +17,7 @@ final class ServerTable {
     /** Never lost again. */
     private long flushed = -1;
     private long digest;
+    private boolean isInconsistent;
 
     /** A copy as a donor makes one. */
     record Snapshot(UUID history, long seqno, long digest, long[] versions) {
@@ -34,6 +35,20 @@ final class ServerTable {
     /** History that it is of, or null: it is empty. */
     UUID history() {
         return history;
+    }
+
+    /** The node has lost a vote, and must not serve this data again. */
+    void markInconsistent() {
+        isInconsistent = true;
+    }
+
+    boolean isInconsistent() {
+        return isInconsistent;
+    }
+
+    /** Tells whether a server could serve this data, or give it to others. */
+    boolean isUsable() {
+        return history != null && !isInconsistent;
     }
 
     /** Last seqno committed, or -1. */
@@ -136,6 +151,7 @@ final class ServerTable {
     /** Half of it is replaced, or all of it is gone. */
     void spoil() {
         history = null;
+        isInconsistent = false;
         record = null;
         seqno = -1;
         flushed = -1;

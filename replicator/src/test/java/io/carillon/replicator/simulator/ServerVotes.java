@@ -3,26 +3,42 @@
 
 package io.carillon.replicator.simulator;
 
+import io.carillon.replicator.message.Control;
 import java.util.ArrayDeque;
 
-/** A server's votes on DDL statements that have failed there. */
+/** A server's votes on the DDL statements and write sets that have failed there. */
 final class ServerVotes {
-    private static final long ERROR = 0x77;
-    private static final int KEPT_MAX = 4;
+    /** As many as the provider keeps. */
+    private static final int KEPT_MAX = 16;
 
-    private final SimulatedServer server;
-    private final ArrayDeque<Long> failed = new ArrayDeque<>();
-
-    ServerVotes(final SimulatedServer server) {
-        this.server = server;
+    private record Failure(long seqno, String error) {
     }
 
-    void failed(final long seqno) {
+    private final SimulatedServer server;
+    private final ServerHost host;
+    private final ArrayDeque<Failure> failed = new ArrayDeque<>();
+
+    ServerVotes(final SimulatedServer server, final ServerHost host) {
+        this.server = server;
+        this.host = host;
+    }
+
+    /** The applier has ended another node's write set, and reports an error if the run has planted one. */
+    void applied(final long seqno) {
+        final String error = host.isHealed() ? null : host.nodes().failures().errorAt(host.number(), seqno);
+        if (error != null) {
+            failed(seqno, error);
+        }
+    }
+
+    void failed(final long seqno, final String error) {
         if (failed.size() == KEPT_MAX) {
             failed.poll();
         }
-        failed.add(seqno);
-        cast(seqno);
+        failed.add(new Failure(seqno, error));
+        host.nodes().votes().failed(seqno);
+        host.tell("fails", seqno);
+        cast(failed.getLast());
     }
 
     /** A primary view has come, and the sidecar may be a new one. */
@@ -35,9 +51,13 @@ final class ServerVotes {
         failed.clear();
     }
 
-    private void cast(final long seqno) {
+    private void cast(final Failure failure) {
         if (server.replicator() != null) {
-            server.replicator().vote(seqno, ERROR, "duplicate key");
+            final long hash = failure.error.hashCode() | Long.MIN_VALUE;
+            server.replicator().vote(failure.seqno, hash, failure.error);
+            if (host.nodes().bug() == NodeBug.LOSERS_COUNTED) {
+                host.sendPastReplicator(new Control.Vote(failure.seqno, hash));
+            }
         }
     }
 }

@@ -9,10 +9,16 @@ import io.carillon.group.EntryKind;
 import io.carillon.group.Group;
 import io.carillon.group.GroupListener;
 import io.carillon.group.MemberId;
+import io.carillon.group.ProtocolRange;
+import io.carillon.group.RingMember;
+import io.carillon.group.RingView;
+import io.carillon.group.ViewReader;
+import io.carillon.group.message.Configuration;
 import io.carillon.group.simulator.SimulatedHost;
 import io.carillon.group.simulator.SimulatedHosts;
 import io.carillon.group.simulator.Xoshiro256;
 import io.carillon.replicator.ReplicatorConfig;
+import io.carillon.replicator.message.Control;
 import io.carillon.sst.DonorChoice;
 import io.carillon.sst.TransferMember;
 import io.carillon.wsrep.NodeState;
@@ -54,6 +60,7 @@ final class SimulatedNodes implements SimulatedHosts {
     private final Xoshiro256 operators;
     private final double bootstraps;
     private final DdlWorkload ddl;
+    private final ApplyFailures failures;
     private final ObservedVotes votes = new ObservedVotes(hosts.values());
     private long sessions;
     private long answeredDdl = -1;
@@ -64,6 +71,12 @@ final class SimulatedNodes implements SimulatedHosts {
 
     /** {@code without} some kinds of trouble; whatever chances they have are drawn all the same. */
     SimulatedNodes(final long seed, final NodeBug bug, final Set<NodeTrouble> without) {
+        this(seed, bug, without, ApplyFailures.NONE);
+    }
+
+    /** The same with appliers that fail. */
+    SimulatedNodes(final long seed, final NodeBug bug, final Set<NodeTrouble> without, final ApplyFailures failures) {
+        this.failures = failures;
         this.bug = bug;
         this.without = without;
         this.seed = seed;
@@ -71,7 +84,7 @@ final class SimulatedNodes implements SimulatedHosts {
         final int window = WINDOW_MIN << random.below(3);
         final CertifierConfig certifier = new CertifierConfig(window, random.chance(0.2) ? 200 : 1 << 20, 200, Integer.MAX_VALUE);
         final long fateNs = Xoshiro256.stream(seed, "fates").chance(0.5) ? 0 : 10 * SECOND;
-        config = new ReplicatorConfig(certifier, 0, Integer.MAX_VALUE, FOR_EVER_NS, fateNs, 0,
+        config = new ReplicatorConfig(certifier, 0, Integer.MAX_VALUE, FOR_EVER_NS, fateNs, failures.votePolicy(),
             ReplicatorConfig.FlowLimits.of(random.chance(0.5) ? 16 : 200));
         order = new ReferenceOrder(certifier, marks);
         snapshots = new Snapshots(hosts::get, core, marks, Xoshiro256.stream(seed, "snapshots"), bug);
@@ -96,6 +109,10 @@ final class SimulatedNodes implements SimulatedHosts {
 
     DdlWorkload ddl() {
         return ddl;
+    }
+
+    ApplyFailures failures() {
+        return failures;
     }
 
     ObservedVotes votes() {
@@ -154,7 +171,7 @@ final class SimulatedNodes implements SimulatedHosts {
 
     /** Servers that have data, beside that of {@code node}: without any, nobody could be a donor ever again. */
     long othersWithData(final int node) {
-        return hosts.entrySet().stream().filter(other -> other.getKey() != node && other.getValue().table().history() != null).count();
+        return hosts.entrySet().stream().filter(other -> other.getKey() != node && other.getValue().table().isUsable()).count();
     }
 
     /** Servers that could be donors, beside that of {@code node}. */
@@ -192,6 +209,17 @@ final class SimulatedNodes implements SimulatedHosts {
         };
     }
 
+    /** How replicators read the views in their logs. */
+    ViewReader views() {
+        return bug == NodeBug.LOSERS_COUNTED ? entry -> beforeVoteRounds(Configuration.viewOf(entry)) : Configuration::viewOf;
+    }
+
+    private static RingView beforeVoteRounds(final RingView view) {
+        final ProtocolRange older = new ProtocolRange(1, Control.RoundVote.SINCE - 1);
+        return new RingView(view.group(), view.epoch(), view.index(), view.seqno(), view.number(), view.primary(), view.reason(),
+            view.members().stream().map(one -> new RingMember(one.id(), one.name(), one.weight(), one.info(), older)).toList());
+    }
+
     /** What the replicator of a node hears of it. */
     GroupListener hears(final GroupListener listener, final Group group) {
         return switch (bug) {
@@ -216,7 +244,7 @@ final class SimulatedNodes implements SimulatedHosts {
     public void stable(final long index, final long seqno, final MemberId origin, final EntryKind kind, final byte[] payload) {
         order.stable(seqno, origin, kind, payload);
         if (kind == EntryKind.CONTROL && ddl.happens()) {
-            votes.stable(origin, payload);
+            votes.stable(origin, payload, order);
         }
     }
 

@@ -57,10 +57,10 @@ final class SimulatedServer implements ReplicatedApplication {
         tasks = new ServerTasks(process);
         applier = new ServerApplier(tasks, host.applyMean(), host.random(), this::progress);
         clients = new ServerClients(this, host, session);
-        votes = new ServerVotes(this);
+        votes = new ServerVotes(this, host);
         ddl = new ServerDdl(this, host, applier, votes);
         positions = new ObservedPositions(ddl);
-        feed = new ServerFeed(process, host, session, applier, clients, ddl);
+        feed = new ServerFeed(process, host, session, applier, clients, ddl, votes);
         transfers = new ServerTransfers(process, this, host, feed);
         reads = new ServerReads(this, host);
         operator = new ServerOperator(this, host);
@@ -150,7 +150,7 @@ final class SimulatedServer implements ReplicatedApplication {
         return votes;
     }
 
-    /** Tells whether it has left because the group had another result of a DDL statement. */
+    /** Tells whether it has left because the group had another result of a write set. */
     boolean isOutvoted() {
         return isOutvoted;
     }
@@ -306,6 +306,7 @@ final class SimulatedServer implements ReplicatedApplication {
         if (host.nodes().votes().explain(reason)) {
             host.nodes().marks().hit(NodeMark.OUTVOTED);
             isOutvoted = true;
+            host.outvoted(reason);
             return;
         }
         // Donors that fail one after the other, or one that runs and whose sidecar comes too late with another log: it ends.
