@@ -66,7 +66,8 @@ def test_commit_latency_is_a_histogram_of_every_commit(nodes):
 
 
 def test_a_port_for_balancers_shows_nothing_more(nodes):
-    assert {get(FOR_BALANCERS, path, BEARER) for path in ('/', *PATHS)} == {SYNCED}
+    assert {get(FOR_BALANCERS, path, BEARER) for path in ('/', *PATHS[3:])} == {SYNCED}
+    assert [get(FOR_BALANCERS, path)[0] for path in (*PATHS[:3], '/writer/')] == [200, 200, 503, 404]
     assert 'carillon.http.token_file is set' in nodes.log_since(3, 0)
 
 
@@ -84,6 +85,7 @@ def test_with_a_token_only_health_checks_are_open(nodes):
 
 def test_only_the_writer_says_that_it_is(nodes):
     carillon(nodes, 1, 'drain', 'n3')
+    until(lambda: get(FOR_BALANCERS, '/ready') == (503, 'The node is not ready.'), 'the port without a token shows the drain')
     for drained, writer in (('n1', GUARDED), ('n2', LOCAL)):
         assert carillon(nodes, 1, 'drain', drained).returncode == 0
         until(lambda writer=writer: get(writer, '/writer')[0] == 200, 'the other node is the writer')

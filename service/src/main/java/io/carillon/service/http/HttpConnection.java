@@ -25,15 +25,19 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request and its answer. A client that asks for no route gets the fallback after its first line, when it has stopped sending, or when
- * it has sent nothing for a moment, as some load balancers do that were made for {@code clustercheck}.
+ * One request and its answer. A client that asks for no route gets the fallback after its first line, or when it has stopped sending.
+ * Some load balancers that were made for {@code clustercheck} send nothing at all. They look like clients whose request is late, so the
+ * fallback decides how silence is answered.
  *
  * <p><b>Threading:</b> the channel's event loop.
  */
@@ -42,14 +46,22 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final int BYTES_MAX = 64 << 10;
     private static final int HEADERS_MAX = 16 << 10;
     private static final long SILENCE_MS = 200;
+    /** Linux has resent a lost request three times by then, and HAProxy's check has not timed out yet. */
+    private static final long LATE_MS = 1500;
     private static final long REQUEST_MS = 5000;
     private static final long ANSWER_MS = 10_000;
     private static final long LINGER_MS = 800;
     private static final byte TLS_HANDSHAKE = 0x16;
+    private static final int BEGINNING_MAX = 256;
+    private static final Pattern UNFINISHED_LINE = Pattern.compile("(\\s*[A-Za-z]+( [^\\n]*)?)?");
+    private static final Pattern TARGET = Pattern.compile("\\S*/\\S*");
+    private static final Pattern SCHEME_AND_HOST = Pattern.compile("^(?i:https?)://[^/]*");
 
     private enum Phase {
         /** The first line has not come. */
         SILENT,
+        /** The first line has still not come, and the fallback has no answer that fits every request. */
+        LATE,
         /** A request for a route, or a TLS handshake, has begun. */
         READING,
         ANSWERING,
@@ -62,6 +74,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final HttpRoutes routes;
     private final HttpAccess access;
     private final HttpListener listener;
+    /** The first bytes that the client has sent. */
+    private final StringBuilder beginning = new StringBuilder();
     private Phase phase = Phase.SILENT;
     private @Nullable Future<?> deadline;
     private int received;
@@ -87,13 +101,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         cancelDeadline();
         final long ms = switch (next) {
             case SILENT -> routes.fallback() == null ? REQUEST_MS : SILENCE_MS;
+            case LATE -> LATE_MS;
             case READING -> REQUEST_MS;
             case ANSWERING -> ANSWER_MS;
             case STREAMING -> 0;
             case LINGERING -> LINGER_MS;
         };
         if (ms > 0 && channel.isOpen()) {
-            deadline = channel.eventLoop().schedule(this::giveUp, ms, TimeUnit.MILLISECONDS);
+            deadline = channel.eventLoop().schedule(this::onDeadline, ms, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -104,14 +119,35 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private boolean isUnanswered() {
-        return phase == Phase.SILENT || phase == Phase.READING;
+        return lacksFirstLine() || phase == Phase.READING;
+    }
+
+    private boolean lacksFirstLine() {
+        return phase == Phase.SILENT || phase == Phase.LATE;
+    }
+
+    private boolean mayStillAsk() {
+        return !hasInputEnded && UNFINISHED_LINE.matcher(beginning).matches();
+    }
+
+    private void onDeadline() {
+        final HttpRoutes.Fallback fallback = routes.fallback();
+        if (phase != Phase.SILENT || fallback == null || !mayStillAsk()) {
+            giveUp();
+        } else if (fallback.earlyReplyToSilence() instanceof HttpReply reply) {
+            answer(reply);
+        } else {
+            enter(Phase.LATE);
+        }
     }
 
     /** Waits no longer for the client. */
     private void giveUp() {
         final HttpRoutes.Fallback fallback = routes.fallback();
-        if (phase == Phase.SILENT && fallback != null) {
-            answer(fallback.reply(""));
+        if (lacksFirstLine() && fallback != null) {
+            // A malformed request may still name a health check, and must not pass by the answer of another one.
+            final Matcher target = TARGET.matcher(beginning);
+            answer(mayStillAsk() ? fallback.lastReplyToSilence() : fallback.reply(target.find() ? path(target.group()) : ""));
         } else if (phase == Phase.READING && !isEncrypted) {
             answer(HttpReply.text(HttpResponseStatus.REQUEST_TIMEOUT, "The request has not arrived whole."));
         } else {
@@ -126,7 +162,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private static String path(final HttpRequest request) {
-        return request.uri().split("\\?", 2)[0];
+        return path(request.uri());
+    }
+
+    private static String path(final String target) {
+        return SCHEME_AND_HOST.matcher(target.split("\\?", 2)[0]).replaceFirst("");
     }
 
     private void onRequestLine(final HttpRequest request) {
@@ -167,7 +207,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void onMalformed(final Throwable cause) {
-        if (phase == Phase.SILENT && routes.fallback() != null) {
+        if (lacksFirstLine() && routes.fallback() != null) {
             giveUp();
         } else if (cause instanceof TooLongHttpHeaderException) {
             answer(HttpReply.text(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE, "The headers exceed " + HEADERS_MAX + " bytes."));
@@ -245,6 +285,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 isEncrypted = true;
                 context.pipeline().addAfter(context.name(), null, tls.newHandler(context.alloc()));
                 enter(Phase.READING);
+            }
+            if (lacksFirstLine()) {
+                final int length = Math.min(bytes.readableBytes(), BEGINNING_MAX - beginning.length());
+                beginning.append(bytes.getCharSequence(bytes.readerIndex(), length, StandardCharsets.ISO_8859_1));
             }
             received += bytes.readableBytes();
             if (received > BYTES_MAX) {

@@ -20,10 +20,15 @@ public final class HttpRoutes {
     }
 
     /** The answer to whatever is no request for a route. */
-    @FunctionalInterface
     public interface Fallback {
-        /** {@code path} is empty if the client has sent nothing, or no HTTP. */
+        /** The client has asked for {@code path}. That is empty if the client has ended without a request, or speaks no HTTP. */
         HttpReply reply(String path);
+
+        /** The client has been silent for a moment, and its request may still come. Null means that the listener waits longer. */
+        @Nullable HttpReply earlyReplyToSilence();
+
+        /** The listener waits no longer for a silent client, whose request may still be on its way. */
+        HttpReply lastReplyToSilence();
     }
 
     sealed interface Route {

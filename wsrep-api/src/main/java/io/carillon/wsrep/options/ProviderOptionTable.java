@@ -4,6 +4,7 @@
 package io.carillon.wsrep.options;
 
 import static io.carillon.wsrep.options.ProviderOption.Type.BOOL;
+import static io.carillon.wsrep.options.ProviderOption.Type.BOOL_OR_AUTO;
 import static io.carillon.wsrep.options.ProviderOption.Type.BOOL_OR_INTEGER;
 import static io.carillon.wsrep.options.ProviderOption.Type.DURABILITY;
 import static io.carillon.wsrep.options.ProviderOption.Type.DURATION;
@@ -189,6 +190,7 @@ final class ProviderOptionTable {
         add(fixed("carillon.fate_timeout", DURATION, null));
         add(dynamic("carillon.gather", BOOL, null));
         add(fixed("carillon.http", TEXT, null));
+        add(fixed("carillon.http.answer_silence", BOOL_OR_AUTO, null));
         add(fixed("carillon.http.ssl_cert", TEXT, null));
         add(fixed("carillon.http.ssl_key", TEXT, null));
         add(fixed("carillon.http.token_file", TEXT, null));

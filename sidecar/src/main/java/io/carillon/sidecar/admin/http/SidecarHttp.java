@@ -16,7 +16,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.net.InetSocketAddress;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,6 @@ import org.slf4j.LoggerFactory;
 public final class SidecarHttp implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SidecarHttp.class);
     private static final long LISTEN_AGAIN_NS = 1_000_000_000L;
-    private static final Set<String> CHECKS = Set.of("/live", "/ready", "/writer", "/metrics");
 
     private final EngineLoop loop = EngineLoop.start("carillon-http");
     private final HttpOptions options;
@@ -40,7 +38,6 @@ public final class SidecarHttp implements AutoCloseable {
     private final Monitor monitor;
     private final HttpAccess access;
     private final boolean isOnlyForBalancers;
-    private boolean isClosedPathSaid;
     private volatile boolean isTakenSaid;
     private volatile @Nullable Channel listening;
 
@@ -65,11 +62,11 @@ public final class SidecarHttp implements AutoCloseable {
     }
 
     private HttpRoutes routes() {
-        final HttpRoutes routes = new HttpRoutes().otherwise(this::forBalancers);
+        final HttpRoutes routes = new HttpRoutes().otherwise(new ClustercheckFallback(options, health))
+            .check("/live", () -> check(health.get().live(), "The node is live.", "The node is not live."))
+            .check("/ready", () -> check(health.get().ready(), "The node is ready.", "The node is not ready."))
+            .check("/writer", () -> check(health.get().writer(), "This node is the writer.", "This node is not the writer."));
         return isOnlyForBalancers ? routes : routes
-            .check("/live", () -> HttpReply.check(health.get().live(), "The node is live."))
-            .check("/ready", () -> HttpReply.check(health.get().ready(), "The node is ready."))
-            .check("/writer", () -> HttpReply.check(health.get().writer(), "This node is the writer."))
             .guarded("/metrics", monitor::metrics)
             .guarded("/api/status", () -> monitor.status().thenApply(HttpReply::json))
             .guarded("/api/curves", () -> monitor.curves().thenApply(HttpReply::json))
@@ -79,17 +76,9 @@ public final class SidecarHttp implements AutoCloseable {
                 HttpReply.text(HttpResponseStatus.FOUND, "The page has no slash at its end.").with("Location", ".." + LivePage.PATH)));
     }
 
-    private HttpReply forBalancers(final String path) {
-        if (CHECKS.contains(path) && !isClosedPathSaid) {
-            isClosedPathSaid = true;
-            LOG.warn("A client has asked for {}, and has got the answer of /: a port that other machines can reach has no other path until"
-                + " carillon.http.token_file is set", path);
-        }
-        final String why = health.get().balancer();
-        final HttpReply reply = HttpReply.bare(why == null,
-            why == null ? "Galera cluster node is synced.\r\n" : "Galera cluster node is not synced. " + why + "\r\n");
-        // A browser connects while its user still types, and then takes the answer to its silence for the page.
-        return path.isEmpty() && !isOnlyForBalancers ? reply.with("Refresh", "1") : reply;
+    /** A reason can name members and errors, so a port that is open without a token says only that the check has failed. */
+    private HttpReply check(final @Nullable String reason, final String passed, final String failed) {
+        return HttpReply.check(reason != null && isOnlyForBalancers ? failed : reason, passed);
     }
 
     private void listen() {

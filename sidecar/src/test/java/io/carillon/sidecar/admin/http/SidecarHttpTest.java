@@ -4,6 +4,7 @@
 package io.carillon.sidecar.admin.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.group.transport.EngineLoop;
@@ -14,20 +15,24 @@ import io.carillon.sidecar.admin.AdminService;
 import io.carillon.sidecar.admin.HealthChecks;
 import io.carillon.sidecar.admin.ServerCondition;
 import io.carillon.sidecar.monitor.Monitor;
+import io.carillon.wsrep.options.ProviderOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever a load balancer sends, it gets the answer, and nobody keeps it from others. The time limit turns a hang into a failure. */
@@ -37,18 +42,21 @@ final class SidecarHttpTest {
         + "Galera cluster node is synced.\r\n";
 
     private volatile String trouble;
+    private volatile String unready;
+    private volatile String notWriter;
+    private HttpOptions.Silence silence = HttpOptions.Silence.WHEN_CHECKS_AGREE;
     private SidecarHttp server;
     private InetSocketAddress address;
     private final EngineLoop engine = EngineLoop.start("engine");
     private final Monitor monitor = new Monitor(new AdminService(engine, () -> null, null), this::checks);
 
     private HealthChecks checks() {
-        return new HealthChecks(trouble, null, "The node is draining.", "The node is draining.", ServerCondition.ABSENT);
+        return new HealthChecks(trouble, null, unready, notWriter, ServerCondition.ABSENT);
     }
 
     private SidecarHttp start(final String host, final int port) {
-        return SidecarHttp.start(new HttpOptions(new ListenAddress(host, port), new HttpSecrets("", null, null, null)), this::checks,
-            monitor);
+        return SidecarHttp.start(new HttpOptions(new ListenAddress(host, port), new HttpSecrets("", null, null, null), silence),
+            this::checks, monitor);
     }
 
     @BeforeEach
@@ -182,9 +190,74 @@ final class SidecarHttpTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/live", "/ready", "/writer", "/metrics", "/api/status", "/api/curves", "/api/events", "/ui"})
+    @ValueSource(strings = {"/metrics", "/api/status", "/api/curves", "/api/events", "/ui"})
     void aPortThatWasOpenedForBalancersShowsNothingMore(final String path) throws IOException {
         assertEquals(SYNCED, ask("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n"));
+    }
+
+    @Test
+    void healthChecksNeedNoTokenAndThenGiveNoReasons() throws IOException {
+        assertReply(200, "This node is the writer.", ask("GET /writer HTTP/1.0\r\n\r\n"));
+        unready = "The node is draining.";
+        notWriter = unready;
+        assertReply(503, "This node is not the writer.", ask("OPTIONS /writer?a=b HTTP/1.0\r\n\r\n"));
+        assertReply(503, "The node is not ready.", ask("GET http://db1:9200/ready HTTP/1.1\r\n\r\n"));
+        assertReply(200, "The node is live.", ask("GET /live HTTP/1.0\r\n\r\n"));
+    }
+
+    private static void assertReply(final int status, final String text, final String reply) {
+        assertTrue(reply.startsWith("HTTP/1.1 " + status) && reply.contains("\r\n\r\n" + text), reply);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/writer/", "//writer", "/Writer", "writer", "/writer%20", "/%2Fwriter", "/api/writer", "/write", "/writter",
+        "/writers", "/READY", "/readyz", "/live/", "/writer\n", "/writer and more"})
+    void aNearMissDoesNotPass(final String target) throws IOException {
+        assertReply(404, "The health checks are", ask("GET " + target + " HTTP/1.0\r\n\r\n"));
+    }
+
+    /** Sends {@code early}, sees that the usual time for silence brings no answer, and sends {@code late}. */
+    private String askLate(final String early, final String late) throws IOException {
+        try (Socket client = connect()) {
+            client.getOutputStream().write(early.getBytes(StandardCharsets.US_ASCII));
+            client.setSoTimeout(300);
+            assertThrows(SocketTimeoutException.class, () -> client.getInputStream().read());
+            client.setSoTimeout(0);
+            client.getOutputStream().write(late.getBytes(StandardCharsets.US_ASCII));
+            return answer(client);
+        }
+    }
+
+    @Test
+    void aLateRequestGetsItsOwnAnswer() throws IOException {
+        notWriter = "Another node is the writer.";
+        assertReply(503, "This node is not the writer.", askLate("", "GET /writer HTTP/1.0\r\n\r\n"));
+        assertReply(503, "This node is not the writer.", askLate("GET /w", "riter HTTP/1.0\r\n\r\n"));
+        trouble = "The server is a donor.";
+        assertReply(200, "The node is live.", askLate("", "GET /live HTTP/1.0\r\n\r\n"));
+    }
+
+    @Test
+    void besideTheWriterOnlyClientsThatCannotMeanItPassWithoutARequest() throws IOException {
+        notWriter = "Another node is the writer.";
+        assertReply(408, "Galera cluster node is synced.", ask(""));
+        assertEquals(SYNCED, ask("\n"));
+        assertEquals(SYNCED, ask("GET /\n"));
+        assertEquals(SYNCED, ask("GET /alive HTTP/1.0\r\n"));
+        whoEndsHisSideGetsTheAnswerAtOnce();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"YES, Another node is the writer., 200", "no, , 408", "Auto, , 200"})
+    void anOptionDecidesHowSilenceIsAnswered(final String value, final String whyNotWriter, final int status) throws Exception {
+        final ProviderOptions options = new ProviderOptions();
+        options.initialise("carillon.http.answer_silence=" + value);
+        silence = Objects.requireNonNull(HttpOptions.of(options)).silence();
+        notWriter = whyNotWriter;
+        try (SidecarHttp local = start("127.0.0.1", 0)) {
+            address = listening(local);
+            assertReply(status, "", ask(""));
+        }
     }
 
     @Test
@@ -193,6 +266,7 @@ final class SidecarHttpTest {
             address = listening(local);
             assertEquals(SYNCED, ask("GET /health HTTP/1.0\r\n"));
             assertEquals(SYNCED.replace("Connection:", "Refresh: 1\r\nConnection:"), ask(""));
+            unready = "The node is draining.";
             assertTrue(ask("GET /live HTTP/1.0\r\n\r\n").startsWith("HTTP/1.1 200 "));
             assertTrue(ask("OPTIONS /ready HTTP/1.0\r\n\r\n").matches("(?s)HTTP/1.1 503 .*\r\n\r\nThe node is draining.\n"));
             assertTrue(ask("GET /metrics HTTP/1.0\r\n\r\n").contains("\ncarillon_server_up 0.0\n"));
