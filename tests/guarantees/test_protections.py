@@ -7,9 +7,11 @@ from pathlib import Path
 import pymysql
 import pytest
 
+from monitoring.test_doctor import doctor
 from rig import until
 from rig.changed_programs import changed_library, misspelt
 from rig.mysql_groups import is_running
+from rig.observers import await_problem, state_directory
 
 pytestmark = pytest.mark.servers(NODES='2', POOL='32M', RECOVER='no')
 
@@ -75,3 +77,10 @@ def test_unsafe_flag_cannot_be_set_at_run_time(lacking, value):
 
 def test_log_names_the_missing_symbol(lacking):
     assert 'gtid_domain is off, because the server does not export wsrep_gtid_domain_iQ' in Path(lacking.log_file(2)).read_text()
+
+
+def test_status_metrics_and_doctor_show_what_is_off(lacking):
+    for name in ('gtid_domain', 'lock_watch'):
+        await_problem(lacking.http(2), 'protection', f'{name} is off on n2', f'carillon_protection_off{{protection="{name}"}} 1')
+    findings = ' '.join(doctor('--server-config=/dev/null', '--dir', state_directory(lacking, 2), lacking.socket(2)))
+    assert 'lock_watch is off on n2' in findings and 'partial_rollbacks' not in findings

@@ -100,9 +100,17 @@ def test_mysql_is_compared_with_the_plugin_that_it_would_load(examine, mysql_lin
 
 
 @pytest.mark.long
+def test_only_the_installed_program_must_find_its_plugins(examine, mysql_lines):
+    report = examine(*mysql_lines, 'plugin_dir = @', program=mysql.home() / 'bin/mysqld')
+    expect(report)
+    assert any('cannot load its plugins' in each for each in report['unchecked'])
+    assert "Can't open shared library" in examine(*mysql_lines, 'plugin_dir = @')['findings'][0]['text']
+
+
+@pytest.mark.long
 def test_mariadb_12_is_untested_and_has_its_scripts_in_another_package(examine, place):
     program = Path(place, 'mariadbd')
-    program.write_text('#!/bin/sh\necho mariadbd Ver 12.3.3-MariaDB for debian-linux-gnu\n')
+    program.write_text('#!/bin/sh\necho mariadbd Ver 12.3.3-MariaDB-1 from Debian for debian-linux-gnu\n')
     program.chmod(0o755)
     report = examine(*MARIADB, program=program, before=f'mount --bind {place}/my.cnf /usr/bin/wsrep_sst_rsync')
     expect(report, 'note: MariaDB 12.3.3 on this machine is of a series that Carillon is not tested', 'install mariadb-server-galera')

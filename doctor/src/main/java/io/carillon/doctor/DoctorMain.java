@@ -176,7 +176,14 @@ public final class DoctorMain implements Callable<Integer> {
 
     private OptionReading readOptions(final ServerProgram program, final Advice advice) {
         try {
-            return program.readOptions(serverFile);
+            final OptionReading reading = program.readOptions(serverFile);
+            // A program that is only unpacked looks for plugins where those of the installed version are, or where Carillon's is not.
+            if (programFile != null && reading.errors().stream().anyMatch(error -> error.startsWith("Can't open shared library"))) {
+                advice.unchecked("Whether " + program.path() + " accepts all options, since it cannot load its plugins from where it is: "
+                    + String.join(" ", reading.errors()) + " Run the doctor again when it is installed");
+                return new OptionReading(reading.names(), reading.values(), List.of(), List.of());
+            }
+            return reading;
         } catch (final IOException e) {
             advice.unchecked("How " + program.path() + " reads its options: " + e.getMessage());
             return OptionReading.NONE;

@@ -17,12 +17,21 @@ final class RunningNodeCheck implements Examination {
     @Override
     public void run(final ExaminedMachine machine, final Advice advice) {
         for (final JsonNode problem : machine.status().at("/overview/problems")) {
-            final boolean isOwn = problem.path("node").asText().equals(machine.status().path("node").asText());
-            if (!(isOwn && problem.path("code").asText().equals("certificate"))) { // CertificateCheck has read its files
+            if (!isFoundByAnotherCheck(problem, machine, advice)) {
                 final String level = problem.path("level").asText();
                 advice.add(level.equals("error") ? Level.ERROR : level.equals("warning") ? Level.WARNING : Level.NOTE,
                     problem.path("text").asText(), problem.path("advice").asText(), problem.path("command").asText());
             }
         }
+    }
+
+    private static boolean isFoundByAnotherCheck(final JsonNode problem, final ExaminedMachine machine, final Advice advice) {
+        final String node = problem.path("node").asText();
+        return switch (problem.path("code").asText()) {
+            case "certificate" -> node.equals(machine.status().path("node").asText()); // CertificateCheck has read its files
+            // ReplicaCheck knows the channel's error, but only of a MySQL at which the doctor can log in.
+            case "replica-stopped", "replica-connecting" -> advice.findings().stream().anyMatch(found -> found.subject().equals("replica"));
+            default -> false;
+        };
     }
 }

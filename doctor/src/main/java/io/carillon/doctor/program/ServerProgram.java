@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param version what it prints for {@code --version}, from the number on.
  */
 public record ServerProgram(Path path, String version) {
-    private static final Pattern VERSION = Pattern.compile("\\bVer (\\d+\\.\\d+\\.\\d+\\S* for .*)");
+    private static final Pattern VERSION = Pattern.compile("\\bVer (\\d+\\.\\d+\\.\\d+.* for .*)");
 
     /** Throws {@link IOException} if {@code path} does not run on this machine, or is no database server. */
     public static ServerProgram at(final Path path) throws IOException {
