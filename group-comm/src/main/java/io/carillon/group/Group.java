@@ -50,8 +50,37 @@ public interface Group {
     default void abandonLog(final long afterSeqno, final String why) {
     }
 
+    /** Who keeps the reports of losses. */
+    default LossListener losses() {
+        return LossListener.NOBODY;
+    }
+
     /** As {@link #abandonLog}, but reports no loss: the group is not known to lack these write sets. */
     default void saveLog(final long afterSeqno) {
+    }
+
+    /** Sets who decides which groups this node may join; once, before {@link #join}. */
+    default void guard(final DataGuard guard) {
+    }
+
+    /** The group of the newest configuration in the log; null if there is none, and before {@link #join}. */
+    default @Nullable UUID loggedGroup() {
+        return null;
+    }
+
+    /** The nodes of other groups that this node has refused for some seconds. */
+    default List<Stranger> strangers() {
+        return List.of();
+    }
+
+    /** {@code pc.bootstrap}: makes the members that are here a primary view. No effect in one. */
+    default void bootstrap() {
+        throw new UnsupportedOperationException("this group takes no commands of an operator");
+    }
+
+    /** Ends the membership without order, as a crash would; the listener hears nothing. */
+    default void abandon() {
+        throw new UnsupportedOperationException("this group takes no commands of an operator");
     }
 
     /** Outside of a group: empties the log and takes a new id, so that the next {@link #join} is that of a member without a vote. */

@@ -3,6 +3,9 @@
 
 package io.carillon.group;
 
+import io.carillon.wsrep.Gtid;
+import java.util.UUID;
+
 /**
  * Is told when acknowledged entries may be lost (docs/internals/ring.md, section 12). The calls come from within the ring: the listener may
  * read the log, and must not call the group. What it keeps must be durable when it returns; if it throws, the member stops and loses
@@ -29,6 +32,10 @@ public interface LossListener {
 
     /** The server has applied up to {@code appliedSeqno}, the log ends with {@code loggedSeqno}, and the group may lack the rest. */
     default void serverAhead(final long loggedSeqno, final long appliedSeqno) {
+    }
+
+    /** A snapshot of {@code group} is about to replace the server's databases, which are at {@code data} in another history. */
+    default void superseded(final Gtid data, final UUID group) {
     }
 
     /** The history of the linked peer {@code name} has other stable entries than this member's after {@code forkSeqno}. */

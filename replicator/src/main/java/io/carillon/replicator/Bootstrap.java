@@ -14,6 +14,7 @@ import io.carillon.wsrep.ReplicatedApplication.ViewUse;
 import io.carillon.wsrep.View;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +75,12 @@ final class Bootstrap {
         return last != null && last.group().equals(position.uuid()) && node.log().endSeqno() >= position.seqno();
     }
 
+    /** The group of the log; null if the log names none. */
+    @Nullable UUID loggedGroup() {
+        final RingView last = lastView();
+        return last == null ? null : last.group();
+    }
+
     /** The log's last configuration; null where it has none. May read all of the log. */
     private RingView lastView() {
         final RingLog log = node.log();
@@ -89,6 +96,10 @@ final class Bootstrap {
      * name. Otherwise others may hold what this server has not, by the numbers that are given anew: the history gets a name of its own.
      */
     private void beginHistory(final UUID logged) {
+        if (node.data.isEmptyServer() && !node.local.session.state().isDefined()) {
+            // Only grastate.dat claims a history. Were it continued, the nodes with its databases would take an empty snapshot.
+            node.progress.position = Gtid.UNDEFINED;
+        }
         final Gtid position = node.progress.position;
         final boolean goesOn = position.isDefined() && node.saved.seqno() >= 0 && !node.saved.othersStayed();
         node.group.history(goesOn ? position.uuid() : null);

@@ -4,6 +4,7 @@
 package io.carillon.replicator;
 
 import io.carillon.group.EntryKind;
+import io.carillon.group.GroupOrigin;
 import io.carillon.group.LogEntry;
 import io.carillon.group.MemberId;
 import io.carillon.group.RingLog;
@@ -15,12 +16,13 @@ import io.carillon.wsrep.DataContents;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.PositionStore;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time from a founding by count until a second node has the founder's data. The founder's server has no position yet, and must start
+ * The time from a founding until a second node has the founder's data. The founder's server has no position yet, and must start
  * from the data that it has, also after a crash (docs/internals/replication.md, "Beginning a group").
  */
 final class FirstStart {
@@ -37,7 +39,8 @@ final class FirstStart {
     /** What the server has, if nothing says that its data was ever in a group; else null. */
     @Nullable DataContents contentsWithoutHistory() {
         final NodeSession session = node.local.session;
-        final boolean hasHistory = session.isRunning() || session.state().isDefined() || !node.saved.uuid().equals(Gtid.UNDEFINED_UUID);
+        final boolean hasHistory = session.isRunning() || session.state().isDefined() || !node.saved.uuid().equals(Gtid.UNDEFINED_UUID)
+            || node.data.discardedFor() != null;
         return hasHistory ? null : session.positions().contents();
     }
 
@@ -52,7 +55,7 @@ final class FirstStart {
             if (entry.kind.isConfiguration()) {
                 final RingView view = views.read(entry);
                 final List<MemberId> voters = view.members().stream().filter(member -> member.weight() > 0).map(RingMember::id).toList();
-                founder = index == 1 && view.reason().equals(RingView.FOUNDED_BY_COUNT) ? voters.getFirst() : founder;
+                founder = index == 1 && isFirstView(view) ? voters.getFirst() : founder;
                 if (!voters.equals(List.of(founder))) {
                     return MemberId.NONE;
                 }
@@ -61,10 +64,27 @@ final class FirstStart {
         return founder;
     }
 
+    /** A database server that was told to begin a group is in the same place as one that a count has chosen. */
+    private boolean isFirstView(final RingView view) {
+        return view.reason().equals(RingView.FOUNDED_BY_COUNT) || (view.seqno() == 1 && !node.local.product.isEmpty());
+    }
+
+    /** Tells whether the whole log shows that no client has ever written to the group. */
+    boolean isUnwritten() {
+        return LongStream.rangeClosed(1, node.log().endIndex())
+            .allMatch(index -> node.log().read(index, entry) && entry.kind != EntryKind.WRITE_SET);
+    }
+
     /** Tells whether this node, which enters with {@code view}, begins the history from the data that its server has. */
     boolean beginsHere(final RingView view, final ViewReader views) {
-        return !node.progress.position.isDefined() && founder(views).equals(node.self())
+        return !node.progress.position.isDefined() && founder(views).equals(node.self()) && !hasLostDatabases(view)
             && view.members().stream().noneMatch(member -> !member.id().equals(node.self()) && MemberState.of(member).hasData());
+    }
+
+    /** Other nodes would give up their data for a group that began with databases, so an emptied founder must not continue that group. */
+    private boolean hasLostDatabases(final RingView view) {
+        final GroupOrigin.Kind origin = GroupOrigin.of(view.group()).kind();
+        return (origin == GroupOrigin.Kind.DATABASES || origin == GroupOrigin.Kind.DERIVED) && node.data.isEmptyServer();
     }
 
     /** Tells whether the founder's server has to wait for its system tables, and asks for them. */

@@ -121,7 +121,7 @@ final class LocalMember {
             self == null ? MemberId.NONE : node.state.writer(), reach.isReadOnly(),
             node.handover != null && node.handover.term().claims(), node.addresses.plan());
         return new MemberInfo(session.session(), session.name(), session.incoming(), state, desyncCount, node.config.segment(),
-            node.progress.released, writeRate, node.progress.stateCursor, server, routing, product).encode();
+            node.progress.released, writeRate, node.progress.stateCursor, server, routing, product, node.data.atStart()).encode();
     }
 
     /** What endpoints need to know of the server. */

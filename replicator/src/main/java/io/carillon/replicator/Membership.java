@@ -19,6 +19,7 @@ import io.carillon.wsrep.PositionStore;
 import io.carillon.wsrep.ReplicatedApplication.ViewUse;
 import io.carillon.wsrep.View;
 import io.carillon.wsrep.WsrepStatus;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +49,8 @@ final class Membership {
     private final Bootstrap bootstrap;
     private final RestoredData restored;
     private final LogEntry entry = new LogEntry();
+    private String cluster = "";
+    private List<String> addresses = List.of();
     private String donors = "";
     private boolean found;
     private long connectCall = SubmissionQueue.NOBODY;
@@ -74,7 +77,7 @@ final class Membership {
         this.departure = departure;
         transfer = feed.transfer();
         bootstrap = new Bootstrap(node, views, feed);
-        restored = new RestoredData(node, feed, bootstrap::isLogged);
+        restored = new RestoredData(node, feed, bootstrap);
     }
 
     void waitsWithoutLimit(final boolean on) {
@@ -142,10 +145,11 @@ final class Membership {
             node.answer(call, WsrepStatus.NODE_FAIL, e.getMessage());
             return;
         }
+        node.data.connects();
         // A sidecar that was replaced under a running server founds nothing, whatever the server was started with:
         // the group goes on without it.
         final boolean resumed = node.local.session.isRunning() && !feed.delivery().isStarted();
-        found = !resumed && !transfer.isAsked() && (bootstrap || address.addresses().isEmpty());
+        found = !resumed && !transfer.isAsked() && (bootstrap || address.addresses().isEmpty() && node.data.discardedFor() == null);
         if (!node.lastResort.connects(found) && found && !node.saved.safeToBootstrap()) {
             node.answer(call, WsrepStatus.NODE_FAIL,
                 "It may not be safe to bootstrap the cluster from this node. It was not the last one to leave the"
@@ -158,8 +162,35 @@ final class Membership {
             node.local.session = node.local.session.as(node.local.nextSession);
             node.local.nextSession = null;
         }
+        if (found) {
+            node.data.keep();
+        }
         departure.connects();
+        cluster = clusterName;
+        addresses = address.addresses();
+        donors = donor;
+        join(resumed);
+    }
+
+    /** Tells whether the server waits for its first view, so that it can still begin a group or take a snapshot. */
+    boolean isStarting() {
+        return node.lifecycle.is(NodePhase.CONNECTING) && isAwaited() && !transfer.isAsked();
+    }
+
+    /** An operator has decided about the data of a server that {@link #isStarting}: it looks for a group anew, or {@code founds} one. */
+    void joinAgain(final boolean founds) {
+        node.group.abandon();
+        node.saved.left();
+        node.progress.position = startPosition(node.local.session);
+        node.data.connects();
+        found = founds;
+        node.lastResort.connects(found);
+        join(false);
+    }
+
+    private void join(final boolean resumed) {
         restored.beforeJoin(found);
+        node.dataWait.reset();
         node.lifecycle.enter(NodePhase.CONNECTING, "the application connects");
         node.progress.stableIndex = 0;
         // What was committed in another group says nothing here; the same is known again as soon as it is fed.
@@ -172,7 +203,6 @@ final class Membership {
         looksAround = false;
         lookAroundUntilNs = node.now() + LOOK_AROUND_NS;
         connectDeadlineNs = node.now() + node.config.waitPrimaryNs();
-        donors = donor;
         transfer.begin(donors, resumed);
         node.takeover.begin(resumed);
         if (resumed) {
@@ -183,7 +213,7 @@ final class Membership {
         node.group.withoutHistory(node.firstStart.contentsWithoutHistory());
         final long wanted = node.progress.position.isDefined() ? node.progress.position.seqno() + 1 : -1;
         node.saved.connects(node.progress.position);
-        node.group.join(clusterName, address.addresses(), found, wanted, node.local.info());
+        node.group.join(cluster, addresses, found, wanted, node.local.info());
     }
 
     /**
@@ -279,7 +309,7 @@ final class Membership {
             // What the process before this one had and was not ordered until here died with it.
             node.openCalls.inheritedUntil(joinView.index());
             node.showGtidDomain(joinView);
-            node.progress.position = node.lastResort.positionIn(joinView, restored.positionInGroup(node.progress.position));
+            node.progress.position = node.lastResort.positionIn(joinView, restored.positionIn(joinView, node.progress.position));
             transfer.entered(joinView, found, node.progress.position);
             ownState.entered(joinView);
             answerConnect(WsrepStatus.OK, "");
@@ -301,6 +331,7 @@ final class Membership {
         sender.primaryView();
         transfer.view(view, node.now());
         if (node.local.session != null) {
+            node.data.noteView(view);
             node.saved.votesComeAgain(view.seqno());
             node.saved.set(node.lifecycle.is(NodePhase.FEEDING) ? view.group() : node.saved.uuid(), -1, view.members().size() == 1);
         }
@@ -394,7 +425,7 @@ final class Membership {
 
     /** Time passed, or the application committed more. */
     void tick(final long nowNs) {
-        if (waitsWithoutLimit || node.group.isObstructed()) {
+        if (waitsWithoutLimit || node.group.isObstructed() || node.dataWait.awaitsChoice()) {
             connectDeadlineNs = nowNs + node.config.waitPrimaryNs(); // the missing members, or an operator, must find this node running
         }
         if (node.lifecycle.is(NodePhase.CONNECTING) && isAwaited() && nowNs - connectDeadlineNs >= 0) {

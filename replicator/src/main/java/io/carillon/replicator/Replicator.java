@@ -469,6 +469,7 @@ public final class Replicator implements ReplicationEngine {
     /** To be called when {@link #nextDeadlineNs} is due. */
     public void onTimer(final long nowNs) {
         tickNs = nowNs;
+        node.dataWait.tick(nowNs);
         membership.tick(nowNs);
         sender.tick(nowNs);
         transfer.tick(nowNs);
@@ -520,6 +521,10 @@ public final class Replicator implements ReplicationEngine {
     public boolean isWeighed(final int weight) {
         final MemberState self = node.isActive() ? node.state.member(node.self()) : null;
         return self == null || self.weight() == 0 || self.weight() == weight;
+    }
+
+    public RecoveryCommands recovery() {
+        return new RecoveryCommands(node, membership);
     }
 
     /** {@code evs.auto_evict} and {@code evs.delayed_keep_period}. */

@@ -68,6 +68,8 @@ public final class ReplicatorContext {
     final MinVoters minVoters = new MinVoters(this);
     final MovingAddresses addresses = new MovingAddresses(this);
     final FirstStart firstStart = new FirstStart(this);
+    final OwnData data = new OwnData(this);
+    final DataWait dataWait = new DataWait(this);
     /** Null: no endpoint can run beside this node, as with an embedded store. */
     @Nullable Handover handover;
     /** Little room is left for the log, though all that is not needed here was dropped. */
@@ -90,6 +92,7 @@ public final class ReplicatorContext {
     /** Binds the group. */
     public void group(final Group newGroup) {
         group = newGroup;
+        newGroup.guard(data);
         offers.group(newGroup);
         lifecycle.group(newGroup);
     }

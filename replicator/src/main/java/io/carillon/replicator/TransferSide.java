@@ -124,6 +124,7 @@ final class TransferSide implements TransferContext {
 
     @Override
     public void snapshotRequested() {
+        node.data.snapshotRequested();
         node.saved.requested();
     }
 
@@ -152,6 +153,8 @@ final class TransferSide implements TransferContext {
         final long committed = session.received() >= 0 ? Math.min(position.seqno(), session.released()) : position.seqno();
         node.progress.released = Math.max(node.progress.released, committed);
         node.saved.restored(position.uuid());
+        node.data.fed();
+        node.dataWait.reset();
         node.saved.adopt();
         if (gives) {
             node.local.be(NodeState.DONOR, node.local.serverDesync + 1);

@@ -3,6 +3,8 @@
 
 package io.carillon.wsrep;
 
+import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,9 +51,44 @@ public interface PositionStore {
         return Origin.OWN;
     }
 
+    /** Tells whether the node has never adopted data, so that {@link #origin} has nothing to compare with. */
+    default boolean isNeverAdopted() {
+        return false;
+    }
+
     /** What is there now. An application that knows its position has no data without one. */
     default DataContents contents() {
         return DataContents.SYSTEM_TABLES;
+    }
+
+    /** The names of the users' databases that are there now, ascending. */
+    default List<String> databases() {
+        return List.of();
+    }
+
+    /** Tells whether these databases have tables, and were not just made by the scripts of a first start. */
+    default boolean hasUserTables() {
+        return false;
+    }
+
+    /** What was noted last; null if nothing was. */
+    default @Nullable LastView lastView() {
+        return null;
+    }
+
+    /** Notes {@code view} soon. A crash may bring an earlier one back. */
+    default void noteView(final LastView view) {
+        // an application that knows its position keeps its data together with the log
+    }
+
+    /** The group for whose snapshot an operator has given this data up; null if there is none. */
+    default @Nullable UUID discardedFor() {
+        return null;
+    }
+
+    /** Keeps that decision over a loss of power and an interrupted snapshot; null takes it back. */
+    default void discardFor(final @Nullable UUID group) {
+        throw new UnsupportedOperationException("the data of this application cannot be discarded");
     }
 
     /** This node begins a cluster, and waits for whoever initialises the place of its data. */

@@ -46,8 +46,8 @@ public record Obstacle(Kind kind, List<String> names) {
                 + " To keep this node's data, run 'carillon bootstrap --force' here. To keep theirs, stop this server, remove its"
                 + " grastate.dat, and start it while they are primary. The side that loses saves its write sets in a file";
             case UNREPLICATED_DATA -> "carillon.expect begins no cluster, because there are databases that were never replicated on " + who
-                + ". To keep those of one server, stop it, and start it with galera_new_cluster or --wsrep-new-cluster. Otherwise empty"
-                + " the data directories";
+                + ". To keep those of one server, run 'carillon bootstrap --force' there, or restart it with"
+                + " --wsrep-new-cluster. Otherwise empty the data directories";
         };
     }
 }

@@ -72,6 +72,7 @@ final class EmptyNode {
             return null;
         }
         return "a new cluster begins when " + expected + " empty nodes with carillon.expect and different names are connected (now "
-            + (linked + 1) + "), and every address in wsrep_cluster_address has answered";
+            + (linked + 1) + "), and every address in wsrep_cluster_address has answered. Start the other nodes. Only if no cluster exists,"
+            + " and it is to begin without them, run 'carillon bootstrap --force'";
     }
 }

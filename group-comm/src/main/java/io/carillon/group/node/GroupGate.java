@@ -3,10 +3,13 @@
 
 package io.carillon.group.node;
 
+import io.carillon.group.DataGuard;
 import io.carillon.group.MemberId;
+import io.carillon.group.Stranger;
 import io.carillon.group.message.Configuration;
 import io.carillon.group.transport.GroupClaim;
 import io.carillon.group.transport.LinkGate;
+import io.carillon.group.transport.LinkHello;
 import io.carillon.group.transport.LinkRefusal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -68,7 +71,10 @@ public final class GroupGate implements LinkGate {
 
     /** What the handshakes with one peer have shown. */
     private static final class Contact {
+        String node = "";
         @Nullable GroupClaim claim;
+        /** What a peer of protocol 3, which claims nothing, has shown by leading this node into a group that it must not join. */
+        @Nullable GroupClaim impliedClaim;
         boolean isListed;
         boolean listsThis;
         /** It was primary in another group while this node was primary. */
@@ -96,6 +102,7 @@ public final class GroupGate implements LinkGate {
     private final Supplier<Situation> situation;
     private final Strangers strangers;
     private final Map<MemberId, Contact> contacts = new LinkedHashMap<>();
+    private DataGuard guard = DataGuard.NONE;
     private @Nullable UUID chosen;
     private long chosenNs;
     private int choices;
@@ -113,6 +120,11 @@ public final class GroupGate implements LinkGate {
         startNs = nowNs;
         this.situation = situation;
         this.strangers = strangers;
+    }
+
+    /** Sets who decides which groups this node may choose. */
+    void guard(final DataGuard dataGuard) {
+        guard = dataGuard;
     }
 
     @Override
@@ -157,7 +169,7 @@ public final class GroupGate implements LinkGate {
         final Situation own = situation.get();
         review(nowNs, own);
         final Contact peer = note(nowNs, caller);
-        final GroupClaim claim = caller.claim();
+        final GroupClaim claim = peer.claim;
         if (claim != null && !peer.claims(claimed(own)) && !peer.claims(NONE)) {
             peer.isRival |= own.isPrimary() && own.data() != null && claim.isPrimary();
             consider(nowNs, own, caller.id(), peer, claim.group(), hasLooked(nowNs, hasTriedAll));
@@ -189,10 +201,12 @@ public final class GroupGate implements LinkGate {
         final Contact peer = contacts.computeIfAbsent(caller.id(), id -> new Contact());
         // A node with several addresses may be recognised only by the side that calls, so both directions count.
         final boolean isRecent = isPresent(nowNs, peer);
-        final GroupClaim claim = caller.claim();
+        peer.impliedClaim = isRecent ? peer.impliedClaim : null;
+        final GroupClaim claim = caller.claim() != null ? caller.claim() : peer.impliedClaim;
         peer.isListed = isRecent && peer.isListed || listsAnybody && caller.isListed();
         peer.listsThis = isRecent && peer.listsThis || claim != null && claim.listing() == GroupClaim.Listing.RECEIVER;
         peer.isRefused &= isRecent;
+        peer.node = caller.node();
         peer.claim = claim;
         peer.lastNs = nowNs;
         return peer;
@@ -219,7 +233,7 @@ public final class GroupGate implements LinkGate {
         // A linked node of protocol 3 claims no group, so its fellow members can be recognised only by calling or being called.
         final boolean trustsAll = contacts.values().stream().anyMatch(other -> other.isLinked && other.claim == null);
         final boolean isMeant = trustsAll || peer.isListed || !listsAnybody && home.equals(NONE);
-        if (!isMeant || own.isPrimary() && own.data() != null || !isBest(nowNs, group, home)) {
+        if (!isMeant || own.isPrimary() && own.data() != null || !guard.mayJoin(group) || !isBest(nowNs, group, home)) {
             return;
         }
         if (home.equals(NONE)) {
@@ -235,7 +249,11 @@ public final class GroupGate implements LinkGate {
     private boolean isBest(final long nowNs, final UUID group, final UUID home) {
         final int rank = present(nowNs).filter(peer -> peer.claims(group)).mapToInt(GroupGate::rank).max().orElse(0);
         return present(nowNs).filter(peer -> peer.isListed && peer.claim != null)
-            .allMatch(peer -> peer.claims(group) || peer.claims(home) || peer.claims(NONE) || rank(peer) < rank);
+            .allMatch(peer -> peer.claims(group) || peer.claims(home) || peer.claims(NONE) || rank(peer) < rank || isForbidden(peer));
+    }
+
+    private boolean isForbidden(final Contact peer) {
+        return peer.claim != null && !guard.mayJoin(peer.claim.group());
     }
 
     private static int rank(final Contact peer) {
@@ -293,6 +311,37 @@ public final class GroupGate implements LinkGate {
         mayHaveOutdatedLinks = false;
         return contacts.entrySet().stream().filter(each -> each.getValue().isLinked && each.getValue().claim != null
             && each.getValue().allowedAt != choices).map(Map.Entry::getKey).toList();
+    }
+
+    /** The linked peers have made a ring of {@code group}, which this node must not join: all links are closed, and judged anew. */
+    void onForbiddenRing(final long nowNs, final UUID group) {
+        for (final Contact peer : contacts.values()) {
+            if (peer.isLinked && peer.claim == null) {
+                peer.impliedClaim = new GroupClaim(group, true, false, GroupClaim.Listing.RECEIVER);
+                peer.claim = peer.impliedClaim;
+                peer.lastNs = nowNs;
+            }
+        }
+        choose(nowNs, null);
+    }
+
+    /** See {@link io.carillon.group.Group#strangers}. */
+    List<Stranger> strangers(final long nowNs) {
+        final List<Stranger> found = new ArrayList<>();
+        for (final Contact peer : contacts.values()) {
+            final GroupClaim claim = peer.claim;
+            if (claim != null && peer.isRefused && peer.lastNs - peer.refusedSinceNs > PATIENCE_NS && isPresent(nowNs, peer)
+                && (peer.isListed || !listsAnybody) && !peer.claims(NONE) && !peer.claims(claimed(situation.get())) && !isReplaced(peer)) {
+                found.add(new Stranger(LinkHello.printable(peer.node), claim.group(), claim.isPrimary(),
+                    peer.listsThis || claim.listing() == GroupClaim.Listing.NOBODY));
+            }
+        }
+        return found;
+    }
+
+    /** A node that has given up its data is back under another id. */
+    private boolean isReplaced(final Contact peer) {
+        return contacts.values().stream().anyMatch(other -> !other.isRefused && other.node.equals(peer.node) && other.lastNs > peer.lastNs);
     }
 
     /** Tells whether {@code member} has lately been refused as a node of another group. */

@@ -5,6 +5,7 @@ package io.carillon.group.node;
 
 import io.carillon.group.AbsentPeer;
 import io.carillon.group.Check;
+import io.carillon.group.DataGuard;
 import io.carillon.group.DurableRingLog;
 import io.carillon.group.EntryKind;
 import io.carillon.group.Group;
@@ -15,6 +16,7 @@ import io.carillon.group.MemberId;
 import io.carillon.group.RingLog;
 import io.carillon.group.RingReport;
 import io.carillon.group.RingView;
+import io.carillon.group.Stranger;
 import io.carillon.group.message.Configuration;
 import io.carillon.group.message.Obstacle;
 import io.carillon.group.ring.OutagePolicy;
@@ -82,6 +84,7 @@ public final class GroupNode implements Group {
     private int minVoters;
     private OutagePolicy outagePolicy = OutagePolicy.NO_WAIT;
     private LossListener losses = LossListener.NOBODY;
+    private DataGuard guard = DataGuard.NONE;
     /** This process, or the server beside it, was in a primary view: the state is no old copy. */
     private boolean ranOn;
     private UUID history;
@@ -187,7 +190,7 @@ public final class GroupNode implements Group {
     }
 
     /** What an empty node waits for before it begins a group, for an operator; null for any other node. */
-    public @Nullable String foundingWaitsFor() {
+    private @Nullable String foundingWaitsFor() {
         return empty.waitsFor(links().stream().filter(link -> link.state() == LinkStatus.State.UP).map(LinkStatus::member).distinct()
             .count());
     }
@@ -205,9 +208,40 @@ public final class GroupNode implements Group {
         losses = lossListener;
     }
 
+    @Override
+    public LossListener losses() {
+        return losses;
+    }
+
     /** Why this node is not primary, where the count of the connected members does not explain it; else null. */
     public @Nullable Obstacle obstacle() {
         return membership == null ? null : membership.obstacle();
+    }
+
+    /** Why this node serves no clients and what to do, where the count of the connected members does not explain it; else null. */
+    public @Nullable String waitsFor() {
+        final String ofData = membership == null ? null : guard.waitsFor();
+        if (ofData != null || view() != null && view().primary()) {
+            return ofData;
+        }
+        final Obstacle obstacle = obstacle();
+        return obstacle != null ? obstacle.text() : foundingWaitsFor();
+    }
+
+    @Override
+    public void guard(final DataGuard dataGuard) {
+        guard = dataGuard;
+    }
+
+    @Override
+    public @Nullable UUID loggedGroup() {
+        final Configuration latest = membership == null ? null : membership.latestConfiguration();
+        return latest == null ? null : latest.group();
+    }
+
+    @Override
+    public List<Stranger> strangers() {
+        return membership == null ? List.of() : membership.gate().strangers(loop.nowNs());
     }
 
     @Override
@@ -294,7 +328,7 @@ public final class GroupNode implements Group {
         }
     }
 
-    /** {@code pc.bootstrap}: makes the members that are here a primary view. No effect in one. */
+    @Override
     public void bootstrap() {
         if (membership != null) {
             membership.call(ring -> ring.bootstrap(loop.nowNs()));
@@ -319,6 +353,8 @@ public final class GroupNode implements Group {
         final GroupGate gate = new GroupGate(state.self(), ringConfig.name(), !addresses.isEmpty(), loop.nowNs(),
             () -> new GroupGate.Situation(m.latestConfiguration(), dataGroup, founds || view() != null && view().primary(), m::isMajority),
             m::onStranger);
+        gate.guard(guard);
+        m.guard(guard, environment.clock());
         final Mesh mesh = environment.network().open(clusterName, ringConfig, state.self(), gate, m);
         m.begin(ringConfig, state, mesh, gate, diagnostics);
         membership = m;
@@ -343,7 +379,8 @@ public final class GroupNode implements Group {
 
     /** What carries the packets of this stay, beneath the segments; null when in no group. */
     public Mesh mesh() {
-        return membership == null ? null : ((SegmentedMesh) membership.mesh()).carrier();
+        final Mesh mesh = membership == null ? null : membership.mesh();
+        return mesh instanceof SegmentedMesh segmented ? segmented.carrier() : mesh;
     }
 
     /** False before {@link #join}, and after the node has left. */
@@ -428,7 +465,7 @@ public final class GroupNode implements Group {
         }
     }
 
-    /** Ends the membership without order, as a crash would; the listener hears nothing. */
+    @Override
     public void abandon() {
         if (membership != null) {
             membership.end();

@@ -72,7 +72,7 @@ final class OtherGroups {
             if (apart.test(other.member)) {
                 warned++;
                 LOG.warn("{} is still in another group, {}: clients write to both, and neither gets the other's changes. Decide which"
-                    + " data to keep. Stop the nodes of the other group, and empty their data directories before you start them again",
+                    + " data to keep, and run 'carillon discard-data' on each node of the group whose data you give up",
                     other.node, other.group);
             }
         }

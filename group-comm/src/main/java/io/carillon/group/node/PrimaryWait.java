@@ -4,9 +4,10 @@
 package io.carillon.group.node;
 
 import io.carillon.group.RingView;
-import io.carillon.group.message.Obstacle;
+import io.carillon.group.message.Configuration;
 import io.carillon.group.transport.EngineScheduler;
 import io.carillon.group.transport.LinkStatus;
+import io.carillon.wsrep.text.Supervisor;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.Future;
@@ -22,6 +23,8 @@ import org.slf4j.LoggerFactory;
 final class PrimaryWait {
     private static final Logger LOG = LoggerFactory.getLogger(PrimaryWait.class);
     private static final long SAID_AFTER_S = 10;
+    private static final String NO_MAJORITY = "the connected members are no majority";
+    private static final String IF_GONE = ". Only if they are gone for good, run 'carillon bootstrap --force' while this node waits";
 
     private final GroupNode node;
     private Future<?> said;
@@ -63,19 +66,18 @@ final class PrimaryWait {
         if (!linked.isEmpty()) {
             said.add("connected to " + String.join(", ", linked));
         }
-        final Obstacle obstacle = node.obstacle();
-        final String founding = node.foundingWaitsFor();
-        if (obstacle != null) {
-            said.add(obstacle.text());
-        } else if (founding != null) {
-            said.add(founding);
+        final String waitsFor = node.waitsFor();
+        if (waitsFor != null) {
+            said.add(waitsFor);
         } else if (!missing.isEmpty()) {
-            said.add("waiting for voting members " + String.join(", ", missing) + " (not connected): start them");
+            said.add("waiting for voting members " + String.join(", ", missing) + " (not connected): start them" + IF_GONE);
         } else if (!wasEverInGroup() && (linked.isEmpty() || isInViewWith(linked.size()))) {
             said.add((unlinked.isEmpty() ? "no connected node was ever in a group: begin one"
-                : "if this group is new, begin it") + " with galera_new_cluster, on the node that has the data");
+                : "if this group is new, begin it") + " with " + Supervisor.ofProcess().newCluster() + ", on the node that has the data");
+        } else if (wasEverInGroup() && node.startSeqno() < 0) {
+            said.add(NO_MAJORITY + ": start the other members" + IF_GONE);
         }
-        return said.length() > 0 ? said.toString() : "the connected members are no majority";
+        return said.length() > 0 ? said.toString() : NO_MAJORITY;
     }
 
     /** Whoever is linked and has not said yet what it knows may be in a group: nobody is to begin another one beside that. */
@@ -86,6 +88,6 @@ final class PrimaryWait {
     /** This node, or one that is linked. */
     private boolean wasEverInGroup() {
         final RingView view = node.view();
-        return node.log().endIndex() > 0 || view != null && view.members().stream().anyMatch(member -> member.weight() > 0);
+        return node.log().endIndex() > 0 || view != null && !view.group().equals(Configuration.NO_GROUP);
     }
 }

@@ -3,6 +3,7 @@
 
 package io.carillon.group.node;
 
+import io.carillon.group.DataGuard;
 import io.carillon.group.DurableRingLog;
 import io.carillon.group.EntryKind;
 import io.carillon.group.GroupListener;
@@ -28,6 +29,7 @@ import io.carillon.group.transport.LinkStatus;
 import io.carillon.group.transport.LoopTimer;
 import io.carillon.group.transport.Mesh;
 import io.carillon.group.transport.MeshListener;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -66,6 +68,8 @@ final class RingDriver implements RingEffects, MeshListener {
     private RingCore ring;
     private Mesh mesh;
     private GroupGate gate;
+    private DataGuard guard;
+    private InstantSource clock;
     private DiagnosticChannel diagnostics;
     private boolean touched;
     private boolean appended;
@@ -100,6 +104,11 @@ final class RingDriver implements RingEffects, MeshListener {
         gate = itsGate;
         ring = new RingCore(config, restored, log, this);
         box.started(loop.nowNs(), restored.self(), config.name(), restored.promisedEpoch(), log.endIndex(), restored.stableIndex());
+    }
+
+    void guard(final DataGuard dataGuard, final InstantSource timeOfDay) {
+        guard = dataGuard;
+        clock = timeOfDay;
     }
 
     /** Calls the ring. What it throws stops the node at the end of the pass, not the caller. */
@@ -460,6 +469,21 @@ final class RingDriver implements RingEffects, MeshListener {
     @Override
     public void historyDiffers(final String what) {
         events.historyDiffers(what);
+    }
+
+    @Override
+    public boolean mayJoin(final UUID group) {
+        final boolean mayJoin = guard.mayJoin(group);
+        if (!mayJoin) {
+            gate.onForbiddenRing(loop.nowNs(), group);
+            loop.again();
+        }
+        return mayJoin;
+    }
+
+    @Override
+    public UUID nameGroup(final UUID drawn, final boolean fromOwnData) {
+        return (fromOwnData ? guard : DataGuard.NONE).nameGroup(drawn, clock.instant());
     }
 
     @Override

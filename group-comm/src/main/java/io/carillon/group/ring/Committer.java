@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /** COMMIT: the promise, the STATEs, the decision (docs/internals/ring.md, section 4). */
 final class Committer {
@@ -193,8 +194,10 @@ final class Committer {
         if (states.size() < members.size()) {
             return;
         }
-        final ControlMessage.Install install = RingDecision.decide(machine.promisedEpoch, new ArrayList<>(states.values()),
+        final ControlMessage.Install decided = RingDecision.decide(machine.promisedEpoch, new ArrayList<>(states.values()),
             machine.gatherer.reason().text(), machine.rules);
+        final boolean isFirst = decided.primary() && states.values().stream().allMatch(state -> state.latest() == null);
+        final ControlMessage.Install install = isFirst ? Founding.named(decided, machine) : decided;
         if (install.primary() && install.view().foundedEpoch() == machine.promisedEpoch && !apart) {
             // No majority vouches that nobody else has used this epoch.
             begin(members, Founding.epochAfter(machine.promisedEpoch, machine), true);
@@ -211,7 +214,19 @@ final class Committer {
 
     private void install(final ControlMessage.Install install) {
         installed = true;
-        machine.installer.install(install);
+        if (isForbidden(install)) {
+            machine.gatherer.enter(GatherReason.STRANDED);
+        } else {
+            machine.installer.install(install);
+        }
+    }
+
+    /** A link that was made while neither side had a group, or to a peer of protocol 3, can lead into any group. */
+    private boolean isForbidden(final ControlMessage.Install install) {
+        final Configuration latest = machine.tail.configurations().latest();
+        final UUID group = install.view().group();
+        return install.primary() && !install.winner().equals(machine.self) && (latest == null || !latest.group().equals(group))
+            && !machine.effects.mayJoin(group);
     }
 
     private void sendCommit() {

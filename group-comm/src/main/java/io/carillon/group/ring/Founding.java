@@ -73,12 +73,22 @@ final class Founding {
         final RingMember self = new RingMember(machine.self, machine.config.name(), Math.max(machine.config.weight(), 1), machine.info,
             machine.config.speaks());
         final Configuration view = new Configuration(machine.promisedEpoch, tail.end() + 1,
-            latest != null ? latest.group() : machine.history != null ? machine.history : groupOf(machine.self, machine.promisedEpoch),
+            latest != null ? latest.group() : machine.history != null ? machine.history
+                : machine.effects.nameGroup(groupOf(machine.self, machine.promisedEpoch), true),
             latest == null ? 1 : latest.number() + 1,
             machine.promisedEpoch, GatherReason.FOUNDED.text(), List.of(self), List.of(), List.of(),
             lineage(machine, List.of(self)));
         return new ControlMessage.Install(machine.promisedEpoch, true, machine.self, tail.end(), tail.log().endSeqno(),
             tail.table(), view, machine.config.rotation().rotates());
+    }
+
+    /** The first ring of a group that members without a history begin, with the UUID that the representative's owner gives it. */
+    static ControlMessage.Install named(final ControlMessage.Install install, final RingMachine machine) {
+        final Configuration view = install.view();
+        final Configuration named = new Configuration(view.epoch(), view.index(), machine.effects.nameGroup(view.group(), false),
+            view.number(), view.foundedEpoch(), view.reason(), view.members(), view.previous(), view.marks(), view.lineage());
+        return new ControlMessage.Install(install.epoch(), true, install.winner(), install.winnerEnd(), install.winnerSeqno(),
+            install.table(), named, install.rotates());
     }
 
     /** The lineage of the view with which {@code machine} founds; null if it keeps none. */

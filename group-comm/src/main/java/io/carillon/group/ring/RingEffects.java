@@ -74,6 +74,16 @@ public interface RingEffects {
     /** A linked peer is in a primary ring of {@code group}, which is not this ring's: both go on, apart. Once for each link. */
     void apart(MemberId peer, UUID group);
 
+    /** Tells whether this member may take part in a primary ring of {@code group}, of which it has no log. */
+    default boolean mayJoin(final UUID group) {
+        return true;
+    }
+
+    /** The UUID of a new group, made of the random {@code drawn}. Unless {@code fromOwnData}, the members of a ring begin it. */
+    default UUID nameGroup(final UUID drawn, final boolean fromOwnData) {
+        return drawn;
+    }
+
     /** Who is told when acknowledged entries may be lost. */
     default LossListener losses() {
         return LossListener.NOBODY;

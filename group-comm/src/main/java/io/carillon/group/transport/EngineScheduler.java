@@ -3,7 +3,7 @@
 
 package io.carillon.group.transport;
 
-import io.netty.util.concurrent.Future;
+import java.util.concurrent.Future;
 
 /**
  * The clock, tasks and passes of the engine's thread, without its sockets. {@link EngineLoop} explains the methods; a simulator provides

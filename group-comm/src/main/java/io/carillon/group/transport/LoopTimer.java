@@ -3,7 +3,7 @@
 
 package io.carillon.group.transport;
 
-import io.netty.util.concurrent.Future;
+import java.util.concurrent.Future;
 
 /**
  * One deadline on an {@link EngineLoop}. Moving it later costs a comparison: the armed wake-up is kept and, when it

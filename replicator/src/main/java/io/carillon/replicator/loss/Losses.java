@@ -9,8 +9,10 @@ import io.carillon.certification.log.Storage;
 import io.carillon.certification.log.VerdictFile;
 import io.carillon.group.LossListener;
 import io.carillon.group.RingLog;
+import io.carillon.wsrep.Gtid;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +69,11 @@ public final class Losses implements LossListener {
     public void serverAhead(final long loggedSeqno, final long appliedSeqno) {
         reportGap("this node's server has applied up to seqno " + appliedSeqno + ", and the group may lack what follows seqno "
             + loggedSeqno + ". The log has lost these write sets, so they cannot be saved");
+    }
+
+    @Override
+    public void superseded(final Gtid data, final UUID group) {
+        reportGap("a snapshot of cluster " + group + " replaces this node's databases, which were at " + data + " in another history");
     }
 
     @Override

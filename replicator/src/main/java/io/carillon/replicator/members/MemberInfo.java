@@ -28,14 +28,22 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param server what its server can.
  * @param routing what endpoints go by.
  * @param product its server's kind, a blank and its version; empty: it does not say.
+ * @param data what its server has before it enters the group.
  */
 public record MemberInfo(UUID session, String name, String incoming, NodeState state, int desyncCount, int segment, long released,
-    int writeRate, long asOf, ServerFacts server, RoutingFacts routing, String product) {
+    int writeRate, long asOf, ServerFacts server, RoutingFacts routing, String product, DataAtStart data) {
     private static final int VERSION = 2;
     private static final int NAME_MAX = 256;
     private static final int INCOMING_MAX = 1024;
     private static final int PRODUCT_MAX = 64;
     private static final String STOCK_MYSQL = "MySQL ";
+
+    /** A member that says nothing of its data. */
+    public MemberInfo(final UUID session, final String name, final String incoming, final NodeState state, final int desyncCount,
+        final int segment, final long released, final int writeRate, final long asOf, final ServerFacts server, final RoutingFacts routing,
+        final String product) {
+        this(session, name, incoming, state, desyncCount, segment, released, writeRate, asOf, server, routing, product, DataAtStart.UNSAID);
+    }
 
     /** A member that says nothing of its server. */
     public MemberInfo(final UUID session, final String name, final String incoming, final NodeState state, final int desyncCount,
@@ -73,13 +81,15 @@ public record MemberInfo(UUID session, String name, String incoming, NodeState s
     }
 
     private byte[] later() {
-        if (routing.equals(RoutingFacts.UNKNOWN) && product.isEmpty()) {
+        if (routing.equals(RoutingFacts.UNKNOWN) && product.isEmpty() && data.equals(DataAtStart.UNSAID)) {
             return server.equals(ServerFacts.UNKNOWN) ? new byte[0] : server.encode();
         }
         final ByteArrayOutputStream all = new ByteArrayOutputStream();
         all.writeBytes(server.encode());
         all.writeBytes(routing.encode());
-        if (!routing.addresses().isNone()) {
+        if (!data.equals(DataAtStart.UNSAID)) {
+            all.writeBytes(new FlatWriter().str(product).i32(routing.addresses().code()).i64(data.code()).copy());
+        } else if (!routing.addresses().isNone()) {
             all.writeBytes(new FlatWriter().str(product).i32(routing.addresses().code()).copy());
         } else if (!product.isEmpty()) {
             all.writeBytes(new FlatWriter().str(product).copy());
@@ -95,6 +105,11 @@ public record MemberInfo(UUID session, String name, String incoming, NodeState s
     private static AddressPlan addressesOf(final byte[] later, final int offset) {
         return later.length < offset + Integer.BYTES ? AddressPlan.NONE
             : new AddressPlan(new FlatReader().wrap(new UnsafeBuffer(later), offset, Integer.BYTES).i32());
+    }
+
+    private static DataAtStart dataOf(final byte[] later, final int offset) {
+        return later.length < offset + Long.BYTES ? DataAtStart.UNSAID
+            : new DataAtStart(new FlatReader().wrap(new UnsafeBuffer(later), offset, Long.BYTES).i64());
     }
 
     /** Reads a member's bytes; a member that says nothing readable counts as one without a server. */
@@ -120,11 +135,12 @@ public record MemberInfo(UUID session, String name, String incoming, NodeState s
                 : RoutingFacts.of(later, ServerFacts.LENGTH);
             final int productOffset = ServerFacts.LENGTH + routing.encode().length;
             final String product = productOf(later, productOffset);
-            final AddressPlan addresses = addressesOf(later, productOffset + new FlatWriter().str(product).length());
+            final int addressesOffset = productOffset + new FlatWriter().str(product).length();
+            final AddressPlan addresses = addressesOf(later, addressesOffset);
             final boolean known = state <= NodeState.ERROR.code() && desyncCount >= 0 && writeRate >= 0;
             return known
                 ? new MemberInfo(session, name, incoming, NodeState.of(state), desyncCount, segment, released, writeRate, asOf,
-                    ServerFacts.of(later), routing.with(addresses), product)
+                    ServerFacts.of(later), routing.with(addresses), product, dataOf(later, addressesOffset + Integer.BYTES))
                 : unknown(member);
         } catch (final FlatReader.Malformed e) {
             return unknown(member);

@@ -7,13 +7,17 @@ import io.carillon.certification.log.LogKeys;
 import io.carillon.certification.log.NodeDirectory;
 import io.carillon.certification.log.NodeStateFile;
 import io.carillon.certification.log.WriteSetLog;
+import io.carillon.group.RingView;
+import io.carillon.group.message.Configuration;
 import io.carillon.group.node.GroupNode;
 import io.carillon.group.transport.ChannelSecurity;
 import io.carillon.group.transport.EngineLoop;
 import io.carillon.group.transport.LoopTimer;
 import io.carillon.group.transport.tls.TlsSecurity;
 import io.carillon.group.transport.tls.TlsSettings;
+import io.carillon.replicator.CommandRefusedException;
 import io.carillon.replicator.LogRetention;
+import io.carillon.replicator.RecoveryCommands;
 import io.carillon.replicator.loss.Losses;
 import io.carillon.wsrep.options.OptionException;
 import io.carillon.wsrep.tls.TlsException;
@@ -51,6 +55,8 @@ public final class GroupMember implements LogRetention, AutoCloseable {
     /** Null where connections are not encrypted. */
     private volatile TlsSecurity tls;
     private long saidFullNs;
+    /** Null for an arbitrator. */
+    private RecoveryCommands recovery;
 
     private GroupMember(final EngineLoop loop, final NodeSettings settings, final NodeDirectory directory, final TlsSecurity tls,
         final Consumer<String> failed) {
@@ -108,6 +114,32 @@ public final class GroupMember implements LogRetention, AutoCloseable {
 
     public GroupNode group() {
         return group;
+    }
+
+    void recovery(final RecoveryCommands commands) {
+        recovery = commands;
+    }
+
+    /** {@code carillon bootstrap --force} and {@code pc.bootstrap}. */
+    public void bootstrap() throws CommandRefusedException {
+        final RingView view = group.view();
+        if (recovery != null) {
+            recovery.bootstrap();
+        } else if (view == null || view.group().equals(Configuration.NO_GROUP)) {
+            throw new CommandRefusedException("an arbitrator has no data to begin a cluster with: run the command on a node with a server");
+        } else if (!view.primary()) {
+            RecoveryCommands.requireData(view);
+            group.bootstrap();
+        }
+    }
+
+    /** See {@link RecoveryCommands#discardData}. */
+    public String discardData(final String cluster) throws CommandRefusedException {
+        if (recovery == null) {
+            throw new CommandRefusedException("an arbitrator has no data: to move it to another cluster, stop it, and empty its state"
+                + " directory");
+        }
+        return recovery.discardData(cluster);
     }
 
     /** What encrypts the links; null if nothing does. From any thread. */

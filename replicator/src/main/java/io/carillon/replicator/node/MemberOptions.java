@@ -3,6 +3,7 @@
 
 package io.carillon.replicator.node;
 
+import io.carillon.replicator.CommandRefusedException;
 import io.carillon.wsrep.options.OptionException;
 import io.carillon.wsrep.tls.TlsException;
 import java.util.Map;
@@ -34,13 +35,15 @@ public final class MemberOptions {
         for (final String name : changed.keySet()) {
             switch (name) {
                 case "pc.weight" -> member.group().weight((int) settings.options().integer(name));
-                case BOOTSTRAP -> bootstrap();
                 case ISOLATE -> isolate();
                 default -> LOG.debug("option {} = {}", name, settings.options().text(name));
             }
         }
         member.configure();
         settings.options().withoutEffect(changed).forEach(LOG::warn);
+        if (changed.containsKey(BOOTSTRAP)) {
+            bootstrap();
+        }
         return changed;
     }
 
@@ -53,10 +56,15 @@ public final class MemberOptions {
         }
     }
 
-    private void bootstrap() {
-        if (settings.options().bool(BOOTSTRAP)) {
-            member.group().bootstrap();
+    private void bootstrap() throws OptionException {
+        try {
+            if (settings.options().bool(BOOTSTRAP) && member.group().isJoined()) {
+                member.bootstrap();
+            }
+        } catch (final CommandRefusedException e) {
+            throw new OptionException(OptionException.Kind.BAD_VALUE, BOOTSTRAP + " has had no effect: " + e.getMessage());
+        } finally {
+            settings.options().forget(BOOTSTRAP);
         }
-        settings.options().forget(BOOTSTRAP);
     }
 }

@@ -59,6 +59,7 @@ public final class Node implements AutoCloseable {
         replicator.waitingDirectory(member.directory().path());
         replicator.options(new LiveOptions(this));
         replicator.group(member.group());
+        member.recovery(replicator.recovery());
         member.group().listener(replicator.groupListener());
         timer = loop.timer(() -> replicator.onTimer(loop.nowNs()));
         loop.onPassEnd(passEnd);

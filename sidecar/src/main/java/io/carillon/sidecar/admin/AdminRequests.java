@@ -16,6 +16,8 @@ public final class AdminRequests {
     /** Followed by the header of an encrypted file, in hexadecimal digits. */
     public static final String FILE_KEY = "file-key ";
 
+    /** Followed by the UUID of a cluster, or by nothing. */
+    public static final String DISCARD_DATA = "discard-data";
     private static final String DRAIN_ON = "drain on ";
     private static final String DRAIN_OFF = "drain off ";
 
@@ -47,6 +49,8 @@ public final class AdminRequests {
                 case RESTART -> Map.of("said", "Process " + service.restart() + " takes the place of this sidecar");
                 case String drain when drain.startsWith(DRAIN_ON) -> Map.of("id", service.drain(drain.substring(DRAIN_ON.length()), true));
                 case String drain when drain.startsWith(DRAIN_OFF) -> drainOff(drain.substring(DRAIN_OFF.length()));
+                case String discard when discard.startsWith(DISCARD_DATA) ->
+                    Map.of("said", service.discardData(discard.substring(DISCARD_DATA.length()).strip()));
                 case String key when key.startsWith(FILE_KEY) -> Map.of("key", service.fileKey(key.substring(FILE_KEY.length())));
                 case String set when set.startsWith(SET) -> Map.of("warnings", service.set(set.substring(SET.length())).warnings());
                 default -> throw new RequestRefusedException("unknown request '" + request + "'");

@@ -91,6 +91,11 @@ public final class AdminService {
         return ask(report -> report.bootstrap(force));
     }
 
+    /** Gives the node's data up for a snapshot of {@code cluster}, or of the only other cluster if that is empty; says what happens. */
+    public String discardData(final String cluster) throws RequestRefusedException {
+        return ask(report -> report.discardData(cluster));
+    }
+
     /** Removes the node's reports of lost commits, by the operator's word; says which these were. */
     public String confirmLoss() throws RequestRefusedException {
         return ask(Report::confirmLoss);

@@ -5,14 +5,15 @@ package io.carillon.sidecar.admin;
 
 import io.carillon.certification.log.LogKeys;
 import io.carillon.group.RingView;
-import io.carillon.group.message.Obstacle;
 import io.carillon.group.transport.tls.TlsSecurity;
+import io.carillon.replicator.CommandRefusedException;
 import io.carillon.replicator.ReplicationCounts;
 import io.carillon.replicator.loss.LossReport;
 import io.carillon.replicator.node.GroupMember;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.MetricSink;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -133,8 +134,7 @@ public abstract class Report {
         if (hasStopped()) {
             return stoppedBecause() + ". This node has left the cluster: restart its server";
         }
-        final Obstacle obstacle = member.group().obstacle();
-        return obstacle != null ? obstacle.text() : Objects.requireNonNullElse(member.group().foundingWaitsFor(), "");
+        return Objects.requireNonNullElse(member.group().waitsFor(), "");
     }
 
     final LogKeys logKeys() {
@@ -181,9 +181,22 @@ public abstract class Report {
                 + " transactions that no connected member has. Start them. If they are gone for good, use --force: transactions that only"
                 + " they have are lost");
         }
-        member.group().bootstrap();
+        try {
+            member.bootstrap();
+        } catch (final CommandRefusedException | UncheckedIOException e) {
+            throw new RequestRefusedException(String.valueOf(e.getMessage()));
+        }
         return "The connected members continue as a primary view" + (missing.isEmpty() ? "" : ", without " + String.join(", ", missing))
             + ".";
+    }
+
+    /** The answer to {@code carillon discard-data}. */
+    final String discardData(final String otherCluster) throws RequestRefusedException {
+        try {
+            return member.discardData(otherCluster);
+        } catch (final CommandRefusedException | UncheckedIOException e) {
+            throw new RequestRefusedException(String.valueOf(e.getMessage()));
+        }
     }
 
     /** The black box, to be written to {@link #directory}. */

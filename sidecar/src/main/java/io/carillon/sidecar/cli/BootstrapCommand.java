@@ -14,7 +14,8 @@ import picocli.CommandLine.Option;
 /** {@code carillon bootstrap}: the operator's word that the nodes which are here go on without the others. */
 @Command(name = "bootstrap", mixinStandardHelpOptions = true, description = {
     "Makes the connected nodes a primary view while they wait for nodes that never return.",
-    "Refuses while a voting member is missing: it may have transactions that no other member has."})
+    "Refuses while a voting member is missing: it may have transactions that no other member has.",
+    "If no connected node has the log of a cluster, a cluster begins from this node's data."})
 final class BootstrapCommand implements Callable<Integer> {
     @Mixin
     private NodeAddress node;

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
     subcommands = {SidecarCommand.class, ArbitratorCommand.class, StatusCommand.class, RingCommand.class, ConflictsCommand.class,
         BlackBoxCommand.class, BootstrapCommand.class, RestartCommand.class, DrainCommand.class, OptionsCommand.class, SetCommand.class,
         DemoCommand.class, DemoNodeCommand.class, Commands.EndpointCommand.class, Commands.VersionCommand.class, SelfTestCommand.class,
-        ConfirmLossCommand.class, DecryptCommand.class, Commands.CheckEntry.class, Commands.AlterEntry.class,
+        ConfirmLossCommand.class, DiscardDataCommand.class, DecryptCommand.class, Commands.CheckEntry.class, Commands.AlterEntry.class,
         Commands.DoctorEntry.class, AddressCommand.class, Commands.RunEntry.class,
         CommandLine.HelpCommand.class})
 public final class Commands implements Callable<Integer> {

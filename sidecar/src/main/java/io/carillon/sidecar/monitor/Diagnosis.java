@@ -67,7 +67,7 @@ final class Diagnosis {
 
     private void majority() {
         final NodeStatus status = sample.status();
-        if (sample.isPrimary() || !sample.isInGroup()) {
+        if ((sample.isPrimary() && status.obstacle().isEmpty()) || !sample.isInGroup()) {
             return;
         }
         if (!status.obstacle().isEmpty()) {
@@ -79,7 +79,8 @@ final class Diagnosis {
                 "carillon bootstrap --force");
         } else {
             add(Level.ERROR, "no-majority", "", status.node() + " waits for a primary view.",
-                "Start the other nodes, or repair the network. This shows why links fail:", "carillon ring");
+                "Start the other nodes, or repair the network. Only if they are gone for good, or the cluster is new, run 'carillon"
+                + " bootstrap --force' on the node with the data. This shows why links fail:", "carillon ring");
         }
     }
 
@@ -189,7 +190,8 @@ final class Diagnosis {
         if (!report.otherGroupsNode().isEmpty()) {
             add(Level.ERROR, "other-group", name, report.otherGroupsNode() + " belongs to another cluster of the same name, and calls "
                 + name + ". Clients may write to both clusters, and neither gets the other's changes.",
-                "Decide which data to keep, or correct wsrep_cluster_address. The log there has the details:", commands(name).log());
+                "Correct wsrep_cluster_address, or decide which data to keep, and run 'carillon discard-data' on each node whose data you"
+                + " give up. The log there has the details:", commands(name).log());
         }
         report.links().stream().filter(link -> link.state().equals("silent")).forEach(link -> add(Level.WARNING, "link", name,
             "The link from " + name + " to " + link.to() + " on network " + link.network() + " does not answer; another link is used.",

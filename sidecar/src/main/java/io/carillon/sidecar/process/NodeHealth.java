@@ -192,6 +192,9 @@ final class NodeHealth {
         if (!node.isActive()) {
             return "It is not in the primary component.";
         }
+        if (!node.obstacle().isEmpty()) {
+            return "It waits for an operator to choose between two clusters.";
+        }
         if (state == NodeState.DONOR && !options.bool(WHEN_DONOR)) {
             return "It is a donor, or desynced.";
         }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param isInSync whether it has caught up, and has at most given a snapshot or been desynced since.
  * @param missingVoters for whom it waits, if it has no majority.
  * @param stoppedBecause why it has left the cluster for good; empty if it has not.
- * @param obstacle why it is not primary, where missing voters do not explain it; else empty.
+ * @param obstacle why it must get no clients, where missing voters do not explain it; else empty.
  * @param hasTooFewVoters whether it rejects writes because of {@code carillon.min_voters}.
  */
 record NodeStanding(boolean isActive, NodeState state, ClusterView view, boolean isInSync, List<String> missingVoters,
@@ -38,13 +38,13 @@ record NodeStanding(boolean isActive, NodeState state, ClusterView view, boolean
             .anyMatch(member -> member.id().equals(node.group().self()) && member.inSyncSince() >= 0);
         return new NodeStanding(replicator.isPrimary(), replicator.state(), view, isInSync,
             view.isPrimary() ? List.of() : node.group().missingVoters(), replicator.stoppedBecause(),
-            view.isPrimary() ? "" : obstacleOf(node.group()), replicator.hasTooFewVoters());
+            obstacleOf(node.group()), replicator.hasTooFewVoters());
     }
 
     private static String obstacleOf(final GroupNode group) {
         final Obstacle obstacle = group.obstacle();
-        return obstacle != null && obstacle.kind() != Obstacle.Kind.AWAITED ? obstacle.text()
-            : Objects.requireNonNullElse(group.foundingWaitsFor(), "");
+        final String text = Objects.requireNonNullElse(group.waitsFor(), "");
+        return obstacle != null && obstacle.kind() == Obstacle.Kind.AWAITED && text.equals(obstacle.text()) ? "" : text;
     }
 
     /** A sidecar that was started after its server had left the cluster learns that only from the server. */

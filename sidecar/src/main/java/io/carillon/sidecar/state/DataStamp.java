@@ -83,6 +83,11 @@ public final class DataStamp implements AutoCloseable {
         return dataDirectory.equals(inData.getParent());
     }
 
+    /** Tells whether the node's state has no stamp. */
+    boolean isMissing() {
+        return !Files.exists(inState);
+    }
+
     /** Tells whether the data directory was restored, replaced or emptied since the node last used it. */
     public boolean isReplaced() {
         worker.drain();
@@ -115,6 +120,11 @@ public final class DataStamp implements AutoCloseable {
         if (written != null && isDue.compareAndSet(false, true)) {
             worker.submit(this::writeNext);
         }
+    }
+
+    /** Runs another write to the data directory on the stamp's worker, since a change of view must not wait for that disk. */
+    void inBackground(final Runnable write) {
+        worker.submit(write);
     }
 
     private void writeNext() {

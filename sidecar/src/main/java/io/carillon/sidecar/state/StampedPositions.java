@@ -4,12 +4,14 @@
 package io.carillon.sidecar.state;
 
 import io.carillon.wsrep.DataContents;
+import io.carillon.wsrep.LastView;
 import io.carillon.wsrep.PositionStore;
 import io.carillon.wsrep.SavedPosition;
 import io.carillon.wsrep.grastate.GrastateFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +43,43 @@ public final class StampedPositions implements PositionStore {
     }
 
     @Override
+    public boolean isNeverAdopted() {
+        return stamp.isMissing();
+    }
+
+    @Override
     public DataContents contents() {
         return DataDirectoryContents.of(dataDirectory);
+    }
+
+    @Override
+    public List<String> databases() {
+        return DataDirectoryContents.databases(dataDirectory);
+    }
+
+    @Override
+    public boolean hasUserTables() {
+        return DataDirectoryContents.hasUserTables(dataDirectory);
+    }
+
+    @Override
+    public @Nullable LastView lastView() {
+        return new LastViewFile(dataDirectory).read();
+    }
+
+    @Override
+    public void noteView(final LastView view) {
+        stamp.inBackground(() -> new LastViewFile(dataDirectory).write(view));
+    }
+
+    @Override
+    public @Nullable UUID discardedFor() {
+        return new DiscardFile(dataDirectory).read();
+    }
+
+    @Override
+    public void discardFor(final @Nullable UUID group) {
+        new DiscardFile(dataDirectory).write(group);
     }
 
     @Override
@@ -52,6 +89,7 @@ public final class StampedPositions implements PositionStore {
 
     @Override
     public void adopt() {
+        DataDirectoryContents.endFirstStart(dataDirectory);
         stamp.adopt();
     }
 

@@ -1,0 +1,119 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.replicator;
+
+import io.carillon.group.RingMember;
+import io.carillon.group.RingView;
+import io.carillon.group.Stranger;
+import io.carillon.group.message.Configuration;
+import io.carillon.replicator.members.DataAtStart;
+import io.carillon.replicator.members.MemberInfo;
+import io.carillon.replicator.members.MemberState;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The commands by which an operator says which data counts: {@code carillon bootstrap} and {@code carillon discard-data}.
+ *
+ * <p><b>Threading:</b> the engine's thread.
+ */
+public final class RecoveryCommands {
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveryCommands.class);
+
+    private final ReplicatorContext node;
+    private final Membership membership;
+
+    RecoveryCommands(final ReplicatorContext node, final Membership membership) {
+        this.node = node;
+        this.membership = membership;
+    }
+
+    /** Makes the connected nodes primary. If none of them has a log, a cluster begins from this node's data. No effect when primary. */
+    public void bootstrap() throws CommandRefusedException {
+        requireConnected();
+        final RingView view = node.group.view();
+        if (view == null) {
+            throw new CommandRefusedException("this node has not finished looking for the other nodes: repeat the command");
+        }
+        if (view.primary() || node.group.startSeqno() >= 0) {
+            return;
+        }
+        if (view.group().equals(Configuration.NO_GROUP)) {
+            beginCluster(view);
+        } else {
+            requireData(view);
+            node.group.bootstrap();
+        }
+    }
+
+    /** A primary view without data could serve nobody, and would make the nodes with data that come later give up their history. */
+    public static void requireData(final RingView view) throws CommandRefusedException {
+        if (view.members().stream().noneMatch(RecoveryCommands::mayHaveData)) {
+            throw new CommandRefusedException(DataWait.NO_DATA);
+        }
+    }
+
+    private static boolean mayHaveData(final RingMember member) {
+        final MemberState state = MemberState.of(member);
+        final DataAtStart data = MemberInfo.of(member).data();
+        return state.hasData() || data.hasPosition() || (data.equals(DataAtStart.UNSAID) && state.isEntering());
+    }
+
+    private void beginCluster(final RingView view) throws CommandRefusedException {
+        if (!membership.isStarting()) {
+            throw new CommandRefusedException("this node has no log, and its server runs: restart the server, and repeat the command");
+        }
+        final DataAtStart own = node.data.atStart();
+        final MemberInfo best = view.members().stream().filter(member -> !member.id().equals(node.self())).map(MemberInfo::of)
+            .filter(member -> member.data().isMoreThan(own)).max(Comparator.comparingLong(member -> member.data().code())).orElse(null);
+        if (best != null) {
+            final String name = MemberInfo.printable(best.name());
+            throw new CommandRefusedException("this node has " + node.data.text() + ", but " + name + " has "
+                + (best.data().hasPosition() ? "data at seqno " + best.data().code() : "databases") + ". Run 'carillon bootstrap --force'"
+                + " on " + name + ". To begin without its data, stop that node first");
+        }
+        node.data.keep();
+        LOG.info("An operator begins a cluster on this node, which has {}", node.data.text());
+        membership.joinAgain(true);
+    }
+
+    /**
+     * Gives this node's data up for a snapshot of another cluster, and says what happens next.
+     *
+     * @param named the UUID of that cluster; empty if there is only one.
+     */
+    public String discardData(final String named) throws CommandRefusedException {
+        requireConnected();
+        final List<Stranger> others = node.group.strangers();
+        if (others.isEmpty()) {
+            throw new CommandRefusedException("no node of another cluster answers at the addresses in wsrep_cluster_address, so this node"
+                + " keeps its data. If such a node has just started, repeat the command in ten seconds");
+        }
+        final List<UUID> meant = others.stream().map(Stranger::group).distinct()
+            .filter(group -> named.isEmpty() || group.toString().equalsIgnoreCase(named)).toList();
+        if (meant.size() != 1) {
+            throw new CommandRefusedException(DataWait.describe(others) + ". Name the cluster that this node is to join: carillon"
+                + " discard-data CLUSTER");
+        }
+        final String decision = "This node has " + node.data.text() + ". A snapshot of cluster " + meant.getFirst() + " replaces that data";
+        node.data.discardFor(meant.getFirst());
+        LOG.info("An operator has run 'carillon discard-data'. {}", decision);
+        if (membership.isStarting()) {
+            membership.joinAgain(false);
+            return decision + ".";
+        }
+        node.takeover.end();
+        node.stop("an operator has given up this node's data for a snapshot of cluster " + meant.getFirst());
+        return decision + " at the next start. The node has left its cluster: restart its server, without --wsrep-new-cluster.";
+    }
+
+    private void requireConnected() throws CommandRefusedException {
+        if (node.application == null || node.lifecycle.isDeparting()) {
+            throw new CommandRefusedException("this node is in no group, and does not look for one: restart its server");
+        }
+    }
+}
