@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.sidecar.admin.AdminServer;
 import io.carillon.sidecar.admin.AdminSocket;
+import io.carillon.sidecar.monitor.Monitor;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -27,6 +28,10 @@ import picocli.CommandLine;
 /** {@code carillon drain}: how long it waits, and what it says. The time limit only turns a hang into a failure. */
 @Timeout(60)
 final class DrainCommandTest {
+    private static final String TWO_VOTERS = """
+        {"primary": true, "overview": {"members": [{"id": "7", "weight": 1, "draining": true, "settings": {"carillon.min_voters": "2"}}, \
+        {"id": "8", "weight": 1}]}}""";
+
     @TempDir
     Path directory;
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -39,7 +44,7 @@ final class DrainCommandTest {
         server = AdminServer.start(AdminSocket.of(directory), request -> {
             requests.add(request);
             return request.equals("status") ? "{\"members\":[{\"id\":\"7\",\"clients\":" + clients.get() + "}]}"
-                : "{\"id\":\"7\",\"said\":\"done\"}";
+                : request.equals(Monitor.REQUEST) ? TWO_VOTERS : "{\"id\":\"7\",\"said\":\"done\"}";
         });
     }
 
@@ -74,6 +79,14 @@ final class DrainCommandTest {
     void aServerThatSaysNothingIsNotTakenForDrained() {
         assertEquals(1, run(0, "n2", "--timeout=0"));
         assertTrue(out.toString(StandardCharsets.UTF_8).contains("has not said"));
+    }
+
+    @Test
+    void theWaitOfANodeThatIsNeededEndsWithTheReason() {
+        clients.set(0);
+        assertEquals(1, run(0, "n2", "--wait-until-spare=2"));
+        assertEquals(List.of("drain on n2", "status", Monitor.REQUEST, Monitor.REQUEST, Monitor.REQUEST), requests);
+        assertTrue(out.toString(StandardCharsets.UTF_8).contains("still cannot spare n2: the number of voting members would be 1"));
     }
 
     @Test
