@@ -1,8 +1,10 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """`carillon run` in namespaces that look like the image to it. tests/deployment/container tests the image itself."""
+import shutil
 import signal
 import subprocess
+import uuid
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -19,6 +21,12 @@ mount -t tmpfs tmpfs /var/lib
 mkdir /run/mysqld /var/lib/mysql
 mount --bind "$place/volume" /var/lib/mysql
 ln -s /run/mysqld/carillon /var/lib/carillon
+mount -t tmpfs tmpfs /sys/fs/cgroup
+if [ -n "${MEMORY_LIMIT:-}" ]; then
+    mkdir /sys/fs/cgroup/memory
+    echo "$MEMORY_LIMIT" | tee /sys/fs/cgroup/memory.max >/sys/fs/cgroup/memory/memory.limit_in_bytes
+fi
+hostname "$HOST"
 ip link set lo up
 exec "$place/dist/bin/carillon" run "$@"
 '''
@@ -44,7 +52,24 @@ class Container:
         Path(place, 'etc/my.cnf').write_text(settings.replace('/usr/lib/carillon/', f'{place}/dist/lib/'), encoding='utf-8')
 
     def command(self, *variables):
-        return ['unshare', '--mount', '--net', 'env', f'PATH={self.path}', *variables, 'sh', '-ec', LIKE_THE_IMAGE, '-', self.place]
+        return ['unshare', '--mount', '--net', '--uts', 'env', '-u', 'HOSTNAME', f'PATH={self.path}', f'HOST={uuid.uuid4().hex[:12]}',
+                *variables, 'sh', '-ec', LIKE_THE_IMAGE, '-', self.place]
+
+    def copy_volume(self):
+        original = self.volume.rename(self.volume.with_name('original'))
+        subprocess.run(['cp', '-a', original, self.volume], check=True)
+        shutil.rmtree(original)
+
+    def fill_as_plain_server(self, accounts=''):
+        """The volume gets a table with the row 7, and root without a password."""
+        script = Path(self.place, 'plain.sql')
+        script.write_text('FLUSH PRIVILEGES;\nCREATE DATABASE shop;\nCREATE TABLE shop.t (id INT PRIMARY KEY);\n'
+                          f'INSERT INTO shop.t VALUES (7);\n{accounts}\n', encoding='utf-8')
+        program, *options = {
+            'mysql': ['mysqld', '--user=root', '--initialize-insecure', f'--init-file={script}'],
+            'mariadb': ['mariadb-install-db', '--auth-root-authentication-method=normal', '--skip-test-db', f'--extra-file={script}'],
+        }[self.server]
+        subprocess.run(['env', f'PATH={self.path}', program, '--no-defaults', f'--datadir={self.volume}', *options], check=True)
 
     def refusal(self, *variables):
         done = subprocess.run(self.command(*variables), capture_output=True, text=True, check=False, timeout=300)
@@ -52,8 +77,8 @@ class Container:
         return done.stderr
 
     @contextmanager
-    def running(self, *variables, options=()):
-        """A function that runs a command in the ready container."""
+    def running(self, *variables, options=(), first=None):
+        """A function that runs a command in the ready container. `first` has words of the probe, and the command that answers them."""
         with self.log.open('w') as output:
             node = subprocess.Popen([*self.command(*variables), *options], stdout=output, stderr=output)
 
@@ -61,11 +86,15 @@ class Container:
             return subprocess.run(['nsenter', f'--target={node.pid}', '--mount', '--net', 'env', f'PATH={self.path}', *command],
                                   capture_output=True, text=True, check=False)
 
-        def is_ready():
+        def probe():
             assert node.poll() is None, self.log.read_text()
-            return inside(f'{self.place}/dist/bin/carillon', 'run', 'ready').returncode == 0
+            return inside(f'{self.place}/dist/bin/carillon', 'run', 'ready')
         try:
-            until(is_ready, 'the node is ready', 300, 0.3)
+            if first:
+                until(lambda: first[0] in probe().stdout, f'the probe says "{first[0]}"', 300, 0.3)
+                done = inside(*first[1])
+                assert done.returncode == 0, done.stderr
+            until(lambda: probe().returncode == 0, 'the node is ready', 300, 0.3)
             yield inside
         finally:
             node.send_signal(signal.SIGTERM)
@@ -79,6 +108,8 @@ class Container:
     (['CARILLON_NODES=a?pc.bootstrap=1'], 'expected host names'),
     (['MARIADB_PASSWORD=a', 'MARIADB_PASSWORD_FILE=/etc/passwd'], 'both MARIADB_PASSWORD and MARIADB_PASSWORD_FILE'),
     (['MARIADB_MASTER_HOST=a'], 'no asynchronous replication'),
+    (['CARILLON_STOP_WAIT=1m'], 'expected a number of seconds'),
+    (['CARILLON_REPLICAS=all'], "CARILLON_REPLICAS is 'all'"),
 ])
 def test_mistakes_are_named(place, variables, words):
     assert words in Container(place, 'mariadb').refusal(*variables)
@@ -95,6 +126,8 @@ def test_what_mysql_lacks_is_named(place, variable, words):
 
 @pytest.mark.parametrize('server, file, words', [('mariadb', 'mysql.ibd', 'has the data of MySQL'),
                                                  ('mysql', 'mysql/user.frm', 'has the data of MariaDB'),
+                                                 ('mariadb', 'user.frm', 'but the database mysql within one'),
+                                                 ('mysql', 'general_log.CSM', 'but the database mysql within one'),
                                                  ('mysql', 'mysql.ibd', 'no directory mysql')])
 def test_volume_that_the_server_cannot_open_stays_as_it_is(place, server, file, words):
     container = Container(place, server)
@@ -106,7 +139,7 @@ def test_volume_that_the_server_cannot_open_stays_as_it_is(place, server, file, 
 
 @pytest.mark.parametrize('server, options', [('mariadb', ()), ('mysql', ()),
                                              pytest.param('mysql', ('--wsrep-new-cluster',), marks=pytest.mark.long)])
-def test_first_start_makes_the_accounts_and_sigterm_stops_the_node(place, server, options):
+def test_first_start_makes_the_accounts_and_a_new_container_runs_on_a_copy(place, server, options):
     container = Container(place, server)
     with container.running('MARIADB_RANDOM_ROOT_PASSWORD=yes', 'MARIADB_DATABASE=shop', 'MARIADB_USER=app', f'MARIADB_PASSWORD={PASSWORD}',
                            'MARIADB_INITDB_SKIP_TZINFO=yes', options=options) as inside:
@@ -115,6 +148,55 @@ def test_first_start_makes_the_accounts_and_sigterm_stops_the_node(place, server
         assert asked.stdout == '7\nwsrep_ready\tON\n', asked.stderr
     assert PASSWORD not in container.log.read_text()
     assert not (container.volume / 'carillon_placeholder').exists()
+    container.copy_volume()
+    with container.running() as inside:
+        assert write_and_read(inside, server) == '7\n8\n'
+
+
+def write_and_read(inside, server):
+    done = inside('setpriv', '--reuid=mysql', server, '--user=mysql', 'shop', '-Ne', 'insert into t values (8); select * from t')
+    assert done.returncode == 0, done.stderr
+    return done.stdout
+
+
+@pytest.mark.parametrize('server, accounts, is_forced', [
+    ('mariadb', '', True),
+    pytest.param('mariadb', 'CREATE USER mysql@localhost IDENTIFIED VIA unix_socket;', False, marks=pytest.mark.long),
+    pytest.param('mysql', '', True, marks=pytest.mark.long),
+    pytest.param('mysql', '', False, marks=pytest.mark.long)])
+def test_plain_volume_gets_the_socket_account(place, server, accounts, is_forced):
+    container = Container(place, server)
+    container.fill_as_plain_server(accounts)
+    way = ({'first': ('never replicated', [f'{place}/dist/bin/carillon', 'bootstrap', '--force'])} if is_forced
+           else {'options': ['--wsrep-new-cluster']})
+    with container.running(**way) as inside:
+        assert write_and_read(inside, server) == '7\n8\n'
+
+
+@pytest.mark.long
+@pytest.mark.parametrize('server', ['mariadb', 'mysql'])
+def test_account_with_a_password_stays_and_the_probe_names_the_remedy(place, server):
+    container = Container(place, server)
+    container.fill_as_plain_server("CREATE USER mysql@localhost IDENTIFIED BY 'own';")
+    remedy = f'{place}/dist/bin/carillon run ready | sed -n "s/.*and run: //p" | {server} --user=root'
+    with container.running(options=['--wsrep-new-cluster'], first=('the server refuses it', ['sh', '-c', remedy])) as inside:
+        assert write_and_read(inside, server) == '7\n8\n'
+
+
+def test_data_directory_below_the_mount_is_not_taken_for_an_empty_volume(place):
+    container = Container(place, 'mariadb')
+    (container.volume / 'data/mysql').mkdir(parents=True)
+    (container.volume / 'data/ibdata1').touch()
+    assert 'has one in /var/lib/mysql/data' in container.refusal()
+
+
+def test_memory_limit_below_the_need_is_warned_of(place):
+    container = Container(place, 'mariadb')
+    Path(place, 'etc/conf.d/pool.cnf').write_text('[mariadb]\ninnodb-buffer-pool-size = 1g\n', encoding='utf-8')
+    (container.volume / 'mysql.ibd').touch()  # so that no server starts
+    assert 'to 3583 MB, but a node with a buffer pool of 1024 MB may need 3584 MB' in container.refusal(f'MEMORY_LIMIT={3583 << 20}')
+    for enough in 3584 << 20, 'max', 9223372036854771712:
+        assert 'WARNING' not in container.refusal(f'MEMORY_LIMIT={enough}')
 
 
 def test_secrets_are_private_and_made_once(tmp_path):

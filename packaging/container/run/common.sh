@@ -9,6 +9,7 @@ CARILLON=${BASH_SOURCE[0]%/*}/../../bin/carillon
 RUNTIME=/run/mysqld
 SOCKET=$RUNTIME/mysqld.sock
 MAKES_FIRST_DATA=$RUNTIME/makes-first-data
+LOGIN_ERROR=$RUNTIME/login-error
 NODE_HTTP_PORT=9200
 ENDPOINT_HTTP_PORT=9308
 

@@ -149,6 +149,8 @@ make_first_data() {
     kill -TERM $first_server
     wait $first_server
     trap - EXIT
+    # The sidecar must not take what the scripts have made for existing data, which may replace the data of other nodes.
+    touch "$new/carillon.first-data"
     complete_first_start "$new"
 }
 

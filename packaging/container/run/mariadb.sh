@@ -51,7 +51,20 @@ print_local_accounts() {
 
 # ---- a server that runs
 
-is_server_ready() { timeout 5 "${CLIENT[@]}" --execute='DO 1' 2>/dev/null; }
+SOCKET_ACCOUNT_REMEDY='SET wsrep_on = OFF, sql_log_bin = 0; CREATE OR REPLACE USER mysql@localhost IDENTIFIED VIA unix_socket;'
+SOCKET_ACCOUNT_REMEDY+=' GRANT ALL ON *.* TO mysql@localhost WITH GRANT OPTION;'
+
+# MariaDB's image makes no such account, or one without privileges. An account of that name with a password is the operator's, and stays.
+print_socket_account() {
+    cat <<'END'
+SET wsrep_on = OFF, sql_log_bin = 0, sql_mode = '';
+SET @is_missing = NOT EXISTS (SELECT 1 FROM mysql.global_priv WHERE User = 'mysql' AND Host = 'localhost'
+    AND NOT (JSON_VALUE(Priv, '$.plugin') <=> 'unix_socket' AND JSON_VALUE(Priv, '$.access') <=> '0'));
+EXECUTE IMMEDIATE IF(@is_missing, 'GRANT ALL ON *.* TO mysql@localhost IDENTIFIED VIA unix_socket WITH GRANT OPTION', 'DO 0');
+END
+}
+
+is_server_ready() { timeout 5 "${CLIENT[@]}" --execute='DO 1'; }
 
 # The series of the server that has written the system tables, such as 10.11. A snapshot may lack the file that says it.
 data_series() {

@@ -112,7 +112,23 @@ print_local_accounts() { echo 'ALTER USER root@localhost ACCOUNT UNLOCK;'; }
 
 # ---- a server that runs
 
+SOCKET_ACCOUNT_REMEDY="SET sql_log_bin = 0; INSTALL PLUGIN auth_socket SONAME 'auth_socket.so'; DROP USER IF EXISTS mysql@localhost;"
+SOCKET_ACCOUNT_REMEDY+=' CREATE USER mysql@localhost IDENTIFIED WITH auth_socket; GRANT ALL ON *.* TO mysql@localhost WITH GRANT OPTION;'
+
+# print_if CONDITION STATEMENT: MySQL has no IF outside of stored programs.
+print_if() { printf '%s\n' "SET @statement = IF($1, $(sql_text "$2"), 'DO 0');" 'PREPARE step FROM @statement;' 'EXECUTE step;'; }
+
+# An account of that name that exists is the operator's, and stays.
+print_socket_account() {
+    echo 'SET sql_log_bin = 0;'
+    echo "SET @is_missing = NOT EXISTS (SELECT 1 FROM mysql.user WHERE User = 'mysql' AND Host = 'localhost');"
+    print_if "@is_missing AND NOT EXISTS (SELECT 1 FROM information_schema.plugins WHERE plugin_name = 'auth_socket')" \
+        "INSTALL PLUGIN auth_socket SONAME 'auth_socket.so'"
+    print_if @is_missing 'CREATE USER mysql@localhost IDENTIFIED WITH auth_socket'
+    print_if @is_missing 'GRANT ALL ON *.* TO mysql@localhost WITH GRANT OPTION'
+}
+
 # The server takes connections before it is a node.
-is_server_ready() { [[ $(timeout 5 "${CLIENT[@]}" --execute="SHOW STATUS LIKE 'wsrep_ready'" 2>/dev/null) == *$'\t'ON ]]; }
+is_server_ready() { [[ $(timeout 5 "${CLIENT[@]}" --execute="SHOW STATUS LIKE 'wsrep_ready'") == *$'\t'ON ]]; }
 
 upgrade_if_due() { :; } # the server upgrades its data by itself

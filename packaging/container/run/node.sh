@@ -17,9 +17,26 @@ become_mysql() {
         fail "this container runs as user $(id -u), but snapshots and endpoints log in as system user mysql: run it as user $(id -u mysql)"
 }
 
+# A volume that is mounted one level too high or too low may look empty, and a snapshot would then delete its data.
+check_mount() {
+    local file advice="Mount the directory that has the file ibdata1; in the chart, storage.subPath names it"
+    [ ! -e "$datadir/ibdata1" ] || return 0
+    [[ ! -e $datadir/user.frm && ! -e $datadir/general_log.CSM ]] ||
+        fail "$datadir is no data directory, but the database mysql within one. $advice"
+    for file in "$datadir"/*/ibdata1; do
+        [[ ! -e $file || ! -d ${file%/*}/mysql ]] || fail "$datadir is no data directory, but has one in ${file%/*}. $advice"
+    done
+}
+
 start_server() {
+    local init=()
+    # The volume of a plain server lacks the account for snapshots and endpoints. A server takes only one such file.
+    if [ -z "$(server_option init_file)" ]; then
+        print_socket_account >"$RUNTIME/socket-account.sql"
+        init=(--init-file="$RUNTIME/socket-account.sql")
+    fi
     rm -f "$SOCKET" "$SOCKET.lock"
-    "$SERVER" "${server_arguments[@]}" &
+    "$SERVER" "${server_arguments[@]}" "${init[@]}" &
     server=$!
 }
 
@@ -79,12 +96,39 @@ follow_certificate() {
     fi
 }
 
+# A login that the server refuses does not mend itself, so the log and the probe say what to do.
+can_log_in() {
+    local error
+    if error=$(is_server_ready 2>&1); then
+        rm -f "$LOGIN_ERROR"
+        return 0
+    elif [[ $error =~ ERROR\ (1045|1130|1524|1698|3118|4151) ]] && [ ! -e "$LOGIN_ERROR" ]; then
+        echo "Snapshots and the endpoint need the account mysql@localhost, but the server refuses it: $error. Log in as root in this" \
+            "container, and run: $SOCKET_ACCOUNT_REMEDY" >"$LOGIN_ERROR"
+        say "ERROR: $(<"$LOGIN_ERROR")"
+    fi
+    return 1
+}
+
+read_stop_wait() {
+    stop_wait_s=${CARILLON_STOP_WAIT:-60}
+    [[ $stop_wait_s =~ ^(0|[1-9][0-9]{0,5})$ ]] || fail "CARILLON_STOP_WAIT is '$stop_wait_s': expected a number of seconds"
+}
+
+# A second signal ends the wait.
+drain_node() {
+    say "Draining $node_name"
+    timeout $((DRAIN_S + stop_wait_s + 10)) "$CARILLON" drain --timeout $DRAIN_S --wait-until-spare "$stop_wait_s" -- "$node_name" >&2 &
+    local drain=$!
+    trap '! is_running $drain || kill -TERM $drain' TERM INT
+    await $drain || say "The server stops although it is not drained, or the cluster still needs it"
+    trap : TERM INT
+}
+
 # The endpoint goes last, since sessions of other endpoints reach the server through it.
 stop_node() {
     if [ -n "$is_up" ] && [ ${#nodes[@]} -gt 0 ]; then
-        say "Draining $node_name"
-        timeout $((DRAIN_S + 10)) "$CARILLON" drain --timeout $DRAIN_S -- "$node_name" >&2 ||
-            say "The server stops although it is not drained"
+        drain_node
     fi
     kill -TERM "$server" 2>/dev/null || true
 }
@@ -93,8 +137,11 @@ run_node() {
     local status=0
     become_mysql "$@"
     read_first_start_variables
+    read_stop_wait
     configure_node "$@"
+    check_node_memory
     finish_first_start
+    check_mount
     follow_certificate
     # In the image this name is a link to the runtime directory.
     mkdir -p "$(readlink -m /var/lib/carillon)"
@@ -106,7 +153,7 @@ run_node() {
             keep_endpoint_running # not earlier, or it would probe the server of the first start
             follow_certificate
             pause 2
-        elif [ -S "$SOCKET" ] && is_server_ready; then
+        elif [ -S "$SOCKET" ] && can_log_in; then
             is_up=yes
             upgrade_if_due &
         else

@@ -30,6 +30,9 @@ probe() {
         # A server may recover from a crash for long before it starts its sidecar, and a restart would not help it.
         echo "The container starts."
         [ "$1" = live ]
+    elif [ "$1" = ready ] && [ -e "$LOGIN_ERROR" ]; then
+        cat "$LOGIN_ERROR"
+        return 1
     elif [ $status = 0 ] && [ "$1" = ready ] && [ "$port" = "$NODE_HTTP_PORT" ]; then
         # Other endpoints reach the server only through the endpoint beside it.
         ask "$ENDPOINT_HTTP_PORT" /live >/dev/null || { echo "The node's endpoint starts." && return 1; }

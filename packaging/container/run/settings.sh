@@ -7,7 +7,7 @@
 prepare_runtime() {
     [ -w "$RUNTIME" ] && [ -w /tmp ] ||
         fail "$RUNTIME and /tmp must be writable. With a read-only root, mount a tmpfs or an emptyDir on each of them"
-    rm -rf "$RUNTIME"/{my.cnf,http-token,carillon,endpoint}
+    rm -rf "$RUNTIME"/{my.cnf,http-token,carillon,endpoint} "$LOGIN_ERROR"
     # The server and its tools read my.cnf in this directory after the files in /etc/mysql.
     export MARIADB_HOME=$RUNTIME MYSQL_HOME=$RUNTIME
     export CARILLON_CONTAINER=yes # `carillon status` then advises no systemctl
@@ -69,6 +69,7 @@ run_endpoint_alone() {
     read_nodes
     [ ${#nodes[@]} -gt 0 ] || fail "set CARILLON_NODES to the host names of the nodes, or to one name for them all"
     prepare_runtime
+    check_endpoint_memory
     read_tls
     read_endpoint_options
     # A port in the list is that of replication.
@@ -93,18 +94,32 @@ own_address() {
     echo "$address"
 }
 
-read_expected() {
+# Sets `expected` to the number of empty nodes that begin a cluster, and `replicas` to the number of nodes that are meant to run.
+read_counts() {
     variable CARILLON_EXPECT
     # One name may stand for many nodes, and a count that is too low could begin two clusters.
     [ -n "$CARILLON_EXPECT" ] || [ ${#nodes[@]} != 1 ] ||
         fail "CARILLON_NODES has only one name, so set CARILLON_EXPECT to the number of nodes"
     expected=${CARILLON_EXPECT:-$((${#nodes[@]} > 0 ? ${#nodes[@]} : 1))}
     [[ $expected =~ ^(0|[1-9][0-9]{0,2})$ ]] || fail "CARILLON_EXPECT is '$expected': expected the number of nodes"
+    variable CARILLON_REPLICAS
+    replicas=${CARILLON_REPLICAS:-$expected}
+    [[ $replicas =~ ^(0|[1-9][0-9]{0,2})$ ]] || fail "CARILLON_REPLICAS is '$replicas': expected the number of nodes"
+}
+
+# Each new container has another random host name, and under another name a copy of a volume would be a new member that waits for its
+# cluster (StateOwner). So a single node keeps the name in its volume, if that volume's node was alone, too.
+default_node_name() {
+    local owner=$datadir/carillon-owner.galera.cache name=
+    if [ ${#nodes[@]} = 0 ] && [ -e "$owner" ] && grep -qsx 'safe_to_bootstrap: 1' "$datadir/grastate.dat"; then
+        name=$(sed 1d "$owner")
+    fi
+    echo "${name:-$HOSTNAME}"
 }
 
 # The operator's options come last, so they win. Durability is disk, since a container may restart on another machine.
 provider_options() {
-    local options=("carillon.expect=$expected" "carillon.min_voters=$((expected >= 3 ? 2 : 1))" "carillon.dir=$datadir/carillon"
+    local options=("carillon.expect=$expected" "carillon.min_voters=$((replicas >= 3 ? 2 : 1))" "carillon.dir=$datadir/carillon"
         carillon.log.durability=disk "carillon.http=0.0.0.0:$NODE_HTTP_PORT" "carillon.http.token_file=$(http_token_file)")
     [ -z "$tls" ] || options+=(socket.ssl=yes "socket.ssl_cert=$tls/tls.crt" "socket.ssl_key=$tls/tls.key" "socket.ssl_ca=$tls/ca.crt")
     [ ${#nodes[@]} -gt 0 ] || options+=(gmcast.listen_addr=tcp://127.0.0.1:4567)
@@ -140,13 +155,13 @@ configure_node() {
     : "${CARILLON_NODES:=$(server_option wsrep_cluster_address)}"
     read_nodes
     read_tls
-    read_expected
+    read_counts
     datadir=$(server_option datadir)
     datadir=${datadir:-/var/lib/mysql}
     datadir=${datadir%/}
     [ -w "$datadir" ] || fail "user $(id -un) cannot write to the data directory $datadir: give the volume to user and group $(id -u)"
     node_name=${CARILLON_NODE_NAME:-$(server_option wsrep_node_name)}
-    node_name=${node_name:-$HOSTNAME}
+    node_name=${node_name:-$(default_node_name)}
     cluster_name=${CARILLON_CLUSTER_NAME:-$(server_option wsrep_cluster_name)}
     address=127.0.0.1
     [ ${#nodes[@]} = 0 ] || address=$(own_address)
