@@ -75,15 +75,38 @@ def kill(*names: str) -> None:
                 os.kill(pid, number)
 
 
+def has_event(name: str, words: str) -> bool:
+    """Of the pod that has this name now."""
+    return any(words in event['message'] for uid in uids(name) for event in get(f'events?fieldSelector=involvedObject.uid={uid}')['items'])
+
+
+def create(kind: str, name: str, spec: dict[str, Any]) -> None:
+    file = Path.home() / 'object.json'
+    file.write_text(json.dumps({'apiVersion': 'v1', 'kind': kind, 'metadata': {'name': name}, 'spec': spec}), encoding='utf-8')
+    run('kubectl', 'create', '-f', str(file))
+
+
+def claim(name: str) -> Path:
+    """Makes the claim of this pod, and gives the folder of its volume."""
+    create('PersistentVolumeClaim', f'data-{name}', {'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '10Gi'}}})
+    eventually(lambda: 'volumeName' in get(f'persistentvolumeclaims/data-{name}')['spec'], 'the claim is bound')
+    return volume(name)
+
+
+def volume(name: str) -> Path:
+    return Path('/var/lib/volumes', get(f'persistentvolumeclaims/data-{name}')['spec']['volumeName'])
+
+
 def upgrade(*values: str) -> None:
-    run('helm', 'upgrade', 'db', CHART, '--reuse-values', *(f'--set={value}' for value in values))
+    """Helm must be forced to take back a field that kubectl has set."""
+    run('helm', 'upgrade', 'db', CHART, '--reuse-values', '--force-conflicts', *(f'--set={value}' for value in values))
 
 
 def uninstall() -> None:
     """Removes the release with all that it keeps."""
     run('helm', 'uninstall', 'db', '--ignore-not-found', '--no-hooks')
     run('kubectl', 'delete', 'pod', '--all', '--grace-period=1')
-    run('kubectl', 'delete', 'pvc,secret', '--all')
+    run('kubectl', 'delete', 'job,pvc,secret', '--all')
 
 
 def connect(host: str, password: str, port: int = 3306, **options: object) -> pymysql.Connection:

@@ -17,6 +17,13 @@ image:
 
 # Database nodes. Choose an odd number.
 replicas: 3
+# At least so many empty pods must meet to begin a cluster. The chart remembers the highest number of replicas by itself, but not under
+# helm template or Argo CD: there, set this to the usual number.
+expect: 0
+# RollingUpdate: a change restarts the nodes one after the other. OnDelete: a pod takes the change when you delete it, as for a repair.
+updateStrategy: RollingUpdate
+# So long at most a node that is told to stop stays, while the cluster cannot spare it.
+stopWaitSeconds: 300
 
 # Made at the first start only. Empty: no database, or no user. The users root and mysql always exist.
 database: app
@@ -34,7 +41,7 @@ options: ''
 # More variables for the nodes' containers.
 env: []
 
-# Beside the buffer pool, allow 1.5 GB for the server, its sidecar and its endpoint.
+# Beside the buffer pool, a limit on memory must allow 2.5Gi for the server, its sidecar and its endpoint.
 resources:
   requests: {cpu: 250m, memory: 1Gi}
 
@@ -43,6 +50,8 @@ storage:
   size: 10Gi
   # Empty: the cluster's default class.
   className: ''
+  # The data directory within each volume; empty for the volume's root. Set it to begin from an existing volume. It cannot change later.
+  subPath: mysql
 
 tls:
   # generated: the chart makes a CA and a certificate. secret: existingSecret has them. cert-manager: issuerRef issues them.
@@ -70,6 +79,7 @@ endpoints:
   replicas: 2
   # As on the command line of carillon endpoint, such as --hold=30s.
   options: []
+  # A limit on memory must allow 1Gi.
   resources:
     requests: {cpu: 100m, memory: 256Mi}
 

@@ -17,6 +17,27 @@ SPDX-License-Identifier: Apache-2.0
 {{ .Values.server | default "mariadb" }}
 {{- end }}
 
+{{- /*
+The number of empty pods that begin a cluster. If it fell with replicas, a pod that has lost its volume would begin a second cluster while
+the pods with the data are away. The claims remember the pods of kubectl scale, and those of a release that was uninstalled.
+*/}}
+{{- define "carillon.expect" -}}
+{{- $name := include "carillon.name" . -}}
+{{- $before := lookup "v1" "ConfigMap" .Release.Namespace $name -}}
+{{- /* An upgrade that cannot see the former count assumes the default. */ -}}
+{{- $count := max .Values.replicas .Values.expect (dig "data" "expect" (ternary 3 1 .Release.IsUpgrade) $before) -}}
+{{- range until 15 -}}
+{{- if lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $name .) }}{{ $count = max $count (add1 .) }}{{ end -}}
+{{- end -}}
+{{ $count }}
+{{- end }}
+
+{{- /* It changes whenever an upgrade may restart the nodes. */}}
+{{- define "carillon.rollout" -}}
+{{- $values := omit .Values "replicas" "expect" "endpoints" "service" "metrics" "tls" "storage" "global" -}}
+{{ list .Chart.Version (include "carillon.tls" .) $values | toJson | sha256sum }}
+{{- end }}
+
 {{- define "carillon.domain" -}}
 {{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
@@ -90,7 +111,7 @@ nodeSelector: {{ toJson .Values.nodeSelector }}
 tolerations: {{ toJson .Values.tolerations }}
 {{- end }}
 
-{{- define "carillon.container" -}}
+{{- define "carillon.image" -}}
 {{- $repository := .Values.image.repository | default (ternary "carillon-mysql" "carillon" (eq (include "carillon.server" .) "mysql")) -}}
 image: {{ printf "%s:%s" $repository (toString .Values.image.tag) | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
@@ -99,6 +120,10 @@ securityContext:
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
 terminationMessagePolicy: FallbackToLogsOnError
+{{- end }}
+
+{{- define "carillon.container" -}}
+{{ include "carillon.image" . }}
 # Commands, so that the pod's events show why it is not ready. Liveness does not depend on being synced.
 readinessProbe:
   exec: {command: [carillon, run, ready]}

@@ -4,14 +4,29 @@ SPDX-License-Identifier: Apache-2.0
 */ -}}
 {{- $name := include "carillon.name" . }}
 {{- $server := include "carillon.server" . }}
+{{- $expect := include "carillon.expect" . }}
+{{- /* An upgrade with --reuse-values from an earlier chart lacks these values. */}}
+{{- $stopWait := int (ternary .Values.stopWaitSeconds 300 (hasKey .Values "stopWaitSeconds")) }}
+{{- $subPath := dig "subPath" "mysql" .Values.storage }}
+{{- with lookup "v1" "ConfigMap" .Release.Namespace $name }}
+{{- $before := dig "data" "sub-path" "mysql" . }}
+{{- if ne $before $subPath }}
+{{- fail (printf "storage.subPath cannot change from %q to %q, since the nodes would lose sight of their data" $before $subPath) }}
+{{- end }}
+{{- end }}
+{{- if and (gt (int $expect) 1) (regexMatch `(?im)^\s*(loose[-_])?wsrep[-_]new[-_]cluster\s*(=\W*(1|on|true)|#|$)` .Values.config) }}
+{{- fail "config has wsrep_new_cluster, so each pod would begin a cluster. Remove it, and run 'carillon bootstrap --force' in one pod" }}
+{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}
   labels: {{- include "carillon.labels" . | nindent 4 }}
 data:
-  # In a file and not in the pods' variables, so that scaling restarts nothing. A pod reads it when it starts.
-  expect: {{ .Values.replicas | quote }}
+  # In files and not in the pods' variables, so that scaling restarts nothing. A pod reads them when it starts.
+  expect: {{ quote $expect }}
+  replicas: {{ .Values.replicas | quote }}
+  sub-path: {{ quote $subPath }}
   my.cnf: {{ printf "[%s]\n%s\n" (ternary "mysqld" "mariadb" (eq $server "mysql")) .Values.config | quote }}
 ---
 apiVersion: apps/v1
@@ -19,11 +34,17 @@ kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels: {{- include "carillon.labels" . | nindent 4 }}
+  annotations: {checksum/rollout: {{ include "carillon.rollout" . | quote }}}
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-nodes
   # No pod is ready without a majority, so none may wait for another one to be ready.
   podManagementPolicy: Parallel
+  {{- if eq (.Values.updateStrategy | default "") "OnDelete" }}
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
+  {{- else }}
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
+  {{- end }}
   minReadySeconds: 5
   selector:
     matchLabels: {{- include "carillon.nodes" . | nindent 6 }}
@@ -33,8 +54,8 @@ spec:
       annotations: {{ merge (dict "checksum/config" (sha256sum .Values.config)) .Values.podAnnotations | toJson }}
     spec:
       {{- include "carillon.pod" . | nindent 6 }}
-      # A drain takes 15 seconds at most, and InnoDB may have much to flush.
-      terminationGracePeriodSeconds: 300
+      # Beside the wait, a drain takes 15 seconds at most, and InnoDB may have much to flush.
+      terminationGracePeriodSeconds: {{ add $stopWait 300 }}
       affinity:
         podAntiAffinity:
           {{- if eq .Values.spreading "required" }}
@@ -69,6 +90,8 @@ spec:
             - {name: CARILLON_NODE_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: CARILLON_NODE_ADDRESS, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             - {name: CARILLON_EXPECT_FILE, value: /etc/mysql/conf.d/expect}
+            - {name: CARILLON_REPLICAS_FILE, value: /etc/mysql/conf.d/replicas}
+            - {name: CARILLON_STOP_WAIT, value: {{ quote $stopWait }}}
             - {name: CARILLON_OPTIONS, value: {{ replace "$" "$$" .Values.options | quote }}}
             - {name: MARIADB_ROOT_PASSWORD_FILE, value: /etc/carillon/secrets/root-password}
             - {name: MARIADB_DATABASE, value: {{ replace "$" "$$" .Values.database | quote }}}
@@ -81,8 +104,8 @@ spec:
             {{- end }}
           volumeMounts:
             {{- include "carillon.mounts" . | nindent 12 }}
-            # Not the volume's root, where snapshots would meet lost+found.
-            - {name: data, mountPath: /var/lib/mysql, subPath: mysql}
+            # By default not the volume's root, where snapshots would meet lost+found.
+            - {name: data, mountPath: /var/lib/mysql, subPath: {{ quote $subPath }}}
             - {name: config, mountPath: /etc/mysql/conf.d, readOnly: true}
             {{- if .Values.initScriptsConfigMap }}
             - {name: scripts, mountPath: /docker-entrypoint-initdb.d, readOnly: true}
