@@ -168,7 +168,7 @@ def test_doctor_and_status_name_a_channel_that_is_stopped_or_cannot_connect(move
     move.replicating(state='Stopped')
     assert findings().startswith(f'A replication channel of n{node} is stopped')
     await_problem(http, 'replica-stopped', f'n{node}', 'carillon_replica_state{state="stopped"} 1')
-    move.group.sql(node, "change replication source to source_password = 'mistyped'", 'start replica')
+    move.group.sql(node, "change replication source to source_password = 'mistyped', source_retry_count = 1000", 'start replica')
     assert move.replicating() == node
     until(lambda: 'Access denied' in replica_errors(move.group, node), 'the source has refused the channel')
     said = findings()
