@@ -15,7 +15,7 @@ import java.nio.file.Path;
 
 /** Whether the server's program has all that Carillon's library will look up in it at the next start. */
 final class ProtectionCheck implements Examination {
-    private static final String OTHER_VERSION = "Use a tested version of the server, or a release of Carillon that knows this one.";
+    private static final String OTHER_VERSION = "Use the latest server of a tested series, or a release of Carillon that knows this one.";
 
     @Override
     public String subject() {
