@@ -48,7 +48,7 @@ groups:
           severity: critical
         annotations:
           summary: 'The cluster of {{ $labels.instance }} has a majority, but takes no writes'
-          description: 'All servers are down or read-only, or writes wait for DDL or a lock. "carillon status" shows which.'
+          description: 'All servers are down, read-only or draining, or writes wait for DDL or a lock. "carillon status" shows which.'
 
       - alert: CarillonMemberMissing
         expr: carillon_cluster_missing_members > 0

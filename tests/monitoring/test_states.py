@@ -24,6 +24,7 @@ NO_MAJORITY = 'n3 has no majority, and takes no writes.'
 OUTSIDE = 'n3 is not in the cluster, and takes no writes.'
 UNKNOWN = 'n3 does not answer, so the state of the cluster is unknown here.'
 NO_WRITES = 'The cluster has a majority, but no server that takes writes.'
+DRAINED = 'The cluster has a majority, but endpoints have no server for writes.'
 NONE = (NO_ANSWER, '')
 SYNCED, LIVE, READY = (200, 'is synced'), (200, 'is live'), (200, 'is ready')
 
@@ -62,7 +63,7 @@ STATES = {
                        r'The server of n3 rejects queries.*wsrep_reject_queries = NONE'),
     'read_only': State(unready('read-only'), LIVE, unready('read-only'), WELL, WELL, r'read_only = OFF.*n3 +Read-only'),
     'unreplicated': State(unready('wsrep_on'), LIVE, unready('wsrep_on'), WELL, WELL, r'n3 has wsrep_on off.*n3 +Not replicating'),
-    'all_draining': State(SYNCED, LIVE, unready('is draining'), WELL, WELL, r'ERROR +Every server that takes writes is draining'),
+    'all_draining': State(SYNCED, LIVE, unready('is draining'), DRAINED, DRAINED, r'ERROR +Every server that takes writes is draining'),
     'all_read_only': State(unready('read-only'), LIVE, unready('read-only'), NO_WRITES, NO_WRITES, r'n1 +Read-only', 'NoWritableServer'),
     'draining': State(SYNCED, LIVE, unready('is draining'), WELL, WELL, r'carillon drain --off n3.*n3 [^\n]* draining'),
     'too_slow': State(unready('Joined'), LIVE, unready('too far behind'), WELL, WELL,

@@ -47,7 +47,7 @@ final class SpareRule {
     }
 
     private static boolean serves(final JsonNode member) {
-        return is(member, NodeState.SYNCED.comment()) || is(member, NodeState.DONOR.comment());
+        return is(member, NodeState.SYNCED.comment()) || is(member, NodeState.DONOR.comment()) || is(member, "Locked");
     }
 
     private static boolean is(final JsonNode member, final String state) {

@@ -53,6 +53,12 @@ record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMem
             .or(() -> writable.stream().allMatch(SeenMember::isLocked) ? writable.stream().findFirst() : Optional.empty());
     }
 
+    /** Without endpoints a drain turns no client away. */
+    private boolean areEndpointsDrained() {
+        return sample.view().members().stream().anyMatch(member -> !member.endpoint().isEmpty())
+            && members.stream().filter(SeenMember::takesWrites).allMatch(SeenMember::isDraining);
+    }
+
     private boolean hasWritableServer() {
         return sample.isPrimary() && !hasTooFewVoters() && members.stream().anyMatch(SeenMember::takesWrites);
     }
@@ -76,7 +82,7 @@ record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMem
     }
 
     boolean takesWrites() {
-        return hasWritableServer() && blockingDdl().isEmpty() && blockingLock().isEmpty();
+        return hasWritableServer() && blockingDdl().isEmpty() && blockingLock().isEmpty() && !areEndpointsDrained();
     }
 
     /** A majority must remain, and a server that takes writes. */
@@ -118,6 +124,9 @@ record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMem
         }
         if (!hasWritableServer()) {
             return "The cluster has a majority, but no server that takes writes.";
+        }
+        if (areEndpointsDrained()) {
+            return "The cluster has a majority, but endpoints have no server for writes.";
         }
         final int failures = failuresSurvived();
         final String survives = failures == 0 ? "survives no further failure."
