@@ -94,7 +94,7 @@ final class SimulatedServer implements ReplicatedApplication {
 
     /** Its sidecar died while it lives. False when it does not get over that: it takes a snapshot. */
     boolean losesSidecar() {
-        if (transfers.isAwaiting() || !feed.isFed()) {
+        if (transfers.isAwaiting() || !feed.isFed() || table.isInconsistent()) {
             return false;
         }
         replicator = null;
