@@ -287,7 +287,7 @@ final class ServerHost implements SimulatedHost, UpperLayer {
             table.spoil();
         }
         // Whose log is lost knows nobody to ask, and would begin a history of its own.
-        final boolean again = table.history() != null && files.log().endIndex() > 0 && nodes.isToBootstrap();
+        final boolean again = table.history() != null && files.log().endIndex() > 0 && nodes.isToBootstrap(number);
         final boolean founds = first || again;
         if (again) {
             nodes.marks().hit(NodeMark.BOOTSTRAP_AGAIN);

@@ -62,6 +62,8 @@ final class SimulatedNodes implements SimulatedHosts {
     private final DdlWorkload ddl;
     private final ApplyFailures failures;
     private final ObservedVotes votes = new ObservedVotes(hosts.values());
+    private int lastBootstrapped = -1;
+    private long seqnoAtLastBootstrap = -1;
     private long sessions;
     private long answeredDdl = -1;
 
@@ -187,9 +189,18 @@ final class SimulatedNodes implements SimulatedHosts {
         return new Operations(seed, node, has(NodeTrouble.OPERATIONS));
     }
 
-    /** Tells whether an operator has a server begin the group that starts now. */
-    boolean isToBootstrap() {
-        return bootstraps > 0 && operators.chance(bootstraps);
+    /**
+     * Tells whether an operator has the server of {@code node} begin the group. A node that has not heard of another node's bootstrap is
+     * left alone: two halves would fork the history, and {@link OperatorRun} judges that.
+     */
+    boolean isToBootstrap(final int node) {
+        final boolean isWanted = bootstraps > 0 && operators.chance(bootstraps);
+        if (!isWanted || (node != lastBootstrapped && hosts.get(node).table().seqno() <= seqnoAtLastBootstrap)) {
+            return false;
+        }
+        lastBootstrapped = node;
+        seqnoAtLastBootstrap = order.seqno();
+        return true;
     }
 
     double diskFaults() {
