@@ -108,8 +108,10 @@ def test_node_keeps_its_data_from_an_empty_cluster_which_then_takes_that_data(no
     nodes.await_answer(1, 503, 'this node has no databases')
     assert [get(nodes.rig.http(1), path)[0] for path in ('/', '/writer', '/live')] == [503, 503, 200]
 
+    assert 'is not primary' in nodes.carillon(1, 'discard-data').stdout
     nodes.obey(2, 'bootstrap', '--force')
     assert nodes.rows(2) == ((1,),)
+    nodes.await_answer(1, 503, "To replace it with the data of n2, run 'carillon discard-data' here")
     assert 'restart its server' in nodes.obey(1, 'discard-data')
     nodes.stop(1)
     nodes.launch(1)

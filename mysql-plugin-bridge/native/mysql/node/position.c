@@ -14,6 +14,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
@@ -249,6 +250,13 @@ bool position_stands_alone(const char *data_directory) {
     const bool followed = kept.follows;
     kept.follows = false;
     return !followed || save(&kept);
+}
+
+// The sidecar writes the file (DiscardFile), and joins only the cluster that it names.
+bool position_is_discarded(void) {
+    char path[sizeof directory + 32];
+    snprintf(path, sizeof path, "%s/carillon-discard.galera.cache", directory);
+    return access(path, F_OK) == 0;
 }
 
 void position_substitute(const char *gtid) { substitute = gtid; }

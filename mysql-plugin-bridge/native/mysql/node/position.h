@@ -34,6 +34,8 @@ void position_source_ends(void);
 bool position_is_of_history(const char *gtid);
 // At the start of a server that is no node: the GTIDs that it gains from now on have not passed the group.
 bool position_stands_alone(const char *data_directory);
+// Whether an operator has given this server's data up with `carillon discard-data`.
+bool position_is_discarded(void);
 
 // Until it is called with NULL, the following functions mean this GTID of a source instead of a seqno, for the calling thread.
 void position_substitute(const char *gtid);

@@ -143,7 +143,7 @@ static bool take_snapshot(struct sql *sql, int fd, const char *word) {
         node_fail("its donor has the address '%s'. Correct wsrep_node_incoming_address there", address);
         return false;
     }
-    if (!has_nothing_to_lose(sql, word + SECRET_DIGITS + gtids)) {
+    if (!position_is_discarded() && !has_nothing_to_lose(sql, word + SECRET_DIGITS + gtids)) {
         return false;
     }
     const wsrep_uuid_t history = membership_now().state.uuid;

@@ -80,29 +80,38 @@ final class DataWait {
     }
 
     /**
-     * The nodes of an older cluster in whose place this one began without databases. A stray node must not take a cluster out of service,
+     * The nodes with the data in whose place this cluster began without databases. A stray node must not take a cluster out of service,
      * so they count only if nobody has written here, or if they outnumber the members.
      */
     private List<Stranger> predecessors() {
         final GroupOrigin own = GroupOrigin.of(node.groupUuid);
         final List<Stranger> older = node.group.strangers().stream()
-            .filter(other -> other.isMutual() && GroupOrigin.of(other.group()).began().isBefore(own.began())).toList();
+            .filter(other -> other.isMutual() && hasEarlierData(GroupOrigin.of(other.group()), own)).toList();
         final boolean isMistake = own.kind() == GroupOrigin.Kind.EMPTY && !older.isEmpty()
             && (older.stream().map(Stranger::node).distinct().count() > node.state.members().size() || node.firstStart.isUnwritten());
         return isMistake ? older : List.of();
     }
 
+    private static boolean hasEarlierData(final GroupOrigin other, final GroupOrigin own) {
+        return other.family() != own.family() && (other.began().isBefore(own.began()) || other.kind() != GroupOrigin.Kind.EMPTY);
+    }
+
     private String choice(final List<Stranger> others) {
         final String names = names(others);
         final boolean isAmbiguous = node.group.strangers().stream().map(Stranger::group).distinct().count() > 1;
-        final String take = "run 'carillon discard-data" + (isAmbiguous ? " CLUSTER" : "") + "' here";
+        final String take = (others.stream().anyMatch(Stranger::isPrimary) ? "" : toMakePrimary("there")) + "run 'carillon discard-data"
+            + (isAmbiguous ? " CLUSTER" : "") + "' here";
         final String facts = "this node has " + node.data.text() + ", but " + describe(others) + ". ";
         if (!node.isActive() && (node.lifecycle.primary || node.data.isEmptyServer())) {
-            return facts + "To join " + (isAmbiguous ? "one of these clusters, " : "that cluster, ") + take;
+            return facts + "To join " + (isAmbiguous ? "one of these clusters, " : "that cluster, ") + take
+                + (node.lifecycle.primary ? ". In this node's cluster " + NO_DATA : "");
         }
-        return facts + "To keep this node's data, " + (node.isActive() ? "" : "start the other nodes of its cluster or run 'carillon"
-            + " bootstrap --force' here, and then ") + "run 'carillon discard-data' on " + names + ". To replace it with the data of "
-            + names + ", " + take;
+        return facts + "To keep this node's data, " + (node.isActive() ? "" : toMakePrimary("here")) + "run 'carillon discard-data' on "
+            + names + ". To replace it with the data of " + names + ", " + take;
+    }
+
+    private static String toMakePrimary(final String where) {
+        return "start the other nodes of its cluster or run 'carillon bootstrap --force' " + where + ", and then ";
     }
 
     /** Which of {@code others} is in which cluster. */

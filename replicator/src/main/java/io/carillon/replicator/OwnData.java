@@ -105,8 +105,9 @@ final class OwnData implements DataGuard {
         final UUID own = cluster();
         final GroupOrigin other = GroupOrigin.of(group);
         if (own == null) {
+            final boolean mayHaveBegunEmpty = other.kind() == GroupOrigin.Kind.EMPTY || other.kind() == GroupOrigin.Kind.DERIVED;
             // A server that waits for the snapshot of an earlier sidecar has a part of that snapshot.
-            return other.kind() != GroupOrigin.Kind.EMPTY || node.local.session.awaitsSnapshot() || !store().hasUserTables();
+            return !mayHaveBegunEmpty || node.local.session.awaitsSnapshot() || !store().hasUserTables();
         }
         return group.equals(own) || other.supersedes(GroupOrigin.of(own)) || store().databases().isEmpty();
     }

@@ -99,6 +99,10 @@ public final class RecoveryCommands {
             throw new CommandRefusedException(DataWait.describe(others) + ". Name the cluster that this node is to join: carillon"
                 + " discard-data CLUSTER");
         }
+        if (others.stream().noneMatch(other -> other.group().equals(meant.getFirst()) && other.isPrimary())) {
+            throw new CommandRefusedException("cluster " + meant.getFirst() + " is not primary, and could give no snapshot. Start its other"
+                + " nodes or run 'carillon bootstrap --force' on one of them, and repeat this command ten seconds later");
+        }
         final String decision = "This node has " + node.data.text() + ". A snapshot of cluster " + meant.getFirst() + " replaces that data";
         node.data.discardFor(meant.getFirst());
         LOG.info("An operator has run 'carillon discard-data'. {}", decision);

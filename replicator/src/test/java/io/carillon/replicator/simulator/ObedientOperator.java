@@ -3,7 +3,6 @@
 
 package io.carillon.replicator.simulator;
 
-import io.carillon.group.Stranger;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -43,7 +42,7 @@ final class ObedientOperator {
                 .toList();
             silentRounds = advising.isEmpty() && nodes.stream().allMatch(OperatedNode::isRunning) ? silentRounds + 1 : 0;
             run.require(silentRounds <= SILENT_ROUNDS_MAX, "the nodes wait, and name no command");
-            if (!advising.isEmpty() && nodes.stream().allMatch(OperatedNode::isRunning) && !chooseCluster(advising)) {
+            if (!advising.isEmpty() && nodes.stream().allMatch(OperatedNode::isRunning) && !chooseCluster(advising, round)) {
                 follow(advising.get(run.random.below(advising.size())));
             }
         }
@@ -72,21 +71,20 @@ final class ObedientOperator {
         return node.group.whyNotPrimary();
     }
 
-    /** Tells whether some node has given its data up. */
-    private boolean chooseCluster(final List<OperatedNode> advising) {
-        final List<OperatedNode> asking = advising.stream().filter(node -> advice(node).contains("carillon discard-data")).toList();
-        final List<UUID> clusters = asking.stream().flatMap(node -> node.group.strangers().stream()).map(Stranger::group).toList();
-        if (clusters.isEmpty()) {
+    /** Keeps a cluster that runs, but at first often prefers to bring up one that waits. Tells whether a node has given its data up. */
+    private boolean chooseCluster(final List<OperatedNode> advising, final int round) {
+        final List<UUID> clusters = nodes.stream().filter(OperatedNode::isSynced).map(node -> node.group.view().group()).toList();
+        if (clusters.isEmpty() || (round == 0 && run.random.chance(0.5))) {
             return false;
         }
         kept = clusters.contains(kept) ? kept : clusters.get(run.random.below(clusters.size()));
-        for (final OperatedNode node : asking) {
-            if (node.group.strangers().stream().anyMatch(other -> other.group().equals(kept))) {
-                run.met(node.isSynced() ? OperatorMark.RUNNING_NODE_DISCARDED : OperatorMark.WAITING_NODE_DISCARDED);
-                run.require(node.discardData(kept.toString()) == null, node.name + " refuses the command that it has named");
-            }
+        final List<OperatedNode> losers = advising.stream().filter(node -> advice(node).contains("carillon discard-data")
+            && node.group.strangers().stream().anyMatch(other -> other.group().equals(kept) && other.isPrimary())).toList();
+        for (final OperatedNode node : losers) {
+            run.met(node.isSynced() ? OperatorMark.RUNNING_NODE_DISCARDED : OperatorMark.WAITING_NODE_DISCARDED);
+            run.require(node.discardData(kept.toString()) == null, node.name + " refuses the command that it has named");
         }
-        return true;
+        return !losers.isEmpty();
     }
 
     private void follow(final OperatedNode node) {
