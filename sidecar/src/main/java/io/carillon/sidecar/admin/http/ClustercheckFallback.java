@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers as Galera's {@code clustercheck} does, which ignores the request. A client that may have meant another health check does not pass
- * by that answer.
+ * Answers as Galera's {@code clustercheck} does, which ignores the request. A client that names another health check does not pass by that
+ * answer, and a silent client gets more time for its request wherever the checks differ.
  *
  * <p><b>Threading:</b> the listener's thread.
  */
@@ -31,7 +31,6 @@ final class ClustercheckFallback implements HttpRoutes.Fallback {
     private final HttpOptions.Silence silence;
     private final boolean hasPage;
     private boolean isClosedPathLogged;
-    private boolean isSilenceLogged;
 
     ClustercheckFallback(final HttpOptions options, final Supplier<HealthChecks> health) {
         this.health = health;
@@ -56,7 +55,7 @@ final class ClustercheckFallback implements HttpRoutes.Fallback {
     @Override
     public @Nullable HttpReply earlyReplyToSilence() {
         final HealthChecks checks = health.get();
-        return answersSilence(checks) ? refreshing(clustercheck(checks)) : null;
+        return answersAtOnce(checks) ? refreshing(clustercheck(checks)) : null;
     }
 
     @Override
@@ -64,21 +63,10 @@ final class ClustercheckFallback implements HttpRoutes.Fallback {
         if (silence == HttpOptions.Silence.NEVER) {
             return refreshing(HttpReply.text(HttpResponseStatus.REQUEST_TIMEOUT, "No request has arrived."));
         }
-        final HealthChecks checks = health.get();
-        if (answersSilence(checks) || checks.balancer() != null) {
-            return refreshing(clustercheck(checks));
-        }
-        if (!isSilenceLogged) {
-            isSilenceLogged = true;
-            LOG.info("A client of the health checks has sent no request, and has got status 408, because it may have meant /writer. If a"
-                + " load balancer checks that way, let it send GET /, or set carillon.http.answer_silence=yes");
-        }
-        // A silent client that compares the text still passes.
-        return refreshing(HttpReply.text(HttpResponseStatus.REQUEST_TIMEOUT,
-            SYNCED + "No request has arrived. For a good status, send GET / or set carillon.http.answer_silence=yes."));
+        return refreshing(clustercheck(health.get()));
     }
 
-    private boolean answersSilence(final HealthChecks checks) {
+    private boolean answersAtOnce(final HealthChecks checks) {
         return switch (silence) {
             case ALWAYS -> true;
             case NEVER -> false;

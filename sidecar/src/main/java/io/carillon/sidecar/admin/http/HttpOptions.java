@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record HttpOptions(ListenAddress address, HttpSecrets secrets, Silence silence) {
     private static final String PREFIX = "carillon.http.";
 
-    /** When a client that sends nothing gets the answer of {@code clustercheck}. */
+    /** When a client that sends nothing gets the answer of {@code clustercheck} at once. Only {@code NEVER} also withholds it later. */
     public enum Silence {
         ALWAYS, NEVER, WHEN_CHECKS_AGREE
     }

@@ -238,9 +238,9 @@ final class SidecarHttpTest {
     }
 
     @Test
-    void besideTheWriterOnlyClientsThatCannotMeanItPassWithoutARequest() throws IOException {
+    void clientsOfClustercheckPassBesideTheWriter() throws IOException {
         notWriter = "Another node is the writer.";
-        assertReply(408, "Galera cluster node is synced.", ask(""));
+        assertEquals(SYNCED, ask(""));
         assertEquals(SYNCED, ask("\n"));
         assertEquals(SYNCED, ask("GET /\n"));
         assertEquals(SYNCED, ask("GET /alive HTTP/1.0\r\n"));
