@@ -3,7 +3,6 @@
 
 package io.carillon.replicator.simulator;
 
-import io.carillon.certification.Origin;
 import io.carillon.wsrep.DataContents;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.LastView;

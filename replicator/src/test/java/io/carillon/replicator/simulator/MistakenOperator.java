@@ -141,7 +141,7 @@ final class MistakenOperator {
         }
     }
 
-    private void discardData(final OperatedNode node) {
+    private static void discardData(final OperatedNode node) {
         if (node.isRunning()) {
             node.discardData("");
         }

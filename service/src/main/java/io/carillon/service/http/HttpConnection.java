@@ -134,7 +134,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         final HttpRoutes.Fallback fallback = routes.fallback();
         if (phase != Phase.SILENT || fallback == null || !mayStillAsk()) {
             giveUp();
-        } else if (fallback.earlyReplyToSilence() instanceof HttpReply reply) {
+            return;
+        }
+        final HttpReply reply = fallback.earlyReplyToSilence();
+        if (reply != null) {
             answer(reply);
         } else {
             enter(Phase.LATE);
