@@ -26,7 +26,8 @@ record ApplyResult(long reportedHash, long hash, String error) {
         for (int start = 0; end.find(); start = end.end()) {
             hash = hashOf(Long.parseLong(end.group(1)), error.substring(start, end.start()).strip());
         }
-        return new ApplyResult(reportedHash, hash, error);
+        // MariaDB ends its text with a zero, which must not reach status and the health checks.
+        return new ApplyResult(reportedHash, hash, error.replace("\0", ""));
     }
 
     /** The highest bit tells an error from the other results. */

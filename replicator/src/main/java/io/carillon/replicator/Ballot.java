@@ -377,6 +377,9 @@ final class Ballot {
             return; // unknown
         }
         final long hash = mine != null ? mine.hash() : copied != null ? copied : Votes.SUCCESS;
+        if (decision != Votes.SUCCESS && decision != Votes.SKIPS) {
+            node.skipped.outvoted(seqno, hash == Votes.SUCCESS);
+        }
         if (mine != null ? mine.matches(decision) : hash == decision) {
             node.saved.agreed(seqno);
         } else {

@@ -8,6 +8,9 @@ import io.carillon.group.LogEntry;
 import io.carillon.replicator.members.Votes;
 import io.carillon.replicator.message.Control;
 import io.carillon.replicator.submission.SubmissionQueue;
+import io.carillon.wsrep.WriteSetFlags;
+import io.carillon.wsrep.WriteSetLayout;
+import java.nio.ByteOrder;
 import java.util.function.LongConsumer;
 
 /**
@@ -62,6 +65,23 @@ final class SkippedWriteSets {
             awaited = NONE;
             reportLoss.accept(seqno);
             node.application.onSkipAgreed(seqno);
+        }
+    }
+
+    /**
+     * Most servers have failed alike at {@code seqno}, and go on without it. Its origin has committed a transaction in any case, but DDL
+     * only if it has succeeded there.
+     */
+    void outvoted(final long seqno, final boolean hasSucceededHere) {
+        final long index = node.log().indexOfSeqno(seqno);
+        if (index < 0 || !node.log().read(index, entry) || entry.kind != EntryKind.WRITE_SET) {
+            return;
+        }
+        final int flags = entry.payload.getInt(WriteSetLayout.FLAGS_OFFSET, ByteOrder.LITTLE_ENDIAN);
+        final boolean isCommitted = (flags & WriteSetFlags.ISOLATION) != 0 ? hasSucceededHere && node.isOwn(entry)
+            : (flags & WriteSetFlags.TRX_END) != 0 && (flags & WriteSetFlags.ROLLBACK) == 0;
+        if (isCommitted) {
+            reportLoss.accept(seqno);
         }
     }
 

@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +38,22 @@ class VotingTest {
         assertFalse(a.events.stream().anyMatch(e -> e.startsWith("inconsistent")));
         assertFalse(c.events.stream().anyMatch(e -> e.startsWith("inconsistent")));
         assertEquals(2, a.view.members().size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, bc, abc", "true, bc, a", "true, abc, ''", "false, b, ''"})
+    void aCommitThatMostNodesCannotApplyIsReportedAsLost(final boolean isDdl, final String failing, final String reporting) {
+        final List<ToyServer> servers = List.of(cluster.seed(), cluster.joined("b"), cluster.joined("c"));
+        final Set<String> reports = new TreeSet<>();
+        servers.forEach(server -> server.replicator.reportSkippedTo(seqno -> reports.add(server.name)));
+        final ToyServer origin = servers.getFirst();
+        final long call = isDdl ? origin.isolated("x", "1") : origin.write("x", "1");
+        cluster.settle();
+        assertEquals("commit", origin.results.get(call));
+        servers.stream().filter(server -> failing.contains(server.name))
+            .forEach(server -> server.replicator.vote(origin.position.seqno(), 0x77, "no such row"));
+        cluster.settle();
+        assertEquals(reporting, String.join("", reports));
     }
 
     @Test
