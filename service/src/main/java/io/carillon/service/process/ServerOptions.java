@@ -6,7 +6,9 @@ package io.carillon.service.process;
 import io.carillon.wsrep.text.ConfigurationFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,11 +34,22 @@ public record ServerOptions(Map<String, List<String>> values) {
     public static ServerOptions read(final @Nullable Path file) throws IOException {
         final List<String> command = new ArrayList<>(List.of(PROGRAM));
         if (file != null) {
+            requireNotIgnored(file);
             command.add("--defaults-file=" + file);
         }
         // Only MariaDB's program knows which sections its server reads.
         command.add(output(List.of(PROGRAM, "--no-defaults", "--help"), false).contains("--mysqld") ? "--mysqld" : "mysqld");
         return parse(output(command, true));
+    }
+
+    /** The program succeeds for such a file, and prints no option. */
+    private static void requireNotIgnored(final Path file) throws IOException {
+        if (Files.isDirectory(file)) {
+            throw new IOException(file + " is a directory");
+        }
+        if (Files.isRegularFile(file) && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_WRITE)) {
+            throw new IOException("the server ignores " + file + " while everybody may write to it: run chmod o-w on that file");
+        }
     }
 
     /** Reads what {@code my_print_defaults} prints. */
