@@ -111,7 +111,7 @@ def test_node_keeps_its_data_from_an_empty_cluster_which_then_takes_that_data(no
     assert 'is not primary' in nodes.carillon(1, 'discard-data').stdout
     nodes.obey(2, 'bootstrap', '--force')
     assert nodes.rows(2) == ((1,),)
-    nodes.await_answer(1, 503, "To replace it with the data of n2, run 'carillon discard-data' here")
+    nodes.await_answer(1, 503, "To keep the data of n2, run 'carillon discard-data' here")
     assert 'restart its server' in nodes.obey(1, 'discard-data')
     nodes.stop(1)
     nodes.launch(1)

@@ -7,6 +7,7 @@ import io.carillon.group.GroupOrigin;
 import io.carillon.group.RingView;
 import io.carillon.group.Stranger;
 import io.carillon.group.message.Configuration;
+import io.carillon.replicator.members.DataAtStart;
 import io.carillon.wsrep.NodePhase;
 import java.util.List;
 import java.util.Set;
@@ -102,11 +103,16 @@ final class DataWait {
         final String take = (others.stream().anyMatch(Stranger::isPrimary) ? "" : toMakePrimary("there")) + "run 'carillon discard-data"
             + (isAmbiguous ? " CLUSTER" : "") + "' here";
         final String facts = "this node has " + node.data.text() + ", but " + describe(others) + ". ";
-        if (!node.isActive() && (node.lifecycle.primary || node.data.isEmptyServer())) {
+        if (node.isActive()) {
+            // This cluster is the likely mistake, so the choice that keeps the others' data comes first.
+            return facts + "To keep the data of " + names + ", " + take + ". Only to destroy that data, and to keep this node's, run"
+                + " 'carillon discard-data' on " + names;
+        }
+        if (node.lifecycle.primary || node.data.isEmptyServer()) {
             return facts + "To join " + (isAmbiguous ? "one of these clusters, " : "that cluster, ") + take
                 + (node.lifecycle.primary ? ". In this node's cluster " + NO_DATA : "");
         }
-        return facts + "To keep this node's data, " + (node.isActive() ? "" : toMakePrimary("here")) + "run 'carillon discard-data' on "
+        return facts + "To keep this node's data, " + toMakePrimary("here") + "run 'carillon discard-data' on "
             + names + ". To replace it with the data of " + names + ", " + take;
     }
 
@@ -143,7 +149,12 @@ final class DataWait {
             return "this node's data was given up for a snapshot of cluster " + node.data.discardedFor() + ", which does not run. Start"
                 + " its nodes. To keep this node's data after all, run 'carillon bootstrap --force' here";
         }
-        return node.data.cluster() == null ? null : "this node has " + node.data.text() + ", but no connected node has the log of that"
-            + " cluster. Start its other nodes. To begin a cluster from this data, run 'carillon bootstrap --force' here";
+        if (node.data.cluster() == null) {
+            final boolean isPlainServer = node.data.atStart().equals(DataAtStart.TABLES) && !node.group.isObstructed();
+            return !isPlainServer ? null : "this node has " + node.data.text() + ", and has found no cluster. If one exists, start its"
+                + " nodes. Only to begin a cluster from this data, which replaces theirs, run 'carillon bootstrap --force' here";
+        }
+        return "this node has " + node.data.text() + ", but no connected node has the log of that cluster. Start its other nodes. To"
+            + " begin a cluster from this data, run 'carillon bootstrap --force' on the node with the highest seqno";
     }
 }

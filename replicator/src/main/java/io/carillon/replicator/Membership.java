@@ -154,7 +154,8 @@ final class Membership {
             node.answer(call, WsrepStatus.NODE_FAIL,
                 "It may not be safe to bootstrap the cluster from this node. It was not the last one to leave the"
                 + " cluster and may not contain all the updates. "
-                + "To force cluster bootstrap with this node, edit the grastate.dat file manually and set safe_to_bootstrap to 1 .");
+                + "To force cluster bootstrap with this node, edit the grastate.dat file manually and set safe_to_bootstrap to 1 ."
+                + " To rejoin the cluster instead, list its nodes in wsrep_cluster_address, and start without --wsrep-new-cluster.");
             return;
         }
         connectCall = call;

@@ -119,6 +119,9 @@ record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMem
         if (!sample.isPrimary()) {
             return node + " has no majority, and takes no writes.";
         }
+        if (!sample.status().obstacle().isEmpty() && hasWritableServer()) {
+            return node + " is in a second cluster, and fails its health checks; its direct clients can still write.";
+        }
         if (hasTooFewVoters()) {
             return "The cluster has a majority, but too few voting members to take writes.";
         }

@@ -90,7 +90,8 @@ final class Diagnosis {
         final boolean isSilent = member.isSilent();
         problems.add(new Overview.Problem(Level.WARNING, "missing", member.name(), member.sinceMs(), text,
             isSilent ? "Check its machine and the network. If its server hangs, restart it there:"
-                : member.hasLeft() ? "If its server hangs, kill it first. Start the server there:" : "Start its server there:",
+                : member.hasLeft() ? "If its server hangs or is Inconsistent, kill it first. Start the server there:"
+                : "Start its server there:",
             isSilent ? commands(member.name()).restart() : commands(member.name()).start()));
     }
 
