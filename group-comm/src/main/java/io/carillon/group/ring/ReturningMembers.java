@@ -145,11 +145,12 @@ final class ReturningMembers {
 
     /**
      * The member whose server is farthest ahead of the log of {@code winner}, and of the same history; null for none. With durability
-     * {@code os} a machine that lost its power may have kept more of its server's data than of any log.
+     * {@code os} a machine that lost its power may have kept more of its server's data than of any log. If no server could continue from
+     * its own log, the longest log would have no donor, so the furthest server counts even where that log is ahead of it.
      */
     ControlMessage.State furthestServer(final ControlMessage.State winner) {
         ControlMessage.State furthest = null;
-        long applied = winner.endSeqno();
+        long applied = states.stream().allMatch(this::needsSnapshot) ? -1 : winner.endSeqno();
         for (final ControlMessage.State state : states) {
             final boolean isSame = state.history().equals(group) && present.contains(state.member().id())
                 && state.latest().foundedEpoch() == winner.latest().foundedEpoch();
@@ -159,5 +160,11 @@ final class ReturningMembers {
             }
         }
         return furthest;
+    }
+
+    /** STATE has the position from the member's start, which says nothing of a member that has been in a primary view since. */
+    private boolean needsSnapshot(final ControlMessage.State state) {
+        return (state.standing().isRestarted() || !state.countedIn())
+            && (!state.history().equals(group) || state.applied() < 0 || (state.latest() != null && state.applied() > state.endSeqno()));
     }
 }

@@ -343,6 +343,22 @@ class StartingOverTest {
         assertEquals(List.of("after"), three.node(1).delivered());
     }
 
+    @Test
+    void whereTheLongestLogHasNoDataTheFurthestServerGoesOn() {
+        final RingWorld three = threeWithoutPower(12, 5, 9);
+        three.stableEntries.clear();
+        final long furthest = seqno(three.node(2)) + 2;
+        three.node(0).start(false, seqno(three.node(0)) + 2);
+        three.node(1).start(false, -1);
+        three.node(2).start(false, furthest + 1);
+        three.until(5000 * MS, "three", () -> three.allPrimary(3));
+        assertEquals(List.of(), three.node(2).historyDiffers);
+        assertEquals(furthest, three.node(2).log.baseSeqno());
+        three.node(0).offer("after");
+        three.run(100 * MS);
+        assertEquals(List.of("after"), three.node(1).delivered());
+    }
+
     /** Its server has more than the log that could say of which history that is; another one's log is the longest. */
     @Test
     void whoseLogLacksWhatItsServerHasNeedsASnapshot() {

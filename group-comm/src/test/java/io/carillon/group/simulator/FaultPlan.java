@@ -190,10 +190,12 @@ final class FaultPlan {
             return;
         }
         final SimulatedNode best = bestLog(views);
+        // A whole log without data is not everything: the group would go on from a server, and report a loss (StartingOverTest).
+        final boolean keepsAll = best == null || best.hosted() != null && !best.hosted().host().hasDataOf(0);
         for (int i = 0; i < options.nodes(); i++) {
             final SimulatedNode node = simulator.node(i);
             final boolean wasRunning = node.running();
-            node.losesProof(power, best == null || node == best ? 0 : outages.below(UNFLUSHED_MAX));
+            node.losesProof(power, keepsAll || node == best ? 0 : outages.below(UNFLUSHED_MAX));
             if (wasRunning) {
                 simulator.schedule(outages.exponential(options.downMean()) + 1, EventKind.START, i, 0, 0, null);
             }
