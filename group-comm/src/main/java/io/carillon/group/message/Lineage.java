@@ -88,6 +88,16 @@ public record Lineage(long sinceEpoch, List<Restart> restarts, List<FormerVoter>
         return Math.min(seqnoBefore(firstMissingIn(other)), seqnoBefore(other.firstMissingIn(this)));
     }
 
+    /**
+     * The seqno before the first restart that an operator has forced in this history, and of which {@code other} knows nothing either way;
+     * {@link #NO_FORK} if there is none. The other history may be of the other side of that split.
+     */
+    public long doubtfulAfter(final Lineage other) {
+        return seqnoBefore(restarts.stream()
+            .filter(restart -> restart.epoch() <= other.sinceEpoch && restart.cause() != Cause.RETURN && restart.seqno() > 1)
+            .findFirst().orElse(null));
+    }
+
     private static long seqnoBefore(final @Nullable Restart restart) {
         return restart == null ? NO_FORK : restart.seqno() - 1;
     }

@@ -45,7 +45,7 @@ final class LogAdoption {
         final long common = tail.table().common(own, install.table(), theirs);
         final boolean sharesEntry = common >= tail.log().baseIndex() && common > 0;
         final long forkSeqno = Math.min(own.forkSeqno(theirs), install.winnerSeqno());
-        final long commonSeqno = sharesEntry ? tail.seqnoAt(common) : forkSeqno;
+        final long commonSeqno = sharesEntry ? tail.seqnoAt(common) : isAnew ? Math.min(forkSeqno, own.doubtfulAfter(theirs)) : forkSeqno;
         final boolean lacksStable = commonSeqno < tail.stableSeqno() || sharesEntry && common < tail.stable();
         final String why = isAnew && sharesEntry
             ? "the group was founded anew from an older state: entries after " + common + " are not in it"

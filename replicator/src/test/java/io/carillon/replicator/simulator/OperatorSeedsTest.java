@@ -30,6 +30,11 @@ class OperatorSeedsTest {
     }
 
     @Test
+    void aHalfReportsItsLossAlthoughTheOtherHalfHasLostItsLog() {
+        assertTrue(new OperatorRun(13041, group -> { }).run().contains(OperatorMark.LOSS_REPORTED));
+    }
+
+    @Test
     void aSeedFindsNodesThatDoNotGuardTheirData() {
         final AssertionError found = assertThrows(AssertionError.class,
             () -> LongStream.rangeClosed(1, USUAL).forEach(seed -> new OperatorRun(seed, group -> group.guard(DataGuard.NONE)).run()));
