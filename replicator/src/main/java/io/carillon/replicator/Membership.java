@@ -387,6 +387,9 @@ final class Membership {
         if (node.saved != null) {
             node.saved.replaced();
         }
+        if (node.log().baseSeqno() < node.progress.stableSeqno) { // otherwise the group has merely purged what this node lacked
+            transfer.historyGivenUp();
+        }
         if (!node.lifecycle.is(NodePhase.CONNECTING) && !node.lifecycle.isDeparting()) {
             // Back among the others, with another history: enter as a joiner does.
             node.lifecycle.enter(NodePhase.CONNECTING, "the group has another history");

@@ -408,6 +408,16 @@ public final class StateTransfer {
         }
     }
 
+    /**
+     * The group has given up the history in which a snapshot may be on its way. That copy could pass for one of the new history, whose
+     * seqnos are the same, so the server has to start over.
+     */
+    public void historyGivenUp() {
+        if (isIn(NodePhase.AWAIT_SNAPSHOT) && (request.isUnderWay() || !request.donor().equals(MemberId.NONE))) {
+            fail("the group continues another history, of which the donor could not give a snapshot. Start the server again");
+        }
+    }
+
     /** This node cannot become a member with data. */
     public void fail(final String why) {
         LOG.error("State transfer to this node failed: {}", why);

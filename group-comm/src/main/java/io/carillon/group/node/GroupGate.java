@@ -341,7 +341,7 @@ public final class GroupGate implements LinkGate {
 
     /** A node that has given up its data is back under another id. */
     private boolean isReplaced(final Contact peer) {
-        return contacts.values().stream().anyMatch(other -> !other.isRefused && other.node.equals(peer.node) && other.lastNs > peer.lastNs);
+        return contacts.values().stream().anyMatch(other -> other.node.equals(peer.node) && other.lastNs > peer.lastNs);
     }
 
     /** Tells whether {@code member} has lately been refused as a node of another group. */

@@ -15,6 +15,7 @@ final class ObedientOperator {
     /** A node remembers for ten seconds whom it has met, so it may need two rounds to find its way or its advice. */
     private static final int SILENT_ROUNDS_MAX = 2;
     private static final Pattern OTHER_NODE = Pattern.compile("Run 'carillon bootstrap --force' on (n[0-9])");
+    private static final Pattern BOOTSTRAP_HERE = Pattern.compile("carillon bootstrap --force(?!' there)");
     private static final Pattern COMMAND = Pattern.compile("carillon (bootstrap --force|discard-data)|--wsrep-new-cluster");
 
     private final OperatorRun run;
@@ -89,11 +90,15 @@ final class ObedientOperator {
 
     private void follow(final OperatedNode node) {
         String advice = advice(node);
-        if (advice.contains("carillon bootstrap --force")) {
+        if (BOOTSTRAP_HERE.matcher(advice).find()) {
             advice = node.bootstrap();
             run.met(advice == null ? OperatorMark.BOOTSTRAPPED : OperatorMark.BOOTSTRAP_REFUSED);
         }
         if (advice == null) {
+            return;
+        }
+        if (advice.contains("'carillon bootstrap --force' there") && node.group.strangers().stream().map(other -> run.node(other.node()))
+            .anyMatch(there -> there.isRunning() && there.bootstrap() == null)) {
             return;
         }
         final Matcher other = OTHER_NODE.matcher(advice);

@@ -35,6 +35,11 @@ class OperatorSeedsTest {
     }
 
     @Test
+    void aJoinerDoesNotKeepTheSnapshotOfAHalfThatHasLostMeanwhile() {
+        assertTrue(new OperatorRun(15221, group -> { }).run().contains(OperatorMark.BOTH_HALVES_PRIMARY));
+    }
+
+    @Test
     void aSeedFindsNodesThatDoNotGuardTheirData() {
         final AssertionError found = assertThrows(AssertionError.class,
             () -> LongStream.rangeClosed(1, USUAL).forEach(seed -> new OperatorRun(seed, group -> group.guard(DataGuard.NONE)).run()));
