@@ -109,7 +109,12 @@ final class OwnData implements DataGuard {
             // A server that waits for the snapshot of an earlier sidecar has a part of that snapshot.
             return !mayHaveBegunEmpty || node.local.session.awaitsSnapshot() || !store().hasUserTables();
         }
-        return group.equals(own) || other.supersedes(GroupOrigin.of(own)) || store().databases().isEmpty();
+        return group.equals(own) || other.supersedes(GroupOrigin.of(own)) || hasNothingToLose();
+    }
+
+    /** An operator who has deleted all files may have left the directories of the databases. */
+    private boolean hasNothingToLose() {
+        return node.saved.uuid().equals(Gtid.UNDEFINED_UUID) ? !store().hasUserTables() : store().databases().isEmpty();
     }
 
     @Override

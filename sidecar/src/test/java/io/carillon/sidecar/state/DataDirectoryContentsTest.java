@@ -4,6 +4,8 @@
 package io.carillon.sidecar.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.wsrep.DataContents;
 import java.io.IOException;
@@ -57,5 +59,17 @@ class DataDirectoryContentsTest {
     void firstDataCountsOnlyWhenItsSystemTablesAreInPlace() throws IOException {
         assertEquals(DataContents.NOTHING, with(DataDirectoryContents.INITIALISATION_REQUEST, "shop/t.ibd"));
         assertEquals(DataContents.DATABASES, with(DataDirectoryContents.INITIALISATION_REQUEST, "shop/t.ibd", "mysql/db.frm"));
+    }
+
+    @Test
+    void neitherEmptyDatabasesNorTheTablesOfAFirstStartCountAsTablesOfUsers(@TempDir final Path volume) throws IOException {
+        final Path shop = Files.createDirectory(volume.resolve("shop"));
+        Files.createFile(shop.resolve("db.opt"));
+        assertFalse(DataDirectoryContents.hasUserTables(volume));
+        Files.createFile(shop.resolve("t.ibd"));
+        Files.createFile(volume.resolve(DataDirectoryContents.FIRST_DATA));
+        assertFalse(DataDirectoryContents.hasUserTables(volume));
+        DataDirectoryContents.endFirstStart(volume);
+        assertTrue(DataDirectoryContents.hasUserTables(volume));
     }
 }
