@@ -51,7 +51,7 @@ public final class RecoveryCommands {
     }
 
     /** A primary view without data could serve nobody, and would make the nodes with data that come later give up their history. */
-    public static void requireData(final RingView view) throws CommandRefusedException {
+    private static void requireData(final RingView view) throws CommandRefusedException {
         if (view.members().stream().noneMatch(RecoveryCommands::mayHaveData)) {
             throw new CommandRefusedException(DataWait.NO_DATA);
         }

@@ -127,8 +127,7 @@ public final class GroupMember implements LogRetention, AutoCloseable {
             recovery.bootstrap();
         } else if (view == null || view.group().equals(Configuration.NO_GROUP)) {
             throw new CommandRefusedException("an arbitrator has no data to begin a cluster with: run the command on a node with a server");
-        } else if (!view.primary()) {
-            RecoveryCommands.requireData(view);
+        } else {
             group.bootstrap();
         }
     }
