@@ -76,15 +76,23 @@ final class FirstStart {
     }
 
     /** Tells whether this node, which enters with {@code view}, begins the history from the data that its server has. */
-    boolean beginsHere(final RingView view, final ViewReader views) {
+    boolean beginsHere(final RingView view, final ViewReader views, final boolean isToldToBegin) {
         return !node.progress.position.isDefined() && founder(views).equals(node.self()) && !hasLostDatabases(view)
+            && (isToldToBegin || isFoundingUnfinished(views))
             && view.members().stream().noneMatch(member -> !member.id().equals(node.self()) && MemberState.of(member).hasData());
+    }
+
+    /** An operator who empties a bootstrapped node after its server has run wants that node to join the other nodes. */
+    private boolean isFoundingUnfinished(final ViewReader views) {
+        return node.local.session.positions().isNeverAdopted()
+            || (node.log().read(1, entry) && views.read(entry).reason().equals(RingView.FOUNDED_BY_COUNT));
     }
 
     /** Other nodes would give up their data for a group that began with databases, so an emptied founder must not continue that group. */
     private boolean hasLostDatabases(final RingView view) {
         final GroupOrigin.Kind origin = GroupOrigin.of(view.group()).kind();
-        return (origin == GroupOrigin.Kind.DATABASES || origin == GroupOrigin.Kind.DERIVED) && node.data.isEmptyServer();
+        return (origin == GroupOrigin.Kind.DATABASES || origin == GroupOrigin.Kind.DERIVED)
+            && !node.local.session.positions().hasUserTables();
     }
 
     /** Tells whether the founder's server has to wait for its system tables, and asks for them. */

@@ -279,7 +279,7 @@ final class Membership {
         if (!joinView.contains(node.self())) {
             return;
         }
-        final boolean isFounder = node.application != null && !transfer.isAsked() && node.firstStart.beginsHere(joinView, views);
+        final boolean isFounder = node.application != null && !transfer.isAsked() && node.firstStart.beginsHere(joinView, views, found);
         if (isFounder && node.firstStart.awaitsInitialisation()) {
             looksAround = true;
             lookAroundUntilNs = node.now() + INITIALISATION_POLL_NS;
