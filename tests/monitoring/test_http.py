@@ -39,9 +39,9 @@ def nodes(shared_place):
 
 
 def test_any_node_shows_the_whole_cluster(nodes):
+    until(lambda: len(overview(LOCAL)['links']) == 6, 'the other nodes report their links')
     seen = overview(LOCAL)
     assert seen['sentence'] == 'The cluster takes writes, and survives 1 more failure.' and seen['problems'] == []
-    until(lambda: len(overview(LOCAL)['links']) == 6, 'the other nodes report their links')
     with urllib.request.urlopen('http://%s:%d/api/events' % LOCAL, timeout=10) as events:
         assert events.readline() == b'event: status\n'
         event = json.loads(events.readline().removeprefix(b'data: '))

@@ -33,7 +33,7 @@ def get(address: Address, path: str, headers: dict[str, str] | None = None, seco
 
 
 def overview(address: Address) -> dict[str, Any]:
-    status, body = get(address, '/api/status')
+    status, body = get(address, '/api/status', seconds=30)  # the first request loads the classes for JSON
     require(status == 200, f'/api/status at {address} answers {status}: {body}')
     return json.loads(body)['overview']
 
