@@ -60,7 +60,7 @@ def own_tmpdir(place):
 
 def jcmd(pid, command):
     """By the JDK, as the distribution's own runtime has no such tool."""
-    home = subprocess.run([f'{ROOT}/sidecar/src/main/dist/bin/carillon', '--java-home'], check=True, stdout=subprocess.PIPE, text=True)
+    home = subprocess.run([f'{ROOT}/build/java-home'], check=True, stdout=subprocess.PIPE, text=True)
     return subprocess.run([f'{home.stdout.strip()}/bin/jcmd', str(pid), command], stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                           text=True, check=False)
 
