@@ -246,6 +246,7 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     session_set_state(s, SESSION_UP, NULL);
     if (takes_health) {
         health_begin(p);
+        channel_watch_begin(p);
     }
     return GREET_OK;
 }

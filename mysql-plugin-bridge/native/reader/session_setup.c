@@ -92,6 +92,7 @@ void session_stop(struct provider *p) {
     session_end_reader(p);
     allowlist_stop(p);
     option_display_stop(p);
+    channel_watch_stop(p);
     health_stop(p);
     session_set_state(s, SESSION_STOPPED, NULL);
     session_fail_calls(p);

@@ -5,6 +5,7 @@
 #ifndef CARILLON_HEALTH_H
 #define CARILLON_HEALTH_H
 
+#include "channel_watch.h"
 #include "notices.h"
 
 #include <pthread.h>
@@ -19,6 +20,7 @@ struct health {
     _Atomic bool stop;
     _Atomic uint32_t wake; // counts what ends the pause between two frames
     struct notices notices;
+    struct channel_watch channels;
 };
 
 // A sidecar that takes HEALTH is connected: it hears at once, and from then on four times a second.

@@ -99,7 +99,7 @@ final class NodeMetrics {
     private void notices(final NodeNotices notices) {
         metrics.flag("server_locked", "Whether writes at this server wait for a backup's lock", notices.lock() != NodeNotices.Lock.NONE);
         metrics.flag("alter_interrupted", "Whether carillon alter has left a change unfinished", !notices.interruptedAlter().isEmpty());
-        metrics.gauges("replica_state", "1 for the state of the replication channels of this node, if it runs MySQL", "state",
+        metrics.gauges("replica_state", "1 for the state of the replication channels of this node", "state",
             Stream.of(ServerNotices.Replica.values())
                 .collect(Collectors.toMap(one -> one.name().toLowerCase(Locale.ROOT), one -> one == notices.replica() ? 1 : 0)));
         metrics.gauge("protections_off", "How many protections of the provider are off", notices.protectionsOff().size());

@@ -69,11 +69,11 @@ final class NoticeDiagnosis {
             case STOPPED -> problems.add(new Overview.Problem(Level.WARNING, "replica-stopped", name, -1,
                 "A replication channel of " + name + " is stopped, and brings no transactions from its source.",
                 "Remove the cause and run START REPLICA there, or RESET REPLICA ALL if the source is no longer needed. The server's log"
-                    + " names the cause, and so does this:", sql(member, "SHOW REPLICA STATUS") + " --vertical"));
+                    + " names the cause, and so does this:", ServerCommands.of(facts.sample(), name).channels()));
             case CONNECTING -> problems.add(new Overview.Problem(Level.WARNING, "replica-connecting", name, -1,
                 "A replication channel of " + name + " has no connection to its source.",
                 "Check the source, the network and the channel's account. This shows the last error there:",
-                sql(member, "SHOW REPLICA STATUS") + " --vertical"));
+                ServerCommands.of(facts.sample(), name).channels()));
             case NONE, STANDBY, RUNNING -> {
                 // The table of members shows these states.
             }
