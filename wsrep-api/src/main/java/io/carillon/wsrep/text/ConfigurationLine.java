@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * A line {@code name = value} as people type it (docs/install.md, "Configuration files" has the rules). What may be a comment or a part of
+ * A line {@code name = value} as people type it (docs/files.md, "Configuration files" has the rules). What may be a comment or a part of
  * the value is refused: else another directory or another group would be used, without a word.
  */
 record ConfigurationLine(String name, String value) {

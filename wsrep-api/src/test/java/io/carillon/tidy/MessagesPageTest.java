@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/troubleshooting.md has every warning and error that this program writes, and none that it does not. */
-class TroubleshootingPageTest {
+/** docs/messages.md has every warning and error that this program writes, and none that it does not. */
+class MessagesPageTest {
     /** What a line of the page, and a message here, has in place of a value. */
     private static final String VALUE = "...";
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([^`]+)` \\|");
@@ -38,7 +38,7 @@ class TroubleshootingPageTest {
 
     private static String page() {
         try {
-            return Files.readString(SourceFile.root().resolve("docs/troubleshooting.md"));
+            return Files.readString(SourceFile.root().resolve("docs/messages.md"));
         } catch (final IOException e) {
             throw new java.io.UncheckedIOException(e);
         }
@@ -66,7 +66,7 @@ class TroubleshootingPageTest {
 
     @Test
     void everyWarningAndErrorIsThere() {
-        final List<Pattern> known = rows.stream().map(TroubleshootingPageTest::pattern).toList();
+        final List<Pattern> known = rows.stream().map(MessagesPageTest::pattern).toList();
         final List<String> messages = sources.stream().flatMap(file -> WARNING_OR_ERROR.matcher(messagesWhole(file)).results())
             .map((final MatchResult match) -> match.group(1)).filter(message -> !ONLY_VALUES.matcher(message).matches()).toList();
         assertTrue(messages.size() > 50, "only " + messages.size() + " messages found in the sources");
