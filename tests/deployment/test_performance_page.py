@@ -45,6 +45,11 @@ def test_pages_get_the_figures_and_keep_their_text(results, checkout):
     assert [text.text for text in ElementTree.parse(checkout / pages.CHART).iter()].count('1.60') == 20
 
 
+def test_single_client_has_one_row(results):
+    for text in pages.tables(results)['clients'], Path(ROOT, 'docs/performance.md').read_text():
+        assert text.count('\n| 1 | ') == 1
+
+
 def test_page_that_lacks_a_mark_is_not_written(results, checkout):
     (checkout / 'README.md').write_text('no marks\n')
     with pytest.raises(Failure, match='headlines'):

@@ -18,7 +18,9 @@ class Cell(NamedTuple):
 
 
 def cells(workloads: tuple[str, ...] = (UPDATE,), clients: tuple[int, ...] = (CLIENTS,)) -> tuple[Cell, ...]:
-    return tuple(Cell(workload, count, placement) for workload in workloads for count in clients for placement in PLACEMENTS)
+    """A single client cannot be spread over the nodes, so it has one cell."""
+    return tuple(Cell(workload, count, placement) for workload in workloads for count in clients for placement in PLACEMENTS
+                 if count > 1 or placement == 'one')
 
 
 @dataclass(frozen=True)
