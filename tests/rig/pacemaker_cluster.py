@@ -22,7 +22,7 @@ from rig.machines import Image, Machine, run
 NAMES = ('n1', 'n2', 'n3')
 ADDRESS = '10.0.0.100'
 BMC_ADDRESSES = ['10.0.0.11', '10.0.0.12', '10.0.0.13']
-PASSWORD = 'of the page'
+PASSWORD = 'BMC_PASSWORD'
 PACKAGES = ('socat', 'openssl', 'procps', 'curl', 'pacemaker', 'pacemaker-cli-utils', 'corosync', 'pcs', 'resource-agents', 'fence-agents',
             'libxml2-utils')
 CLONE_NEWNET = 0x40000000

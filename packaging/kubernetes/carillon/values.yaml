@@ -17,7 +17,7 @@ image:
 
 # Database nodes. Choose an odd number.
 replicas: 3
-# At least so many empty pods must meet to begin a cluster. The chart remembers the highest number of replicas by itself, but not under
+# A cluster bootstraps only with at least this number of empty pods. The chart remembers the highest number of replicas by itself, but not under
 # helm template or Argo CD: there, set this to the usual number.
 expect: 0
 # RollingUpdate: a change restarts the nodes one after the other. OnDelete: a pod takes the change when you delete it, as for a repair.
