@@ -13,7 +13,7 @@ import java.nio.channels.FileChannel.MapMode;
 import java.nio.file.Path;
 
 /**
- * How far a node is, in memory that its sidecar shares with other processes (docs/internals/formats.md, "Shared positions"): a store for
+ * How far a node is, in memory that its sidecar shares with other processes (docs/internals/formats.md, "Files"): a store for
  * the engine's thread, a load for whoever reads.
  *
  * <p><b>Threading:</b> one thread stores, any thread loads.

@@ -27,7 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class ServerClients {
     private static final int OPEN_MAX = 40;
     private static final long NOBODY = -1;
-    /** Numbers of a server's calls, and none that the one before it had: docs/internals/formats.md, "Provider and sidecar: frames". */
+    /** Numbers of a server's calls, and none that the one before it had: docs/internals/formats.md, "Provider and sidecar". */
     private static final long CALLS_MAX = 1 << 24;
     private static final byte[] DATABASE = "db".getBytes(StandardCharsets.UTF_8);
     private static final byte[][] ROW_NAMES = new byte[ReferenceOrder.ROWS][];
