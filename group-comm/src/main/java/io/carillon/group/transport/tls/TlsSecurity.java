@@ -16,6 +16,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.time.Instant;
 import java.util.List;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -53,6 +54,11 @@ public final class TlsSecurity implements ChannelSecurity {
 
     /** Reads the files that {@code settings} names. */
     public static TlsSecurity of(final TlsSettings settings) throws TlsException {
+        final List<String> ignored = settings.ciphersWithoutEffect();
+        if (!ignored.isEmpty()) {
+            LOG.warn("These names in socket.ssl_cipher have no effect: {}. Links use TLS 1.3 with {}. Remove the names from the option",
+                String.join(", ", ignored), String.join(" or ", settings.suites()));
+        }
         return of(settings, provider(settings));
     }
 
