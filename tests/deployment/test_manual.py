@@ -67,6 +67,12 @@ def test_page_keeps_the_subject_for_which_messages_and_installed_files_name_it(p
     assert subject in sources()[DOCS / page]
 
 
+def test_contents_list_every_page_in_the_order_of_the_site():
+    listed = re.findall(r'(?m)^\* \[.*?\]\((.*?)\)', sources()[DOCS / 'index.md'])
+    assert ['index.md', *listed] == re.findall(r'\S+\.md', sources()[TOP / 'mkdocs.yml'].partition('\nnav:')[2])
+    assert sorted(['index.md', *listed]) == sorted(str(page.relative_to(DOCS)) for page in DOCS.rglob('*.md'))
+
+
 def test_scripts_that_the_pages_name_exist():
     def is_there(folder, name):
         return any(TOP.glob(f'tests/*/{name}')) if folder == 'tests/run ' else (TOP / folder / name).exists()

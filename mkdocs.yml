@@ -1,0 +1,79 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# build/site makes the manual's site with this file. docs/index.md lists the pages in the same order, for readers without the site.
+site_name: Carillon
+site_dir: target/site
+strict: true
+use_directory_urls: false
+theme:
+  name: material
+  font: false  # The theme would load its fonts from another host.
+  features: [navigation.tabs, search.highlight]
+hooks: [build/site_hooks.py]
+markdown_extensions:
+  - toc: {permalink: true}
+  - pymdownx.superfences
+nav:
+  - Contents: index.md
+  - Start:
+      - Tutorial: tutorial.md
+      - Comparison: comparison.md
+      - Guarantees: guarantees.md
+  - Install:
+      - MariaDB: install.md
+      - MySQL: mysql.md
+      - Security: security.md
+      - Log encryption: log-encryption.md
+      - Containers: containers.md
+      - Kubernetes: kubernetes.md
+      - Pacemaker: pacemaker.md
+  - Connect:
+      - Connecting clients: clients.md
+      - Endpoints: endpoint.md
+      - OpenStack: openstack.md
+  - Migrate:
+      - From Galera: migrate.md
+      - From a running MySQL: mysql-replica.md
+      - Between MySQL and MariaDB: migrate-mysql.md
+  - Operate:
+      - Daily tasks: operate.md
+      - Monitoring: monitoring.md
+      - Doctor: doctor.md
+      - Backup and restore: backup.md
+      - After failures: recover.md
+      - Schema changes: schema-changes.md
+      - Consistency check: check.md
+      - Upgrading: upgrade.md
+      - Troubleshooting: troubleshooting.md
+  - Reference:
+      - Options: options.md
+      - Files: files.md
+      - Endpoint reference: endpoint-reference.md
+      - MySQL reference: mysql-reference.md
+      - Versions of MySQL: mysql-versions.md
+      - Protections: protections.md
+      - Log messages: messages.md
+      - Performance: performance.md
+      - Embedded store: store.md
+      - Glossary: glossary.md
+  - Internals:
+      - Architecture: internals/architecture.md
+      - Hacking: internals/hacking.md
+      - Testing: internals/testing.md
+      - Ring: internals/ring.md
+      - Proof: internals/proof.md
+      - Transport: internals/transport.md
+      - Replication: internals/replication.md
+      - Certification: internals/certification.md
+      - Log: internals/log.md
+      - Speed under load: internals/speed.md
+      - Long DDL: internals/long-ddl.md
+      - Rolling schema changes: internals/alter.md
+      - Check: internals/check.md
+      - Endpoint: internals/endpoint.md
+      - Plugin for MySQL: internals/mysql.md
+      - MySQL as a replica: internals/mysql-replica.md
+      - Status and metrics: internals/monitoring.md
+      - Formats: internals/formats.md
+      - Processors: internals/processors.md
