@@ -10,6 +10,9 @@ theme:
   name: material
   font: false  # The theme would load its fonts from another host.
   features: [navigation.tabs, search.highlight]
+extra_css: [site.css]
+plugins:
+  - search: {separator: '[\s\-,;=()]+'}  # An option's name is also found in NAME=VALUE.
 hooks: [build/site_hooks.py]
 markdown_extensions:
   - toc: {permalink: true}

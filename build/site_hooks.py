@@ -12,6 +12,7 @@ from urllib.parse import unquote, urlsplit
 # In strict mode, MkDocs fails after any warning of a logger below its own.
 LOG = logging.getLogger('mkdocs.plugins.carillon')
 COMMENT = re.compile(r'(?ms)^<!--.*?-->$')
+NUMBERED_ITEM = re.compile(r'(?m)^\d\. .*(?:\n+   .*)+')
 
 
 class BuiltPage(HTMLParser):
@@ -57,8 +58,10 @@ def on_nav(nav: Any, files: Any, **_: object) -> None:
 
 
 def on_page_markdown(markdown: str, **_: object) -> str:
-    """The comments are for the tests. A blank line takes their place, since MkDocs needs one around each table and block."""
-    return COMMENT.sub('', markdown)
+    # The comments are for the tests. A blank line takes their place, since MkDocs needs one around each table and block.
+    markdown = COMMENT.sub('', markdown)
+    # The pages indent the blocks of a numbered item by three columns, as CommonMark does. MkDocs needs four.
+    return NUMBERED_ITEM.sub(lambda item: item[0].replace('\n   ', '\n    '), markdown)
 
 
 def on_post_build(config: Any) -> None:

@@ -96,4 +96,5 @@ def test_pages_name_versions_by_their_numbers():
 
 def test_package_has_every_page_and_picture():
     listed = set(machines.run('dpkg-deb', '--contents', machines.package()).split())
-    assert not [path for path in DOCS.rglob('*.*') if f'./usr/share/doc/carillon/{path.relative_to(DOCS)}' not in listed]
+    files = set(DOCS.rglob('*.*')) - {DOCS / 'site.css'}
+    assert not [path for path in files if f'./usr/share/doc/carillon/{path.relative_to(DOCS)}' not in listed]

@@ -12,7 +12,7 @@ def build(place, pages):
     (place / 'docs').mkdir()
     for name, text in pages.items():
         (place / 'docs' / name).write_text(text)
-    (place / 'mkdocs.yml').write_text(f'INHERIT: {ROOT}/mkdocs.yml\nhooks: [{ROOT}/build/site_hooks.py]\nnav: [index.md]\n')
+    (place / 'mkdocs.yml').write_text(f'INHERIT: {ROOT}/mkdocs.yml\nhooks: [{ROOT}/build/site_hooks.py]\nextra_css: []\nnav: [index.md]\n')
     return subprocess.run([f'{ROOT}/build/site', '--config-file', place / 'mkdocs.yml'], capture_output=True, text=True, check=False)
 
 
@@ -22,6 +22,12 @@ def test_search_finds_commands_but_not_the_steps_of_tests(tmp_path):
     assert '<code>carillon status' in (tmp_path / 'target/site/index.html').read_text()
     index = (tmp_path / 'target/site/search/search_index.json').read_text()
     assert 'carillon status' in index and 'hidden-step' not in index
+
+
+def test_block_within_a_numbered_step_keeps_the_numbering(tmp_path):
+    assert build(tmp_path, {'index.md': '1. Run:\n\n       carillon ring\n\n2. Read.\n'}).returncode == 0
+    html = (tmp_path / 'target/site/index.html').read_text()
+    assert html.count('<ol>') == 1 and '<code>carillon ring' in html
 
 
 @pytest.mark.parametrize(('pages', 'message'), [
