@@ -4,6 +4,7 @@
 package io.carillon.jepsen;
 
 import io.carillon.jepsen.environment.NodeDisks;
+import io.carillon.jepsen.environment.ShellCommands;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,6 +18,11 @@ final class Directories {
     private static final String MARK = ".carillon-jepsen";
 
     private Directories() {
+    }
+
+    /** The default directory of a run. Each user has their own. */
+    static Path usual() {
+        return Path.of("/var/tmp/carillon-jepsen" + (ShellCommands.isRoot() ? "" : "-" + ShellCommands.run("id", "-u").strip()));
     }
 
     /** Makes the directory, or removes all that an earlier run left in it. */

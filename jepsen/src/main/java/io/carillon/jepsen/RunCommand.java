@@ -79,12 +79,12 @@ final class RunCommand implements Callable<Integer> {
     private Tested tested;
 
     static final class Tested {
-        @Option(names = "--provider", paramLabel = "FILE", description = "MariaDB servers with this wsrep provider, a .so that user mysql"
-            + " can read: Carillon's or another one.")
+        @Option(names = "--provider", paramLabel = "FILE", description = "MariaDB servers with this wsrep provider, Carillon's or"
+            + " another one. Under root the servers run as user mysql, who must be able to read it.")
         private Path provider;
 
         @Option(names = "--mysql", paramLabel = "DIR", description = "Stock MySQL servers from the directory that has bin/mysqld, with the"
-            + " plugin of this distribution. User mysql must be able to read both.")
+            + " plugin of this distribution. Under root, user mysql must be able to read both.")
         private Path mysql;
 
         @Option(names = "--hosts", split = ",", paramLabel = "HOST:PORT", description = "Servers that run already, of any kind that speaks"
@@ -121,9 +121,8 @@ final class RunCommand implements Callable<Integer> {
         + " take instead of its own, to see that a bug is found.")
     private String patch;
 
-    @Option(names = "--directory", paramLabel = "DIR", defaultValue = "/var/tmp/carillon-jepsen", description = "Data of the nodes and"
-        + " what the run leaves; it is emptied first.")
-    private Path directory;
+    @Option(names = "--directory", paramLabel = "DIR", description = "Data of the nodes and what the run leaves; it is emptied first.")
+    private Path directory = Directories.usual();
 
     @Option(names = "--where", defaultValue = "processes", description = "Where nodes run: ${COMPLETION-CANDIDATES}.")
     private Where where;
@@ -216,7 +215,7 @@ final class RunCommand implements Callable<Integer> {
         final Workload workload = load.workload(new TransactionStyle(TimeUnit.MILLISECONDS.toNanos(pauseMs),
             Objects.requireNonNullElse(keys, TransactionStyle.HOT_KEYS), declaresReadOnly));
         final CountDownLatch closed = closedBeforeExit();
-        try (Environment environment = environment();
+        try (Environment environment = environment(events);
             NodeDisks disks = events.includes(Fault::isOfDisk) ? new NodeDisks(directory, environment.places()) : null;
             NodeClocks clocks = events.includes(Fault::isOfClock) ? new NodeClocks(directory.resolve("clocks"), environment.places())
                 : null;
@@ -345,11 +344,11 @@ final class RunCommand implements Callable<Integer> {
             throw new IllegalStateException("Galera's connections come from any address, and so cannot be cut on one network card: choose"
                 + " another place with --where");
         }
-        final boolean needsRoot = tested.provider != null || tested.mysql != null || where != Where.PROCESSES
-            || events.includes(fault -> fault.isOfNetwork() || fault.isOfDisk());
+        final boolean needsRoot = where != Where.PROCESSES
+            || events.includes(fault -> fault.isOfNetwork() || fault.isOfDisk() || fault.isOfClock());
         if (tested.hosts == null && needsRoot && !ShellCommands.isRoot()) {
-            throw new IllegalStateException("servers, places of their own, and faults of networks and disks need root: be that, or use"
-                + " --embedded on plain processes and with other faults");
+            throw new IllegalStateException("namespaces, containers, and faults of networks, disks and clocks need root: run this as root,"
+                + " or with --where processes and faults such as kill and pause");
         }
         if (where == Where.PROCESSES && events.includes(Fault::isOfCard)) {
             throw new IllegalStateException("plain processes share a network card, whose packets cannot be late for one node alone:"
@@ -364,12 +363,12 @@ final class RunCommand implements Callable<Integer> {
     }
 
     /** Null for servers that run already. */
-    private Environment environment() {
+    private Environment environment(final Schedule events) {
         if (tested.hosts != null) {
             return null;
         }
         return switch (where) {
-            case PROCESSES -> new LoopbackEnvironment(nodes);
+            case PROCESSES -> new LoopbackEnvironment(nodes, events.includes(Fault::isOfNetwork));
             case NAMESPACES -> new NamespaceEnvironment(nodes);
             case CONTAINERS -> new ContainerEnvironment(nodes, directory.resolve("containers"), shared());
         };

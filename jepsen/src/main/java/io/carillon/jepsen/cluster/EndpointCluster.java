@@ -108,16 +108,17 @@ public final class EndpointCluster implements Cluster {
     public void start() {
         ServerSettings.makeLogs(root);
         for (int node = 0; node < size(); node++) {
-            ShellCommands.run("install", "--directory", "--owner=mysql", directory(node).toString());
+            ShellCommands.run("install", "--directory", "--owner=" + ServerSettings.USER, directory(node).toString());
             startSidecar(node);
         }
         servers.start();
+        final String account = "'" + ServerSettings.USER + "'@localhost";
         if (servers instanceof MySqlCluster) {
-            servers.database().execute(0, "", "CREATE USER mysql@localhost IDENTIFIED BY RANDOM PASSWORD",
-                "GRANT CONNECTION_ADMIN ON *.* TO mysql@localhost");
+            servers.database().execute(0, "", "CREATE USER " + account + " IDENTIFIED BY RANDOM PASSWORD",
+                "GRANT CONNECTION_ADMIN ON *.* TO " + account);
         } else {
-            servers.database().execute(0, "", "CREATE USER IF NOT EXISTS mysql@localhost IDENTIFIED VIA unix_socket",
-                "GRANT ALL ON *.* TO mysql@localhost WITH GRANT OPTION");
+            servers.database().execute(0, "", "CREATE USER IF NOT EXISTS " + account + " IDENTIFIED VIA unix_socket",
+                "GRANT ALL ON *.* TO " + account + " WITH GRANT OPTION");
         }
         servers.database().createAccount(USER, password);
         endpoints.forEach(NodeService::start);

@@ -22,7 +22,7 @@ public final class MariaDbCluster extends ServerCluster {
     /**
      * Servers with their data under {@code root}, which must be empty.
      *
-     * @param provider the .so, readable by user mysql.
+     * @param provider the .so, readable by the servers' user.
      * @param settings of the servers, beside those that quickstart writes.
      * @param session statements that each client's session begins with.
      */
@@ -50,7 +50,7 @@ public final class MariaDbCluster extends ServerCluster {
     }
 
     static void installDatabase(final Path template, final Path rights) {
-        ShellCommands.run("mariadb-install-db", "--no-defaults", "--user=mysql", "--datadir=" + template, "--skip-test-db",
+        ShellCommands.run("mariadb-install-db", "--no-defaults", "--user=" + ServerSettings.USER, "--datadir=" + template, "--skip-test-db",
             "--auth-root-authentication-method=normal", "--tmpdir=" + template, "--extra-file=" + rights);
     }
 

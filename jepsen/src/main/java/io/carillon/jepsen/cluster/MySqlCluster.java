@@ -26,7 +26,7 @@ public class MySqlCluster extends ServerCluster {
      * Servers with their data under {@code root}, which must be empty.
      *
      * @param home of MySQL, with {@code bin/mysqld}.
-     * @param distribution of Carillon; user mysql must be able to read both.
+     * @param distribution of Carillon; the servers' user must be able to read both.
      * @param settings of the servers, beside those that a node needs.
      * @param session statements that each client's session begins with.
      */
@@ -77,7 +77,7 @@ public class MySqlCluster extends ServerCluster {
     /** What runs meanwhile gets no GTID; a server with GTIDs of its own could not join. */
     @Override
     void initialize(final Path template, final Path rights) {
-        ShellCommands.run(home.resolve(PROGRAM).toString(), "--no-defaults", "--initialize-insecure", "--user=mysql",
+        ShellCommands.run(home.resolve(PROGRAM).toString(), "--no-defaults", "--initialize-insecure", "--user=" + ServerSettings.USER,
             "--datadir=" + template, "--init-file=" + rights);
         ShellCommands.run("rm", template.resolve("auto.cnf").toString()); // each server makes a uuid of its own
     }

@@ -14,9 +14,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A process beside a server, run as its unit would: as user mysql, and whatever becomes of the server. */
+/** A process beside a server, run as its unit would: as the server's user, and whatever becomes of the server. */
 final class NodeService {
-    private static final List<String> AS_MYSQL = List.of("setpriv", "--reuid=mysql", "--regid=mysql", "--clear-groups");
+    private static final List<String> AS_SERVER_USER =
+        ShellCommands.isRoot() ? List.of("setpriv", "--reuid=mysql", "--regid=mysql", "--clear-groups") : List.of();
 
     private final String name;
     private final List<String> command;
@@ -34,7 +35,7 @@ final class NodeService {
         final String role, final List<String> arguments) {
         name = "the " + role + " of " + place.name();
         command = machines.command(place,
-            Stream.of(AS_MYSQL, privileges, List.of(program.toString(), role), arguments).flatMap(List::stream).toList());
+            Stream.of(AS_SERVER_USER, privileges, List.of(program.toString(), role), arguments).flatMap(List::stream).toList());
         log = ServerSettings.log(directory).resolveSibling(place.name() + "." + role);
     }
 

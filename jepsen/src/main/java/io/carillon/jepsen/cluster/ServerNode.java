@@ -49,7 +49,7 @@ abstract class ServerNode {
             throw new UncheckedIOException(e);
         }
         ShellCommands.run("cp", "-a", template.toString(), directory.resolve("data").toString());
-        ShellCommands.run("chown", "mysql:", directory.toString());
+        ShellCommands.run("chown", ServerSettings.USER + ":", directory.toString());
         ShellCommands.run("sync", "--file-system", directory.toString()); // who installs a server does not lose its power meanwhile
     }
 

@@ -16,6 +16,8 @@ import java.util.stream.Collectors;
  * is tested is what users are told to use.
  */
 final class ServerSettings {
+    /** The system user as whom the servers run. */
+    static final String USER = ShellCommands.isRoot() ? "mysql" : System.getProperty("user.name");
     /** What decides about consistency and durability; a test compares it with quickstart's. */
     static final Map<String, String> DEFAULTS = Map.of(
         "binlog_format", "ROW",
@@ -59,7 +61,7 @@ final class ServerSettings {
         ShellCommands.run("mkdir", tls.toString());
         ShellCommands.run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "30",
             "-subj", "/CN=carillon-jepsen", "-keyout", tls.resolve(KEY).toString(), "-out", tls.resolve(CERTIFICATE).toString());
-        ShellCommands.run("chown", "-R", "mysql:", tls.toString());
+        ShellCommands.run("chown", "-R", USER + ":", tls.toString());
     }
 
     /** The certificate of all nodes in {@code root}, which is its own authority. */
@@ -73,7 +75,7 @@ final class ServerSettings {
 
     /** Where servers write their logs, which are kept. */
     static void makeLogs(final Path root) {
-        ShellCommands.run("install", "--directory", "--owner=mysql", root.resolve(LOGS).toString());
+        ShellCommands.run("install", "--directory", "--owner=" + USER, root.resolve(LOGS).toString());
     }
 
     /** The log of the server with this directory. */
@@ -102,7 +104,7 @@ final class ServerSettings {
         final Map<String, String> more) {
         final Map<String, String> settings = new TreeMap<>(defaults);
         settings.putAll(Map.of(
-            "user", "mysql",
+            "user", USER,
             "datadir", directory.resolve("data").toString(),
             // A server that starts deletes the temporary tables in its tmpdir.
             "tmpdir", directory.toString(),

@@ -17,8 +17,13 @@ abstract class FilteredEnvironment implements Environment {
 
     /** The places are made. */
     final void filter(final List<Place> made) {
+        leaveUnfiltered(made);
+        filter = new PacketFilter(places);
+    }
+
+    /** The places are made, for a run without faults of the network. */
+    final void leaveUnfiltered(final List<Place> made) {
         places = List.copyOf(made);
-        filter = ShellCommands.isRoot() ? new PacketFilter(places) : null; // without, there are no faults of the network
     }
 
     @Override

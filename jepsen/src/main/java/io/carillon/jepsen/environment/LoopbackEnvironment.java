@@ -11,8 +11,14 @@ import java.util.stream.IntStream;
  * cut: Carillon's do, Galera's do not.
  */
 public final class LoopbackEnvironment extends FilteredEnvironment {
-    public LoopbackEnvironment(final int nodes) {
-        filter(IntStream.rangeClosed(1, nodes).mapToObj(nth -> new Place("n" + nth, "127.77.0." + nth, List.of())).toList());
+    /** Only a run that has faults of the network changes this machine's firewall. */
+    public LoopbackEnvironment(final int nodes, final boolean hasNetworkFaults) {
+        final List<Place> made = IntStream.rangeClosed(1, nodes).mapToObj(nth -> new Place("n" + nth, "127.77.0." + nth, List.of())).toList();
+        if (hasNetworkFaults) {
+            filter(made);
+        } else {
+            leaveUnfiltered(made);
+        }
     }
 
     @Override
