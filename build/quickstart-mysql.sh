@@ -3,7 +3,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # ./quickstart has the variables, and uses these
 #
 # What ./quickstart --mysql does otherwise than with MariaDB.
-dir=${QUICKSTART_DIR:-/var/tmp/carillon-quickstart-mysql}
+dir=${QUICKSTART_DIR:-/var/tmp/carillon-quickstart-mysql$suffix}
 base=${QUICKSTART_PORT:-23400}
 packages=(gcc libc6-dev make libxxhash-dev maven openssl iproute2)
 [ -z "${PROVIDER:-}" ] || die "stock MySQL loads no other provider: leave out PROVIDER or --mysql"
@@ -21,7 +21,7 @@ write_config() {
     cat >"$d/my.cnf" <<END
 # Node $1 of ./quickstart --mysql, which writes this file anew at each start.
 [mysqld]
-user                      = mysql
+user                      = $server_user
 datadir                   = $d/data
 # A server that starts deletes the temporary tables in its tmpdir, so servers on one machine need one each.
 tmpdir                    = $d/tmp
@@ -56,23 +56,27 @@ prepare_node() {
     local d=$dir/n$1
     build/install-mysql "$dir/mysql" || exit 1
     ln -sf "$dir/dist/lib/libcarillon_mysql.so" "$dir/mysql/lib/plugin/"
-    install -d -o mysql -g mysql -m 700 "$d" "$d/tmp" || die "cannot make $d" # root has no password, so nobody else may reach the socket
+    # The account root has no password, so nobody else may reach the socket.
+    install -d -o "$server_user" -g "$(id -g "$server_user")" -m 700 "$d" "$d/tmp" || die "cannot make $d"
     write_config "$1"
     [ -d "$d/data/mysql" ] && return
-    "$dir/mysql/bin/mysqld" --no-defaults --initialize-insecure --user=mysql --datadir="$d/data" --tmpdir="$d/tmp" >"$d/install.log" 2>&1 \
-        || die "mysqld --initialize failed, see $d/install.log"
+    "$dir/mysql/bin/mysqld" --no-defaults --initialize-insecure --user="$server_user" --datadir="$d/data" --tmpdir="$d/tmp" \
+        >"$d/install.log" 2>&1 || die "mysqld --initialize failed, see $d/install.log"
 }
 
 start_node() { # start_node N [--wsrep-new-cluster]
     touch "$dir/n$1/started"
-    install -o mysql -m 640 /dev/null "$dir/n$1/out.log"
+    install -o "$server_user" -m 640 /dev/null "$dir/n$1/out.log"
     setsid "$dir/mysql/bin/mysqld" --defaults-file="$dir/n$1/my.cnf" "${@:2}" </dev/null >>"$dir/n$1/out.log" 2>&1 &
     echo $! >"$dir/n$1/starting.pid"
 }
 
 admit_endpoints() {
-    sql 1 "create user if not exists mysql@localhost identified by random password password expire never;
-        grant connection_admin on *.* to mysql@localhost" >/dev/null || die "node 1 refused the account of the endpoints"
+    local statements="create user if not exists mysql@localhost identified by random password password expire never;
+        grant connection_admin on *.* to mysql@localhost"
+    # An ordinary user shares the account with the endpoints. Like root's it has no password, and works only through the private socket.
+    [ "$EUID" = 0 ] || statements="create user if not exists '$caller'@localhost; grant all on *.* to '$caller'@localhost with grant option"
+    sql 1 "$statements" >/dev/null || die "node 1 refused the account of the endpoints"
     for i in "${nodes[@]}"; do
         sql "$i" "set session wsrep_sync_wait = 1; select count(*) from quickstart.visits" >/dev/null || die "node $i refused a read"
     done
@@ -90,7 +94,7 @@ explain() {
                jdbc:mysql://127.0.0.1:$(endpoint_port 1),127.0.0.1:$(endpoint_port 2),127.0.0.1:$(endpoint_port 3)/quickstart?user=demo
                (password: $dir/demo.password)
                These are the nodes' endpoints, ports $(endpoint_port 1) to $(endpoint_port 3): kill a server, and clients go on
-    Servers    $dir/mysql/bin/mysql -S $dir/n1/mysqld.sock    (as root; n2, n3 likewise; ports $(sql_port 1) to $(sql_port 3))
+    Servers    $dir/mysql/bin/mysql -S $dir/n1/mysqld.sock    (as $caller; n2, n3 likewise; ports $(sql_port 1) to $(sql_port 3))
     Watch      http://127.0.0.1:$(health_port 1)/ui                  (the live page; n2: port $(health_port 2), n3: port $(health_port 3))
     Look       $dir/dist/bin/carillon status
                ./quickstart --mysql status, and each node's $dir/n1/error.log, endpoint.log and my.cnf

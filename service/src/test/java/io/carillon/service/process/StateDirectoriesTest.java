@@ -47,15 +47,14 @@ final class StateDirectoriesTest {
     }
 
     @Test
-    void aRunningNodeOfQuickstartCountsOnlyIfItIsRootsAndTheMachineHasNoOther() throws IOException {
+    void aRunningNodeOfQuickstartCountsOnlyIfTheMachineHasNoOther() throws IOException {
         final Path killed = Files.createDirectories(directory.resolve("quickstart/n1").resolve(Quickstart.STATE));
         final Path running = Files.createDirectories(directory.resolve("quickstart/n2").resolve(Quickstart.STATE));
         Files.createFile(directory.resolve("quickstart/.carillon-quickstart"));
         Files.createFile(killed.resolve("socket"));
         try (ServerSocketChannel sidecar = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             sidecar.bind(UnixDomainSocketAddress.of(running.resolve("socket")));
-            final boolean isRoots = Files.getAttribute(directory, "unix:uid").equals(0);
-            assertEquals(isRoots ? Optional.of(running) : Optional.empty(), places().ofQuickstart("socket"));
+            assertEquals(Optional.of(running), places().ofQuickstart("socket"));
             assertTrue(Quickstart.runs(running));
             Files.createFile(Files.createDirectory(directory.resolve("beside")).resolve("socket"));
             assertEquals(Optional.empty(), places().ofQuickstart("socket"));
