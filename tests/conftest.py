@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""Fixtures with real servers. They need root and a build in dist/; docs/internals/hacking.md shows how to use them.
+"""Fixtures with real servers. They need a build in dist/; docs/internals/hacking.md shows how to use them.
 
 A fixture starts new servers for each test. Its twin `shared_...` starts them once for all tests of a file, on other ports. The files of
 the servers are removed afterwards, unless a test has failed.
@@ -17,15 +17,17 @@ import pytest
 import rig.endpoints
 import rig.machines
 from rig.clusters import cluster_of_services, running_cluster
+from rig.host import scratch, worker_port
 from rig.mysql_groups import running_group
 from rig.mysql_services import mysql_services
 from rig.plain_server import PORT, PlainServer
-from rig.server_kind import IS_MYSQL
 
-PLACE = os.environ.get('RIG', '/var/tmp/carillon-tests')
+pytest_plugins = ['tiers']
+
+PLACE = scratch('tests')
 # The first port of the servers of one test, and of those that the tests of a file share.
-BASES = {'function': 20500, 'module': 20700}
-MYSQL_BASES = {'function': 26500, 'module': 26700}
+BASES = {'function': worker_port(20500), 'module': worker_port(20700)}
+MYSQL_BASES = {'function': worker_port(26500), 'module': worker_port(26700)}
 NETWORK = '10.0.0'
 
 
@@ -36,8 +38,8 @@ def marked(request, name):
 
 @contextmanager
 def directory(request):
-    """An empty directory that user mysql can enter. Its name is short, because the path of a socket has at most 107 bytes."""
-    name = re.sub(r'\W', '_', os.path.basename(request.node.name).removeprefix('test_'))[:20]
+    """An empty directory that the servers' user can enter. Its name is short, because the path of a socket has at most 107 bytes."""
+    name = re.sub(r'\W', '_', os.path.basename(request.node.name).removeprefix('test_'))[:10]
     path = f'{PLACE}/{name}-{zlib.crc32(f"{request.node.nodeid} {request.fixturename}".encode()):08x}'
     shutil.rmtree(path, ignore_errors=True)
     os.makedirs(path)
@@ -51,7 +53,7 @@ def directory(request):
 
 
 def new_place(request):
-    """An empty directory that user mysql can enter, unlike pytest's tmp_path."""
+    """An empty directory that the servers' user can enter, unlike pytest's tmp_path."""
     with directory(request) as path:
         yield path
 
@@ -132,39 +134,10 @@ def machines(machine_network, place):
         yield boot
 
 
-def pytest_collection_modifyitems(config, items):
-    """With SERVER_KIND=mysql, tests of what MySQL lacks are no part of the run."""
-    others = [item for item in items if IS_MYSQL and item.get_closest_marker('mariadb')]
-    config.hook.pytest_deselected(items=others)
-    items[:] = [item for item in items if item not in others]
-
-
 def pytest_configure():
+    # Nodes start in a third of the time. A test of founding or of snapshots asks for START_FROM='nothing'.
+    os.environ.setdefault('START_FROM', 'copies')
+    os.environ.setdefault('REDO', '32M')
     pytest.register_assert_rewrite('replication.check_scenarios', 'replication.alter_scenarios')
     # As with Ctrl-C, the fixtures stop their servers and no further test runs.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
-
-
-@pytest.hookimpl(hookwrapper=True, tryfirst=True)
-def pytest_runtest_makereport():
-    fail_if_skipped((yield).get_result())
-
-
-@pytest.hookimpl(hookwrapper=True, tryfirst=True)
-def pytest_make_collect_report():
-    fail_if_skipped((yield).get_result())
-
-
-def fail_if_skipped(report):
-    """A test that did not run, or is expected to fail, has shown nothing."""
-    if report.skipped:
-        report.outcome, report.longrepr = 'failed', f'A skipped test counts as failed: {report.longrepr}'
-        vars(report).pop('wasxfail', None)
-
-
-def pytest_terminal_summary(terminalreporter):
-    """The count that ./verify reads."""
-    def tests(*outcomes):
-        return {report.nodeid for outcome in outcomes for report in terminalreporter.stats.get(outcome, [])}
-    failed = tests('failed', 'error')
-    terminalreporter.write_line(f'{len(tests("passed") - failed)} passed, {len(failed)} failed')

@@ -2,14 +2,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Scratch nodes of MySQL or MariaDB, which serve one program after the other. They are replaced only where a program has broken them."""
 import argparse
-import functools
 import os
 import re
 import shutil
-import signal
-import subprocess
 from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -17,13 +14,14 @@ import pymysql
 from pymysql.constants import CLIENT
 
 from rig import Cluster, LogTail
+from rig.host import scratch, worker_port
 from rig.mysql import SERIES
 from rig.mysql_groups import running_group
 
 from consistency.program import ENCODING
 
-PLACE = Path(os.environ.get('RIG', '/var/tmp/carillon-tests'), 'consistency')
-BASE = int(os.environ.get('BASE', 27100))
+PLACE = Path(scratch('tests'), 'consistency')
+BASE = int(os.environ.get('BASE', worker_port(27100)))
 # `galera` is MariaDB with Galera's provider. It tells whether a finding with MariaDB is the server's own.
 KINDS = ('mysql', 'mariadb', 'galera')
 SYSTEM_SCHEMAS = "('mysql', 'sys', 'information_schema', 'performance_schema')"
@@ -78,41 +76,17 @@ class Connection:
             self.link.close()
 
 
-def mariadb_cluster(provider: str, place: Path, count: int, options: str = '') -> Cluster:
-    cluster = Cluster(provider, RIG=str(place), BASE=str(BASE), NODES=str(count), POOL='64M', THREADS='4', OPTS=options,
-                      EXTRA=f'{MARIADB_OPTIONS} --secure-file-priv={place}/n1/tmp')
-    cluster.do('wipe')
-    return cluster
-
-
-@functools.cache
-def saved_mariadb_data(provider: str) -> Path:
-    """The data of a node that has begun a cluster and was stopped. Nodes that start from copies of it need no snapshot."""
-    place = PLACE / f'{provider}-saved'
-    first = mariadb_cluster(provider, place, 1)
-    try:
-        first.up()
-    finally:
-        first.do('down')
-    return place / 'n1/data'
-
-
 @contextmanager
 def mariadb_nodes(provider: str, count: int, options: str) -> Iterator[Cluster]:
-    cluster = mariadb_cluster(provider, PLACE / provider, count, options)
-    for node in cluster.nodes:
-        directory = PLACE / provider / f'n{node}'
-        directory.mkdir(parents=True)
-        shutil.chown(directory, 'mysql', 'mysql')
-        subprocess.run(['cp', '-a', saved_mariadb_data(provider), directory], check=True)
+    place = PLACE / provider
+    cluster = Cluster(provider, RIG=str(place), BASE=str(BASE), NODES=str(count), POOL='64M', THREADS='4', OPTS=options,
+                      EXTRA=f'{MARIADB_OPTIONS} --secure-file-priv={place}/n1/tmp', START_FROM='copies')
+    cluster.do('wipe')
     try:
         cluster.up()
         yield cluster
     finally:
-        for pid in cluster.processes():  # a server that hangs would not stop in order
-            with suppress(ProcessLookupError):  # a sidecar has exited with its server
-                os.kill(pid, signal.SIGKILL)
-        cluster.do('down', check=False, quiet=True)
+        cluster.do('end')
 
 
 class Nodes:
@@ -138,7 +112,6 @@ class Nodes:
         self.discard()
         if not failure:
             shutil.rmtree(PLACE, ignore_errors=True)
-            saved_mariadb_data.cache_clear()
 
     def discard(self) -> None:
         """Kills the nodes. The next program gets new ones."""

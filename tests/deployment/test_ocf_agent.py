@@ -4,7 +4,6 @@
 import json
 import os
 import re
-import shutil
 import signal
 import subprocess
 from pathlib import Path
@@ -13,6 +12,7 @@ from xml.etree import ElementTree
 import pytest
 
 from rig import HERE, ROOT, own_tmpdir, until
+from rig.host import SERVER_USER, give_to_server, worker_port
 from rig.plain_server import PlainServer
 
 SUCCESS, ERR_GENERIC, ERR_ARGS, ERR_INSTALLED, ERR_CONFIGURED, NOT_RUNNING, PROMOTED, FAILED_PROMOTED = 0, 1, 2, 5, 6, 7, 8, 9
@@ -27,9 +27,9 @@ binlog_format = ROW
 innodb_buffer_pool_size = 16M
 wsrep_on = ON
 wsrep_provider = {place}/dist/lib/libcarillon.so
-wsrep_node_address = 127.0.0.1:20567
-wsrep_cluster_address = gcomm://127.0.0.1:20567
-wsrep_provider_options = "carillon.expect=1; carillon.http=20592; carillon.dir={place}/node/state; gmcast.listen_addr=127.0.0.1:20567"
+wsrep_node_address = 127.0.0.1:{port}
+wsrep_cluster_address = gcomm://127.0.0.1:{port}
+wsrep_provider_options = "carillon.expect=1; carillon.http={http}; carillon.dir={place}/node/state; gmcast.listen_addr=127.0.0.1:{port}"
 '''
 
 
@@ -37,16 +37,16 @@ class Agent:
     def __init__(self, place):
         self.place = Path(place)
         self.parameters = {'config': f'{place}/my.cnf', 'pid_file': f'{place}/node/pid', 'state_dir': f'{place}/node/state',
-                           'carillon': f'{ROOT}/dist/bin/carillon'}
+                           'carillon': f'{ROOT}/dist/bin/carillon', 'user': SERVER_USER}
         self.reason = ''
         self.configure()
         (self.place / 'node').mkdir()
-        shutil.chown(self.place / 'node', 'mysql')
+        give_to_server(self.place / 'node')
         (self.place / 'crm_attribute').write_text(f'#!/bin/sh\necho "$@" >{place}/score\n')
         (self.place / 'crm_attribute').chmod(0o755)
 
     def configure(self, line=''):
-        (self.place / 'my.cnf').write_text(f'{OPTIONS.format(place=self.place)}{line}\n')
+        (self.place / 'my.cnf').write_text(f'{OPTIONS.format(place=self.place, port=worker_port(20567), http=worker_port(20592))}{line}\n')
 
     def __call__(self, action, **parameters):
         environment = {f'OCF_RESKEY_{name}': value for name, value in {**self.parameters, **parameters}.items()}
@@ -105,13 +105,13 @@ def test_option_that_would_bootstrap_or_hide_the_health_checks_is_refused(agent,
 def test_server_is_promoted_as_the_writer_and_fails_its_stop_when_it_hangs(agent, place):
     subprocess.run([f'{HERE}/stage-dist', place], check=True)
     server = PlainServer(place)
-    tmpdir = own_tmpdir(place)
-    shutil.chown(place, 'mysql')
-    server.install(tmpdir)
+    own_tmpdir(place)
+    give_to_server(place)
+    server.install()
     assert agent('monitor') == NOT_RUNNING
     assert agent('start') == SUCCESS
     pid = agent.pid()
-    assert Path(f'/proc/{pid}').owner() == 'mysql'
+    assert Path(f'/proc/{pid}').owner() == SERVER_USER
     assert int(re.search(r'Max open files +(\d+)', Path(f'/proc/{pid}/limits').read_text())[1]) > 1024
     until(lambda: agent('monitor') == SUCCESS and agent.score() == '100000', "the node has the writer's score", PATIENCE_S, 0.3)
 

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Endpoints that have no server beside them, and find the cluster by seeds."""
 import os
-import shutil
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
@@ -11,6 +10,7 @@ import pytest
 
 from rig import Failure, ledger, until
 from rig.endpoints import Endpoint, drain, writer
+from rig.host import SERVER_USER, give_to_server
 from rig.ledger import Ledger
 
 INTERRUPTED, DENIED = 1317, 1045
@@ -20,12 +20,13 @@ def without_server(members, number, **options):
     endpoint = Endpoint(members[0].cluster, 1)
     endpoint.directory = f'{os.path.dirname(endpoint.directory)}/alone{number}'
     os.makedirs(endpoint.directory, exist_ok=True)
-    shutil.chown(endpoint.directory, 'mysql')
+    give_to_server(endpoint.directory)
     endpoint.port += 30 + number
     endpoint.configuration, endpoint.log = f'{endpoint.directory}/endpoint.conf', f'{endpoint.directory}/endpoint.log'
     endpoint.options = {**{name: value for name, value in endpoint.options.items() if name.startswith('peer_')},
                         'listen': f'127.0.0.1:{endpoint.port}', 'listen_reads': 'off', 'state': endpoint.directory, 'hold': '60s',
-                        'seeds': ', '.join(member.options['peers'].replace('127.0.0.1', 'localhost') for member in members), **options}
+                        'seeds': ', '.join(member.options['peers'].replace('127.0.0.1', 'localhost') for member in members),
+                        'server_user': SERVER_USER, **options}
     return endpoint
 
 
@@ -60,7 +61,7 @@ def test_kill_through_another_endpoint_finds_a_session_that_has_moved(shared_end
 
 def test_client_cannot_log_in_as_the_system_user_of_the_nodes(alone):
     with pytest.raises(pymysql.OperationalError) as refused:
-        alone.connect(user='mysql')
+        alone.connect(user=SERVER_USER)
     assert refused.value.args[0] == DENIED
 
 

@@ -10,6 +10,7 @@ import pymysql
 import pytest
 
 from rig import HERE, Cluster, mysql, until
+from rig.host import worker_port
 from rig.mysql_groups import CopiedGroup
 from rig.observers import get
 
@@ -19,7 +20,8 @@ PATIENCE_S = 120
 @pytest.fixture
 def empty_nodes(place):
     """Three MariaDB nodes with the same options, of which none has been started."""
-    nodes = Cluster('carillon', RIG=place, BASE='20500', POOL='64M', WAIT=str(PATIENCE_S), OPTS='carillon.expect=3;carillon.min_voters=2')
+    nodes = Cluster('carillon', RIG=place, BASE=str(worker_port(20500)), POOL='64M', WAIT=str(PATIENCE_S),
+                    OPTS='carillon.expect=3;carillon.min_voters=2')
     subprocess.run([f'{HERE}/stage-dist', place], check=True)
     yield nodes
     nodes.do('down', check=False)

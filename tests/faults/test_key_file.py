@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from rig import Failure, until
+from rig.host import give_to_server
 
 pytestmark = pytest.mark.long
 SECRET = 'a-private-row'
@@ -22,7 +23,7 @@ def home(cluster, node):
 def write_key(path, prefix=''):
     path.write_text(f'{prefix}{secrets.token_hex(32)}\n')
     path.chmod(0o600)
-    shutil.chown(path, 'mysql')
+    give_to_server(path)
     return path
 
 

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from rig import Failure, LogTail, until
+from rig.host import SERVER_USER, give_to_server
 
 long = pytest.mark.long
 RESTORED = 'The data directory was restored or replaced'
@@ -43,13 +44,13 @@ def back_up(cluster, name='backup'):
 def write_grastate(cluster, node, history, seqno, is_first):
     path = data(cluster, node) / 'grastate.dat'
     path.write_text(f'# GALERA saved state\nversion: 2.1\nuuid: {history}\nseqno: {seqno}\nsafe_to_bootstrap: {int(is_first)}\n')
-    shutil.chown(path, 'mysql', 'mysql')
+    give_to_server(path)
 
 
 def restore(cluster, node, backup, with_position=True):
     shutil.rmtree(data(cluster, node))
     mariabackup('--copy-back', f'--target-dir={backup}', f'--datadir={data(cluster, node)}')
-    subprocess.run(['chown', '-R', 'mysql:', data(cluster, node)], check=True)
+    subprocess.run(['chown', '-R', f'{SERVER_USER}:', data(cluster, node)], check=True)
     if with_position:
         write_grastate(cluster, node, *next(backup.glob('*backup_galera_info')).read_text().split()[0].split(':'), node == 1)
 

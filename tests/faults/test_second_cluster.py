@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from rig import HERE, Cluster, mysql, mysql_groups, until
+from rig.host import worker_port
 from rig.observers import get, overview
 
 PATIENCE_S = 180
@@ -25,7 +26,8 @@ class Nodes:
             mysql_groups.prepare()
             self.rig = mysql_groups.CopiedGroup(self.place, 2, mysql.BASE, {})
         else:
-            self.rig = Cluster('carillon', RIG=place, BASE='20500', POOL='64M', NODES='2', RECOVER='no', WAIT=str(PATIENCE_S))
+            self.rig = Cluster('carillon', RIG=place, BASE=str(worker_port(20500)), POOL='64M', NODES='2', RECOVER='no',
+                               START_FROM='nothing', WAIT=str(PATIENCE_S))
 
     def data(self, node):
         return self.place / f'n{node}/data'

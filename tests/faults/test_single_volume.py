@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from rig import ROOT, Cluster, until
+from rig.host import give_to_server, worker_port
 
 SNAPSHOT_USER = "create user sst@localhost identified by 'sst'", 'grant all on *.* to sst@localhost'
 
@@ -49,9 +50,10 @@ def rows(cluster):
 @pytest.fixture
 def containers(place):
     """Three nodes that are not started yet. What is beside the data of n2 is on another file system, as a container's root is."""
-    cluster = Cluster('carillon', RIG=f'{place}/rig', BASE='20500', RECOVER='no', EXTRA='--wsrep-sst-auth=sst:sst')
+    cluster = Cluster('carillon', RIG=f'{place}/rig', BASE=str(worker_port(20500)), RECOVER='no', START_FROM='nothing',
+                      EXTRA='--wsrep-sst-auth=sst:sst')
     with tempfile.TemporaryDirectory(dir='/dev/shm') as transient:
-        shutil.chown(transient, 'mysql', 'mysql')
+        give_to_server(transient)
         home(cluster, 2).mkdir(parents=True)
         (home(cluster, 2) / 'data.carillon').symlink_to(transient)
         try:

@@ -8,6 +8,7 @@ import subprocess
 import pytest
 
 from rig import Cluster, LogTail, until
+from rig.host import give_to_server, worker_port
 
 
 def directory(cluster, node):
@@ -56,7 +57,7 @@ def test_node_of_another_cluster_at_a_members_address_stays_in_its_own(more_node
 
 def copy_disk(cluster, original, copy):
     os.makedirs(directory(cluster, copy))
-    shutil.chown(directory(cluster, copy), 'mysql', 'mysql')
+    give_to_server(directory(cluster, copy))
     subprocess.run(['cp', '-a', *(f'{directory(cluster, original)}/{name}' for name in ('data', 'data.carillon', 'started')),
                     directory(cluster, copy)], check=True)
 
@@ -108,7 +109,7 @@ def test_nodes_find_each_other_by_one_name_with_several_addresses(place, transpo
     hosts = f'{place}/hosts'
     with open(hosts, 'w', encoding='utf-8') as file:
         file.write('127.0.0.1 localhost\n127.0.0.2 nodes\n')
-    cluster = Cluster('carillon', RIG=f'{place}/rig', BASE='20500', NODES='1', ADDRESSES='own',
+    cluster = Cluster('carillon', RIG=f'{place}/rig', BASE=str(worker_port(20500)), NODES='1', ADDRESSES='own',
                       CARILLON_JAVA_OPTS=f'-Djdk.net.hosts.file={hosts}',
                       OPTS=f'carillon.ring.transport={transport};carillon.ring.key=none')
     port = cluster.port(1)

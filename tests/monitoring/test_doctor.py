@@ -15,10 +15,11 @@ import pytest
 
 from rig import ROOT, Cluster, until
 from rig.clusters import running_cluster
+from rig.host import SERVER_USER, give_to_server, worker_port
 
-GROUP, SNAPSHOT, HTTP = 20781, 20782, 20783
+GROUP, SNAPSHOT, HTTP = map(worker_port, (20781, 20782, 20783))
 MANUAL = re.search(r'(?s)    \[mariadb\]\n(.*?)\n\n', Path(ROOT, 'docs/install.md').read_text())[1]
-RIG = {'CONFIG': 'file', 'POOL': '32M', 'BASE': '20700', 'EXTRA': '--innodb-snapshot-isolation=ON'}
+RIG = {'CONFIG': 'file', 'POOL': '32M', 'BASE': str(worker_port(20700)), 'EXTRA': '--innodb-snapshot-isolation=ON'}
 
 
 def report_of(*arguments, before=''):
@@ -49,7 +50,7 @@ def certificate(place, name, days, ca='ca'):
     signed = ['-CA', f'{ca}.pem', '-CAkey', f'{ca}.key'] if ca else []
     subprocess.run([*openssl, *signed, '-days', str(days), '-keyout', f'{name}.key', '-out', f'{name}.pem'], cwd=place, check=True,
                    stderr=subprocess.DEVNULL)
-    shutil.chown(f'{place}/{name}.key', 'mysql')
+    give_to_server(f'{place}/{name}.key')
 
 
 @pytest.fixture(scope='module')
@@ -59,7 +60,7 @@ def machine(shared_place):
     for directory in ('', 'data', 'state', 'small', 'old', 'locked'):
         (place / directory).mkdir()
     for directory in ('data', 'state'):
-        shutil.chown(place / directory, 'mysql')
+        give_to_server(place / directory)
     shutil.copy(f'{ROOT}/dist/lib/libcarillon.so', place)
     for name, days, ca in (('ca', 900, ''), ('other-ca', 900, ''), ('good', 900, 'ca'), ('ending', 5, 'ca'), ('foreign', 900, 'other-ca')):
         certificate(place, name, days, ca)
@@ -77,6 +78,7 @@ def examine(place, line='', option='', before='', endpoint=''):
     settings = re.sub(r' *wsrep_(sst_method|cluster_address) .*', '', MANUAL.replace('/usr/lib/carillon', '@'))
     (place / 'my.cnf').write_text(f"""[mariadb]
         {settings}
+        user = {SERVER_USER}
         datadir = @/data
         socket = @/no.sock
         wsrep_sst_method = rsync

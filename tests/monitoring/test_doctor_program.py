@@ -11,6 +11,7 @@ import pytest
 from monitoring.test_doctor import report_of
 from rig import ROOT, mysql
 from rig.changed_programs import copy_with_names, misspelt
+from rig.host import give_to_server
 from rig.mysql_groups import prepare
 
 NODES = 'wsrep_cluster_address = gcomm://127.0.0.1,127.0.0.2,127.0.0.3'
@@ -23,7 +24,7 @@ def examine(place):
     data = Path(place, 'data')
     for directory in (data, data.with_suffix('.carillon')):
         directory.mkdir()
-        shutil.chown(directory, 'mysql')
+        give_to_server(directory)
     shutil.copy(f'{ROOT}/dist/lib/libcarillon.so', place)
     untouched = data.stat().st_mtime_ns
 

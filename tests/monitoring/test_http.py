@@ -16,12 +16,13 @@ import pytest
 
 from rig import until
 from rig.clusters import running_cluster
+from rig.host import worker_port
 from rig.observers import carillon, get, overview
 
 TOKEN = secrets.token_hex(16)
 SYNCED = (200, 'Galera cluster node is synced.')
 PATHS = ('/live', '/ready', '/writer', '/metrics', '/api/status', '/api/curves', '/api/events', '/ui')
-LOCAL, GUARDED, FOR_BALANCERS = (('127.0.0.1', 20791), ('127.0.0.1', 20792), ('127.0.0.1', 20793))
+LOCAL, GUARDED, FOR_BALANCERS = (('127.0.0.1', worker_port(port)) for port in (20791, 20792, 20793))
 BEARER = {'Authorization': f'Bearer {TOKEN}'}
 
 
@@ -31,7 +32,7 @@ def nodes(shared_place):
     Path(shared_place, 'token').write_text(TOKEN + '\n')
     tls = f'{shared_place}/rig/tls'
     guarded = f'carillon.http.token_file={shared_place}/token;carillon.http.ssl_cert={tls}/cert.pem;carillon.http.ssl_key={tls}/key.pem'
-    with running_cluster(shared_place, BASE='20700', SSL='1', POOL='32M', OPTS1=f'carillon.http={LOCAL[1]}',
+    with running_cluster(shared_place, BASE=str(worker_port(20700)), SSL='1', POOL='32M', OPTS1=f'carillon.http={LOCAL[1]}',
                          OPTS2=f'carillon.http=0.0.0.0:{GUARDED[1]};{guarded}',
                          OPTS3=f'carillon.http=0.0.0.0:{FOR_BALANCERS[1]}') as cluster:
         cluster.await_healthy()
@@ -52,7 +53,7 @@ def test_status_is_for_people(nodes):
     plain, coloured = carillon(nodes, 1, 'status').stdout, carillon(nodes, 1, 'status', '--color').stdout
     table = [line for line in plain.splitlines() if 'weight 1' in line]
     assert plain.startswith('The cluster takes writes') and len(table) == 3 and len({line.index('weight') for line in table}) == 1
-    assert re.search(r'(?m)^log .* [KMG]?i?B; .* free', plain) and 'http://127.0.0.1:20791/ui' in plain
+    assert re.search(r'(?m)^log .* [KMG]?i?B; .* free', plain) and f'http://127.0.0.1:{LOCAL[1]}/ui' in plain
     assert '\033' not in plain and '\033[32mSynced' in coloured
 
 

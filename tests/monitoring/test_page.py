@@ -13,6 +13,7 @@ import pytest
 from monitoring.watched_site import write_sst_scripts, writers
 from rig import Cluster, until
 from rig.endpoints import Endpoint, options_of_servers
+from rig.host import worker_port
 from rig.observers import browser, carillon
 from schema_changes import shop
 
@@ -50,7 +51,8 @@ class Page:
 
 @pytest.fixture(scope='module')
 def page(shared_place):
-    cluster = Cluster('carillon', RIG=f'{shared_place}/rig', BASE='20700', SST='held', POOL='64M', **options_of_servers(shared_place))
+    cluster = Cluster('carillon', RIG=f'{shared_place}/rig', BASE=str(worker_port(20700)), SST='held', POOL='64M',
+                      START_FROM='nothing', **options_of_servers(shared_place))
     write_sst_scripts(cluster.settings['RIG'])
     try:
         cluster.up()

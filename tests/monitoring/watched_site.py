@@ -15,6 +15,7 @@ from rig import Cluster, until
 from rig.disk import Disk
 from rig.endpoints import Endpoint, drain, options_of_servers, writer
 from rig.external import External
+from rig.host import worker_port
 from rig.observers import NO_ANSWER, get
 
 NODE = 3
@@ -70,14 +71,14 @@ class Site:
     """Three nodes with sidecars that outlive their servers, and their endpoints. The state of n3 is on a small disk."""
 
     def __init__(self, place):
-        former = Cluster('carillon', RIG=f'{place}/services', BASE='20700')
+        former = Cluster('carillon', RIG=f'{place}/services', BASE=str(worker_port(20700)))
         self.external = External(former)
         self.cluster = self.external.cluster
         self.cluster.settings.update(options_of_servers(place), ADDRESSES='own', SST='held', THREADS='1', POOL='64M')
-        self.http = {node: ('127.0.0.1', 20795 + node) for node in self.cluster.nodes}
+        self.http = {node: ('127.0.0.1', worker_port(20795) + node) for node in self.cluster.nodes}
         self.external.options = {node: f'carillon.http={host}:{port}' for node, (host, port) in self.http.items()}
         self.hold = write_sst_scripts(self.cluster.settings['RIG'])
-        self.endpoint_http = [('127.0.0.1', 20790 + node) for node in self.cluster.nodes]
+        self.endpoint_http = [('127.0.0.1', worker_port(20790) + node) for node in self.cluster.nodes]
 
     @contextmanager
     def running(self):

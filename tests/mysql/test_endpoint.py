@@ -17,6 +17,7 @@ import pytest
 
 from rig import mysql, passwords, until
 from rig.endpoints import HOST, drain, writer
+from rig.host import SERVER_USER
 from rig.raw_client import ERROR, UTF8, RawClient, packet, query
 from rig.socket_client import COM_CHANGE_USER, SocketClient, final_answer, login_without_password
 
@@ -91,22 +92,22 @@ HEADER = f'PROXY TCP4 {ELSEWHERE} 127.0.0.1 1 1\r\n'.encode()
 
 
 @pytest.mark.parametrize('system_user, name, first_line, expected', [
-    ('mysql', 'carillon-vouches', HEADER, 0),
-    ('mysql', 'carillon-relays', HEADER, DENIED),
-    ('mysql', 'carillon-relays', b'OWN\r\n', BAD_HANDSHAKE),
-    ('mysql', 'carillon-vouches', b'PROXY UNKNOWN\r\n', BAD_HANDSHAKE),
-    ('mysql', 'carillon-vouches', b'x' * 300, BAD_HANDSHAKE),
-    ('mysql', '', b'', DENIED),
-    ('root', 'carillon-vouches', HEADER, DENIED),
-    ('nobody', 'carillon-vouches', HEADER, DENIED),
-    ('nobody', 'carillon-vouches', b'OWN\r\n', DENIED),
-    ('nobody', 'carillon-relays', HEADER, DENIED)])
+    (SERVER_USER, 'carillon-vouches', HEADER, 0),
+    (SERVER_USER, 'carillon-relays', HEADER, DENIED),
+    (SERVER_USER, 'carillon-relays', b'OWN\r\n', BAD_HANDSHAKE),
+    (SERVER_USER, 'carillon-vouches', b'PROXY UNKNOWN\r\n', BAD_HANDSHAKE),
+    (SERVER_USER, 'carillon-vouches', b'x' * 300, BAD_HANDSHAKE),
+    (SERVER_USER, '', b'', DENIED),
+    pytest.param('root', 'carillon-vouches', HEADER, DENIED, marks=[pytest.mark.full, pytest.mark.root]),
+    pytest.param('nobody', 'carillon-vouches', HEADER, DENIED, marks=[pytest.mark.full, pytest.mark.root]),
+    pytest.param('nobody', 'carillon-vouches', b'OWN\r\n', DENIED, marks=[pytest.mark.full, pytest.mark.root]),
+    pytest.param('nobody', 'carillon-relays', HEADER, DENIED, marks=[pytest.mark.full, pytest.mark.root])])
 def test_only_the_endpoint_gets_in_without_a_password_or_names_an_address(shop, system_user, name, first_line, expected):
     with SocketClient(shop.cluster.socket(1), system_user, name) as client:
         try:
             client.send(first_line)
         except BrokenPipeError:
-            assert system_user != 'mysql'  # the server has refused at once, and its error can still be read
+            assert system_user != SERVER_USER  # the server has refused at once, and its error can still be read
         greeting = client.packet()
         if greeting[0] != ERROR:
             client.send(login_without_password(shop.user, passwords.CACHING_SHA2))
@@ -126,7 +127,7 @@ def test_header_of_a_client_changes_no_address(shop, way):
 
 def test_change_of_user_needs_the_password_also_where_the_endpoint_has_vouched(shop):
     shop.everywhere(f"create user {shop.user}_admin identified by 'other'")
-    with SocketClient(shop.cluster.socket(1), 'mysql', 'carillon-vouches') as client:
+    with SocketClient(shop.cluster.socket(1), SERVER_USER, 'carillon-vouches') as client:
         client.send(HEADER)
         client.packet()
         client.send(login_without_password(shop.user, passwords.CACHING_SHA2))
@@ -136,9 +137,9 @@ def test_change_of_user_needs_the_password_also_where_the_endpoint_has_vouched(s
 
 
 def test_account_that_trusts_the_endpoints_process_is_refused(shop):
-    shop.everywhere(f"create user {shop.user}_local identified with auth_socket as 'mysql'")
+    shop.everywhere(f"create user {shop.user}_local identified with auth_socket as '{SERVER_USER}'")
     assert error_of(shop.endpoint.connect, user=f'{shop.user}_local') == DENIED
-    assert error_of(shop.endpoint.connect, user='mysql') == DENIED
+    assert error_of(shop.endpoint.connect, user=SERVER_USER) == DENIED
     said = php(shop, f"try {{ $link->change_user('{shop.user}_local', '', null); }} catch (Exception $error) {{ echo $error->getCode(); }}")
     assert said == str(DENIED)
 
@@ -292,9 +293,10 @@ def test_doctor_misses_the_account_of_the_endpoint(shop):
     def findings():
         directory = shop.cluster.directory(1)
         done = subprocess.run([shop.endpoint.program, 'doctor', '--json', '--server-config', directory / 'my.cnf', '--state',
-                               directory / 'state', shop.cluster.socket(1)], stdout=subprocess.PIPE, text=True, check=False)
+                               directory / 'state', '--user=root', shop.cluster.socket(1)],
+                              stdout=subprocess.PIPE, text=True, check=False)
         return [finding for finding in json.loads(done.stdout)['findings'] if finding['subject'] == 'accounts']
-    shop.everywhere('drop user mysql@localhost')
+    shop.everywhere(f"drop user '{SERVER_USER}'@localhost")
     finding, = findings()
     shop.everywhere(*finding['type'].rstrip(';').split(';'))
     assert findings() == []

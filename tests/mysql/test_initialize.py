@@ -1,19 +1,19 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """The my.cnf of docs/mysql.md makes a data directory, and lets no server start without the plugin."""
-import shutil
 import subprocess
 from pathlib import Path
 
 from mysql.five_lines import documented_lines
 from rig import mysql, own_tmpdir
+from rig.host import SERVER_USER, give_to_server
 
 
 def test_documented_settings_initialize_and_need_the_plugin(place):
     mysql.install()
     mysql.stage()
-    shutil.chown(place, 'mysql')
-    settings = {**documented_lines(), 'bind_address': '127.0.0.1', 'port': mysql.BASE, 'user': 'mysql', 'datadir': f'{place}/data',
+    give_to_server(place)
+    settings = {**documented_lines(), 'bind_address': '127.0.0.1', 'port': mysql.BASE, 'user': SERVER_USER, 'datadir': f'{place}/data',
                 'tmpdir': own_tmpdir(place), 'socket': f'{place}/s.sock', 'plugin_dir': mysql.PLACE / 'plugins',
                 'secure_file_priv': 'NULL'}
     Path(place, 'my.cnf').write_text('[mysqld]\n' + ''.join(f'{name} = {value}\n' for name, value in settings.items()), encoding='utf-8')

@@ -8,6 +8,7 @@ import subprocess
 import pytest
 
 from rig import mysql, until
+from rig.host import give_to_server
 
 SECRET = 'a-private-row'
 WARNING = "Carillon's log is not encrypted"
@@ -34,7 +35,7 @@ def group(mysql_group, monkeypatch):
     for node in mysql_group.nodes:
         configure_keyring(mysql_group, node, read_only=False)
         keyring_file(mysql_group, node).touch()
-        shutil.chown(keyring_file(mysql_group, node), 'mysql')
+        give_to_server(keyring_file(mysql_group, node))
     monkeypatch.setattr(mysql, 'HOME', home)
     mysql_group.common['plugin_dir'] = home / 'plugins'
     return mysql_group

@@ -4,7 +4,6 @@
 import json
 import os
 import re
-import shutil
 import signal
 import socket
 import subprocess
@@ -13,6 +12,10 @@ import time
 
 import pymysql
 
+from rig.host import give_to_server, has_root_powers, worker_port
+
+
+
 # The directory of the rig's own programs, and the top of the checkout.
 HERE = os.path.dirname(os.path.realpath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
@@ -20,7 +23,8 @@ TICKS = os.sysconf('SC_CLK_TCK')
 # Deadlock, lock wait, write conflict of snapshot isolation, not ready, commit failed, connection lost: what a client retries.
 RETRIED = '1213,1205,1020,1047,1180,2013'
 
-CUT_CHAIN = 'carillon-cut'
+PORTS = f'{worker_port(20000)}:{worker_port(29999)}'
+CUT_CHAIN = f'carillon-cut-{worker_port(20000)}'
 
 
 class Failure(Exception):
@@ -54,7 +58,7 @@ def own_tmpdir(place):
     """Makes a tmpdir for the server in `place`. A server that starts deletes the temporary tables that it finds in its tmpdir."""
     path = os.path.join(place, 'tmp')
     os.makedirs(path, exist_ok=True)
-    shutil.chown(path, 'mysql', 'mysql')
+    give_to_server(path)
     return path
 
 
@@ -219,6 +223,9 @@ class Cluster:
         require(self.settings.get('ADDRESSES') == 'own', 'only a node with an address of its own can be cut off')
         address = self.do('address', node)
         iptables('-N', CUT_CHAIN)
+        if 'RIG_WORKER' in os.environ:  # the other worker's nodes have the same addresses
+            for protocol in ('tcp', 'udp'):
+                iptables('-A', CUT_CHAIN, '-p', protocol, '-m', 'multiport', '!', '--ports', PORTS, '-j', 'RETURN')
         for own, others in (('-s', '-d'), ('-d', '-s')):
             for other in self.nodes:
                 if other != node:
@@ -226,6 +233,8 @@ class Cluster:
         iptables('-I', 'INPUT', '-i', 'lo', '-j', CUT_CHAIN)
 
     def mend(self):
+        if not has_root_powers():
+            return  # nothing can have been cut
         while iptables('-D', 'INPUT', '-i', 'lo', '-j', CUT_CHAIN, check=False):
             pass  # a run that was killed may have left one
         iptables('-F', CUT_CHAIN, check=False)

@@ -8,6 +8,7 @@ import socket
 import subprocess
 
 from rig import require
+from rig.host import AS_SERVER_USER, give_to_server
 
 
 class Arbitrator:
@@ -19,11 +20,11 @@ class Arbitrator:
         self.log = log or f'{self.place}/log'
         for directory in (self.place, self.log):
             os.makedirs(directory, exist_ok=True)
-            subprocess.run(['chown', 'mysql:', directory], check=True)
+            give_to_server(directory)
         addresses = ','.join(f'127.0.0.1:{cluster.port(node)}' for node in cluster.nodes)
         with open(f'{self.place}/err.log', 'a') as log:
             self.process = subprocess.Popen(
-                ['setpriv', '--reuid=mysql', '--regid=mysql', '--clear-groups', f'{rig}/dist/bin/carillon', 'arbitrator', '--name', name,
+                [*AS_SERVER_USER, f'{rig}/dist/bin/carillon', 'arbitrator', '--name', name,
                  '--group', 'rig', '--log', self.log, '--options',
                  f'gmcast.listen_addr=tcp://127.0.0.1:{cluster.port(number)};{provider_options}',
                  *options, f'gcomm://{addresses}'], stdin=subprocess.DEVNULL, stdout=log, stderr=log)

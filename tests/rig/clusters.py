@@ -19,8 +19,7 @@ def running_cluster(place: str, **settings: str) -> Iterator[Cluster]:
         cluster.up()
         yield cluster
     finally:
-        cluster.do('thaw', check=False, quiet=True)
-        cluster.do('down', check=False)
+        cluster.do('end')
 
 
 @contextmanager
@@ -47,5 +46,4 @@ def services(place: str, in_mysql: mysql.Settings | None = None, **settings: str
         external.up()
         yield external
     finally:
-        external.cluster.do('thaw', check=False, quiet=True)
         external.close()

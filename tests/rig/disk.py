@@ -8,6 +8,7 @@ import subprocess
 import uuid
 
 from rig import require
+from rig.host import give_to_server
 
 # <linux/fs.h>: FS_IOC_SHUTDOWN, and that what the journal holds in memory is not written either.
 SHUTDOWN, WITHOUT_THE_LOG = 0x8004587D, 2
@@ -38,7 +39,7 @@ class Disk:
         subprocess.run(['mount', '-o', self.options, self.image, self.at], check=True)
         for name in self.names:
             os.makedirs(self.path(name), exist_ok=True)
-            subprocess.run(['chown', 'mysql:', self.path(name)], check=True)
+            give_to_server(self.path(name))
             subprocess.run(['mount', '--bind', self.path(name), os.path.join(self.node, name)], check=True)
 
     def unmount(self):

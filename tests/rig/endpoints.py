@@ -4,6 +4,7 @@
 import json
 import os
 import re
+import socket
 import subprocess
 import time
 from collections.abc import Callable, Iterator
@@ -13,7 +14,7 @@ from types import TracebackType
 import pymysql
 
 from rig import TICKS, Cluster, Failure, require, until
-from rig.external import AS_MYSQL
+from rig.host import AS_SERVER_USER, SERVER_USER
 from rig.mysql import Servers
 from rig.plain_server import certificate
 
@@ -21,11 +22,11 @@ HOST = '127.0.0.1'
 # Share of a processor below which an endpoint's optimising compiler is done; longest wait for that in seconds.
 COMPILED, COMPILING_SECONDS = 0.02, 180
 # The account by which an endpoint logs in at its server; Debian's installation makes it.
-OWN_ACCOUNT = ('create user if not exists mysql@localhost identified via unix_socket',
-               'grant all on *.* to mysql@localhost with grant option')
+ACCOUNT = f"'{SERVER_USER}'@localhost"
+OWN_ACCOUNT = (f'create user if not exists {ACCOUNT} identified via unix_socket', f'grant all on *.* to {ACCOUNT} with grant option')
 # As docs/endpoint.md has it.
-OWN_ACCOUNT_IN_MYSQL = ('create user if not exists mysql@localhost identified by random password password expire never',
-                        'grant connection_admin on *.* to mysql@localhost')
+OWN_ACCOUNT_IN_MYSQL = (f'create user if not exists {ACCOUNT} identified by random password password expire never',
+                        f'grant connection_admin on *.* to {ACCOUNT}')
 
 
 def options_of_servers(place: str, connections: int = 1000) -> dict[str, str]:
@@ -75,17 +76,23 @@ class Endpoint:
         self.has_own_session = True  # Linux shares out the processors by session, as by unit
 
     def command(self, *arguments: str) -> list[str]:
-        return [*AS_MYSQL, self.program, 'endpoint', *arguments, '--config', self.configuration]
+        return [*AS_SERVER_USER, self.program, 'endpoint', *arguments, '--config', self.configuration]
 
-    def __enter__(self) -> 'Endpoint':
+    def launch(self) -> None:
         self.cluster.sql(self.node, *(OWN_ACCOUNT_IN_MYSQL if isinstance(self.cluster, Servers) else OWN_ACCOUNT))
         with open(self.configuration, 'w', encoding='utf-8') as file:
             file.writelines(f'{name} = {value}\n' for name, value in self.options.items())
         with open(self.log, 'w', encoding='utf-8') as log:
             self.process = subprocess.Popen(self.command(), env={**os.environ, **self.environment}, stdin=subprocess.DEVNULL, stdout=log,
                                             stderr=log, start_new_session=self.has_own_session)
+
+    def __enter__(self) -> 'Endpoint':
+        self.launch()
+        return self.await_clients()
+
+    def await_clients(self) -> 'Endpoint':
         try:
-            until(self.takes_clients, f'the endpoint of n{self.node} takes clients', 120)
+            until(self.takes_clients, f'the endpoint of n{self.node} takes clients', 120, 0.1)
         except BaseException:
             self.stop()
             print(f'        the last client was told: {self.refusal}; see {self.log}', flush=True)
@@ -126,8 +133,17 @@ class Endpoint:
         require(run.stdout.startswith('{'), f'the endpoint of n{self.node} tells no status: {run.stdout.strip()}')
         return json.loads(run.stdout)
 
+    def polled_status(self) -> dict:
+        """The same document from the admin socket, without the second that the command takes to start."""
+        with socket.socket(socket.AF_UNIX) as admin:
+            admin.settimeout(30)
+            admin.connect(f'{self.options["state"]}/endpoint-admin.sock')
+            admin.sendall(b'status\n')
+            with admin.makefile('rb') as answer:
+                return json.load(answer)
+
     def figure(self, name: str) -> int:
-        return self.status()['figures'][name]
+        return self.polled_status()['figures'][name]
 
     def pid(self) -> int:
         self.require_alive()
@@ -165,8 +181,12 @@ def warm_up(running: list[Endpoint], load: Callable[[], object]) -> None:
 @contextmanager
 def endpoints(cluster: Cluster, **options: str) -> Iterator[list[Endpoint]]:
     """One beside each node, all with these options."""
-    with ExitStack() as running:
-        yield [running.enter_context(Endpoint(cluster, node, False, **options)) for node in cluster.nodes]
+    running = [Endpoint(cluster, node, False, **options) for node in cluster.nodes]
+    with ExitStack() as stopping:
+        for endpoint in running:
+            stopping.callback(endpoint.stop)
+            endpoint.launch()
+        yield [endpoint.await_clients() for endpoint in running]
 
 
 def writer(running: list[Endpoint], former: str = '') -> str:
@@ -175,7 +195,7 @@ def writer(running: list[Endpoint], former: str = '') -> str:
 
     def is_agreed() -> bool:
         names.clear()
-        names.update(endpoint.status()['writer'] for endpoint in running)
+        names.update(endpoint.polled_status()['writer'] for endpoint in running)
         return len(names) == 1 and not names & {'', former}
     until(is_agreed, f'the endpoints agree on a writer{f" other than {former}" if former else ""}')
     return names.pop()
@@ -183,6 +203,6 @@ def writer(running: list[Endpoint], former: str = '') -> str:
 
 def drain(cluster: Cluster, node: int, *options: str) -> None:
     other = next(other for other in cluster.nodes if other != node)
-    run = subprocess.run([*AS_MYSQL, program(cluster), 'drain', *options, f'n{node}', '--dir', state_directory(cluster, other)],
+    run = subprocess.run([*AS_SERVER_USER, program(cluster), 'drain', *options, f'n{node}', '--dir', state_directory(cluster, other)],
                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     require(run.returncode == 0, f'carillon drain {" ".join(options)} n{node}: {run.stdout.strip()}')

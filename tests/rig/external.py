@@ -10,8 +10,10 @@ import signal
 import subprocess
 
 from rig import HERE, Cluster, require
+from rig.host import AS_SERVER_USER, IS_ROOT, give_to_server, has_root_powers
 
-AS_MYSQL = ('setpriv', '--reuid=mysql', '--regid=mysql', '--clear-groups')
+# Only root may raise a priority.
+WITH_PRIORITY = ('nice', '-n', '-15') if IS_ROOT else ()
 
 
 class Adopted:
@@ -53,7 +55,7 @@ class External:
         self.cluster.do('wipe')
         for node in self.cluster.nodes:
             os.makedirs(self.directory(node), exist_ok=True)
-            subprocess.run(['chown', 'mysql:', self.directory(node)], check=True)
+            give_to_server(self.directory(node))
 
     def install(self, dist):
         """What is started from now on is of `dist`."""
@@ -68,17 +70,18 @@ class External:
         home = self.directory(node)
         with open(os.path.join(home, 'sidecar.log'), 'a') as log:
             self.sidecars[node] = subprocess.Popen(
-                ['nice', '-n', '-15', *AS_MYSQL, os.path.join(self.installed, 'bin/carillon'), 'sidecar',
+                [*WITH_PRIORITY, *AS_SERVER_USER, os.path.join(self.installed, 'bin/carillon'), 'sidecar',
                  '--socket', f'{home}/c.sock', '--dir', f'{home}/state'],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
         group = f'/proc/{self.sidecars[node].pid}/autogroup'
-        if os.path.exists(group):  # where the kernel shares the processors by session, as CPUWeight of the unit
+        if has_root_powers() and os.path.exists(group):  # where the kernel shares the processors by session, as CPUWeight of the unit
             with open(group, 'w') as file:
                 file.write('-15')
 
     def restart_sidecar(self, node):
         """As the package's unit does it when it is told to reload."""
-        run = subprocess.run([*AS_MYSQL, os.path.join(self.installed, 'bin/carillon'), 'restart', '--dir', f'{self.directory(node)}/state'],
+        run = subprocess.run([*AS_SERVER_USER, os.path.join(self.installed, 'bin/carillon'), 'restart',
+                              '--dir', f'{self.directory(node)}/state'],
                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         taken = re.fullmatch(r'Process (\d+) takes the place of this sidecar\n', run.stdout)
         require(taken, f'sidecar {node} was not restarted: {run.stdout}')
@@ -86,14 +89,18 @@ class External:
         require(status == 0, f'sidecar {node} ended with {status}')
         self.sidecars[node] = Adopted(int(taken[1]))
 
-    def start(self, node, *bootstrap):
+    def configure(self, node):
         self.cluster.settings[f'OPTS{node}'] = f'carillon.sidecar=unix:{self.directory(node)}/c.sock;{self.options.get(node, "")}'
+
+    def start(self, node, *bootstrap):
+        self.configure(node)
         self.cluster.do('start', node, *bootstrap)
 
     def up(self):
         for node in self.cluster.nodes:
             self.sidecar(node)
-            self.start(node, *(['bootstrap'] if node == 1 else []))
+            self.configure(node)
+        self.cluster.up()
         self.cluster.await_healthy()
 
     def end_sidecar(self, node):
@@ -102,7 +109,7 @@ class External:
         require(status in (0, 143), f'sidecar {node} ended with {status}')
 
     def close(self):
-        self.cluster.do('down', check=False)
+        self.cluster.do('end')
         for sidecar in self.sidecars.values():
             sidecar.kill()
             sidecar.wait()

@@ -14,14 +14,16 @@ from typing import Any
 import pymysql
 
 from rig import HERE, ROOT, Cluster, Failure, own_tmpdir, require, until
+from rig.host import SERVER_USER, give_to_server, scratch, shared_scratch, worker_port
 
-PLACE = Path(os.environ.get('RIG', '/var/tmp/carillon-bench'), 'mysql')
+PLACE = Path(scratch('bench'), 'mysql')
+INSTALLED = Path(os.environ.get('RIG', shared_scratch('bench')), 'mysql')
 # Another server than the one of build/install-mysql: the directory that has its bin/mysqld.
-HOME = Path(os.environ.get('MYSQL_BASEDIR', PLACE / 'server'))
+HOME = Path(os.environ.get('MYSQL_BASEDIR', INSTALLED / 'server'))
 # The servers of tests that name their series. Each is installed in a directory of its series' name below this one.
-SERIES_PLACE = Path(os.environ.get('MYSQL_SERIES_DIR', PLACE / 'series'))
+SERIES_PLACE = Path(os.environ.get('MYSQL_SERIES_DIR', INSTALLED / 'series'))
 SERIES = {'8.0': '8.0.33', '8.4': '8.4.2', '9.7': '9.7'}
-BASE = int(os.environ.get('BASE', 26100))
+BASE = int(os.environ.get('BASE', worker_port(26100)))
 # Small, so that several servers fit beside each other. Commits survive a killed server, not a loss of power.
 SMALL = {'innodb_buffer_pool_size': '128M', 'loose_innodb_redo_log_capacity': '128M', 'innodb_flush_log_at_trx_commit': 2,
          'sync_binlog': 0, 'innodb_doublewrite': 'OFF', 'innodb_use_native_aio': 'OFF', 'mysqlx': 'OFF', 'skip_name_resolve': 'ON',
@@ -61,7 +63,7 @@ def version(series: str = '') -> str:
 
 
 def stage() -> None:
-    """Puts the build where user mysql can read it, and the plugin beside the server's own."""
+    """Puts the build where the servers' user can read it, and the plugin beside the server's own."""
     subprocess.run([f'{HERE}/stage-dist', PLACE], check=True)
     for former in PLACE.glob('plugins*'):
         shutil.rmtree(former)
@@ -80,8 +82,8 @@ def plugin_dir(series: str = '') -> Path:
 
 
 def initialize(data: Path, *options: str, series: str = '') -> None:
-    done = subprocess.run([home(series) / 'bin/mysqld', '--no-defaults', '--initialize-insecure', '--user=mysql', f'--datadir={data}',
-                           f'--tmpdir={own_tmpdir(data.parent)}', *SMALLEST_REDO_LOG, *options],
+    done = subprocess.run([home(series) / 'bin/mysqld', '--no-defaults', '--initialize-insecure', f'--user={SERVER_USER}',
+                           f'--datadir={data}', f'--tmpdir={own_tmpdir(data.parent)}', *SMALLEST_REDO_LOG, *options],
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     require(done.returncode == 0, f'mysqld --initialize failed: {done.stdout[-500:]}')
 
@@ -122,7 +124,7 @@ class Servers(Cluster):
     def launch(self, node: int, *options: str) -> None:
         place = self.directory(node)
         place.mkdir(parents=True, exist_ok=True)
-        shutil.chown(place, 'mysql', 'mysql')
+        give_to_server(place)
         series = self.series[node]
         if not (place / 'data/mysql').exists():
             copy_empty_data(place / 'data', series)
@@ -132,7 +134,7 @@ class Servers(Cluster):
 
     def places(self, node: int) -> Settings:
         place = self.directory(node)
-        return {'user': 'mysql', 'datadir': place / 'data', 'socket': self.socket(node), 'pid_file': place / 'pid',
+        return {'user': SERVER_USER, 'datadir': place / 'data', 'socket': self.socket(node), 'pid_file': place / 'pid',
                 'log_error': self.log_file(node), 'port': self.base + node, 'bind_address': '127.0.0.1', 'server_id': node,
                 'tmpdir': own_tmpdir(place)}
 

@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """A group whose nodes are stock MySQL or Debian's MariaDB, and come and go."""
 import os
-import shutil
 import subprocess
 from collections.abc import Callable
 from typing import Any
 
 from rig import own_tmpdir, require, until
+from rig.host import SERVER_USER, give_to_server
 from rig.mysql import HOME, PLACE, Group, Settings
 
 MEMBERS_MAX = 5
@@ -35,8 +35,8 @@ class MixedGroup(Group):
         place = self.directory(node)
         if not place.exists():
             place.mkdir(parents=True)
-            shutil.chown(place, 'mysql', 'mysql')
-            subprocess.run(['mariadb-install-db', '--no-defaults', '--user=mysql', f'--datadir={place}/data', '--skip-test-db',
+            give_to_server(place)
+            subprocess.run(['mariadb-install-db', '--no-defaults', f'--user={SERVER_USER}', f'--datadir={place}/data', '--skip-test-db',
                             '--auth-root-authentication-method=normal', f'--tmpdir={own_tmpdir(place)}'],
                            stdout=subprocess.DEVNULL, check=True)
         settings = {**self.places(node), **{name: value for name, value in self.replication(node).items() if name.startswith('wsrep_')},

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from rig import mysql, require
 from rig.external import External
+from rig.host import give_to_server
 from rig.mysql import Settings
 from rig.mysql_groups import CopiedGroup, saved_data
 from rig.plain_server import certificate
@@ -66,7 +67,7 @@ class MysqlServices(External):
         shutil.rmtree(place, ignore_errors=True)
         for node in self.group.nodes:
             self.group.directory(node).mkdir(parents=True)
-            shutil.chown(self.group.directory(node), 'mysql', 'mysql')
+            give_to_server(self.group.directory(node))
             subprocess.run(['cp', '-a', data, self.group.directory(node) / 'data'], check=True)
 
     def up(self) -> None:

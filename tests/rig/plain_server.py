@@ -2,19 +2,19 @@
 # SPDX-License-Identifier: Apache-2.0
 """A MariaDB server without replication, in a directory of its own: enough where nothing but a server is asked for."""
 import os
-import shutil
 import subprocess
 from types import TracebackType
 
 import pymysql
 
-from rig import Failure, own_tmpdir, require, until
+from rig import HERE, Failure, own_tmpdir, require, until
+from rig.host import SERVER_USER, give_to_server, worker_port
 
-PORT = 27041
+PORT = worker_port(27041)
 
 
 def certificate(place: str) -> tuple[str, str]:
-    """A certificate for 127.0.0.1 that is its own authority, and its key, both for user mysql; made if they are not there."""
+    """A certificate for 127.0.0.1 that is its own authority, and its key, both for the servers' user; made if they are not there."""
     files = f'{place}/tls/cert.pem', f'{place}/tls/key.pem'
     if not os.path.exists(files[0]):
         os.makedirs(f'{place}/tls', exist_ok=True)
@@ -24,7 +24,7 @@ def certificate(place: str) -> tuple[str, str]:
         require(done.returncode == 0, f'openssl makes no certificate: {done.stdout}')
         os.rename(f'{files[0]}.new', files[0])
         for file in (f'{place}/tls', *files):
-            shutil.chown(file, 'mysql', 'mysql')
+            give_to_server(file)
     return files
 
 
@@ -39,14 +39,14 @@ class PlainServer:
     def __enter__(self) -> 'PlainServer':
         os.makedirs(self.place, exist_ok=True)
         os.chmod(self.place, 0o755)
-        shutil.chown(self.place, 'mysql', 'mysql')
+        give_to_server(self.place)
         tmpdir = own_tmpdir(self.place)
         if not os.path.exists(f'{self.place}/data/mysql'):
-            self.install(tmpdir)
+            self.install()
         cert, key = certificate(self.place)
         with open(f'{self.place}/err.log', 'w', encoding='utf-8') as log:
             self.process = subprocess.Popen(
-                ['mariadbd', '--no-defaults', '--user=mysql', f'--datadir={self.place}/data', f'--socket={self.socket}',
+                ['mariadbd', '--no-defaults', f'--user={SERVER_USER}', f'--datadir={self.place}/data', f'--socket={self.socket}',
                  f'--port={self.port}', '--bind-address=127.0.0.1', f'--pid-file={self.place}/pid', '--skip-name-resolve',
                  '--proxy-protocol-networks=localhost', f'--ssl-cert={cert}', f'--ssl-key={key}', f'--ssl-ca={cert}', '--local-infile=1',
                  '--max-connections=1000', '--max-allowed-packet=64M', '--innodb-buffer-pool-size=256M',
@@ -67,12 +67,8 @@ class PlainServer:
             self.process.terminate()
             self.process.wait()
 
-    def install(self, tmpdir: str) -> None:
-        with open(f'{self.place}/install.log', 'w', encoding='utf-8') as log:
-            done = subprocess.run(
-                ['mariadb-install-db', '--no-defaults', '--user=mysql', f'--datadir={self.place}/data', '--skip-test-db',
-                 '--auth-root-authentication-method=normal', f'--tmpdir={tmpdir}'], stdout=log, stderr=log, check=False)
-        require(done.returncode == 0, f'mariadb-install-db failed, see {self.place}/install.log')
+    def install(self) -> None:
+        subprocess.run([f'{HERE}/saved-data', f'{self.place}/data'], check=True)
 
     def answers(self) -> bool:
         if self.process and self.process.poll() is not None:

@@ -35,8 +35,9 @@ class SocketClient(RawClient):
         self.socket.settimeout(20)
         if name:
             self.socket.bind(f'\0{name}-{uuid.uuid4()}')
+        caller = os.geteuid()
         os.seteuid(getpwnam(system_user).pw_uid)
         try:
             self.socket.connect(path)
         finally:
-            os.seteuid(0)
+            os.seteuid(caller)

@@ -15,7 +15,7 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-from rig.external import AS_MYSQL
+from rig.host import AS_SERVER_USER, give_to_server
 
 # Where Debian 13 has them, and where Debian 12 does.
 SUITES = Path('/usr/share/mariadb/mariadb-test' if Path('/usr/share/mariadb/mariadb-test').is_dir() else '/usr/share/mysql/mysql-test')
@@ -74,7 +74,7 @@ class Runner:
         self.place, self.port, self.socket = place, port, socket
         if not (place / 'std_data').exists():
             shutil.copytree(SUITES / 'std_data', place / 'std_data')
-        shutil.chown(place, 'mysql', 'mysql')
+        give_to_server(place)
         defaults = f'--defaults-file={place}/my.cnf'
         self.command = ['mariadb-test', defaults, '--silent', f'--tmpdir={place}/tmp', f'--logdir={place}/log', '--database=test']
         self.environment = {
@@ -92,7 +92,7 @@ class Runner:
             if directory.exists():
                 shutil.rmtree(directory)
             directory.mkdir()
-            shutil.chown(directory, 'mysql', 'mysql')
+            give_to_server(directory)
 
     def run(self, test: str, seconds: float) -> Result:
         path = SUITES / f'main/{test}.test'
@@ -101,7 +101,7 @@ class Runner:
         self.prepare()
         start, printed, errors = time.monotonic(), self.place / 'printed', self.place / 'errors'
         with open(printed, 'wb') as out, open(errors, 'wb') as err:
-            process = subprocess.Popen([*AS_MYSQL, *self.command, f'--suite-dir={SUITES}/main/', f'--test-file={path}'], cwd=SUITES,
+            process = subprocess.Popen([*AS_SERVER_USER, *self.command, f'--suite-dir={SUITES}/main/', f'--test-file={path}'], cwd=SUITES,
                                        env=self.environment, stdin=subprocess.DEVNULL, stdout=out, stderr=err, start_new_session=True)
         try:
             verdict = {0: ENDED, EXIT_SKIPPED: SKIPPED}.get(process.wait(seconds), STOPPED)

@@ -1,0 +1,42 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""What the tests may use of this machine: a system user for the servers, directories and ports. host.sh says the same for scripts."""
+import functools
+import os
+import pwd
+import shutil
+import subprocess
+from pathlib import Path
+
+IS_ROOT = os.geteuid() == 0
+SERVER_USER = 'mysql' if IS_ROOT else pwd.getpwuid(os.geteuid()).pw_name
+AS_SERVER_USER = ('setpriv', '--reuid=mysql', '--regid=mysql', '--clear-groups') if IS_ROOT else ()
+# ./verify runs two jobs at once, as the workers 0 and 1.
+WORKER = int(os.environ.get('RIG_WORKER', 0))
+PORTS_OF_A_WORKER = 10000
+
+
+def worker_port(port: int) -> int:
+    """Tests name ports from 20000 to 29999. The second worker's lie below these, since Linux gives the higher ones to clients."""
+    return port - WORKER * PORTS_OF_A_WORKER
+
+
+def shared_scratch(name: str) -> str:
+    """The path of a directory that all workers of this user share."""
+    return f'/var/tmp/carillon-{name}' + ('' if IS_ROOT else f'-{os.geteuid()}')
+
+
+def scratch(name: str) -> str:
+    """The path of a directory for this worker's servers. The variable RIG moves it."""
+    return os.environ.get('RIG', shared_scratch(name)) + (f'/w{WORKER}' if WORKER else '')
+
+
+def give_to_server(path: str | Path) -> None:
+    if IS_ROOT:
+        shutil.chown(path, SERVER_USER, SERVER_USER)
+
+
+@functools.cache
+def has_root_powers() -> bool:
+    """Root in an ordinary container may neither mount nor filter packets."""
+    return IS_ROOT and subprocess.run(['unshare', '--mount', '--net', 'true'], capture_output=True, check=False).returncode == 0
