@@ -69,6 +69,16 @@ def cut(cluster):
     yield Watch('back', 100, None, 10)
 
 
+def isolate(cluster):
+    """As a cut, by the victim's own means, which needs no root."""
+    cluster.option(VICTIM, 'gmcast.isolate', 1)
+    try:
+        yield Watch('isolated', 50, GONE_SECONDS)
+    finally:
+        cluster.option(VICTIM, 'gmcast.isolate', 0)
+    yield Watch('back', 100, None, 10)
+
+
 def leave(cluster):
     stopping = threading.Thread(target=cluster.do, args=('stop', VICTIM))
     stopping.start()
@@ -117,6 +127,8 @@ def with_token(event, limit):
 
 EVENTS = {'kill-server': kill_server, 'kill-sidecar': kill_sidecar, 'stop-server': stop_server, 'stop-sidecar': stop_sidecar,
           'pause': pause, 'cut': cut, 'leave': leave, 'statement': statement}
+# These run only when they are named.
+OTHER_EVENTS = {'isolate': isolate}
 HOLDER_EVENTS = {'holder-kill-server': with_token(kill_server, 200), 'holder-kill-sidecar': with_token(kill_sidecar, 200),
                  'holder-stop-server': with_token(stop_server, 600), 'holder-stop-sidecar': with_token(stop_sidecar, 600),
                  'holder-cut': with_token(cut, 600)}

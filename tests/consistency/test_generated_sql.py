@@ -1,8 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""A minute of the generator, and every program that has ever failed. `tests/run sql-programs` runs more, and shrinks findings."""
-import itertools
-import time
+"""Some seeds of the generator, and every program that has ever failed. `tests/run sql-programs` runs more, and shrinks findings."""
 from pathlib import Path
 
 import pytest
@@ -28,11 +26,10 @@ def require_no_finding(verdict):
     assert not verdict.finding, f'{verdict}\nsee {verdict.write(FINDINGS)}'
 
 
-def run_seeds(nodes, seconds):
+def run_seeds(nodes, seeds):
     tally = campaign.Tally()
     nodes.prepare()
-    end = time.monotonic() + seconds
-    for seed in itertools.takewhile(lambda _: time.monotonic() < end, itertools.count(1)):
+    for seed in seeds:
         verdict = campaign.run(nodes, generate(seed, nodes.kind))
         require_no_finding(verdict)
         tally.add(verdict)
@@ -46,8 +43,9 @@ class TestMysql:
         with Nodes('mysql') as nodes:
             yield nodes
 
-    def test_seeded_programs_leave_the_nodes_equal(self, nodes):
-        run_seeds(nodes, 60)
+    @pytest.mark.parametrize('seeds', [range(1, 3), pytest.param(range(3, 21), marks=pytest.mark.full)], ids=str)
+    def test_seeded_programs_leave_the_nodes_equal(self, nodes, seeds):
+        run_seeds(nodes, seeds)
 
     @pytest.mark.parametrize('file', sorted(HERE.glob('programs/*.txt')), ids=lambda file: file.stem)
     def test_kept_program_leaves_the_nodes_equal(self, nodes, file):
@@ -67,7 +65,7 @@ class TestMysql:
 @pytest.mark.long
 def test_seeded_programs_leave_mariadb_nodes_equal():
     with Nodes('mariadb') as nodes:
-        assert run_seeds(nodes, 60).ddl['passed'] > 0
+        assert run_seeds(nodes, range(1, 21)).ddl['passed'] > 0
 
 
 @pytest.mark.long

@@ -9,8 +9,9 @@ from contextlib import ExitStack, contextmanager
 from parts.comparison.plan import UPDATE, WRITE_ONLY, Setup
 from rig import Cluster, until
 from rig.far_network import far_network
+from rig.host import scratch
 
-HOME = os.environ.get('RIG', '/var/tmp/carillon-bench')
+HOME = scratch('bench')
 TABLES = 4
 WARM_UP_SECONDS = 3
 # oltp_insert draws the same ids in each run, so it has tables of its own that are emptied before each.
