@@ -1,44 +1,103 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""./verify with parts that only say a count, and build/install-mysql with programs that only stand for a server and its sources."""
+"""The runner of ./verify with jobs that only print a count, and its real table, in which every test must have a tier."""
+import json
+import os
+import re
 import shutil
+import signal
 import subprocess
+import tomllib
 from pathlib import Path
 
 import pytest
 
-from rig import ROOT
+from rig import ROOT, until
+from rig.mysql_groups import is_running
+
+TABLE = tomllib.loads(Path(ROOT, 'verify.d/jobs.toml').read_text(encoding='utf-8'))
+PASS = 'echo 1 passed, 0 failed'
 
 
-def script(path, body):
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(f'#!/bin/bash\n{body}\n')
-    path.chmod(0o755)
+@pytest.fixture
+def start(tmp_path):
+    """Starts the runner with a tier that has these jobs."""
+    shutil.copytree(f'{ROOT}/verify.d', tmp_path / 'verify.d')
+
+    def runner(jobs, *arguments, tier='default', workers=1):
+        lines = (f'"{name}" = [1, {json.dumps(command)}]\n' for name, command in jobs.items())
+        (tmp_path / 'verify.d/jobs.toml').write_text(f'[{tier}.all]\nworkers = {workers}\n' + ''.join(lines))
+        return subprocess.Popen(['verify.d/run', tier, *arguments], cwd=tmp_path, env={**os.environ, 'VERIFY_LOGS': str(tmp_path)},
+                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    return runner
 
 
-@pytest.mark.parametrize(('count', 'verdict'), [('2 passed, 0 failed', 'ok'), ('0 passed, 0 failed', 'FAILED'), ('', 'FAILED')])
-def test_part_is_ok_only_if_it_ran_something(tmp_path, count, verdict):
-    shutil.copy(f'{ROOT}/verify', tmp_path)
-    for name in ('install-java', 'install-packages', 'lint/check'):
-        script(tmp_path / 'build' / name, 'exit 0')
-    script(tmp_path / 'verify.d/10-part', f'# share: 5 s\necho {count}')
-    done = subprocess.run(['env', '-u', 'VERIFY_LOGS', tmp_path / 'verify'], capture_output=True, text=True, check=False)
-    assert (done.stdout.split()[0], done.returncode == 0) == (verdict, verdict == 'ok')
+def verdicts(runner):
+    return re.findall(r'(?m)^(ok|FAILED|skipped|earlier) ', runner.communicate(timeout=60)[0]), runner.returncode
 
 
-@pytest.mark.parametrize(('installed', 'micromamba_works', 'source'), [
-    ('8.0.41-0ubuntu0.22.04.1', True, 'installed'), ('8.4.2', True, 'installed'), ('10.11.18-MariaDB', True, 'conda-forge'),
-    ('8.0.26', True, 'conda-forge'), ('9.1.0', False, 'maven')])
-def test_mysql_comes_from_the_cheapest_source(place, installed, micromamba_works, source):
-    place = Path(place)
-    script(place / 'usr/sbin/mysqld', f'echo "mysqld  Ver {installed} for Linux"; echo "plugin-dir  {place}/usr/plugin/"; echo installed')
-    for name in ('bin/mysql', 'bin/mysqldump', 'plugin/mysql_clone.so'):
-        script(place / 'usr' / name, 'exit 0')
-    for name, program, works in (('conda-forge', 'usr/sbin/micromamba', micromamba_works), ('maven', 'build/fetch-mysql', True)):
-        script(place / name, f'echo {name}')
-        script(place / program, f'install -D {place}/{name} {place}/target/bin/mysqld; exit {int(not works)}')
-    # The machine's own servers are hidden, since the script would rightly prefer them.
-    text = Path(ROOT, 'build/install-mysql').read_text(encoding='utf-8')
-    script(place / 'build/install-mysql', text.replace(' /usr/sbin/mysqld /usr/local/mysql/bin/mysqld /opt/mysql/bin/mysqld', ''))
-    subprocess.run([place / 'build/install-mysql', place / 'target'], env={'PATH': f'{place}/usr/sbin:/usr/bin'}, check=True)
-    assert subprocess.check_output([place / 'target/bin/mysqld'], text=True).split()[-1] == source
+@pytest.mark.parametrize(('command', 'verdict'), [('echo 2 passed, 0 failed', 'ok'), ('echo 0 passed, 0 failed', 'FAILED'),
+                                                  ('true', 'FAILED'), ('echo 2 passed, 1 failed', 'FAILED'), (f'{PASS}; exit 3', 'FAILED')])
+def test_part_is_ok_only_if_it_ran_something(start, command, verdict):
+    assert verdicts(start({'part': command})) == ([verdict], int(verdict != 'ok'))
+
+
+def test_skips_are_named_and_not_counted_as_passed(start):
+    said = start({'part': 'echo SKIPPED mounts: it needs root; echo 2 passed, 0 failed, 1 skipped'}).communicate()[0]
+    assert '\nSKIPPED mounts: it needs root\n' in said and said.endswith('; 1 skipped\n2 passed, 0 failed\n')
+
+
+def test_failure_stays_on_record_after_a_run_that_passes(start, tmp_path):
+    assert verdicts(start({'part': 'echo FAILED test_rare; echo 0 passed, 1 failed'})) == (['FAILED'], 1)
+    assert verdicts(start({'part': PASS})) == (['ok'], 0)
+    assert 'default part: FAILED test_rare\n' in (tmp_path / 'failures.log').read_text()
+
+
+def test_two_workers_run_at_once(start):
+    job = f'touch worker$RIG_WORKER; until [ -e worker0 -a -e worker1 ]; do sleep 0.01; done; {PASS}'
+    assert verdicts(start({'a': job, 'b': job}, workers=2)) == (['ok', 'ok'], 0)
+
+
+@pytest.mark.parametrize('is_interrupted', [False, True])
+def test_no_server_outlives_its_job(start, tmp_path, is_interrupted):
+    server = "setsid sh -c 'echo $$ >new; mv new pid; exec sleep 100' & until [ -e pid ]; do sleep 0.01; done; "
+    runner = start({'part': server + ('wait' if is_interrupted else PASS)})
+    until((tmp_path / 'pid').exists, 'the server runs')
+    if is_interrupted:
+        runner.send_signal(signal.SIGINT)
+    assert verdicts(runner)[1] == (130 if is_interrupted else 0)
+    until(lambda: not is_running(int((tmp_path / 'pid').read_text())), 'the server has exited')
+
+
+@pytest.mark.full
+@pytest.mark.root
+def test_long_continues_until_it_has_passed_whole(start):
+    assert verdicts(start({'a': PASS, 'b': 'false'}, tier='long')) == (['ok', 'FAILED'], 1)
+    assert verdicts(start({'a': PASS, 'b': 'false'}, '--restart', tier='long')) == (['ok', 'FAILED'], 1)
+    assert verdicts(start({'a': 'false', 'b': PASS}, tier='long')) == (['earlier', 'ok'], 0)
+    assert verdicts(start({'a': PASS, 'b': PASS}, tier='long')) == (['ok', 'ok'], 0)
+
+
+@pytest.mark.parametrize('name', ['quick', 'build', 'junit', 'provider', 'simulations', 'servers', 'endpoint', 'pytest', 'mysql',
+                                  'mariadb-suites', 'promises', 'verify.d/36-pytest'])
+def test_released_name_of_a_part_works(name):
+    assert subprocess.check_output([f'{ROOT}/verify', '--list', name], text=True).startswith(name.removeprefix('verify.d/36-'))
+
+
+def commands_of(tier, part=''):
+    return ' '.join(job[1] for stage in TABLE[tier].values() for name, job in stage.items() if name != 'workers' and name.startswith(part))
+
+
+@pytest.mark.parametrize('tier', ['default', 'full', 'long'])
+def test_each_tier_collects_every_pytest_file_once(tier):
+    named = [path for pattern in re.findall(r'tests/\S+', commands_of(tier, 'pytest')) for path in Path(ROOT).glob(pattern)]
+    files = [file for path in named for file in (path.rglob('test_*.py') if path.is_dir() else [path])]
+    assert sorted(files) == sorted(Path(ROOT, 'tests').rglob('test_*.py'))
+
+
+def test_every_command_of_the_tests_belongs_to_a_tier():
+    """The exception, simulate, runs the tests of the part simulations with further seeds and without an end."""
+    words = set(re.findall(r'[\w-]+', ' '.join(map(commands_of, TABLE))))
+    commands = {path.name for path in Path(ROOT).glob('tests/*/*')
+                if path.is_file() and os.access(path, os.X_OK) and path.parent.name != 'rig'}
+    assert commands - words == {'simulate'}
