@@ -64,6 +64,8 @@ nav:
       - Architecture: internals/architecture.md
       - Hacking: internals/hacking.md
       - Testing: internals/testing.md
+      - Simulations: internals/simulator.md
+      - Generators: internals/generators.md
       - Ring: internals/ring.md
       - Proof: internals/proof.md
       - Transport: internals/transport.md

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * What an all-knowing observer holds the members to (docs/internals/testing.md, "What is checked"): one history of stable
+ * What an all-knowing observer holds the members to (docs/internals/simulator.md, "What is checked"): one history of stable
  * entries for everybody ever, log matching, majorities, no entry twice,
  * no epoch twice. Every check is made when the thing happens and costs a few look-ups.
  */

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 
 /**
  * One deterministic run in which states go back to earlier copies, are copied to a second machine or emptied, and a stranger appears
- * (docs/internals/testing.md, "Old copies and strangers"). No acknowledged write may be gone without an operator's word or a report, and
+ * (docs/internals/simulator.md, "Old copies and strangers"). No acknowledged write may be gone without an operator's word or a report, and
  * no healthy majority may stop.
  */
 public final class OldStateRun {

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A simulated group driven by the commands of a golden script (docs/internals/testing.md, "Scripts"). */
+/** A simulated group driven by the commands of a golden script (docs/internals/simulator.md, "Scripts"). */
 final class ScriptedGroup implements Narrator {
     private static final long MS = 1_000_000L;
     private static final long UNTIL_MAX = 120_000 * MS;

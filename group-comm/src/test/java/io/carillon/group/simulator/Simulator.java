@@ -17,7 +17,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * One deterministic run of a group in virtual time (docs/internals/testing.md). First the safety phase under the faults that
+ * One deterministic run of a group in virtual time (docs/internals/simulator.md). First the safety phase under the faults that
  * the seed chose, then the liveness phase without any.
  */
 public final class Simulator {

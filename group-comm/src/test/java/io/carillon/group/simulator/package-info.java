@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * Deterministic simulator of the ring (docs/internals/testing.md): several members run the production core over simulated
+ * Deterministic simulator of the ring (docs/internals/simulator.md): several members run the production core over simulated
  * network, log and state store in virtual
  * time; one seed decides everything, so that any run can be replayed.
  */

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** One seed of whole nodes under an operator who makes mistakes (docs/internals/testing.md, "An operator's mistakes"). */
+/** One seed of whole nodes under an operator who makes mistakes (docs/internals/simulator.md, "An operator's mistakes"). */
 final class OperatorRun {
     private static final int[] SIZES = {2, 2, 3, 3, 3, 3, 4, 5};
     private static final int MISTAKES_MAX = 6;

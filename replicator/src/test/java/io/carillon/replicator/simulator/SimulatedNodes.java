@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 
-/** Whole nodes on the simulated ring, from one seed: docs/internals/testing.md, "Whole nodes". */
+/** Whole nodes on the simulated ring, from one seed: docs/internals/simulator.md, "Whole nodes". */
 final class SimulatedNodes implements SimulatedHosts {
     private static final long SECOND = 1_000_000_000L;
     private static final int WINDOW_MIN = 64;
