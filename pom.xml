@@ -18,6 +18,7 @@
   <modules>
     <module>wsrep-api</module>
     <module>service</module>
+    <module>binlog</module>
     <module>group-comm</module>
     <module>certification</module>
     <module>sst</module>
@@ -72,10 +73,12 @@
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-endpoint</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-check</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-doctor</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.carillon</groupId><artifactId>carillon-binlog</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
       <!-- Native libraries are named for both processors, so that our jars are the same on both. build/assemble-dist takes one kind. -->
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-28</version><classifier>linux_amd64</classifier></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-28</version><classifier>linux_aarch64</classifier></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-codec-haproxy</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>${netty.version}</version>

@@ -12,6 +12,7 @@
 
   <dependencies>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-sst</artifactId></dependency>
+    <dependency><groupId>io.carillon</groupId><artifactId>carillon-binlog</artifactId></dependency>
     <dependency>
       <groupId>io.carillon</groupId><artifactId>carillon-group-comm</artifactId><version>${project.version}</version>
       <type>test-jar</type><scope>test</scope>

@@ -3,6 +3,8 @@
 
 package io.carillon.replicator.loss;
 
+import io.carillon.binlog.EventHeader;
+import io.carillon.binlog.FramingEvents;
 import io.carillon.certification.log.EncryptedFile;
 import io.carillon.certification.log.LogKey;
 import io.carillon.certification.log.LogKeys;
@@ -131,13 +133,13 @@ final class TransactionWriter extends AbsentApplication implements Closeable {
     @Override
     public void onWriteSetPart(final DirectBuffer data, final int offset, final int length) {
         if (remaining == total) {
-            areEvents = BinlogFile.areEvents(data, offset, length, total);
+            areEvents = EventHeader.areEvents(data, offset, length, total);
         }
         final byte[] bytes = new byte[length];
         data.getBytes(offset, bytes);
         remaining -= length;
         try {
-            out.write(areEvents ? bytes : BinlogFile.asEvent(bytes));
+            out.write(areEvents ? bytes : FramingEvents.asEvent(bytes));
             if (remaining == 0 && commitsIn != null) {
                 commitsIn.commit(isDdl);
             }

@@ -3,6 +3,7 @@
 
 package io.carillon.sidecar.feed;
 
+import io.carillon.binlog.RowEvents;
 import io.carillon.certification.conflict.CommittedWriteSet;
 import io.carillon.wsrep.TableChanges;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.replicator.loss;
+package io.carillon.binlog;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -13,21 +13,13 @@ import java.nio.ByteBuffer;
  * Passes binary log events on, in pieces that may end anywhere. The annotations of the plugin for MySQL become events that any reader may
  * ignore, because {@code mysqlbinlog} stops at their type.
  */
-final class AnnotationMask extends OutputStream {
-    private static final int HEADER_LENGTH = 19;
-    private static final int TYPE_OFFSET = 4;
-    private static final int LENGTH_OFFSET = 9;
-    private static final int FLAGS_OFFSET = 17;
-    private static final byte ANNOTATION = (byte) 160;
-    private static final byte IGNORABLE = 28;
-    private static final byte MAY_BE_IGNORED = (byte) 0x80;
-
+public final class AnnotationMask extends OutputStream {
     private final OutputStream out;
     /** An event's header and the first byte of its body. That byte is zero in the plugin's annotations, and never in MariaDB's. */
-    private final ByteBuffer head = ByteBuffer.allocate(HEADER_LENGTH + 1).order(LITTLE_ENDIAN);
+    private final ByteBuffer head = ByteBuffer.allocate(EventHeader.LENGTH + 1).order(LITTLE_ENDIAN);
     private long restOfEvent;
 
-    AnnotationMask(final OutputStream out) {
+    public AnnotationMask(final OutputStream out) {
         this.out = out;
     }
 
@@ -53,12 +45,12 @@ final class AnnotationMask extends OutputStream {
 
     private void addToHead(final byte value) throws IOException {
         head.put(value);
-        final long eventLength = Integer.toUnsignedLong(head.getInt(LENGTH_OFFSET));
-        if (head.position() < (eventLength > HEADER_LENGTH ? head.capacity() : HEADER_LENGTH)) {
+        final long eventLength = Integer.toUnsignedLong(head.getInt(EventHeader.LENGTH_OFFSET));
+        if (head.position() < (eventLength > EventHeader.LENGTH ? head.capacity() : EventHeader.LENGTH)) {
             return;
         }
-        if (!head.hasRemaining() && head.get(TYPE_OFFSET) == ANNOTATION && value == 0) {
-            head.put(TYPE_OFFSET, IGNORABLE).put(FLAGS_OFFSET, MAY_BE_IGNORED);
+        if (!head.hasRemaining() && head.get(EventHeader.TYPE_OFFSET) == (byte) EventType.ANNOTATE_ROWS && value == 0) {
+            head.put(EventHeader.TYPE_OFFSET, (byte) EventType.IGNORABLE).put(EventHeader.FLAGS_OFFSET, EventHeader.MAY_BE_IGNORED);
         }
         out.write(head.array(), 0, head.position());
         restOfEvent = eventLength - head.position();

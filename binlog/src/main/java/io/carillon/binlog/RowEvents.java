@@ -1,7 +1,20 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.sidecar.feed;
+package io.carillon.binlog;
+
+import static io.carillon.binlog.EventType.ANNOTATE_ROWS;
+import static io.carillon.binlog.EventType.DELETE_ROWS;
+import static io.carillon.binlog.EventType.DELETE_ROWS_2;
+import static io.carillon.binlog.EventType.FORMAT_DESCRIPTION;
+import static io.carillon.binlog.EventType.GTID;
+import static io.carillon.binlog.EventType.QUERY;
+import static io.carillon.binlog.EventType.TABLE_MAP;
+import static io.carillon.binlog.EventType.UPDATE_ROWS;
+import static io.carillon.binlog.EventType.UPDATE_ROWS_2;
+import static io.carillon.binlog.EventType.WRITE_ROWS;
+import static io.carillon.binlog.EventType.WRITE_ROWS_2;
+import static io.carillon.binlog.EventType.XID;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -16,9 +29,9 @@ import java.util.Map;
  * Reads the integers of the rows in a write set's binlog events, as MariaDB and MySQL write them. It refuses every event and column type
  * that it does not know, since it could not tell which rows these change.
  */
-final class RowEvents {
+public final class RowEvents {
     /** The events are malformed, or may change rows in a way that is not read here. */
-    static final class UnreadableException extends Exception {
+    public static final class UnreadableException extends Exception {
         private static final long serialVersionUID = 1;
 
         UnreadableException(final String why) {
@@ -27,7 +40,7 @@ final class RowEvents {
     }
 
     /** Takes what the events say. */
-    interface Rows {
+    public interface Rows {
         /** Rows of this table follow. {@code widths}: for each column the bytes of its integer type, or 0 for another type. */
         void table(String schema, String name, int[] widths);
 
@@ -38,26 +51,8 @@ final class RowEvents {
         void absent(int column);
     }
 
-    private static final int HEADER_LENGTH = 19;
-    private static final int TYPE_OFFSET = 4;
-    private static final int LENGTH_OFFSET = 9;
     private static final int TABLE_ID_LENGTH = 6;
     private static final int COLUMNS_MAX = 4096;
-
-    private static final int QUERY = 2;
-    private static final int FORMAT_DESCRIPTION = 15;
-    private static final int XID = 16;
-    private static final int TABLE_MAP = 19;
-    private static final int WRITE_ROWS = 23;
-    private static final int UPDATE_ROWS = 24;
-    private static final int DELETE_ROWS = 25;
-    /** MySQL's versions of these three have further data before the columns. */
-    private static final int WRITE_ROWS_2 = 30;
-    private static final int UPDATE_ROWS_2 = 31;
-    private static final int DELETE_ROWS_2 = 32;
-    /** Also the annotations of the plugin for MySQL. */
-    private static final int ANNOTATE_ROWS = 160;
-    private static final int GTID = 162;
 
     private static final int TINY = 1;
     private static final int SHORT = 2;
@@ -96,14 +91,14 @@ final class RowEvents {
     }
 
     /** Gives {@code rows} all images before and after each change. It may have got some of them when this fails. */
-    static void read(final byte[] events, final Rows rows) throws UnreadableException {
+    public static void read(final byte[] events, final Rows rows) throws UnreadableException {
         final RowEvents reader = new RowEvents(rows);
         final ByteBuf in = Unpooled.wrappedBuffer(events);
         try {
             while (in.isReadable()) {
-                final int type = in.getUnsignedByte(in.readerIndex() + TYPE_OFFSET);
-                final ByteBuf event = take(in, in.getUnsignedIntLE(in.readerIndex() + LENGTH_OFFSET));
-                reader.event(type, event.skipBytes(HEADER_LENGTH));
+                final int type = in.getUnsignedByte(in.readerIndex() + EventHeader.TYPE_OFFSET);
+                final ByteBuf event = take(in, in.getUnsignedIntLE(in.readerIndex() + EventHeader.LENGTH_OFFSET));
+                reader.event(type, event.skipBytes(EventHeader.LENGTH));
             }
         } catch (final IndexOutOfBoundsException e) {
             throw new UnreadableException("an event ends too early: " + e.getMessage());
