@@ -11,8 +11,7 @@
   <name>Carillon :: check</name>
 
   <dependencies>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-service</artifactId></dependency>
-    <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId></dependency>
+    <dependency><groupId>io.carillon</groupId><artifactId>carillon-sql-client</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
   </dependencies>

@@ -9,11 +9,12 @@ import io.carillon.check.alter.RollingChange;
 import io.carillon.check.alter.StatementReader;
 import io.carillon.check.alter.TableChange;
 import io.carillon.check.report.Findings;
-import io.carillon.check.server.CheckAccount;
-import io.carillon.check.server.Server;
-import io.carillon.check.server.ServerAddress;
-import io.carillon.check.server.StepFailure;
-import io.carillon.check.snapshot.Steps;
+import io.carillon.sql.LoginOptions;
+import io.carillon.sql.NodeDiscovery;
+import io.carillon.sql.Server;
+import io.carillon.sql.ServerAddress;
+import io.carillon.sql.SqlAccount;
+import io.carillon.sql.StepFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +81,7 @@ public final class AlterMain implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        final CheckAccount account;
+        final SqlAccount account;
         final List<ServerAddress> addresses;
         try {
             CheckMain.requireWithin("--timeout", timeoutS, LONGEST_TIMEOUT_S);
@@ -113,7 +114,7 @@ public final class AlterMain implements Callable<Integer> {
         }
     }
 
-    private void run(final CheckAccount account, final List<ServerAddress> addresses) throws Refused, StepFailure, InterruptedException {
+    private void run(final SqlAccount account, final List<ServerAddress> addresses) throws Refused, StepFailure, InterruptedException {
         final Duration timeout = Duration.ofSeconds(timeoutS);
         if (abandons) {
             RollingChange.abandon(discover(account, addresses), timeout, cancellation, System.out);
@@ -125,15 +126,15 @@ public final class AlterMain implements Callable<Integer> {
     }
 
     /** The servers, whose sessions are closed again. One that is named and down is left out, as an absent node. */
-    private static List<Server> discover(final CheckAccount account, final List<ServerAddress> addresses)
+    private static List<Server> discover(final SqlAccount account, final List<ServerAddress> addresses)
         throws Refused, InterruptedException {
         final Findings findings = new Findings();
         try {
             final List<Server> servers = new NodeDiscovery(account, findings).connect(addresses).all();
             servers.forEach(Server::disconnect);
             return servers;
-        } catch (final Steps.Abandoned abandoned) {
-            throw new Refused(String.valueOf(abandoned.getMessage()).replace(" to compare", ""));
+        } catch (final StepFailure failure) {
+            throw new Refused(String.valueOf(failure.getMessage()).replace(" to compare", ""));
         } finally {
             findings.reasonsOfUnchecked().forEach(reason -> System.err.println("carillon: " + reason));
         }

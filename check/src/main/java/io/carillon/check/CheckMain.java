@@ -8,11 +8,14 @@ import io.carillon.check.report.FindingsJson;
 import io.carillon.check.report.FindingsText;
 import io.carillon.check.report.ProgressBar;
 import io.carillon.check.rows.TableCheck;
-import io.carillon.check.server.CheckAccount;
-import io.carillon.check.server.Nodes;
-import io.carillon.check.server.ServerAddress;
 import io.carillon.check.snapshot.CommonSnapshot;
 import io.carillon.check.snapshot.Steps;
+import io.carillon.sql.LoginOptions;
+import io.carillon.sql.NodeDiscovery;
+import io.carillon.sql.Nodes;
+import io.carillon.sql.ServerAddress;
+import io.carillon.sql.SqlAccount;
+import io.carillon.sql.StepFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,7 +102,7 @@ public final class CheckMain implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         final Duration timeout = Duration.ofSeconds(timeoutS);
-        final CheckAccount account;
+        final SqlAccount account;
         final List<ServerAddress> servers;
         try {
             requireWithin("--max-load", maxLoad, 100);
@@ -115,8 +118,8 @@ public final class CheckMain implements Callable<Integer> {
         final ProgressBar bar = new ProgressBar(System.err, progress != null ? progress : LoginOptions.terminal().isPresent());
         try {
             check(new NodeDiscovery(account, findings).connect(servers), findings, bar);
-        } catch (final Steps.Abandoned abandoned) {
-            findings.unchecked("the cluster", String.valueOf(abandoned.getMessage()));
+        } catch (final StepFailure | Steps.Abandoned failure) {
+            findings.unchecked("the cluster", String.valueOf(failure.getMessage()));
         }
         bar.clear();
         System.out.print(json ? FindingsJson.of(findings) : FindingsText.of(findings));
@@ -124,6 +127,10 @@ public final class CheckMain implements Callable<Integer> {
     }
 
     private void check(final Nodes nodes, final Findings findings, final ProgressBar bar) throws Steps.Abandoned, InterruptedException {
+        if (nodes.bySeries().size() > 1) {
+            findings.note("The servers are of different series. Tables, columns and rows are compared among all nodes; other "
+                + "definitions and accounts only among the nodes of one series.");
+        }
         final CommonSnapshot snapshot = new CommonSnapshot(nodes, Duration.ofMillis(maxPauseMs), findings);
         final Steps steps = new Steps(nodes, snapshot, findings, Duration.ofSeconds(timeoutS), maxLoad);
         try {

@@ -3,14 +3,14 @@
 
 package io.carillon.check;
 
-import static io.carillon.check.server.Quoting.literal;
+import static io.carillon.sql.Quoting.literal;
 
 import io.carillon.check.definitions.DefinitionCheck;
 import io.carillon.check.definitions.DefinitionKind;
 import io.carillon.check.rows.TableCheck;
 import io.carillon.check.rows.TableName;
-import io.carillon.check.server.ResultRow;
 import io.carillon.check.snapshot.Steps.Abandoned;
+import io.carillon.sql.ResultRow;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

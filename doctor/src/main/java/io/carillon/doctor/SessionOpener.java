@@ -3,11 +3,11 @@
 
 package io.carillon.doctor;
 
-import io.carillon.check.NodeDiscovery;
-import io.carillon.check.server.CheckAccount;
-import io.carillon.check.server.ServerAddress;
 import io.carillon.doctor.checks.Advice;
 import io.carillon.doctor.setup.ServerSession;
+import io.carillon.sql.NodeDiscovery;
+import io.carillon.sql.ServerAddress;
+import io.carillon.sql.SqlAccount;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 
 /** Opens a session on each server that can be reached, and says what stays unchecked for lack of the others. */
 final class SessionOpener {
-    private final CheckAccount account;
+    private final SqlAccount account;
     private final Advice advice;
     private final List<ServerSession> sessions = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
 
-    SessionOpener(final CheckAccount account, final Advice advice) {
+    SessionOpener(final SqlAccount account, final Advice advice) {
         this.account = account;
         this.advice = advice;
     }

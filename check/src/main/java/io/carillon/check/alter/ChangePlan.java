@@ -4,8 +4,8 @@
 package io.carillon.check.alter;
 
 import io.carillon.check.alter.TableChange.Drop;
-import io.carillon.check.server.StepFailure;
-import io.carillon.check.server.StepFailure.Kind;
+import io.carillon.sql.StepFailure;
+import io.carillon.sql.StepFailure.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -3,9 +3,9 @@
 
 package io.carillon.check.alter;
 
-import io.carillon.check.server.Server;
-import io.carillon.check.server.StepFailure;
-import io.carillon.check.server.StepFailure.Kind;
+import io.carillon.sql.Server;
+import io.carillon.sql.StepFailure;
+import io.carillon.sql.StepFailure.Kind;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;

@@ -4,8 +4,8 @@
 package io.carillon.check.alter;
 
 import io.carillon.check.rows.TableName;
-import io.carillon.check.server.Server;
-import io.carillon.check.server.StepFailure;
+import io.carillon.sql.Server;
+import io.carillon.sql.StepFailure;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Executors;

@@ -3,8 +3,8 @@
 
 package io.carillon.check.alter;
 
-import io.carillon.check.server.Server;
-import io.carillon.check.server.StepFailure;
+import io.carillon.sql.Server;
+import io.carillon.sql.StepFailure;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;

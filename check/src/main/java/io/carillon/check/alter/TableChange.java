@@ -3,7 +3,7 @@
 
 package io.carillon.check.alter;
 
-import static io.carillon.check.server.Quoting.identifier;
+import static io.carillon.sql.Quoting.identifier;
 
 import io.carillon.check.rows.TableName;
 import java.nio.charset.StandardCharsets;

@@ -3,14 +3,14 @@
 
 package io.carillon.check.alter;
 
-import static io.carillon.check.server.Quoting.identifier;
-import static io.carillon.check.server.Quoting.literal;
+import static io.carillon.sql.Quoting.identifier;
+import static io.carillon.sql.Quoting.literal;
 
 import io.carillon.check.alter.TableChange.Addition;
 import io.carillon.check.rows.TableName;
-import io.carillon.check.server.ResultRow;
-import io.carillon.check.server.Server;
-import io.carillon.check.server.StepFailure;
+import io.carillon.sql.ResultRow;
+import io.carillon.sql.Server;
+import io.carillon.sql.StepFailure;
 
 /**
  * An empty copy of the table on one node, on which the server shows what the change does. It is no temporary table, since those have

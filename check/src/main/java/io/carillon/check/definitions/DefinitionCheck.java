@@ -5,11 +5,11 @@ package io.carillon.check.definitions;
 
 import io.carillon.check.report.Difference;
 import io.carillon.check.report.Findings;
-import io.carillon.check.server.Nodes;
-import io.carillon.check.server.Server;
-import io.carillon.check.server.StepFailure;
 import io.carillon.check.snapshot.CommonSnapshot;
 import io.carillon.check.snapshot.Steps;
+import io.carillon.sql.Nodes;
+import io.carillon.sql.Server;
+import io.carillon.sql.StepFailure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

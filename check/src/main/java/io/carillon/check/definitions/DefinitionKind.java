@@ -3,11 +3,11 @@
 
 package io.carillon.check.definitions;
 
-import static io.carillon.check.server.Quoting.literal;
+import static io.carillon.sql.Quoting.literal;
 
-import io.carillon.check.server.ResultRow;
-import io.carillon.check.server.Server;
-import io.carillon.check.server.StepFailure;
+import io.carillon.sql.ResultRow;
+import io.carillon.sql.Server;
+import io.carillon.sql.StepFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -3,14 +3,15 @@
 
 package io.carillon.check.report;
 
-import io.carillon.check.server.Server;
+import io.carillon.sql.NodeDiscovery;
+import io.carillon.sql.Server;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /** What a check has compared and found so far. Only the main thread uses it. */
-public final class Findings {
+public final class Findings implements NodeDiscovery.Listener {
     /** Further differences are only counted, so that memory does not grow with the damage. */
     private static final int MOST_DIFFERENCES = 1000;
 
@@ -46,7 +47,8 @@ public final class Findings {
     long longestPauseMs;
     private final long beganNs = System.nanoTime();
 
-    public void compares(final List<Server> all) {
+    @Override
+    public void found(final List<Server> all) {
         nodes.addAll(all);
     }
 
@@ -59,6 +61,7 @@ public final class Findings {
     }
 
     /** Makes the check incomplete. */
+    @Override
     public void unchecked(final String what, final String reason) {
         unchecked.add(new Unchecked(what, reason));
     }
@@ -68,6 +71,7 @@ public final class Findings {
     }
 
     /** Says what is left out on purpose. */
+    @Override
     public void note(final String text) {
         notes.add(text);
     }

@@ -5,7 +5,7 @@ package io.carillon.check.report;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.carillon.check.server.Server;
+import io.carillon.sql.Server;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.Collection;

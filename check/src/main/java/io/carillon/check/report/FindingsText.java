@@ -3,7 +3,7 @@
 
 package io.carillon.check.report;
 
-import io.carillon.check.server.Server;
+import io.carillon.sql.Server;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -3,8 +3,8 @@
 
 package io.carillon.check.rows;
 
-import io.carillon.check.server.Quoting;
-import io.carillon.check.server.ResultRow;
+import io.carillon.sql.Quoting;
+import io.carillon.sql.ResultRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

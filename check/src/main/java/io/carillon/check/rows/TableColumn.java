@@ -3,7 +3,7 @@
 
 package io.carillon.check.rows;
 
-import io.carillon.check.server.Quoting;
+import io.carillon.sql.Quoting;
 import java.util.Set;
 
 /**

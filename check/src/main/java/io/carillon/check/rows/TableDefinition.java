@@ -3,9 +3,9 @@
 
 package io.carillon.check.rows;
 
-import io.carillon.check.server.ResultRow;
-import io.carillon.check.server.Server;
-import io.carillon.check.server.StepFailure;
+import io.carillon.sql.ResultRow;
+import io.carillon.sql.Server;
+import io.carillon.sql.StepFailure;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;

@@ -3,7 +3,7 @@
 
 package io.carillon.check.rows;
 
-import io.carillon.check.server.Quoting;
+import io.carillon.sql.Quoting;
 
 /** A table and its database. */
 public record TableName(String database, String name) {

@@ -3,9 +3,9 @@
 
 package io.carillon.check.snapshot;
 
-import io.carillon.check.server.Nodes;
-import io.carillon.check.server.Server;
-import io.carillon.check.server.StepFailure;
+import io.carillon.sql.Nodes;
+import io.carillon.sql.Server;
+import io.carillon.sql.StepFailure;
 import java.util.Map;
 
 /** A way to read on all nodes while their data are at the same seqno. */

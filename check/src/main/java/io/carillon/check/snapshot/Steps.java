@@ -4,9 +4,9 @@
 package io.carillon.check.snapshot;
 
 import io.carillon.check.report.Findings;
-import io.carillon.check.server.Nodes;
-import io.carillon.check.server.Server;
-import io.carillon.check.server.StepFailure;
+import io.carillon.sql.Nodes;
+import io.carillon.sql.Server;
+import io.carillon.sql.StepFailure;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;

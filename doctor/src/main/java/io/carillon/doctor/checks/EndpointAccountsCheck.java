@@ -3,11 +3,11 @@
 
 package io.carillon.doctor.checks;
 
-import io.carillon.check.server.Quoting;
 import io.carillon.doctor.setup.ExaminedMachine;
 import io.carillon.endpoint.admin.ControlClient;
 import io.carillon.service.process.UnixSockets;
 import io.carillon.sidecar.monitor.Level;
+import io.carillon.sql.Quoting;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;

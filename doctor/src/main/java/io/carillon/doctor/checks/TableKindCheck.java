@@ -3,9 +3,9 @@
 
 package io.carillon.doctor.checks;
 
-import io.carillon.check.server.Quoting;
 import io.carillon.doctor.setup.ExaminedMachine;
 import io.carillon.doctor.setup.ServerSession;
+import io.carillon.sql.Quoting;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;

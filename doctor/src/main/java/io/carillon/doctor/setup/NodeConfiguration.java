@@ -3,13 +3,13 @@
 
 package io.carillon.doctor.setup;
 
-import io.carillon.check.LoginOptions;
 import io.carillon.group.transport.PeerAddress;
 import io.carillon.replicator.GroupUrl;
 import io.carillon.service.process.ServerOptions;
 import io.carillon.service.process.StateDirectories;
 import io.carillon.sidecar.admin.AdminSocket;
 import io.carillon.sidecar.process.SidecarConfig;
+import io.carillon.sql.LoginOptions;
 import io.carillon.wsrep.options.OptionException;
 import io.carillon.wsrep.options.ProviderOptions;
 import java.io.IOException;

@@ -3,8 +3,8 @@
 
 package io.carillon.doctor.setup;
 
-import io.carillon.check.server.CheckAccount;
-import io.carillon.check.server.ServerAddress;
+import io.carillon.sql.ServerAddress;
+import io.carillon.sql.SqlAccount;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -24,7 +24,7 @@ public final class ServerSession implements AutoCloseable {
     private final Map<String, String> variables = new HashMap<>();
     private final Map<String, String> status = new HashMap<>();
 
-    public ServerSession(final ServerAddress address, final CheckAccount account) throws SQLException {
+    public ServerSession(final ServerAddress address, final SqlAccount account) throws SQLException {
         connection = account.connect(address);
         try {
             connection.setNetworkTimeout(Runnable::run, QUERY_MS);

@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.check.server;
+package io.carillon.sql;
 
 /** Names and texts as parts of a statement. The check's sessions have neither ANSI_QUOTES nor NO_BACKSLASH_ESCAPES. */
 public final class Quoting {

@@ -1,13 +1,10 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.check;
+package io.carillon.sql;
 
-import io.carillon.check.server.CheckAccount;
-import io.carillon.check.server.CheckAccount.SslMode;
-import io.carillon.check.server.ClientOptionFile;
-import io.carillon.check.server.ServerAddress;
 import io.carillon.service.process.Quickstart;
+import io.carillon.sql.SqlAccount.SslMode;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,14 +63,14 @@ public final class LoginOptions {
         }
     }
 
-    public CheckAccount account(final Duration timeout) {
+    public SqlAccount account(final Duration timeout) {
         final Map<String, String> options = fromFile();
         final String ca = sslCa != null ? sslCa : options.get("ssl-ca");
         if (ca != null && !Files.isReadable(Path.of(ca))) {
             throw new IllegalArgumentException("cannot read the CA's certificate " + ca);
         }
         final SslMode mode = sslMode != null ? sslMode : mode(options.getOrDefault("ssl-mode", ca == null ? "PREFERRED" : "VERIFY_CA"));
-        return new CheckAccount(user != null ? user : options.getOrDefault("user", System.getProperty("user.name")),
+        return new SqlAccount(user != null ? user : options.getOrDefault("user", System.getProperty("user.name")),
             asksPassword ? askPassword() : options.getOrDefault("password", ""), mode, ca, timeout);
     }
 
@@ -87,7 +84,7 @@ public final class LoginOptions {
             () -> new IllegalArgumentException("--ask-password needs a terminal for input and output. Use an option file instead"));
     }
 
-    static Optional<Console> terminal() {
+    public static Optional<Console> terminal() {
         return Optional.ofNullable(System.console()).filter(Console::isTerminal);
     }
 

@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.check.server;
+package io.carillon.sql;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

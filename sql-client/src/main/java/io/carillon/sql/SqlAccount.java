@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.check.server;
+package io.carillon.sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.mariadb.jdbc.Driver;
 
-/** How the check logs in on every server. It is no record, so that no message can print the password by accident. */
-public final class CheckAccount {
+/** How a command logs in on every server. It is no record, so that no message can print the password by accident. */
+public final class SqlAccount {
     /** As the {@code mysql} client's {@code --ssl-mode}. */
     public enum SslMode {
         DISABLED("disable"), PREFERRED("trust"), REQUIRED("trust"), VERIFY_CA("verify-ca"), VERIFY_IDENTITY("verify-full");
@@ -33,7 +33,7 @@ public final class CheckAccount {
     private final @Nullable String sslCa;
     private final Duration timeout;
 
-    public CheckAccount(final String user, final String password, final SslMode sslMode, final @Nullable String sslCa,
+    public SqlAccount(final String user, final String password, final SslMode sslMode, final @Nullable String sslCa,
         final Duration timeout) {
         this.user = user;
         this.password = password;

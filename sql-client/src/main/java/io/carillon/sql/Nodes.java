@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.check.server;
+package io.carillon.sql;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes that are being compared. Each runs its part of a step in a thread of its own. */
+/** The nodes on which a command works. Each runs its part of a step in a thread of its own. */
 public final class Nodes {
     private static final long WATCH_PERIOD_MS = 500;
 

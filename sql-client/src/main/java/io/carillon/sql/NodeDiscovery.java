@@ -1,16 +1,8 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.check;
+package io.carillon.sql;
 
-import io.carillon.check.report.Findings;
-import io.carillon.check.server.CheckAccount;
-import io.carillon.check.server.Nodes;
-import io.carillon.check.server.ResultRow;
-import io.carillon.check.server.Server;
-import io.carillon.check.server.ServerAddress;
-import io.carillon.check.server.StepFailure;
-import io.carillon.check.snapshot.Steps.Abandoned;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -22,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the nodes to compare, and makes sure that comparing them means something. */
+/** Finds a cluster's servers, and makes sure that they are distinct members on which the account sees everything. */
 public final class NodeDiscovery {
     /** Without one of these the catalog silently omits objects, on all nodes alike. */
     private static final List<String> PRIVILEGES = List.of("SELECT", "SHOW VIEW", "TRIGGER", "EVENT", "PROCESS");
@@ -33,30 +25,33 @@ public final class NodeDiscovery {
     /** Access denied, host not allowed, and access denied without a password. */
     private static final Set<Integer> LOGIN_ERRORS = Set.of(1045, 1130, 1698);
 
-    private final CheckAccount account;
-    private final Findings findings;
+    /** Is told what does not stop the discovery. */
+    public interface Listener {
+        void found(List<Server> servers);
 
-    NodeDiscovery(final CheckAccount account, final Findings findings) {
+        /** A node is left out, which may be intended. */
+        void note(String text);
+
+        /** A node was not reached. */
+        void unchecked(String what, String reason);
+    }
+
+    private final SqlAccount account;
+    private final Listener listener;
+
+    public NodeDiscovery(final SqlAccount account, final Listener listener) {
         this.account = account;
-        this.findings = findings;
+        this.listener = listener;
     }
 
     /** Connects to {@code addresses}; if there is only one, to all the members that this server knows. */
-    Nodes connect(final List<ServerAddress> addresses) throws Abandoned, InterruptedException {
-        try {
-            final Nodes nodes = addresses.size() > 1 ? named(addresses) : discovered(new Server(addresses.getFirst(), account));
-            nodes.makeNamesDistinct();
-            findings.compares(nodes.all());
-            requireDistinctMembers(nodes.all());
-            nodes.forEach(NodeDiscovery::requirePrivileges);
-            if (nodes.bySeries().size() > 1) {
-                findings.note("The servers are of different series. Tables, columns and rows are compared among all nodes; other "
-                    + "definitions and accounts only among the nodes of one series.");
-            }
-            return nodes;
-        } catch (final StepFailure failure) {
-            throw new Abandoned(String.valueOf(failure.getMessage()));
-        }
+    public Nodes connect(final List<ServerAddress> addresses) throws StepFailure, InterruptedException {
+        final Nodes nodes = addresses.size() > 1 ? named(addresses) : discovered(new Server(addresses.getFirst(), account));
+        nodes.makeNamesDistinct();
+        listener.found(nodes.all());
+        requireDistinctMembers(nodes.all());
+        nodes.forEach(NodeDiscovery::requirePrivileges);
+        return nodes;
     }
 
     private Nodes named(final List<ServerAddress> addresses) throws StepFailure, InterruptedException {
@@ -64,20 +59,20 @@ public final class NodeDiscovery {
         reportUnusable(nodes.resetAll());
         final int members = nodes.read(node -> addressesInView(node).size()).values().stream().findFirst().orElse(0);
         if (members > addresses.size()) {
-            findings.note("The cluster has " + members + " nodes, and only " + addresses.size() + " were named.");
+            listener.note("The cluster has " + members + " nodes, and only " + addresses.size() + " were named.");
         }
         return nodes;
     }
 
     /** An address may lead nowhere, or to a server that another address leads to. Only the count of the members found decides. */
-    private Nodes discovered(final Server first) throws StepFailure, Abandoned, InterruptedException {
+    private Nodes discovered(final Server first) throws StepFailure, InterruptedException {
         first.reset();
         final List<String> inView = addressesInView(first);
         final ResultRow settings = first.query("SELECT @@port AS port, @@wsrep_cluster_address AS members").getFirst();
         final long listed = Arrays.stream(settings.text("members").replaceFirst("\\?.*", "").split(",")).distinct().count();
         final String size = first.status().getOrDefault("wsrep_cluster_size", "0");
         if (listed > Long.parseLong(size)) {
-            findings.note("wsrep_cluster_address names " + listed + " nodes, and the cluster has " + size + " now. A node that is down or "
+            listener.note("wsrep_cluster_address names " + listed + " nodes, and the cluster has " + size + " now. A node that is down or "
                 + "has left is not compared.");
         }
         final List<Server> candidates = new ArrayList<>(List.of(first));
@@ -85,7 +80,7 @@ public final class NodeDiscovery {
             candidates(inView, settings.text("members"), (int) settings.number("port")).stream()
                 .filter(address -> !address.equals(first.address())).forEach(address -> candidates.add(new Server(address, account)));
         } catch (final IllegalArgumentException unusable) {
-            throw new Abandoned("a node's address is unusable: " + unusable.getMessage() + ". " + ADVICE);
+            throw new StepFailure("a node's address is unusable: " + unusable.getMessage() + ". " + ADVICE);
         }
         final Nodes nodes = new Nodes(candidates);
         final Map<Server, StepFailure> unusable = nodes.resetAll();
@@ -98,7 +93,7 @@ public final class NodeDiscovery {
         if (identities.size() < inView.size()) {
             reportUnusable(unusable);
             final boolean isRefused = unusable.values().stream().anyMatch(failure -> LOGIN_ERRORS.contains(failure.errorCode()));
-            findings.unchecked(inView.size() - identities.size() + " of " + inView.size() + " nodes",
+            listener.unchecked(inView.size() - identities.size() + " of " + inView.size() + " nodes",
                 "they were not reached. " + (isRefused ? LOGIN_ADVICE : ADVICE));
         }
         return nodes;
@@ -118,7 +113,7 @@ public final class NodeDiscovery {
     }
 
     private void reportUnusable(final Map<Server, StepFailure> failures) {
-        failures.forEach((node, failure) -> findings.unchecked("node " + node.address(), failure.reason()));
+        failures.forEach((node, failure) -> listener.unchecked("node " + node.address(), failure.reason()));
     }
 
     /** An arbitrator has no address. */
@@ -127,18 +122,19 @@ public final class NodeDiscovery {
             .filter(each -> !each.isBlank()).toList();
     }
 
-    private static void requireDistinctMembers(final List<Server> nodes) throws Abandoned {
+    private static void requireDistinctMembers(final List<Server> nodes) throws StepFailure {
         if (nodes.size() < 2) {
-            throw new Abandoned("it takes two nodes to compare, and " + (nodes.isEmpty() ? "none" : "only one") + " is available");
+            throw new StepFailure("it takes two nodes to compare, and " + (nodes.isEmpty() ? "none" : "only one") + " is available");
         }
         final Map<String, Server> byIdentity = new HashMap<>();
         for (final Server node : nodes) {
             final Server same = byIdentity.put(node.identity(), node);
             if (same != null) {
-                throw new Abandoned(same.address() + " and " + node.address() + " are the same server. Name each node by its own address");
+                throw new StepFailure(same.address() + " and " + node.address() + " are the same server. "
+                    + "Name each node by its own address");
             }
             if (!node.history().equals(nodes.getFirst().history())) {
-                throw new Abandoned(nodes.getFirst().address() + " and " + node.address() + " belong to different clusters");
+                throw new StepFailure(nodes.getFirst().address() + " and " + node.address() + " belong to different clusters");
             }
         }
     }

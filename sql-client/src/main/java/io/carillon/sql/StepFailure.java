@@ -1,13 +1,13 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.check.server;
+package io.carillon.sql;
 
 import java.sql.SQLException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A step of the check could not finish. Its kind says whether to retry, and what to give up if the retries fail, too. */
+/** A step of a command could not finish. Its kind says whether to retry, and what to give up if the retries fail, too. */
 public final class StepFailure extends Exception {
     /** What is given up in the end. */
     public enum Kind {
@@ -15,9 +15,9 @@ public final class StepFailure extends Exception {
         DISTURBED,
         /** The server rejects the statement. The step is retried a few times, since DDL can cause nearly any error, and then left out. */
         REJECTED,
-        /** The node does not catch up. After the timeout the check continues without that node. */
+        /** The node does not catch up. After the timeout the command continues without that node. */
         BEHIND,
-        /** The nodes did not meet at one seqno. After the timeout the check ends, since every other step would fail alike. */
+        /** The nodes did not meet at one seqno. After the timeout the command ends, since every other step would fail alike. */
         NO_COMMON_SEQNO
     }
 
@@ -27,6 +27,11 @@ public final class StepFailure extends Exception {
     private final Kind kind;
     private final transient @Nullable Server node;
     private final int errorCode;
+
+    /** A failure that is no single node's, and that no retry mends. */
+    public StepFailure(final String message) {
+        this(Kind.REJECTED, null, message);
+    }
 
     public StepFailure(final Kind kind, final @Nullable Server node, final String message) {
         super(node == null ? message : node.name() + ": " + message);

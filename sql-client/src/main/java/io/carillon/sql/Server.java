@@ -1,11 +1,11 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.carillon.check.server;
+package io.carillon.sql;
 
-import static io.carillon.check.server.Quoting.literal;
+import static io.carillon.sql.Quoting.literal;
 
-import io.carillon.check.server.StepFailure.Kind;
+import io.carillon.sql.StepFailure.Kind;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
@@ -20,11 +20,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One server and the check's session on it. One thread at a time runs queries; {@link #watch} is called beside that thread. */
+/** One server and a command's session on it. One thread at a time runs queries; {@link #watch} is called beside that thread. */
 public final class Server {
     /**
      * Values are printed alike on all nodes, whatever their defaults are. The server closes the session, and with it the snapshot and
-     * the metadata locks, if the check is stopped or waits long for another node.
+     * the metadata locks, if the command is stopped or waits long for another node.
      */
     private static final String SETTINGS = "SET SESSION sql_mode = 'ALLOW_INVALID_DATES', time_zone = '+00:00', wait_timeout = 10, "
         + "sql_select_limit = 18446744073709551615, sql_big_selects = 1, sql_quote_show_create = 1, sql_auto_is_null = 0, "
@@ -33,7 +33,7 @@ public final class Server {
     private static final String MYSQL_SETTINGS = "lock_wait_timeout = 1, max_execution_time = 0";
 
     private final ServerAddress address;
-    private final CheckAccount account;
+    private final SqlAccount account;
     private final Map<String, String> defaultCollations = new HashMap<>();
     private String name;
     private String version = "";
@@ -43,7 +43,7 @@ public final class Server {
     private volatile @Nullable Connection session;
     private volatile boolean isSilent;
 
-    public Server(final ServerAddress address, final CheckAccount account) {
+    public Server(final ServerAddress address, final SqlAccount account) {
         this.address = address;
         this.account = account;
         this.name = address.toString();
@@ -161,7 +161,7 @@ public final class Server {
         }
     }
 
-    /** The status variables that the check needs. Fails unless the server is a ready node, with the history that it had at first. */
+    /** The status variables that commands need. Fails unless the server is a ready node, with the history that it had at first. */
     public Map<String, String> status() throws StepFailure {
         final Map<String, String> status = new HashMap<>();
         for (final ResultRow row : query("SHOW GLOBAL STATUS WHERE variable_name IN ('wsrep_ready', 'wsrep_cluster_status', 'wsrep_hold', "
