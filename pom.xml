@@ -30,6 +30,7 @@
     <module>sql-client</module>
     <module>check</module>
     <module>doctor</module>
+    <module>cli</module>
     <module>packaging</module>
     <module>jepsen</module>
   </modules>
@@ -76,6 +77,7 @@
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-doctor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-binlog</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-sql-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.carillon</groupId><artifactId>carillon-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
       <!-- Native libraries are named for both processors, so that our jars are the same on both. build/assemble-dist takes one kind. -->
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-28</version><classifier>linux_amd64</classifier></dependency>

@@ -13,29 +13,6 @@
   <dependencies>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-sidecar</artifactId></dependency>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-endpoint</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-check</artifactId></dependency>
+    <dependency><groupId>io.carillon</groupId><artifactId>carillon-sql-client</artifactId></dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifest>
-              <mainClass>io.carillon.doctor.DoctorMain</mainClass>
-              <addClasspath>true</addClasspath>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-              <classpathLayoutType>custom</classpathLayoutType>
-              <customClasspathLayout>$${artifact.artifactId}-$${artifact.baseVersion}$${dashClassifier?}.$${artifact.extension}</customClasspathLayout>
-            </manifest>
-            <manifestEntries>
-              <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-            </manifestEntries>
-          </archive>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -11,12 +11,9 @@
   <packaging>pom</packaging>
   <name>Carillon :: packaging</name>
 
-  <!-- The programs of the distribution. -->
+  <!-- The command line depends on all programs of the distribution. -->
   <dependencies>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-sidecar</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-endpoint</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-check</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-doctor</artifactId></dependency>
+    <dependency><groupId>io.carillon</groupId><artifactId>carillon-cli</artifactId></dependency>
   </dependencies>
 
   <build>

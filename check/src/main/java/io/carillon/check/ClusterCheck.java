@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The course of a whole check: accounts, then the definitions of each database, then the tables. */
-final class ClusterCheck {
+public final class ClusterCheck {
     private static final List<DefinitionKind> OF_DATABASE =
         List.of(DefinitionKind.DATABASE, DefinitionKind.VIEW, DefinitionKind.TRIGGER, DefinitionKind.ROUTINE, DefinitionKind.EVENT);
     /** MariaDB lists other directories of the data directory, too, such as lost+found. */
@@ -32,14 +32,14 @@ final class ClusterCheck {
     private final List<String> chosenTables;
 
     /** If no databases and no tables are chosen, everything is compared. A table is named {@code DATABASE.TABLE}. */
-    ClusterCheck(final TableCheck.Context context, final List<String> chosenDatabases, final List<String> chosenTables) {
+    public ClusterCheck(final TableCheck.Context context, final List<String> chosenDatabases, final List<String> chosenTables) {
         this.context = context;
         this.definitions = new DefinitionCheck(context.nodes(), context.snapshot(), context.steps(), context.findings());
         this.chosenDatabases = chosenDatabases;
         this.chosenTables = chosenTables;
     }
 
-    void run() throws Abandoned, InterruptedException {
+    public void run() throws Abandoned, InterruptedException {
         final boolean isEverything = chosenDatabases.isEmpty() && chosenTables.isEmpty();
         if (isEverything) {
             definitions.compare(DefinitionKind.ACCOUNT, null);

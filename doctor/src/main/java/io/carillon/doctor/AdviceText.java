@@ -4,17 +4,17 @@
 package io.carillon.doctor;
 
 import io.carillon.doctor.checks.Advice;
-import io.carillon.sidecar.cli.Terminal;
+import io.carillon.service.cli.Terminal;
 import io.carillon.sidecar.monitor.Level;
 
 /** The findings for people. */
-final class AdviceText {
+public final class AdviceText {
     private static final int LABEL = 10;
 
     private AdviceText() {
     }
 
-    static String of(final Advice advice, final String source, final Terminal terminal) {
+    public static String of(final Advice advice, final String source, final Terminal terminal) {
         final StringBuilder out = new StringBuilder();
         final String indent = " ".repeat(LABEL);
         for (final Advice.Finding finding : advice.findings()) {

@@ -14,19 +14,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Opens a session on each server that can be reached, and says what stays unchecked for lack of the others. */
-final class SessionOpener {
+public final class SessionOpener {
     private final SqlAccount account;
     private final Advice advice;
     private final List<ServerSession> sessions = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
 
-    SessionOpener(final SqlAccount account, final Advice advice) {
+    public SessionOpener(final SqlAccount account, final Advice advice) {
         this.account = account;
         this.advice = advice;
     }
 
     /** With only one address, the members that its server knows are tried, too. */
-    List<ServerSession> connect(final List<ServerAddress> addresses) throws SQLException {
+    public List<ServerSession> connect(final List<ServerAddress> addresses) throws SQLException {
         for (final ServerAddress address : addresses) {
             open(address);
         }

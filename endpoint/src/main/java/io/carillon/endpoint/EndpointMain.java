@@ -5,7 +5,6 @@ package io.carillon.endpoint;
 
 import io.carillon.endpoint.cli.EndpointCommand;
 import io.carillon.wsrep.NameCache;
-import java.util.Arrays;
 
 /** Where the process begins. */
 public final class EndpointMain {
@@ -15,8 +14,7 @@ public final class EndpointMain {
     /** Takes what the launcher was given, the word {@code endpoint} first. */
     public static void main(final String[] arguments) {
         NameCache.shorten();
-        final int first = arguments.length > 0 && arguments[0].equals("endpoint") ? 1 : 0;
-        final int status = EndpointCommand.run(Arrays.copyOfRange(arguments, first, arguments.length));
+        final int status = EndpointCommand.belowRoot().execute(arguments);
         System.out.flush();
         System.err.flush();
         // Not exit: whatever must be closed was closed by the command, and other threads have nothing to say any more.

@@ -3,7 +3,7 @@
 
 package io.carillon.sidecar;
 
-import io.carillon.sidecar.cli.Commands;
+import io.carillon.sidecar.cli.ServiceCommands;
 import io.carillon.sidecar.process.Sidecar;
 import io.carillon.sidecar.process.SidecarArguments;
 import io.carillon.sidecar.process.SidecarConfig;
@@ -21,7 +21,7 @@ public final class Main {
     public static void main(final String[] arguments) {
         NameCache.shorten();
         final SidecarArguments sidecar = SidecarArguments.of(arguments);
-        final int status = sidecar != null ? run(sidecar, arguments) : Commands.run(arguments);
+        final int status = sidecar != null ? run(sidecar, arguments) : ServiceCommands.run(arguments);
         System.out.flush();
         System.err.flush();
         // Not exit: whatever must be closed was closed by the command, and other threads have nothing to say any more.
@@ -37,7 +37,7 @@ public final class Main {
             return MISUSED;
         }
         try {
-            return settings == null ? Commands.run(arguments) : new Sidecar(settings, sidecar).run();
+            return settings == null ? ServiceCommands.run(arguments) : new Sidecar(settings, sidecar).run();
         } catch (final IOException e) {
             System.err.println("carillon: " + e.getMessage());
             return FAILED;

@@ -34,7 +34,9 @@ final class AskCommands {
 
     /** {@code carillon endpoint status}. */
     @Command(name = "status", mixinStandardHelpOptions = true, description =
-        "Shows where it listens, servers, and what its sessions count. Exits with 0 if its node is in a primary view, else with 1.")
+        "Shows where it listens, servers, and what its sessions count. Exits with 0 if its node is in a primary view, else with 1.",
+        footer = {"", "Examples:",
+            "  $ carillon endpoint status"})
     static final class Status implements Callable<Integer> {
         @Mixin
         private final EndpointPlace place = new EndpointPlace();
@@ -55,7 +57,9 @@ final class AskCommands {
 
     /** {@code carillon endpoint sessions}. */
     @Command(name = "sessions", mixinStandardHelpOptions = true, description =
-        "Lists clients, their servers, and what keeps a client from changing its server.")
+        "Lists clients, their servers, and what keeps a client from changing its server.",
+        footer = {"", "Examples:",
+            "  $ carillon endpoint sessions --json"})
     static final class Sessions implements Callable<Integer> {
         @Mixin
         private final EndpointPlace place = new EndpointPlace();
@@ -76,7 +80,9 @@ final class AskCommands {
     /** {@code carillon endpoint drain}. */
     @Command(name = "drain", mixinStandardHelpOptions = true, description = {
         "Takes no new clients, closes each session after its transaction, and waits until none is left.",
-        "Exits with 0 if none is, else with 1. A restart of the endpoint takes clients again."})
+        "Exits with 0 if none is, else with 1. A restart of the endpoint takes clients again."},
+        footer = {"", "Examples:",
+            "  $ carillon endpoint drain --timeout 2m"})
     static final class Drain implements Callable<Integer> {
         private static final long LOOK_NS = 50_000_000;
 
@@ -118,7 +124,9 @@ final class AskCommands {
     }
 
     /** {@code carillon endpoint kill}. */
-    @Command(name = "kill", mixinStandardHelpOptions = true, description = "Ends a client's session.")
+    @Command(name = "kill", mixinStandardHelpOptions = true, description = "Ends a client's session.",
+        footer = {"", "Examples:",
+            "  $ carillon endpoint kill 17"})
     static final class Kill implements Callable<Integer> {
         @Mixin
         private final EndpointPlace place = new EndpointPlace();

@@ -6,8 +6,10 @@ package io.carillon.endpoint.cli;
 import io.carillon.endpoint.process.EndpointOption;
 import io.carillon.endpoint.process.EndpointProcess;
 import io.carillon.endpoint.process.EndpointSettings;
+import io.carillon.service.cli.RootCommand;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +22,13 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** {@code carillon endpoint}: the process itself. Its options are those of the configuration file. */
-@Command(name = "carillon endpoint", mixinStandardHelpOptions = true, sortOptions = false, abbreviateSynopsis = true,
+@Command(name = "endpoint", mixinStandardHelpOptions = true, sortOptions = false, abbreviateSynopsis = true,
     versionProvider = EndpointCommand.Versions.class, description = {
         "Runs the endpoint for applications: it speaks the MySQL protocol, and hides from clients what happens to the servers.",
         "Without a command it runs until it is stopped; the commands ask or tell a running one."},
-    subcommands = {AskCommands.Status.class, AskCommands.Sessions.class, AskCommands.Drain.class, AskCommands.Kill.class})
+    subcommands = {AskCommands.Status.class, AskCommands.Sessions.class, AskCommands.Drain.class, AskCommands.Kill.class},
+    footer = {"", "Examples:",
+        "  $ carillon endpoint --config /etc/carillon/endpoint.conf"})
 public final class EndpointCommand implements Callable<Integer> {
     @Option(names = "--config", paramLabel = "FILE", description =
         "Lines 'option = value' of the options below, with _ for -; default: /etc/carillon/endpoint.conf, if that is there.")
@@ -36,9 +40,9 @@ public final class EndpointCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    /** Runs what the arguments behind {@code carillon endpoint} ask for; the exit status. */
-    public static int run(final String... arguments) {
-        return commandLine().execute(arguments);
+    /** The word {@code carillon} with only this command below it. */
+    public static CommandLine belowRoot() {
+        return RootCommand.with(EndpointProcess.version(), List.of(commandLine()));
     }
 
     /** With all options. */
@@ -48,7 +52,7 @@ public final class EndpointCommand implements Callable<Integer> {
             line.getCommandSpec().addOption(OptionSpec.builder(option.argument()).paramLabel(option.form()).type(String.class)
                 .description(described(option)).build());
         }
-        return line.setExecutionExceptionHandler(EndpointCommand::report);
+        return line;
     }
 
     private static String described(final EndpointOption option) {
@@ -81,11 +85,6 @@ public final class EndpointCommand implements Callable<Integer> {
             }
         }
         return given;
-    }
-
-    private static int report(final Exception failure, final CommandLine commandLine, final ParseResult result) {
-        commandLine.getErr().println("carillon: " + (failure.getMessage() == null ? failure.toString() : failure.getMessage()));
-        return CommandLine.ExitCode.SOFTWARE;
     }
 
     /** For {@code --version}. */

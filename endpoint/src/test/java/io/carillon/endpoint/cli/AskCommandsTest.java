@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,13 +65,9 @@ final class AskCommandsTest {
     private int run(final String command, final String... more) {
         out.getBuffer().setLength(0);
         err.getBuffer().setLength(0);
-        final CommandLine line = EndpointCommand.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err, true));
-        final String[] words = new String[more.length + 3];
-        words[0] = command;
-        words[1] = "--state";
-        words[2] = state.toString();
-        System.arraycopy(more, 0, words, 3, more.length);
-        return line.execute(words);
+        final CommandLine line = EndpointCommand.belowRoot().setOut(new PrintWriter(out)).setErr(new PrintWriter(err, true));
+        return line.execute(Stream.concat(Stream.of("endpoint", command, "--state", state.toString()), Stream.of(more))
+            .toArray(String[]::new));
     }
 
     @Test

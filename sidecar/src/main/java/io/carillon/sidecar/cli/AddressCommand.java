@@ -19,8 +19,10 @@ import picocli.CommandLine.Option;
 /** {@code carillon address}: holds the moving addresses that the group assigns to this machine's node. */
 @Command(name = "address", mixinStandardHelpOptions = true, sortOptions = false, description = {
     "Puts a writer address and reader addresses on this machine while the cluster assigns them to its node.",
-    "Run it beside every node, with the same addresses. It needs CAP_NET_ADMIN and CAP_NET_RAW."})
-final class AddressCommand implements Callable<Integer> {
+    "Run it beside every node, with the same addresses. It needs CAP_NET_ADMIN and CAP_NET_RAW."},
+    footer = {"", "Examples:",
+        "  $ carillon address --writer 192.0.2.10 --readers 192.0.2.11,192.0.2.12"})
+public final class AddressCommand implements Callable<Integer> {
     @Option(names = "--config", paramLabel = "FILE", description =
         "Lines 'option = value' of the options below; default: /etc/carillon/address.conf, if that is there.")
     private @Nullable Path config;

@@ -20,12 +20,14 @@ import picocli.CommandLine.Spec;
 /** {@code carillon arbitrator}: a member without data, as garbd is one. */
 @Command(name = "arbitrator", mixinStandardHelpOptions = true, description = {
     "Runs a voting member without data, as garbd does. With two nodes and an arbitrator, any one of the three may fail.",
-    "Options have garbd's names."})
-final class ArbitratorCommand implements Callable<Integer> {
+    "Options have garbd's names."},
+    footer = {"", "Examples:",
+        "  $ carillon arbitrator --address gcomm://n1,n2 --group shop"})
+public final class ArbitratorCommand implements Callable<Integer> {
     @Option(names = {"-a", "--address"}, paramLabel = "URL", description = "The group: wsrep_cluster_address of its nodes.")
     private String address;
 
-    @Parameters(arity = "0..1", paramLabel = "URL", description = "The same.")
+    @Parameters(arity = "0..1", paramLabel = "URL", description = "The same as --address.")
     private String group;
 
     @Option(names = {"-g", "--group"}, paramLabel = "NAME", description = "Its name: wsrep_cluster_name of its nodes.")

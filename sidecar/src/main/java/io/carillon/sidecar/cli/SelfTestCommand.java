@@ -26,8 +26,10 @@ import picocli.CommandLine.Command;
  * in it which classes a start needs.
  */
 @Command(name = "self-test", description = "Starts a group in a temporary directory, adds an arbitrator, and leaves the group.",
-    mixinStandardHelpOptions = true)
-final class SelfTestCommand implements Callable<Integer> {
+    mixinStandardHelpOptions = true,
+    footer = {"", "Examples:",
+        "  $ carillon self-test"})
+public final class SelfTestCommand implements Callable<Integer> {
     /** It takes about a second, on a busy machine ten. */
     private static final long LIMIT_S = 60;
 

@@ -16,8 +16,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code carillon sidecar}: as a child of the provider that started it, or by itself with a configuration file. */
-@Command(name = "sidecar", description = "Runs the sidecar of one database server.", mixinStandardHelpOptions = true)
-final class SidecarCommand implements Callable<Integer> {
+@Command(name = "sidecar", description = "Runs the sidecar of one database server.", mixinStandardHelpOptions = true,
+    footer = {"", "Examples:",
+        "  $ carillon sidecar --config /etc/carillon/carillon.conf"})
+public final class SidecarCommand implements Callable<Integer> {
     @Option(names = "--socket", paramLabel = "PATH", description = "Unix socket on which the server's provider connects.")
     private Path socket;
 

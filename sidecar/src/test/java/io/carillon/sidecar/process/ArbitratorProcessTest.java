@@ -9,11 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.carillon.service.cli.Terminal;
 import io.carillon.sidecar.admin.AdminClient;
 import io.carillon.sidecar.admin.AdminSocket;
-import io.carillon.sidecar.cli.StatusText;
-import io.carillon.sidecar.cli.Terminal;
 import io.carillon.sidecar.monitor.Monitor;
+import io.carillon.sidecar.text.StatusText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.replicator.node.NodeSettings;
-import io.carillon.sidecar.cli.Commands;
+import io.carillon.sidecar.cli.ServiceCommands;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -49,7 +49,7 @@ final class ConfigurationFileTest {
         final Path missing = directory.resolve("missing");
         assertEquals("the configuration file " + missing + " does not exist",
             assertThrows(IllegalArgumentException.class, () -> SidecarConfig.read(missing)).getMessage());
-        assertEquals(USAGE, Commands.run(new String[] {"sidecar", "--config", missing.toString()}));
-        assertEquals(USAGE, Commands.run(new String[] {"arbitrator", "--cfg", missing.toString()}));
+        assertEquals(USAGE, ServiceCommands.run(new String[] {"sidecar", "--config", missing.toString()}));
+        assertEquals(USAGE, ServiceCommands.run(new String[] {"arbitrator", "--cfg", missing.toString()}));
     }
 }

@@ -29,7 +29,7 @@ final class IndexMemoryTest {
 
     @Test
     void theLaunchersHeapHoldsTheFullestIndex() throws Exception {
-        final Matcher heap = HEAP.matcher(Files.readString(Path.of("src/main/dist/bin/carillon"), StandardCharsets.UTF_8));
+        final Matcher heap = HEAP.matcher(Files.readString(Path.of("../cli/src/main/dist/bin/carillon"), StandardCharsets.UTF_8));
         assertTrue(heap.find(), "the launcher sets the heap's limit");
         final List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError", "-Xms32m", heap.group(),

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.carillon.sidecar.cli.Commands;
+import io.carillon.sidecar.cli.ServiceCommands;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -155,7 +155,8 @@ final class SavedConfigurationTest {
     @Test
     void messagesAreAddedToTheirFile() throws IOException {
         final Path file = Files.writeString(directory.resolve("garbd.log"), "before\n");
-        assertEquals(1, Commands.run(new String[] {"arbitrator", "--address", "gcomm://", "--group", "g", "--log", file.toString()}));
+        assertEquals(1,
+            ServiceCommands.run(new String[] {"arbitrator", "--address", "gcomm://", "--group", "g", "--log", file.toString()}));
         final List<String> lines = Files.readAllLines(file);
         assertEquals("before", lines.getFirst());
         assertTrue(lines.getLast().contains("names no node"), lines.toString());

@@ -1,0 +1,75 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.cli;
+
+import io.carillon.cli.demo.DemoCommand;
+import io.carillon.cli.node.BlackBoxCommand;
+import io.carillon.cli.node.BootstrapCommand;
+import io.carillon.cli.node.ConfirmLossCommand;
+import io.carillon.cli.node.ConflictsCommand;
+import io.carillon.cli.node.DecryptCommand;
+import io.carillon.cli.node.DiscardDataCommand;
+import io.carillon.cli.node.DrainCommand;
+import io.carillon.cli.node.OptionsCommand;
+import io.carillon.cli.node.RestartCommand;
+import io.carillon.cli.node.RingCommand;
+import io.carillon.cli.node.SetCommand;
+import io.carillon.cli.node.StatusCommand;
+import io.carillon.cli.sql.AlterCommand;
+import io.carillon.cli.sql.ClusterCheckCommand;
+import io.carillon.cli.sql.DoctorCommand;
+import io.carillon.endpoint.cli.EndpointCommand;
+import io.carillon.sidecar.cli.AddressCommand;
+import io.carillon.sidecar.cli.ArbitratorCommand;
+import io.carillon.sidecar.cli.SelfTestCommand;
+import io.carillon.sidecar.cli.SidecarCommand;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** The commands for one kind of task. A new command gets a line here; help, man pages and the manual follow this order. */
+record CommandGroup(String title, List<Entry> entries) {
+    static final List<CommandGroup> ALL = List.of(
+        new CommandGroup("Setup", List.of(
+            new Entry(DoctorCommand.class, "Finds mistakes in the setup of this machine's node."),
+            new Entry(OptionsCommand.class, "Explains what may be in wsrep_provider_options."),
+            new Entry(SelfTestCommand.class, "Tests whether Carillon runs on this machine."),
+            new Entry(DemoCommand.class, "Demonstrates replication with the embedded store."),
+            new Entry(VersionCommand.class, "Prints the version."),
+            new Entry(HelpCommand.class, "Shows a command's options and examples."))),
+        new CommandGroup("Inspection", List.of(
+            new Entry(StatusCommand.class, "Shows whether the cluster takes writes, and its problems."),
+            new Entry(ClusterCheckCommand.class, "Compares the definitions, accounts and rows of all nodes."),
+            new Entry(ConflictsCommand.class, "Shows the tables and rows on which transactions conflicted."),
+            new Entry(RingCommand.class, "Shows a node's links, members and past views."),
+            new Entry(BlackBoxCommand.class, "Shows a node's last protocol events."))),
+        new CommandGroup("Changes", List.of(
+            new Entry(SetCommand.class, "Changes provider options of a running node."),
+            new Entry(AlterCommand.class, "Changes a table's indexes or rebuilds it, node after node."),
+            new Entry(DrainCommand.class, "Moves the clients of endpoints away from a server."),
+            new Entry(RestartCommand.class, "Replaces a standalone sidecar while its server runs."))),
+        new CommandGroup("Backup and recovery", List.of(
+            new Entry(BootstrapCommand.class, "Makes the connected nodes primary when others never return."),
+            new Entry(DecryptCommand.class, "Prints an encrypted file of saved write sets as a binary log."),
+            new Entry(ConfirmLossCommand.class, "Removes a node's reports of lost commits."),
+            new Entry(DiscardDataCommand.class, "Replaces a node's databases with those of another cluster."))),
+        new CommandGroup("Services", List.of(
+            new Entry(SidecarCommand.class, "Runs the sidecar of one database server."),
+            new Entry(EndpointCommand.class, "Runs the endpoint for applications, or asks a running one."),
+            new Entry(ArbitratorCommand.class, "Runs a voting member without data."),
+            new Entry(AddressCommand.class, "Holds the writer and reader addresses of this node."),
+            new Entry(ContainerRunCommand.class, "Runs a node or an endpoint as the command of a container."))));
+
+    /** {@code summary} is the command's one line in the list of commands. */
+    record Entry(Class<?> type, String summary) {
+        String name() {
+            return type.getAnnotation(Command.class).name();
+        }
+
+        CommandLine commandLine() {
+            // The endpoint takes its options from the table for its configuration file, not from annotations.
+            return type == EndpointCommand.class ? EndpointCommand.commandLine() : new CommandLine(type);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.cli.sql;
+
+import io.carillon.check.ClusterCheck;
+import io.carillon.check.report.Findings;
+import io.carillon.check.report.FindingsJson;
+import io.carillon.check.report.FindingsText;
+import io.carillon.check.report.ProgressBar;
+import io.carillon.check.rows.TableCheck;
+import io.carillon.check.snapshot.CommonSnapshot;
+import io.carillon.check.snapshot.Steps;
+import io.carillon.sql.LoginOptions;
+import io.carillon.sql.NodeDiscovery;
+import io.carillon.sql.Nodes;
+import io.carillon.sql.ServerAddress;
+import io.carillon.sql.SqlAccount;
+import io.carillon.sql.StepFailure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code carillon check}: its command line. */
+@Command(name = "check", sortOptions = false, usageHelpWidth = 120, abbreviateSynopsis = true,
+    description = "Compares the definitions, accounts and rows of a cluster's nodes, while clients write. It changes no data.",
+    exitCodeListHeading = "Exit status:%n", exitCodeOnExecutionException = 3, exitCodeList = {
+        "0:The nodes are equal.", "1:The nodes differ.", "2:The command line is wrong.",
+        "3:No difference was found, but not everything could be compared."},
+    footer = {"", "Examples:",
+        "  $ carillon check --defaults-file /etc/carillon/check.cnf",
+        "  $ carillon check --user admin --ask-password --table shop.stock n1 n2 n3"})
+@SuppressWarnings({"FieldCanBeFinal", "UnusedVariable"}) // picocli sets the options, and reads the one for help
+public final class ClusterCheckCommand implements Callable<Integer> {
+    private static final int LONGEST_PAUSE_MS = 10_000;
+    private static final int LONGEST_TIMEOUT_S = 86_400;
+
+    @Parameters(paramLabel = "NODE", description = "HOST[:PORT], or the path of a server's socket. Two or more: exactly these are "
+        + "compared. One: all members that this server knows. Default: the option file's server, or the one on this machine.")
+    private List<String> addresses = new ArrayList<>();
+
+    @Mixin
+    private LoginOptions login = new LoginOptions();
+
+    @Option(names = "--database", paramLabel = "NAME", description = "Compare only this database. May be repeated.")
+    private List<String> databases = new ArrayList<>();
+
+    @Option(names = "--table", paramLabel = "DATABASE.TABLE", description = "Compare only this table. May be repeated.")
+    private List<String> tables = new ArrayList<>();
+
+    @Option(names = "--max-load", paramLabel = "PERCENT", defaultValue = "50",
+        description = "The share of the time in which each server runs a query of the check; default: ${DEFAULT-VALUE}.")
+    private int maxLoad;
+
+    @Option(names = "--max-pause", paramLabel = "MILLISECONDS", defaultValue = "500",
+        description = "The longest that commits wait while the nodes meet at one seqno; default: ${DEFAULT-VALUE}.")
+    private int maxPauseMs;
+
+    @Option(names = "--chunk-rows", paramLabel = "ROWS", description = "Rows per query; default: as many as take a tenth of a second.")
+    private @Nullable Integer chunkRows;
+
+    @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "60",
+        description = "How long to wait for a silent node, and to retry a chunk; default: ${DEFAULT-VALUE}.")
+    private int timeoutS;
+
+    @Option(names = "--json", description = "Print the result as JSON.")
+    private boolean json;
+
+    @Option(names = "--progress", negatable = true, description = "Show a progress bar on standard error; default: on a terminal.")
+    private @Nullable Boolean progress;
+
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
+    private boolean help;
+
+    @CommandLine.Spec
+    private CommandLine.Model.CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        final Duration timeout = Duration.ofSeconds(timeoutS);
+        final SqlAccount account;
+        final List<ServerAddress> servers;
+        try {
+            requireWithin("--max-load", maxLoad, 100);
+            requireWithin("--max-pause", maxPauseMs, LONGEST_PAUSE_MS);
+            requireWithin("--timeout", timeoutS, LONGEST_TIMEOUT_S);
+            requireWithin("--chunk-rows", chunkRows == null ? 1 : chunkRows, Integer.MAX_VALUE);
+            servers = login.servers(addresses);
+            account = login.account(timeout);
+        } catch (final IllegalArgumentException wrong) {
+            throw new CommandLine.ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
+        }
+        final Findings findings = new Findings();
+        final ProgressBar bar = new ProgressBar(System.err, progress != null ? progress : LoginOptions.terminal().isPresent());
+        try {
+            check(new NodeDiscovery(account, findings).connect(servers), findings, bar);
+        } catch (final StepFailure | Steps.Abandoned failure) {
+            findings.unchecked("the cluster", String.valueOf(failure.getMessage()));
+        }
+        bar.clear();
+        System.out.print(json ? FindingsJson.of(findings) : FindingsText.of(findings));
+        return findings.result().exitStatus();
+    }
+
+    private void check(final Nodes nodes, final Findings findings, final ProgressBar bar) throws Steps.Abandoned, InterruptedException {
+        if (nodes.bySeries().size() > 1) {
+            findings.note("The servers are of different series. Tables, columns and rows are compared among all nodes; other "
+                + "definitions and accounts only among the nodes of one series.");
+        }
+        final CommonSnapshot snapshot = new CommonSnapshot(nodes, Duration.ofMillis(maxPauseMs), findings);
+        final Steps steps = new Steps(nodes, snapshot, findings, Duration.ofSeconds(timeoutS), maxLoad);
+        try {
+            new ClusterCheck(new TableCheck.Context(nodes, snapshot, steps, findings, bar, chunkRows == null ? 0 : chunkRows), databases,
+                tables).run();
+        } finally {
+            nodes.all().forEach(nodes::remove);
+        }
+    }
+
+    static void requireWithin(final String option, final int value, final int highest) {
+        if (value < 1 || value > highest) {
+            throw new IllegalArgumentException(option + " is " + value + ", and must be from 1 to " + highest);
+        }
+    }
+}
