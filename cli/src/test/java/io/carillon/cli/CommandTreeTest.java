@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,10 @@ import picocli.CommandLine;
 /** What holds for every command, also for one that is added later. */
 final class CommandTreeTest {
     private static final Pattern SHELL_WORD = Pattern.compile("'[^']*'|\\S+");
+    /** These ask no running node. */
+    private static final Set<String> WITHOUT_NODE =
+        Set.of("carillon", "options", "self-test", "demo", "version", "help", "arbitrator", "run");
+    private static final Set<String> SERVICES_OF_A_NODE = Set.of("sidecar", "endpoint", "address");
     private static final List<CommandHelp> COMMANDS = withSubcommands(new CommandHelp(CommandTree.whole().getCommandSpec())).toList();
 
     private static Stream<CommandHelp> withSubcommands(final CommandHelp command) {
@@ -48,6 +53,20 @@ final class CommandTreeTest {
                 assertTrue(command.isRoot() || command.pageName().equals(parsed.getCommandSpec().qualifiedName("-")), example);
                 assertTrue(command.spec().commandLine().getUsageMessage().contains("$ " + example + "\n"), "the help wraps " + example);
             }
+        }
+    }
+
+    @Test
+    void everyCommandIsToldItsNodeAndItsLoginByTheSameOptions() {
+        for (final CommandHelp command : COMMANDS) {
+            final String name = command.spec().name();
+            final Set<String> options = command.spec().optionsMap().keySet();
+            if (!WITHOUT_NODE.contains(name)) {
+                assertTrue(options.containsAll(Set.of("--dir", "--state")), command.pageName());
+                assertTrue(options.contains("--socket") || SERVICES_OF_A_NODE.contains(name), command.pageName());
+            }
+            assertEquals(Set.of("check", "alter", "doctor").contains(name),
+                options.containsAll(Set.of("--defaults-file", "--user", "--ask-password", "--ssl-ca", "--ssl-mode")), command.pageName());
         }
     }
 

@@ -5,9 +5,11 @@ package io.carillon.doctor;
 
 import io.carillon.doctor.checks.Advice;
 import io.carillon.doctor.setup.ServerSession;
+import io.carillon.sql.ChosenServers;
 import io.carillon.sql.NodeDiscovery;
 import io.carillon.sql.ServerAddress;
 import io.carillon.sql.SqlAccount;
+import io.carillon.sql.StepFailure;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +28,8 @@ public final class SessionOpener {
     }
 
     /** With only one address, the members that its server knows are tried, too. */
-    public List<ServerSession> connect(final List<ServerAddress> addresses) throws SQLException {
+    public List<ServerSession> connect(final ChosenServers chosen) throws SQLException {
+        final List<ServerAddress> addresses = chosen.addresses();
         for (final ServerAddress address : addresses) {
             open(address);
         }
@@ -35,6 +38,13 @@ public final class SessionOpener {
             return sessions;
         }
         final ServerSession first = sessions.getFirst();
+        try {
+            chosen.requireIdentity(first.status("wsrep_gcomm_uuid"));
+        } catch (final StepFailure other) {
+            first.close();
+            advice.unchecked("Tables, clocks, and the servers' settings: " + other.getMessage());
+            return List.of();
+        }
         final List<String> members = Stream.of(first.status("wsrep_incoming_addresses").split(",")).filter(one -> !one.isBlank()).toList();
         if (addresses.size() == 1 && members.size() > 1) {
             for (final ServerAddress address : NodeDiscovery.candidates(members, first.variable("wsrep_cluster_address"),

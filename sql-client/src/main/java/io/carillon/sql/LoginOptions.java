@@ -3,7 +3,6 @@
 
 package io.carillon.sql;
 
-import io.carillon.service.process.Quickstart;
 import io.carillon.sql.SqlAccount.SslMode;
 import java.io.Console;
 import java.io.IOException;
@@ -17,7 +16,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where the check connects and as whom, from the command line and the option file. Wrong input is an IllegalArgumentException. */
+/** Where a command connects and as whom, from the command line and the option file. Wrong input is an IllegalArgumentException. */
 public final class LoginOptions {
     private static final String USUAL_PORT = "3306";
     public static final String USUAL_SOCKET = "/run/mysqld/mysqld.sock";
@@ -43,24 +42,14 @@ public final class LoginOptions {
     /** The file is read once, as it may be a pipe. */
     private @Nullable Map<String, String> ofFile;
 
+    /** The servers that are {@code named}, or else the option file's server; none if that file names no server either. */
     public List<ServerAddress> servers(final List<String> named) {
         final Map<String, String> options = fromFile();
         final int port = ServerAddress.parse("localhost:" + options.getOrDefault("port", USUAL_PORT), Integer.parseInt(USUAL_PORT)).port();
         final String host = options.getOrDefault("host", "localhost");
         final List<String> addresses = !named.isEmpty() ? named : !host.equals("localhost") ? List.of(host)
-            : options.containsKey("socket") ? List.of(options.get("socket")) : onThisMachine();
+            : options.containsKey("socket") ? List.of(options.get("socket")) : List.of();
         return addresses.stream().map(address -> ServerAddress.parse(address, port)).toList();
-    }
-
-    /** The packaged server; without one, the servers of ./quickstart. */
-    private static List<String> onThisMachine() {
-        try {
-            final List<Path> ofQuickstart = Files.exists(Path.of(USUAL_SOCKET)) ? List.of()
-                : Quickstart.USUAL.listening(Quickstart.SERVER_SOCKET);
-            return ofQuickstart.isEmpty() ? List.of(USUAL_SOCKET) : ofQuickstart.stream().map(Path::toString).toList();
-        } catch (final IOException unreadable) {
-            throw new IllegalArgumentException("cannot look for the nodes of ./quickstart: " + unreadable.getMessage(), unreadable);
-        }
     }
 
     public SqlAccount account(final Duration timeout) {

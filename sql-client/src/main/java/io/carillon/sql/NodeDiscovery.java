@@ -44,9 +44,9 @@ public final class NodeDiscovery {
         this.listener = listener;
     }
 
-    /** Connects to {@code addresses}; if there is only one, to all the members that this server knows. */
-    public Nodes connect(final List<ServerAddress> addresses) throws StepFailure, InterruptedException {
-        final Nodes nodes = addresses.size() > 1 ? named(addresses) : discovered(new Server(addresses.getFirst(), account));
+    /** Connects to the chosen servers; if there is only one, to all the members that this server knows. */
+    public Nodes connect(final ChosenServers chosen) throws StepFailure, InterruptedException {
+        final Nodes nodes = chosen.addresses().size() > 1 ? named(chosen.addresses()) : discovered(chosen);
         nodes.makeNamesDistinct();
         listener.found(nodes.all());
         requireDistinctMembers(nodes.all());
@@ -65,8 +65,10 @@ public final class NodeDiscovery {
     }
 
     /** An address may lead nowhere, or to a server that another address leads to. Only the count of the members found decides. */
-    private Nodes discovered(final Server first) throws StepFailure, InterruptedException {
+    private Nodes discovered(final ChosenServers chosen) throws StepFailure, InterruptedException {
+        final Server first = new Server(chosen.addresses().getFirst(), account);
         first.reset();
+        chosen.requireIdentity(first.identity());
         final List<String> inView = addressesInView(first);
         final ResultRow settings = first.query("SELECT @@port AS port, @@wsrep_cluster_address AS members").getFirst();
         final long listed = Arrays.stream(settings.text("members").replaceFirst("\\?.*", "").split(",")).distinct().count();

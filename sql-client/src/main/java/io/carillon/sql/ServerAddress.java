@@ -3,6 +3,7 @@
 
 package io.carillon.sql;
 
+import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,6 +29,10 @@ public record ServerAddress(String host, int port) {
             throw new IllegalArgumentException("'" + text + "' is neither HOST[:PORT] nor the path of a socket");
         }
         return new ServerAddress(parts.group(1), port == 0 ? defaultPort : port);
+    }
+
+    public static ServerAddress ofSocket(final Path socket) {
+        return new ServerAddress(socket.toString(), 0);
     }
 
     public boolean isSocket() {

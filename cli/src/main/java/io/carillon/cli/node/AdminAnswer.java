@@ -16,9 +16,9 @@ import java.util.function.Function;
  * @param text the answer as it came, in one line.
  * @param document the same, read.
  */
-record AdminAnswer(String text, JsonNode document) {
+public record AdminAnswer(String text, JsonNode document) {
     /** Reads what {@link AdminClient#ask} returned. */
-    static AdminAnswer of(final String text) throws IOException {
+    public static AdminAnswer of(final String text) throws IOException {
         return new AdminAnswer(text.trim(), new ObjectMapper().readTree(text));
     }
 
@@ -28,7 +28,7 @@ record AdminAnswer(String text, JsonNode document) {
     }
 
     /** The document. Throws {@link IOException} with the sidecar's words where it is a refusal. */
-    JsonNode granted() throws IOException {
+    public JsonNode granted() throws IOException {
         final String refusal = refusal();
         if (refusal != null) {
             throw new IOException(refusal);

@@ -9,11 +9,7 @@ import io.carillon.check.alter.RollingChange;
 import io.carillon.check.alter.StatementReader;
 import io.carillon.check.alter.TableChange;
 import io.carillon.check.report.Findings;
-import io.carillon.sql.LoginOptions;
-import io.carillon.sql.NodeDiscovery;
 import io.carillon.sql.Server;
-import io.carillon.sql.ServerAddress;
-import io.carillon.sql.SqlAccount;
 import io.carillon.sql.StepFailure;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,11 +45,11 @@ public final class AlterCommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "STATEMENT [NODE...]", hideParamSyntax = true, description = "ALTER TABLE, CREATE INDEX, DROP INDEX or "
         + "OPTIMIZE TABLE. A node is HOST[:PORT], or the path of a server's socket. Name all nodes, or one that knows the others; default: "
-        + "the option file's server, or the one on this machine.")
+        + "the server of --dir, of the option file, or of this machine.")
     private List<String> words = new ArrayList<>();
 
     @Mixin
-    private LoginOptions login = new LoginOptions();
+    private ClusterOptions cluster = new ClusterOptions();
 
     @Option(names = {"-D", "--database"}, paramLabel = "NAME", description = "The table's database, if the statement does not name it.")
     private @Nullable String database;
@@ -84,8 +80,7 @@ public final class AlterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        final SqlAccount account;
-        final List<ServerAddress> addresses;
+        final ClusterOptions.Connector connector;
         try {
             ClusterCheckCommand.requireWithin("--timeout", timeoutS, LONGEST_TIMEOUT_S);
             if (abandons ? isDryRun : words.isEmpty()) {
@@ -94,14 +89,13 @@ public final class AlterCommand implements Callable<Integer> {
             if (!abandons && words.size() > 1 && words.getFirst().matches("\\p{Alpha}+")) {
                 throw new IllegalArgumentException("put the statement between quotes, as one argument");
             }
-            addresses = login.servers(words.subList(abandons ? 0 : 1, words.size()));
-            account = login.account(Duration.ofSeconds(timeoutS));
+            connector = cluster.connector(words.subList(abandons ? 0 : 1, words.size()), Duration.ofSeconds(timeoutS));
         } catch (final IllegalArgumentException wrong) {
             throw new CommandLine.ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
         }
         final CompletableFuture<Boolean> ended = cancelAtSignal();
         try {
-            run(account, addresses);
+            run(connector);
             return 0;
         } catch (final Refused refusal) {
             System.err.println("carillon: " + refusal.getMessage());
@@ -117,23 +111,22 @@ public final class AlterCommand implements Callable<Integer> {
         }
     }
 
-    private void run(final SqlAccount account, final List<ServerAddress> addresses) throws Refused, StepFailure, InterruptedException {
+    private void run(final ClusterOptions.Connector connector) throws Refused, StepFailure, InterruptedException {
         final Duration timeout = Duration.ofSeconds(timeoutS);
         if (abandons) {
-            RollingChange.abandon(discover(account, addresses), timeout, cancellation, System.out);
+            RollingChange.abandon(discover(connector), timeout, cancellation, System.out);
         } else {
             final TableChange change = StatementReader.read(words.getFirst(), database);
-            RollingChange.run(discover(account, addresses), change,
+            RollingChange.run(discover(connector), change,
                 new RollingChange.Settings(isDryRun, !skipsDrain, allowsAbsentNodes, timeout), cancellation, System.out);
         }
     }
 
     /** The servers, whose sessions are closed again. One that is named and down is left out, as an absent node. */
-    private static List<Server> discover(final SqlAccount account, final List<ServerAddress> addresses)
-        throws Refused, InterruptedException {
+    private static List<Server> discover(final ClusterOptions.Connector connector) throws Refused, InterruptedException {
         final Findings findings = new Findings();
         try {
-            final List<Server> servers = new NodeDiscovery(account, findings).connect(addresses).all();
+            final List<Server> servers = connector.connect(findings).all();
             servers.forEach(Server::disconnect);
             return servers;
         } catch (final StepFailure failure) {

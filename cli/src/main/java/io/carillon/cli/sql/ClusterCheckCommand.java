@@ -12,10 +12,7 @@ import io.carillon.check.rows.TableCheck;
 import io.carillon.check.snapshot.CommonSnapshot;
 import io.carillon.check.snapshot.Steps;
 import io.carillon.sql.LoginOptions;
-import io.carillon.sql.NodeDiscovery;
 import io.carillon.sql.Nodes;
-import io.carillon.sql.ServerAddress;
-import io.carillon.sql.SqlAccount;
 import io.carillon.sql.StepFailure;
 import java.io.IOException;
 import java.time.Duration;
@@ -44,11 +41,11 @@ public final class ClusterCheckCommand implements Callable<Integer> {
     private static final int LONGEST_TIMEOUT_S = 86_400;
 
     @Parameters(paramLabel = "NODE", description = "HOST[:PORT], or the path of a server's socket. Two or more: exactly these are "
-        + "compared. One: all members that this server knows. Default: the option file's server, or the one on this machine.")
+        + "compared. One: all members that this server knows. Default: the server of --dir, of the option file, or of this machine.")
     private List<String> addresses = new ArrayList<>();
 
     @Mixin
-    private LoginOptions login = new LoginOptions();
+    private ClusterOptions cluster = new ClusterOptions();
 
     @Option(names = "--database", paramLabel = "NAME", description = "Compare only this database. May be repeated.")
     private List<String> databases = new ArrayList<>();
@@ -85,23 +82,20 @@ public final class ClusterCheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        final Duration timeout = Duration.ofSeconds(timeoutS);
-        final SqlAccount account;
-        final List<ServerAddress> servers;
+        final ClusterOptions.Connector servers;
         try {
             requireWithin("--max-load", maxLoad, 100);
             requireWithin("--max-pause", maxPauseMs, LONGEST_PAUSE_MS);
             requireWithin("--timeout", timeoutS, LONGEST_TIMEOUT_S);
             requireWithin("--chunk-rows", chunkRows == null ? 1 : chunkRows, Integer.MAX_VALUE);
-            servers = login.servers(addresses);
-            account = login.account(timeout);
+            servers = cluster.connector(addresses, Duration.ofSeconds(timeoutS));
         } catch (final IllegalArgumentException wrong) {
             throw new CommandLine.ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
         }
         final Findings findings = new Findings();
         final ProgressBar bar = new ProgressBar(System.err, progress != null ? progress : LoginOptions.terminal().isPresent());
         try {
-            check(new NodeDiscovery(account, findings).connect(servers), findings, bar);
+            check(servers.connect(findings), findings, bar);
         } catch (final StepFailure | Steps.Abandoned failure) {
             findings.unchecked("the cluster", String.valueOf(failure.getMessage()));
         }

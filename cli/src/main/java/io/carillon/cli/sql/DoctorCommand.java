@@ -15,6 +15,7 @@ import io.carillon.doctor.checks.Remedies;
 import io.carillon.doctor.program.OptionReading;
 import io.carillon.doctor.program.ServerProgram;
 import io.carillon.doctor.setup.ExaminedMachine;
+import io.carillon.doctor.setup.FileTrust;
 import io.carillon.doctor.setup.NodeConfiguration;
 import io.carillon.doctor.setup.ServerSession;
 import io.carillon.endpoint.process.EndpointSettings;
@@ -25,9 +26,12 @@ import io.carillon.service.process.StateDirectories;
 import io.carillon.service.process.UnixSockets;
 import io.carillon.sidecar.admin.AdminSocket;
 import io.carillon.sidecar.monitor.Level;
+import io.carillon.sql.ChosenServers;
 import io.carillon.sql.LoginOptions;
+import io.carillon.sql.ServerAddress;
 import io.carillon.wsrep.text.Supervisor;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -36,7 +40,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -82,9 +85,13 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(names = "--endpoint-config", paramLabel = "FILE", description = "The endpoint's file; default: /etc/carillon/endpoint.conf.")
     private @Nullable Path endpointFile;
 
+    // The default differs from that of NodeOptions, because the doctor also examines a node that has never run.
     @Option(names = {"--dir", "--state"}, paramLabel = "DIR",
         description = "State directory of the node; default: as its configuration says.")
     private @Nullable Path state;
+
+    @Option(names = "--socket", paramLabel = "PATH", description = "The node's admin socket, in place of its state directory.")
+    private @Nullable Path adminSocket;
 
     @Mixin
     private LoginOptions login = new LoginOptions();
@@ -104,19 +111,30 @@ public final class DoctorCommand implements Callable<Integer> {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logging) {
             logging.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).detachAndStopAllAppenders();
         }
+        if (adminSocket != null) {
+            state = adminSocket.toAbsolutePath().resolveSibling("");
+        }
+        final Optional<Path> startedWith = state == null || serverFile != null ? Optional.empty() : defaultsFileOf(state);
         final NodeConfiguration node;
         try {
+            if (startedWith.isPresent() && FileTrust.isSafeFromOtherUsers(startedWith.get())) {
+                serverFile = startedWith.get();
+            }
             node = configuration();
         } catch (final IOException e) {
             System.err.println("carillon: the server's option files cannot be read: " + e.getMessage()
                 + ". Install the database server first, or name its file with --server-config");
             return UNREADABLE;
         }
-        if (!List.of("root", node.user()).contains(System.getProperty("user.name"))) {
+        if (!List.of("root", node.user()).contains(System.getProperty("user.name")) && !Files.isWritable(node.stateDirectory())) {
             System.err.println("carillon: only root and user " + node.user() + " can read the node's files. Run the doctor as root");
             return UNREADABLE;
         }
         final Advice advice = new Advice(new Remedies(Supervisor.ofMachine(), serverFile));
+        if (startedWith.isPresent() && serverFile == null) {
+            advice.unchecked("The server's own option file " + startedWith.get() + ", since another user could change what the doctor "
+                + "finds there. The machine's usual files were examined instead. Name that file with --server-config");
+        }
         final List<ServerSession> servers = connect(node, advice);
         final ExaminedMachine machine = examine(node, servers, advice);
         Examination.all().forEach(check -> advice.take(check, machine));
@@ -128,6 +146,16 @@ public final class DoctorCommand implements Callable<Integer> {
         System.out.print(!json ? AdviceText.of(advice, source, Terminal.detect())
             : new ObjectMapper().writeValueAsString(Map.of("findings", advice.findings(), "unchecked", advice.unchecked())) + "\n");
         return advice.count(Level.ERROR) + advice.count(Level.WARNING) == 0 ? 0 : 1;
+    }
+
+    /** The option file with which the node's running server was started. The files of ./quickstart are known without asking. */
+    private static Optional<Path> defaultsFileOf(final Path stateDirectory) {
+        try {
+            return Quickstart.runs(stateDirectory.toAbsolutePath()) ? Optional.empty()
+                : new NodeServer(AdminSocket.of(stateDirectory)).commandLine().defaultsFile();
+        } catch (final IOException stopped) {
+            return Optional.empty(); // askSidecar reports it
+        }
     }
 
     /** A node of ./quickstart counts if the operator names it, or if this machine's own server knows nothing of Carillon. */
@@ -201,14 +229,22 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    private List<ServerSession> connect(final NodeConfiguration node, final Advice advice) throws IOException, SQLException {
-        final List<String> ofQuickstart = !Quickstart.runs(node.stateDirectory()) ? List.of()
-            : Quickstart.USUAL.listening(Quickstart.SERVER_SOCKET).stream().map(Path::toString).toList();
+    private List<ServerSession> connect(final NodeConfiguration node, final Advice advice) throws SQLException {
         try {
-            return new SessionOpener(login.account(TIMEOUT), advice).connect(login.servers(!addresses.isEmpty() ? addresses
-                : Stream.concat(Stream.of(node.socket()), ofQuickstart.stream()).distinct().toList()));
+            return new SessionOpener(login.account(TIMEOUT), advice)
+                .connect(addresses.isEmpty() ? serversOf(node) : new ChosenServers(login.servers(addresses)));
         } catch (final IllegalArgumentException wrong) {
             throw new CommandLine.ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
+        }
+    }
+
+    private ChosenServers serversOf(final NodeConfiguration node) {
+        final ChosenServers configured = new ChosenServers(List.of(ServerAddress.ofSocket(node.dataDirectory().resolve(node.socket()))));
+        try {
+            return state == null && !Quickstart.runs(node.stateDirectory()) ? configured
+                : new NodeServer(AdminSocket.of(node.stateDirectory())).servers();
+        } catch (final IOException stopped) {
+            return configured; // askSidecar reports it
         }
     }
 }

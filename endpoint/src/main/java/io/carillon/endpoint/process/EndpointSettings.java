@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -192,11 +191,7 @@ public record EndpointSettings(@Nullable ListenAddress listen, @Nullable ListenA
 
     /** As {@link #stateDirectory}, of an endpoint that runs. */
     public Path runningStateDirectory() throws IOException {
-        if (state != null) {
-            return state;
-        }
-        final Optional<Path> ofQuickstart = StateDirectories.PACKAGED.ofQuickstart(ControlClient.SOCKET);
-        return ofQuickstart.isPresent() ? ofQuickstart.get()
-            : StateDirectories.PACKAGED.only(CHOICE, Path::toString, ControlClient.SOCKET, OF_SIDECARS[0], OF_SIDECARS[1]);
+        return state != null ? state
+            : StateDirectories.PACKAGED.running(CHOICE, Path::toString, ControlClient.SOCKET, OF_SIDECARS[0], OF_SIDECARS[1]);
     }
 }

@@ -71,6 +71,14 @@ final class AskCommandsTest {
     }
 
     @Test
+    void theNodeIsNamedAsForOtherCommandsAlsoBeforeTheSubcommand() {
+        for (final String words : List.of("status --dir=" + state, "status --socket=" + state + "/admin.sock", "--dir=" + state + " status",
+            "--state=" + state + " status")) {
+            assertEquals(0, EndpointCommand.belowRoot().setOut(new PrintWriter(out)).execute(("endpoint " + words).split(" ")), words);
+        }
+    }
+
+    @Test
     void statusIsForPeopleAndForPrograms() throws IOException {
         assertEquals(0, run("status"), err.toString());
         assertTrue(out.toString().contains("node      n1  Synced  primary\nwriter    n2\n"), out.toString());

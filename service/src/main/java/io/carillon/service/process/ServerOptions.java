@@ -32,11 +32,16 @@ public record ServerOptions(Map<String, List<String>> values) {
 
     /** Reads {@code file}, or else the server's usual files. Throws {@link IOException} with the reason that the program gives. */
     public static ServerOptions read(final @Nullable Path file) throws IOException {
-        final List<String> command = new ArrayList<>(List.of(PROGRAM));
         if (file != null) {
             requireNotIgnored(file);
-            command.add("--defaults-file=" + file);
         }
+        return readAsTold(file == null ? List.of() : List.of("--defaults-file=" + file));
+    }
+
+    /** Reads the files and sections that a server reads which is started with {@code choices}, such as {@code --defaults-extra-file}. */
+    static ServerOptions readAsTold(final List<String> choices) throws IOException {
+        final List<String> command = new ArrayList<>(List.of(PROGRAM));
+        command.addAll(choices);
         // Only MariaDB's program knows which sections its server reads.
         command.add(output(List.of(PROGRAM, "--no-defaults", "--help"), false).contains("--mysqld") ? "--mysqld" : "mysqld");
         return parse(output(command, true));

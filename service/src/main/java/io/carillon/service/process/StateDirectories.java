@@ -48,6 +48,12 @@ public record StateDirectories(List<Path> beside, Path shared, Quickstart quicks
             + ": start the database server with Carillon, or name the node's state directory with " + choice);
     }
 
+    /** The node that a command means if none is named: as {@link #only}, or else a node of ./quickstart. The first file is a socket. */
+    public Path running(final String choice, final Function<Path, String> describe, final String... files) throws IOException {
+        final Optional<Path> ofQuickstart = ofQuickstart(files[0]);
+        return ofQuickstart.isPresent() ? ofQuickstart.get() : only(choice, describe, files);
+    }
+
     /** The first node of {@code ./quickstart} that listens at {@code socket}, unless this machine has a node of its own. */
     public Optional<Path> ofQuickstart(final String socket) throws IOException {
         return having(socket).isEmpty() ? quickstart.listening(Quickstart.STATE + "/" + socket).stream().map(Path::getParent).findFirst()

@@ -1,0 +1,74 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.cli.sql;
+
+import io.carillon.cli.node.NodeAddress;
+import io.carillon.service.process.Quickstart;
+import io.carillon.service.process.StateDirectories;
+import io.carillon.sql.ChosenServers;
+import io.carillon.sql.LoginOptions;
+import io.carillon.sql.NodeDiscovery;
+import io.carillon.sql.Nodes;
+import io.carillon.sql.ServerAddress;
+import io.carillon.sql.SqlAccount;
+import io.carillon.sql.StepFailure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+
+/** Which cluster a command works on by SQL, and as whom. */
+final class ClusterOptions {
+    @Mixin
+    private final NodeAddress node = new NodeAddress();
+
+    @Mixin
+    private final LoginOptions login = new LoginOptions();
+
+    /** Logs in at a cluster's servers. */
+    interface Connector {
+        Nodes connect(NodeDiscovery.Listener listener) throws StepFailure, InterruptedException;
+    }
+
+    /**
+     * Reads the option file and asks for the password. Wrong input is an {@link IllegalArgumentException}.
+     *
+     * @param named the servers on the command line, which counts before the option file.
+     */
+    Connector connector(final List<String> named, final Duration timeout) {
+        if (node.isGiven() && !named.isEmpty()) {
+            throw new IllegalArgumentException("name either a node, with --dir or --socket, or servers such as " + named.getFirst()
+                + ", but not both");
+        }
+        final List<ServerAddress> addresses = login.servers(named);
+        final SqlAccount account = login.account(timeout);
+        return listener -> new NodeDiscovery(account, listener).connect(choose(addresses));
+    }
+
+    private ChosenServers choose(final List<ServerAddress> addresses) throws StepFailure {
+        try {
+            return node.isGiven() || addresses.isEmpty() ? onThisMachine() : new ChosenServers(addresses);
+        } catch (final IOException notFound) {
+            throw new StepFailure("no server is named as an argument (HOST[:PORT], or the path of its socket), and "
+                + notFound.getMessage());
+        }
+    }
+
+    private ChosenServers onThisMachine() throws IOException {
+        try {
+            return new NodeServer(node.socket(StateDirectories.PACKAGED)).servers();
+        } catch (final IOException noNode) {
+            // A server of Galera has no sidecar, and a user who may not ask the sidecar may still have an account.
+            final Path usual = Path.of(LoginOptions.USUAL_SOCKET);
+            final List<Path> sockets = node.isGiven() ? List.of()
+                : Files.exists(usual) ? List.of(usual) : Quickstart.USUAL.listening(Quickstart.SERVER_SOCKET);
+            if (sockets.isEmpty()) {
+                throw noNode;
+            }
+            return new ChosenServers(sockets.stream().map(ServerAddress::ofSocket).toList());
+        }
+    }
+}

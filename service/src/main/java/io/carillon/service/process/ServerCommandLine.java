@@ -1,0 +1,42 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.service.process;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The arguments with which a running database server was started. Unlike its open files, they are readable without privileges. */
+public record ServerCommandLine(List<String> arguments) {
+    public static ServerCommandLine of(final long pid) throws IOException {
+        final byte[] words = Files.readAllBytes(Path.of("/proc", Long.toString(pid), "cmdline"));
+        return new ServerCommandLine(Stream.of(new String(words, StandardCharsets.UTF_8).split("\0")).skip(1).toList());
+    }
+
+    /** The file that the server has read in place of the usual ones. */
+    public Optional<Path> defaultsFile() {
+        return Optional.of(options().text("defaults_file", "")).filter(name -> !name.isEmpty()).map(Path::of);
+    }
+
+    /** The socket that the arguments name, or else the server's option files as they are now; {@code otherwise} if neither does. */
+    public Path socket(final String otherwise) throws IOException {
+        final ServerOptions given = options();
+        if (given.text("socket", "").startsWith("/")) {
+            return Path.of(given.text("socket", ""));
+        }
+        final ServerOptions ofFiles = given.has("no_defaults") ? ServerOptions.NONE : ServerOptions.readAsTold(
+            arguments.stream().filter(argument -> argument.matches("--defaults-(file|extra-file|group-suffix)=.*")).toList());
+        return Path.of(given.text("datadir", ofFiles.text("datadir", "/var/lib/mysql")))
+            .resolve(given.text("socket", ofFiles.text("socket", otherwise)));
+    }
+
+    /** A server takes no positional arguments, so a word without a dash is the value of the option before it. */
+    private ServerOptions options() {
+        return ServerOptions.parse(String.join("\n", arguments).replaceAll("\n(?!-)", "="));
+    }
+}

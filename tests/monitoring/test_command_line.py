@@ -1,0 +1,65 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""All commands find their node, and log in, in the same way."""
+import json
+import os
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from rig import ROOT
+
+SQL_COMMANDS = (['check'], ['alter', '--dry-run', 'OPTIMIZE TABLE nowhere.t'], ['doctor'])
+AS_ROOT = ('--defaults-file=/dev/null', '--user=root')
+
+
+def carillon(*words, **environment):
+    return subprocess.run([f'{ROOT}/dist/bin/carillon', *map(str, words)], env={**os.environ, **environment}, stdin=subprocess.DEVNULL,
+                          capture_output=True, text=True, check=False)
+
+
+def said(done):
+    return ' '.join((done.stdout + done.stderr).split())
+
+
+def state(cluster, node):
+    return Path(cluster.socket(node)).with_name('data.carillon')
+
+
+@pytest.mark.parametrize(('node', 'option'), [(1, '--dir={}'), (2, '--state={}'), (3, '--socket={}/admin.sock')])
+def test_one_option_leads_to_a_sidecar_and_to_its_server(shared_cluster, node, option):
+    choice = option.format(state(shared_cluster, node))
+    assert json.loads(carillon('status', '--json', choice).stdout)['node'] == f'n{node}'
+    report = json.loads(carillon('check', '--json', '--database=nowhere', *AS_ROOT, choice).stdout)
+    assert report['nodes'][0]['address'] == shared_cluster.socket(node)
+
+
+@pytest.mark.parametrize('command', SQL_COMMANDS, ids=lambda command: command[0])
+def test_the_option_file_gives_the_login_and_dir_overrides_its_server(shared_cluster, tmp_path, command):
+    (tmp_path / '.my.cnf').write_text(f'[client]\nuser=stranger\npassword=swordfish\nsocket={shared_cluster.socket(1)}\n')
+    text = said(carillon(*command, '--dir', state(shared_cluster, 2), HOME=str(tmp_path)))
+    assert shared_cluster.socket(2) in text and "Access denied for user 'stranger'" in text and 'swordfish' not in text
+
+
+def test_no_other_server_stands_in_for_a_node_that_is_not_there(shared_cluster, tmp_path):
+    (tmp_path / '.my.cnf').write_text(f'[client]\nuser=root\nsocket={shared_cluster.socket(1)}\n')
+    for command, status in ((['status'], 1), (['check'], 3), (['alter', '--abandon'], 1)):
+        done = carillon(*command, '--dir', tmp_path, HOME=str(tmp_path))
+        assert done.returncode == status and f'no sidecar answers at {tmp_path}/admin.sock' in said(done)
+
+
+def test_another_server_at_the_nodes_socket_is_refused(shared_cluster):
+    socket = Path(shared_cluster.socket(3))
+    aside = socket.rename(socket.with_name('aside.sock'))
+    try:
+        socket.symlink_to(shared_cluster.socket(1))
+        done = carillon('alter', '--abandon', *AS_ROOT, '--dir', state(shared_cluster, 3))
+    finally:
+        aside.replace(socket)
+    assert done.returncode == 1 and 'is not that of the chosen node' in said(done)
+
+
+def test_a_node_and_servers_exclude_each_other(shared_cluster):
+    done = carillon('check', '--dir', state(shared_cluster, 1), shared_cluster.socket(2))
+    assert done.returncode == 2 and 'but not both' in said(done)
