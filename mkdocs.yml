@@ -50,6 +50,7 @@ nav:
       - Upgrading: upgrade.md
       - Troubleshooting: troubleshooting.md
   - Reference:
+      - Commands: commands.md
       - Options: options.md
       - Files: files.md
       - Endpoint reference: endpoint-reference.md
