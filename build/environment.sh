@@ -32,7 +32,7 @@ carillon_use_cache() {
     carillon_prepend LD_LIBRARY_PATH "$libraries"
     carillon_prepend LIBRARY_PATH "$libraries"
     carillon_prepend C_INCLUDE_PATH "$tree/usr/include"
-    carillon_prepend PYTHONPATH "$tree/usr/lib/python3/dist-packages"
+    carillon_prepend PYTHONPATH "$tree/usr/lib/python3/dist-packages" "$tree/usr/share/mkdocs/themes"
     carillon_prepend PERL5LIB "$tree/usr/share/perl5" "$libraries"/perl5/*
     carillon_prepend NODE_PATH /usr/share/nodejs "$tree/usr/share/nodejs"
     # An empty entry stands for the default in the next two variables.

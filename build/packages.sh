@@ -15,7 +15,7 @@ has_sign() {
     case $1 in
         /*) compgen -G "$1" || compgen -G "${CARILLON_PACKAGES:-}$1" ;;
         *.h) gcc -E -x c - <<<"#include <$1>" ;;
-        python:*) /usr/bin/python3 -c 'import importlib.util, sys; sys.exit(not importlib.util.find_spec(sys.argv[1]))' "${1#*:}" ;;
+        python:*) /usr/bin/python3 -c "import ${1#*:}" ;;
         php:*) php --ri "${1#*:}" ;;
         *) type -P "$1" ;;
     esac >/dev/null 2>&1
