@@ -13,6 +13,7 @@ from rig.machines import ENVIRONMENT, Image, mount_system, overlay, run
 
 CHECKOUT = '/srv/carillon'
 PATIENCE_S = 30
+USER, USER_ID = 'newcomer', 1500
 # How this machine reaches the repositories of Debian, Maven and conda-forge, where that takes a proxy or a CA of its own.
 PROXIES = ('http_proxy', 'https_proxy', 'no_proxy')
 OWN_AUTHORITIES = '/usr/local/share/ca-certificates'
@@ -25,6 +26,7 @@ class BareRoot:
     def __init__(self, place: str, name: str, release: int, again: bool = False) -> None:
         self.path, self.release = Path(place, name), release
         self.environment = {**ENVIRONMENT, **{name: os.environ[name] for name in PROXIES if name in os.environ}}
+        self.is_root = True
         maven = Path(place, f'{name}.maven')
         if not (again and self.path.exists()):
             image = Image(place, 'bare', (), release=release)
@@ -50,6 +52,8 @@ class BareRoot:
     def check_out(self, commit: str) -> None:
         """Puts that commit of this repository at CHECKOUT."""
         checkout = str(self.inside(CHECKOUT))
+        if os.path.exists(checkout):
+            run('chown', '-R', '0:0', checkout)  # git refuses the repository of another user
         run('git', 'init', '--quiet', checkout)
         run('git', '-C', checkout, 'fetch', '--quiet', ROOT, commit)
         run('git', '-C', checkout, 'checkout', '--quiet', '--force', commit)
@@ -62,12 +66,23 @@ class BareRoot:
         shutil.copy(TRUSTED, self.inside('/etc/micromamba-authorities.pem'))
         self.environment['MAMBA_SSL_VERIFY'] = '/etc/micromamba-authorities.pem'
 
+    def become_user(self) -> None:
+        """From now on scripts run as an ordinary user without sudo, who owns the checkout."""
+        home = f'/home/{USER}'
+        if not self.inside(home).exists():
+            self.do(f'useradd --create-home --uid {USER_ID} {USER} && if [ -d ~/.m2 ]; then cp -a ~/.m2 {home}; fi')
+        self.do(f'chown -R {USER}: {home} {CHECKOUT}')
+        self.environment.update(HOME=home, PATH='/usr/local/bin:/usr/bin:/bin')
+        self.is_root = False
+
     def command(self, script: str) -> list[str]:
-        print(f'debian{self.release}# {script}', flush=True)
-        return ['chroot', str(self.path), 'bash', '-c', f'cd {CHECKOUT if self.inside(CHECKOUT).exists() else "/"} && {script}']
+        print(f'debian{self.release}{"#" if self.is_root else "$"} {script}', flush=True)
+        user = [] if self.is_root else [f'--userspec={USER_ID}:{USER_ID}']
+        directory = CHECKOUT if self.inside(CHECKOUT).exists() else '/'
+        return ['/usr/sbin/chroot', *user, str(self.path), 'bash', '-c', f'cd {directory} && {script}']
 
     def shell(self, script: str) -> tuple[int, str]:
-        """Runs the script as root, in CHECKOUT if that exists, and shows its output as it comes. Returns exit status and output."""
+        """Runs the script, in CHECKOUT if that exists, and shows its output as it comes. Returns exit status and output."""
         lines = []
         with subprocess.Popen(self.command(script), env=self.environment, text=True, errors='replace', stdin=subprocess.DEVNULL,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
