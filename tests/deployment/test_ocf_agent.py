@@ -12,7 +12,7 @@ from xml.etree import ElementTree
 import pytest
 
 from rig import HERE, ROOT, own_tmpdir, until
-from rig.host import SERVER_USER, give_to_server, worker_port
+from rig.host import SERVER_USER, give_to_server, mariadb_basedir, worker_port
 from rig.plain_server import PlainServer
 
 SUCCESS, ERR_GENERIC, ERR_ARGS, ERR_INSTALLED, ERR_CONFIGURED, NOT_RUNNING, PROMOTED, FAILED_PROMOTED = 0, 1, 2, 5, 6, 7, 8, 9
@@ -37,7 +37,7 @@ class Agent:
     def __init__(self, place):
         self.place = Path(place)
         self.parameters = {'config': f'{place}/my.cnf', 'pid_file': f'{place}/node/pid', 'state_dir': f'{place}/node/state',
-                           'carillon': f'{ROOT}/dist/bin/carillon', 'user': SERVER_USER}
+                           'carillon': f'{ROOT}/dist/bin/carillon', 'user': SERVER_USER, 'binary': f'{mariadb_basedir()}/sbin/mariadbd'}
         self.reason = ''
         self.configure()
         (self.place / 'node').mkdir()
@@ -50,6 +50,7 @@ class Agent:
 
     def __call__(self, action, **parameters):
         environment = {f'OCF_RESKEY_{name}': value for name, value in {**self.parameters, **parameters}.items()}
+        environment['LD_LIBRARY_PATH'] = os.environ.get('LD_LIBRARY_PATH', '')  # for a server in the user's cache
         done = subprocess.run(['/usr/bin/prlimit', '--nofile=1024:', f'{ROOT}/packaging/pacemaker/server', action],  # Pacemaker's limit
                               capture_output=True, text=True, check=False,
                               env={**environment, 'PATH': str(self.place), 'HA_RSCTMP': str(self.place), 'OCF_RESOURCE_INSTANCE': 'db:0'})

@@ -11,7 +11,7 @@ import pytest
 from monitoring.test_doctor import report_of
 from rig import ROOT, mysql
 from rig.changed_programs import copy_with_names, misspelt
-from rig.host import give_to_server
+from rig.host import SERVER_USER, give_to_server, mariadb_basedir
 from rig.mysql_groups import prepare
 
 NODES = 'wsrep_cluster_address = gcomm://127.0.0.1,127.0.0.2,127.0.0.3'
@@ -29,7 +29,8 @@ def examine(place):
     untouched = data.stat().st_mtime_ns
 
     def run(*lines, program=None, before='true'):
-        settings = ('[mysqld]', 'user = mysql', 'datadir = @/data', 'log_error = @/data/error.log', 'socket = @/no.sock', NODES, *lines, '')
+        settings = ('[mysqld]', f'user = {SERVER_USER}', 'datadir = @/data', 'log_error = @/data/error.log', 'socket = @/no.sock',
+                    NODES, *lines, '')
         Path(place, 'my.cnf').write_text('\n'.join(settings).replace('@', str(place)))
         report = report_of(f'--server-config={place}/my.cnf', *([f'--server-program={program}'] if program else []), before=before)
         assert data.stat().st_mtime_ns == untouched
@@ -51,7 +52,7 @@ def expect(report, *phrases):
 
 
 def test_all_that_the_server_accepts_is_no_mistake(examine):
-    sample = next(Path('/usr/share').glob('m*/wsrep.cnf'))
+    sample = next(mariadb_basedir().glob('share/m*/wsrep.cnf'))
     report = examine(f'!include {sample}', *MARIADB, 'wsrep_on = OFF', 'enable-wsrep-on', 'binlog_form = 2', 'wsrep_slave_thr = 4',
                      'loose-wsrep_of_another_version = 1', 'skip-wsrep-log-conflicts', 'server_audit_logging = ON', 'log_bin = @/data/bin',
                      'aria_log_dir_path = @/data', 'general_log', 'general_log_file = @/data/all.log', 'source1.replicate_do_db = shop')

@@ -25,9 +25,9 @@ here=$(dirname "$0")
 [[ $* != *'--role donor'* ]] || while [ -e "$here/hold" ]; do sleep 0.1; done
 PATH=$here/slow:$PATH exec wsrep_sst_rsync "$@"
 """
-SLOW_RSYNC = """#!/bin/bash
+SLOW_RSYNC = f"""#!/bin/bash
 [[ $* != *shop/* ]] || set -- --bwlimit=5m "$@"
-exec /usr/bin/rsync "$@"
+exec {shutil.which("rsync")} "$@"
 """
 
 

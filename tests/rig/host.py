@@ -31,6 +31,11 @@ def scratch(name: str) -> str:
     return os.environ.get('RIG', shared_scratch(name)) + (f'/w{WORKER}' if WORKER else '')
 
 
+def mariadb_basedir() -> Path:
+    """It is /usr, unless build/install-packages has unpacked the server for this user."""
+    return Path(shutil.which('mariadbd') or '/usr/sbin/mariadbd').resolve().parents[1]
+
+
 def give_to_server(path: str | Path) -> None:
     if IS_ROOT:
         shutil.chown(path, SERVER_USER, SERVER_USER)

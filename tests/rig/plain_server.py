@@ -8,7 +8,7 @@ from types import TracebackType
 import pymysql
 
 from rig import HERE, Failure, own_tmpdir, require, until
-from rig.host import SERVER_USER, give_to_server, worker_port
+from rig.host import SERVER_USER, give_to_server, mariadb_basedir, worker_port
 
 PORT = worker_port(27041)
 
@@ -50,7 +50,7 @@ class PlainServer:
                  f'--port={self.port}', '--bind-address=127.0.0.1', f'--pid-file={self.place}/pid', '--skip-name-resolve',
                  '--proxy-protocol-networks=localhost', f'--ssl-cert={cert}', f'--ssl-key={key}', f'--ssl-ca={cert}', '--local-infile=1',
                  '--max-connections=1000', '--max-allowed-packet=64M', '--innodb-buffer-pool-size=256M',
-                 '--innodb-flush-log-at-trx-commit=0', f'--tmpdir={tmpdir}', *self.options],
+                 '--innodb-flush-log-at-trx-commit=0', f'--tmpdir={tmpdir}', f'--basedir={mariadb_basedir()}', *self.options],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         try:
             until(self.answers, 'the server answers', 60)
