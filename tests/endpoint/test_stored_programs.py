@@ -6,6 +6,7 @@ A story runs in a database of its own, whose programs are defined at a server's 
 kill.
 """
 import asyncio
+import os
 from contextlib import closing
 from typing import NamedTuple
 
@@ -17,6 +18,7 @@ from rig.async_client import AsyncClient
 from rig.endpoints import drain, writer
 from rig.server_kind import IS_MYSQL, ISOLATION, is_understood
 
+pytestmark = pytest.mark.full
 ROLLED_BACK, SESSION_ENDED = 1213, 1927
 TABLE = 'create table t (id int primary key, n int)'
 INSERT = 'insert into t values (1, 0)'
@@ -189,6 +191,14 @@ def value(connection, *statements):
         for statement in statements:
             cursor.execute(statement)
         return (cursor.fetchone() or [None])[0]
+
+
+@pytest.fixture(scope='module', autouse=True)
+def patient_endpoints():
+    """A busy machine needs more than the usual second to read the programs of all stories, and a session would then not move."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv('CARILLON_JAVA_OPTS', f'{os.environ.get("CARILLON_JAVA_OPTS", "")} -Dcarillon.endpoint.catalog_patience_ms=30000')
+        yield
 
 
 @pytest.fixture

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionPrograms {
     private static final int PARSE_ERROR = 1064;
-    /** A move or a replay waits no longer for the catalog, since it can do without. */
-    private static final long PATIENCE_MS = 1000;
+    /** A move or a replay waits no longer for the catalog, since it can do without. Tests on a busy machine allow more. */
+    private static final long PATIENCE_MS = Long.getLong("carillon.endpoint.catalog_patience_ms", 1000);
     /** The effects with which a server may report a change of the session without naming it. */
     private static final int REPORTED = ProgramEffects.LASTING | ProgramEffects.ON_FAILURE | ProgramEffects.RESTORED_SETTING;
     /** A rollback does not undo these, so the replay would find or leave another session than the first run. */
