@@ -56,6 +56,7 @@ class TestMysql:
         assert campaign.run(nodes, program).finding.kind == 'row lost'
 
     @pytest.mark.parametrize('ending', ['COMMIT', 'DROP TABLE t'])
+    @pytest.mark.full
     def test_judge_notices_a_change_on_one_node(self, nodes, ending):
         program = one_session('CREATE TABLE t (id INT PRIMARY KEY, n INT)', 'INSERT INTO t VALUES (1, 1)', 'SET sql_log_bin = 0',
                               'UPDATE t SET n = 2', 'SET sql_log_bin = 1', ending)

@@ -111,6 +111,8 @@ class Container:
     (['CARILLON_STOP_WAIT=1m'], 'expected a number of seconds'),
     (['CARILLON_REPLICAS=all'], "CARILLON_REPLICAS is 'all'"),
 ])
+@pytest.mark.root
+@pytest.mark.full
 def test_mistakes_are_named(place, variables, words):
     assert words in Container(place, 'mariadb').refusal(*variables)
 
@@ -120,6 +122,8 @@ def test_mistakes_are_named(place, variables, words):
     ('MYSQL_DATABASE=shop', 'a new cluster needs one of MYSQL_ROOT_PASSWORD'),
     ('CARILLON_SERVER=mariadb', 'this is the image with mysql'),
 ])
+@pytest.mark.root
+@pytest.mark.full
 def test_what_mysql_lacks_is_named(place, variable, words):
     assert words in Container(place, 'mysql').refusal(variable)
 
@@ -129,6 +133,8 @@ def test_what_mysql_lacks_is_named(place, variable, words):
                                                  ('mariadb', 'user.frm', 'but the database mysql within one'),
                                                  ('mysql', 'general_log.CSM', 'but the database mysql within one'),
                                                  ('mysql', 'mysql.ibd', 'no directory mysql')])
+@pytest.mark.root
+@pytest.mark.full
 def test_volume_that_the_server_cannot_open_stays_as_it_is(place, server, file, words):
     container = Container(place, server)
     (container.volume / file).parent.mkdir(exist_ok=True)
@@ -137,8 +143,9 @@ def test_volume_that_the_server_cannot_open_stays_as_it_is(place, server, file, 
     assert [(each, each.read_text()) for each in container.volume.rglob('*') if each.is_file()] == [(container.volume / file, 'data')]
 
 
-@pytest.mark.parametrize('server, options', [('mariadb', ()), ('mysql', ()),
+@pytest.mark.parametrize('server, options', [('mariadb', ()), pytest.param('mysql', (), marks=pytest.mark.full),
                                              pytest.param('mysql', ('--wsrep-new-cluster',), marks=pytest.mark.long)])
+@pytest.mark.root
 def test_first_start_makes_the_accounts_and_a_new_container_runs_on_a_copy(place, server, options):
     container = Container(place, server)
     with container.running('MARIADB_RANDOM_ROOT_PASSWORD=yes', 'MARIADB_DATABASE=shop', 'MARIADB_USER=app', f'MARIADB_PASSWORD={PASSWORD}',
@@ -164,6 +171,8 @@ def write_and_read(inside, server):
     pytest.param('mariadb', 'CREATE USER mysql@localhost IDENTIFIED VIA unix_socket;', False, marks=pytest.mark.long),
     pytest.param('mysql', '', True, marks=pytest.mark.long),
     pytest.param('mysql', '', False, marks=pytest.mark.long)])
+@pytest.mark.root
+@pytest.mark.full
 def test_plain_volume_gets_the_socket_account(place, server, accounts, is_forced):
     container = Container(place, server)
     container.fill_as_plain_server(accounts)
@@ -175,6 +184,7 @@ def test_plain_volume_gets_the_socket_account(place, server, accounts, is_forced
 
 @pytest.mark.long
 @pytest.mark.parametrize('server', ['mariadb', 'mysql'])
+@pytest.mark.root
 def test_account_with_a_password_stays_and_the_probe_names_the_remedy(place, server):
     container = Container(place, server)
     container.fill_as_plain_server("CREATE USER mysql@localhost IDENTIFIED BY 'own';")
@@ -183,6 +193,8 @@ def test_account_with_a_password_stays_and_the_probe_names_the_remedy(place, ser
         assert write_and_read(inside, server) == '7\n8\n'
 
 
+@pytest.mark.root
+@pytest.mark.full
 def test_data_directory_below_the_mount_is_not_taken_for_an_empty_volume(place):
     container = Container(place, 'mariadb')
     (container.volume / 'data/mysql').mkdir(parents=True)
@@ -190,6 +202,8 @@ def test_data_directory_below_the_mount_is_not_taken_for_an_empty_volume(place):
     assert 'has one in /var/lib/mysql/data' in container.refusal()
 
 
+@pytest.mark.root
+@pytest.mark.full
 def test_memory_limit_below_the_need_is_warned_of(place):
     container = Container(place, 'mariadb')
     Path(place, 'etc/conf.d/pool.cnf').write_text('[mariadb]\ninnodb-buffer-pool-size = 1g\n', encoding='utf-8')

@@ -5,6 +5,8 @@ import re
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from rig import ROOT
 
 PAGES = [Path(ROOT, 'README.md'), *Path(ROOT, 'docs').rglob('*.md')]
@@ -18,6 +20,7 @@ def test_documented_paths_exist():
     assert [name for name in NAMED if not Path(ROOT, 'bench', name).exists()] == []
 
 
+@pytest.mark.full
 def test_python_commands_explain_themselves():
     assert len(IN_PYTHON) > 30
     for name in IN_PYTHON:

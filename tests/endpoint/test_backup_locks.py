@@ -13,7 +13,7 @@ from rig import until
 from rig.observers import get, overview
 from rig.server_kind import IS_MYSQL
 
-pytestmark = pytest.mark.servers(ADDRESSES='own', HTTP='yes')
+pytestmark = [pytest.mark.full, pytest.mark.servers(ADDRESSES='own', HTTP='yes')]
 READ_LOCK = 'flush tables with read lock'
 EXPORT = 'flush tables ticket for export'
 LOCKS = [READ_LOCK] if IS_MYSQL else [

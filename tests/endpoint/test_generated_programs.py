@@ -24,19 +24,22 @@ REFUSED_SHARES_MAX = {'kill': 0.65, 'drain': 0.35, 'conflict': 0.3}
 
 
 @pytest.fixture(scope='module')
-def verdicts():
-    """All programs run together, so that they share their faults."""
+def verdicts(request):
+    """All programs of the chosen tests run together, so that they share their faults."""
+    has_seeds = any(item.module is request.module and item.get_closest_marker('full') for item in request.session.items)
+
     async def run(campaign):
         await campaign.create_schema()
-        return await campaign.run(SEEDED + [program for program in KEPT for _ in range(COPIES)])
+        return await campaign.run((SEEDED if has_seeds else []) + [program for program in KEPT for _ in range(COPIES)])
     with servers(f'{ROOT}/target/endpoint-programs/logs') as (faults, lone_server):
-        return asyncio.run(run(Campaign(faults, lone_server, slots=200)))
+        return asyncio.run(run(Campaign(faults, lone_server, slots=200 if has_seeds else 60)))
 
 
 def findings(verdicts):
     return '\n'.join(f'{each.history.program.name}: {each}\n{each.history}\n' for each in verdicts if each.difference)
 
 
+@pytest.mark.full
 def test_seeded_programs_fit_a_lone_server(verdicts):
     seeded = [each for each in verdicts if each.history.program.name.startswith('seed ')]
     assert len(seeded) == len(SEEDED)
@@ -50,6 +53,7 @@ def test_kept_program_fits_a_lone_server(verdicts, program):
     assert not (found := findings(copies)), found
 
 
+@pytest.mark.full
 def test_endpoints_do_not_give_up(verdicts):
     tally = Tally()
     tally.add(each for each in verdicts if each.history.program.name.startswith('seed '))

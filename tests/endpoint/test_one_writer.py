@@ -23,7 +23,7 @@ DEADLOCK, READ_ONLY, SESSION_ENDED, GONE = 1213, 1290, 1927, (2006, 2013)
 COM_BINLOG_DUMP = 0x12
 CLIENTS, TURNS = 6, 60
 
-pytestmark = pytest.mark.servers(ADDRESSES='own', EXTRA='--log-bin=binlog --log-slave-updates --server-id=1')
+pytestmark = [pytest.mark.full, pytest.mark.servers(ADDRESSES='own', EXTRA='--log-bin=binlog --log-slave-updates --server-id=1')]
 schemas = itertools.count()
 
 

@@ -16,6 +16,7 @@ from rig.async_client import IN_TRANSACTION, AsyncClient
 from rig.endpoints import drain, writer
 from rig.server_kind import IS_MYSQL, is_understood, numbers
 
+pytestmark = pytest.mark.full
 REFUSED = 1213
 LOST_VALUE = 1644
 FIX = 'select v from common.a'

@@ -13,6 +13,7 @@ from rig.endpoints import Endpoint, drain, writer
 from rig.host import SERVER_USER, give_to_server
 from rig.ledger import Ledger
 
+pytestmark = pytest.mark.full
 INTERRUPTED, DENIED = 1317, 1045
 
 

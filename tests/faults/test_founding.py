@@ -24,7 +24,7 @@ def empty_nodes(place):
                     OPTS='carillon.expect=3;carillon.min_voters=2')
     subprocess.run([f'{HERE}/stage-dist', place], check=True)
     yield nodes
-    nodes.do('down', check=False)
+    nodes.do('end')
 
 
 def await_unready(nodes, node, words):
@@ -33,6 +33,7 @@ def await_unready(nodes, node, words):
 
 def test_nodes_that_start_alike_begin_one_cluster_that_keeps_two_voters(empty_nodes):
     nodes = empty_nodes
+    nodes.settings['SSL'] = '1'
     nodes.do('launch', 2)
     nodes.do('launch', 3)
     await_unready(nodes, 2, 'connected (now 2)')

@@ -112,6 +112,7 @@ def site(cluster):
 
 
 @pytest.mark.servers(OPTS=SHORT_WAIT, FLUSH='1')
+@pytest.mark.full
 def test_commits_that_the_group_lacks_are_saved_as_sql_and_reported(site):
     cluster = site.cluster
     site.stop(3)

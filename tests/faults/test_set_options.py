@@ -65,6 +65,7 @@ def test_bad_option_changes_nothing(shared_cluster, bad, message):
     assert shown(shared_cluster)['gcs.fc_debug'] == '0'
 
 
+@pytest.mark.full
 def test_next_sidecar_has_the_change(shared_cluster):
     change(shared_cluster, 'pc.weight=3')
     assert weights(shared_cluster) == {'n1': 3}
@@ -77,6 +78,7 @@ def test_next_sidecar_has_the_change(shared_cluster):
     assert shown(shared_cluster)['pc.weight'] == '3'
 
 
+@pytest.mark.full
 def test_arbitrator_takes_a_weight(shared_cluster):
     arbitrator = Arbitrator(shared_cluster, 'garb', 4)
     try:

@@ -13,6 +13,7 @@ import pytest
 from rig import ROOT, Cluster, until
 from rig.host import give_to_server, worker_port
 
+pytestmark = pytest.mark.full
 SNAPSHOT_USER = "create user sst@localhost identified by 'sst'", 'grant all on *.* to sst@localhost'
 
 

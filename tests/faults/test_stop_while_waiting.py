@@ -10,7 +10,7 @@ import pytest
 
 from rig import HERE, LogTail, until
 
-pytestmark = pytest.mark.servers(NODES='2', OPTS='pc.wait_prim_timeout=P1D')
+pytestmark = [pytest.mark.full, pytest.mark.servers(NODES='2', OPTS='pc.wait_prim_timeout=P1D')]
 # Far below the grace periods of systemd and Kubernetes, and enough for a busy machine.
 PROMPTLY_S = 15
 

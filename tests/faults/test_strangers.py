@@ -10,6 +10,8 @@ import pytest
 from rig import Cluster, LogTail, until
 from rig.host import give_to_server, worker_port
 
+pytestmark = pytest.mark.full
+
 
 def directory(cluster, node):
     return os.path.dirname(cluster.socket(node))

@@ -5,6 +5,8 @@ import pytest
 
 from rig.plain_server import PlainServer
 
+pytestmark = pytest.mark.full
+
 
 @pytest.mark.servers(NODES='2')
 def test_temporary_table_survives_the_start_of_other_servers(cluster, place):

@@ -10,6 +10,7 @@ import pytest
 from monitoring.test_doctor import doctor
 from rig import until
 from rig.changed_programs import changed_library, misspelt
+from rig.host import SERVER_USER
 from rig.mysql_groups import is_running
 from rig.observers import await_problem, state_directory
 
@@ -79,8 +80,10 @@ def test_log_names_the_missing_symbol(lacking):
     assert 'gtid_domain is off, because the server does not export wsrep_gtid_domain_iQ' in Path(lacking.log_file(2)).read_text()
 
 
-def test_status_metrics_and_doctor_show_what_is_off(lacking):
+def test_status_metrics_and_doctor_show_what_is_off(lacking, tmp_path):
     for name in ('gtid_domain', 'lock_watch'):
         await_problem(lacking.http(2), 'protection', f'{name} is off on n2', f'carillon_protection_off{{protection="{name}"}} 1')
-    findings = ' '.join(doctor('--server-config=/dev/null', '--dir', state_directory(lacking, 2), lacking.socket(2)))
+    (tmp_path / 'my.cnf').write_text(f'[mysqld]\nuser = {SERVER_USER}\n')
+    findings = ' '.join(doctor(f'--server-config={tmp_path}/my.cnf', '--user=root', '--dir', state_directory(lacking, 2),
+                               lacking.socket(2)))
     assert 'lock_watch is off on n2' in findings and 'partial_rollbacks' not in findings

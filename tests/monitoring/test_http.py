@@ -101,6 +101,7 @@ def test_foreign_pages_are_refused(nodes, header):
     assert {get(LOCAL, path, header)[0] for path in PATHS[3:]} == {403}
 
 
+@pytest.mark.full
 def test_a_crowd_is_bounded_and_unnoticed_by_the_ring(nodes):
     """Ten thousand connections stay open on this side: silent ones, half requests, and endless headers."""
     _, most = resource.getrlimit(resource.RLIMIT_NOFILE)

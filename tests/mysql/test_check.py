@@ -5,6 +5,8 @@ import pytest
 
 from replication.check_scenarios import CheckScenarios
 
+pytestmark = pytest.mark.full
+
 
 class TestCheck(CheckScenarios):
     @pytest.fixture

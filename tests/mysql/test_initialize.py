@@ -5,8 +5,12 @@ import subprocess
 from pathlib import Path
 
 from mysql.five_lines import documented_lines
+import pytest
+
 from rig import mysql, own_tmpdir
 from rig.host import SERVER_USER, give_to_server
+
+pytestmark = pytest.mark.full
 
 
 def test_documented_settings_initialize_and_need_the_plugin(place):

@@ -7,7 +7,7 @@ import pytest
 from rig import mysql
 from rig.changed_programs import changed_library, misspelt
 
-pytestmark = pytest.mark.mysql_settings(nodes=1)
+pytestmark = [pytest.mark.full, pytest.mark.mysql_settings(nodes=1)]
 
 PLUGIN = mysql.PLACE / 'dist/lib/libcarillon_mysql.so'
 

@@ -10,7 +10,7 @@ import pytest
 
 from rig import until
 
-pytestmark = pytest.mark.mysql_settings(nodes=2, wsrep_provider_options='gcs.fc_limit=20;gcs.fc_factor=0.75')
+pytestmark = [pytest.mark.full, pytest.mark.mysql_settings(nodes=2, wsrep_provider_options='gcs.fc_limit=20;gcs.fc_factor=0.75')]
 
 EARLY = {'early_plugin_load': 'libcarillon_mysql.so', 'plugin_load_add': 'mysql_clone.so'}
 REFUSED = [

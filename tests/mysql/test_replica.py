@@ -136,6 +136,7 @@ def test_client_cannot_write_under_a_gtid(move):
         assert not move.group.value(1, f"select gtid_subset('{gtid}', @@gtid_executed)")
 
 
+@pytest.mark.full
 def test_stop_and_start_move_the_role(move):
     first = move.replicating()
     second = first % 3 + 1
@@ -153,6 +154,7 @@ def test_stop_and_start_move_the_role(move):
     assert roles(move) == ['Active', 'Standby', 'Standby']
 
 
+@pytest.mark.full
 def test_doctor_and_status_name_a_channel_that_is_stopped_or_cannot_connect(move):
     node = move.replicating()
 
@@ -199,6 +201,7 @@ def test_replica_threads_meet_writers_of_other_nodes(move):
     move.require_equal('shared')
 
 
+@pytest.mark.full
 def test_another_node_takes_over_from_a_killed_one(move):
     with Load(move.source, 'killed') as load:
         load.await_commits()

@@ -207,6 +207,7 @@ def test_odd_session_may_use_other_tables(shared_mysql_group):
 
 @pytest.mark.parametrize('origin, statement', [(1, 'insert into t (id) values (0)'), (2, 'insert into t (id) values (0)'),
                                                (2, 'select * from t for update')])
+@pytest.mark.full
 def test_odd_session_that_has_waited_for_a_new_division_leaves_no_table_open(shared_mysql_group, origin, statement):
     group = shared_mysql_group
     fresh(group, 'd', 'create table t (id int primary key)', f'insert into t values {", ".join(f"({-row})" for row in range(1, 9))}')

@@ -11,6 +11,7 @@ import pytest
 
 from rig import ROOT, mysql, until
 
+pytestmark = pytest.mark.full
 NO_HISTORY = '00000000-0000-0000-0000-000000000000'
 
 

@@ -98,6 +98,7 @@ def test_batch_runs_no_trigger_again(shared_cluster):
 
 
 @pytest.mark.servers(THREADS='1', NODES='2')  # with several appliers MariaDB gives two versions the same time, also without batches
+@pytest.mark.full
 def test_batch_keeps_each_version_that_a_cascade_makes(cluster):
     create_shop(cluster)
     cluster.sql(1, 'insert into shop.item (id) values (1000)', 'insert into shop.versions values (1, 1000)')
@@ -152,6 +153,7 @@ def test_nodes_are_equal_after_generated_runs(shared_cluster):
 
 
 @pytest.mark.servers(EXTRA='--log-bin=log --log-slave-updates --wsrep-gtid-mode=ON --wsrep-gtid-domain-id=7 --server-id=1', NODES='2')
+@pytest.mark.full
 def test_binary_log_has_a_transaction_for_each_write_set(cluster):
     create_shop(cluster)
     assert commits_for_updates(cluster) >= COMMITS_WITHOUT_BATCHES
@@ -178,6 +180,7 @@ def fail_a_batch(cluster, point=None):
         await_applier_at(cluster, point)
 
 
+@pytest.mark.full
 def test_vote_after_a_failed_batch_is_on_the_member_that_fails(cluster):
     log = LogTail(cluster, 2)
     fail_a_batch(cluster)
@@ -206,6 +209,7 @@ def test_members_of_a_failed_batch_are_applied_once(cluster):
 
 @pytest.mark.parametrize('point, recovery', [(FAILED, 'by the starter'), (POSITION_WRITTEN, 'by the starter'),
                                              (POSITION_WRITTEN, 'by the provider'), (MEMBER_RETRIED, 'by the provider')])
+@pytest.mark.full
 def test_node_that_is_killed_within_a_failed_batch_loses_nothing(cluster, point, recovery):
     cluster.settings['RECOVER'] = 'yes' if recovery == 'by the starter' else 'no'
     fail_a_batch(cluster, point)

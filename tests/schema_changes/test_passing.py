@@ -49,6 +49,7 @@ def test_short_statement_leaves_no_trace(nodes):
     assert log.lines('DDL') == []
 
 
+@pytest.mark.full
 def test_writers_of_the_table_wait_until_all_nodes_have_ended(nodes):
     with Sales(nodes) as sales:
         ddl = shop.begin_open(nodes, COLUMN)
@@ -81,6 +82,7 @@ def test_writers_of_the_table_wait_until_all_nodes_have_ended(nodes):
     assert shop.ddl_status(nodes, 1) == []
 
 
+@pytest.mark.full
 def test_kill_timeout_and_brute_force_end_the_wait(nodes):
     with open_ddl(nodes, INDEX):
         update = 'update item set stock = 1 where id = 1'
@@ -131,6 +133,7 @@ def test_transaction_that_fails_certification_stops_nobody(nodes):
     nodes.option(2, 'carillon.ddl.pass_after', 'PT0.2S')
 
 
+@pytest.mark.full
 def test_causal_read_after_the_answer_waits_for_a_node_that_hangs(nodes):
     log = LogTail(nodes, 1)
     with Sales(nodes) as sales:
