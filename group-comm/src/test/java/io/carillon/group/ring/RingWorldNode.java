@@ -145,8 +145,9 @@ final class RingWorldNode implements RingEffects {
     RingView view() {
         final LogEntry entry = new LogEntry();
         for (long index = stable; index > log.baseIndex(); index--) {
-            log.read(index, entry);
-            if (entry.kind.isConfiguration()) {
+            // Reading an entry copies its payload, so only the configuration is read.
+            if (index <= log.endIndex() && log.entries().get((int) (index - log.baseIndex() - 1)).kind().isConfiguration()) {
+                log.read(index, entry);
                 return Configuration.viewOf(entry);
             }
         }

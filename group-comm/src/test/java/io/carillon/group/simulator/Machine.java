@@ -195,8 +195,8 @@ final class Machine implements RingEffects, LossListener {
         if (!hasEntered) {
             return;
         }
-        for (final MemoryLog.Held held : disk.entries()) {
-            if (held.index() <= stable && held.kind().counts() && held.seqno() > position()) {
+        for (final MemoryLog.Held held : disk.entriesAfter(position())) {
+            if (held.index() <= stable && held.kind().counts()) {
                 apply(run.ledger().of(held));
             }
         }

@@ -73,6 +73,16 @@ final class MachineDisk extends MemoryLog {
         return entries().reversed().stream().filter(held -> held.kind().counts()).findFirst().map(ledger::of).orElse(null);
     }
 
+    /** All entries after that seqno. The search begins at the end, because a machine asks after every packet. */
+    List<Held> entriesAfter(final long seqno) {
+        final List<Held> entries = entries();
+        int first = entries.size();
+        while (first > 0 && entries.get(first - 1).seqno() > seqno) {
+            first--;
+        }
+        return entries.subList(first, entries.size());
+    }
+
     /** The entries after that seqno that take one. */
     List<History> after(final long seqno) {
         return entries().stream().filter(held -> held.kind().counts() && held.seqno() > seqno).map(ledger::of).toList();
