@@ -18,6 +18,8 @@ import io.carillon.group.transport.TransportConfig;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** A member of a group in this process: a real ring over loopback, a log on disk, its own thread. */
 abstract class RealMember {
@@ -79,7 +81,7 @@ abstract class RealMember {
             if (System.nanoTime() - startNs > HANG_NS) {
                 fail(on(() -> name + " waits: " + describe() + "\n" + String.join("\n", group.describe())));
             }
-            Thread.onSpinWait();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
     }
 

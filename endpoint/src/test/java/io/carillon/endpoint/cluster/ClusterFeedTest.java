@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.endpoint.cluster.WriteSetFates.WriteSetFate;
+import io.carillon.group.transport.FreePorts;
 import io.carillon.sidecar.process.SelfTestServer;
 import io.carillon.sidecar.process.Sidecar;
 import io.carillon.sidecar.process.SidecarArguments;
@@ -17,7 +18,6 @@ import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.TableChanges;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -59,9 +59,7 @@ final class ClusterFeedTest {
             final Thread waiter = new Thread(status, "waiter of " + name);
             waiter.setDaemon(true);
             waiter.start();
-            try (ServerSocket probe = new ServerSocket(0)) {
-                address = "127.0.0.1:" + probe.getLocalPort();
-            }
+            address = FreePorts.nextAddress();
             server = new SelfTestServer(socket, session, line -> { });
             if (former != null) {
                 server.inherit(former);

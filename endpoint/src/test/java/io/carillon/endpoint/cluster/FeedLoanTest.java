@@ -28,7 +28,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -225,7 +227,7 @@ final class FeedLoanTest {
     void anEndpointThatStartsWhileItsNodeIsDownFindsTheOthers() throws Exception {
         final Path file = directory.resolve("1").resolve(KnownEndpoints.FILE);
         while (!Files.exists(file)) {
-            Thread.onSpinWait();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         feed.close();
         own.close();

@@ -34,6 +34,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -119,7 +120,7 @@ class MemberLinksTest {
         final Callable<Boolean> awaitsOne = () -> links.reserve(loop).keepOnly(List.of(member.endpoint())).isEmpty();
         loop.execute(() -> links.refill(loop, List.of(member)));
         while (loop.submit(awaitsOne).get()) {
-            Thread.onSpinWait();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         assertEquals(0, peers.connections());
 

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** An endpoint's sessions before three servers, of which the first takes clients. At the end, all memory must have been given back. */
@@ -173,7 +174,7 @@ final class SessionBed implements AutoCloseable {
             if (System.nanoTime() - until > 0) {
                 fail("not within " + PATIENCE_S + " seconds: " + what);
             }
-            Thread.onSpinWait();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
     }
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.certification.conflict.ConflictJournal;
-import java.net.ServerSocket;
+import io.carillon.group.transport.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,14 +26,8 @@ abstract class RealEngineFixture extends ServerFixture {
 
     @BeforeEach
     final void start() throws Exception {
-        final List<ServerSocket> ports = new ArrayList<>();
         for (int i = 0; i < NODES; i++) {
-            ports.add(new ServerSocket(0));
-        }
-        for (int i = 0; i < NODES; i++) {
-            final int port = ports.get(i).getLocalPort();
-            ports.get(i).close();
-            nodes.add(new EngineNode("n" + i, directory.resolve("state" + i), port).start());
+            nodes.add(new EngineNode("n" + i, directory.resolve("state" + i), FreePorts.next()).start());
         }
     }
 

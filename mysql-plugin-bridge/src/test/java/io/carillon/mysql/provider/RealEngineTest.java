@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /** The provider's library on the engine itself: ring, log, certification. */
@@ -110,7 +112,7 @@ final class RealEngineTest extends RealEngineFixture {
         assertTrue(Double.parseDouble(a.statistics().get("cert_deps_distance")) > 0);
         a.provider.call(Wsrep.Slot.STATS_RESET);
         while (Double.parseDouble(a.statistics().get("cert_deps_distance")) > 0) {
-            Thread.onSpinWait();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
     }
 

@@ -8,21 +8,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.carillon.group.transport.FreePorts;
 import io.carillon.sidecar.process.SelfTestServer;
 import io.carillon.sidecar.process.Sidecar;
 import io.carillon.sidecar.process.SidecarArguments;
 import io.carillon.sidecar.process.SidecarConfig;
-import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,11 +70,11 @@ final class ReleasedJsonTest {
             SidecarArguments.endingWith(ProcessHandle.current().parent().orElseThrow().pid()));
         sidecar.open();
         try (SelfTestServer server = new SelfTestServer(directory.resolve("s"), line -> { })) {
-            final String address = freeAddress();
+            final String address = FreePorts.nextAddress();
             server.hello(address, "gmcast.listen_addr=tcp://" + address);
             server.found();
             while (!Files.exists(AdminSocket.of(state))) {
-                Thread.onSpinWait();
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
             }
             for (final String command : ANSWERS.keySet()) {
                 addNames(command + " ", new ObjectMapper().readTree(AdminClient.ask(AdminSocket.of(state), command)));
@@ -86,12 +87,6 @@ final class ReleasedJsonTest {
         value.properties().forEach(field -> addNames(path + (path.endsWith(" ") ? "" : ".") + field.getKey(), field.getValue()));
         if (value.isNumber()) {
             fields.add(path + " number");
-        }
-    }
-
-    private static String freeAddress() throws IOException {
-        try (ServerSocket probe = new ServerSocket(0)) {
-            return "127.0.0.1:" + probe.getLocalPort();
         }
     }
 }

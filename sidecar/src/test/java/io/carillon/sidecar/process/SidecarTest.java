@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.carillon.group.blackbox.BlackBoxDump;
 import io.carillon.group.blackbox.BlackBoxText;
+import io.carillon.group.transport.FreePorts;
 import io.carillon.service.cli.Terminal;
 import io.carillon.sidecar.admin.AdminClient;
 import io.carillon.sidecar.admin.AdminServer;
@@ -30,6 +31,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,9 +60,7 @@ final class SidecarTest {
     }
 
     static String address() throws IOException {
-        try (ServerSocket probe = new ServerSocket(0)) {
-            return "127.0.0.1:" + probe.getLocalPort();
-        }
+        return FreePorts.nextAddress();
     }
 
     private static void hello(final SelfTestServer server, final String address) throws IOException {
@@ -254,7 +255,7 @@ final class SidecarTest {
     private JsonNode ask(final String request) throws Exception {
         final Path admin = AdminSocket.of(directory.resolve("state"));
         while (!Files.exists(admin)) {
-            Thread.onSpinWait();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         return new ObjectMapper().readTree(AdminClient.ask(admin, request));
     }

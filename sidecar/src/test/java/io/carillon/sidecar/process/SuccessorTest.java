@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,7 +66,7 @@ final class SuccessorTest {
         });
         Thread.ofPlatform().daemon().start(first);
         while (!Files.exists(begun)) {
-            Thread.onSpinWait();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         final IOException second = assertThrows(IOException.class, successor::start);
         assertTrue(second.getMessage().contains("is being started already"), second.getMessage());

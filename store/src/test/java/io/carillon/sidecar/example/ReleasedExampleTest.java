@@ -6,11 +6,12 @@ package io.carillon.sidecar.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.group.transport.FreePorts;
 import java.io.File;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * hangs.
  */
 @Timeout(120)
+@Tag("full")
 final class ReleasedExampleTest {
     private static final Path SOURCE = Path.of("src/test/resources/released/StoreExample.txt");
     private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -32,10 +34,7 @@ final class ReleasedExampleTest {
         final Path program = Files.copy(SOURCE, directory.resolve("StoreExample.java"));
         assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "-cp", CLASS_PATH,
             "-d", directory.toString(), program.toString()));
-        final String address;
-        try (ServerSocket probe = new ServerSocket(0)) {
-            address = "127.0.0.1:" + probe.getLocalPort();
-        }
+        final String address = FreePorts.nextAddress();
         final Path printed = directory.resolve("printed");
         final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin/java").toString(),
             "--add-opens", "java.base/jdk.internal.misc=ALL-UNNAMED", "--enable-native-access=ALL-UNNAMED", "-XX:TieredStopAtLevel=1",

@@ -6,11 +6,11 @@ package io.carillon.sidecar.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.group.transport.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,10 +28,7 @@ class StoreExampleTest {
 
     @Test
     void itCounts(@TempDir final Path directory) throws IOException {
-        final String address;
-        try (ServerSocket probe = new ServerSocket(0)) {
-            address = "127.0.0.1:" + probe.getLocalPort();
-        }
+        final String address = FreePorts.nextAddress();
         final String node = directory.resolve("n1").toString();
         assertEquals("n1 1\n", run("n1", node, address, address, "new"));
         assertEquals("n1 2\n", run("n1", node, address, address));

@@ -9,9 +9,9 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.carillon.group.transport.FreePorts;
 import io.carillon.group.transport.tls.TlsSecurity;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -48,10 +48,7 @@ final class CipherWarningTest {
     private List<String> warningsAtStart(final String ciphers) throws IOException {
         final String options = "socket.ssl_cert=" + KEYS.resolve("ec.cert.pem") + "; socket.ssl_key=" + KEYS.resolve("ec.pkcs8.pem")
             + "; socket.ssl_cipher=" + ciphers;
-        final String address;
-        try (ServerSocket probe = new ServerSocket(0)) {
-            address = "127.0.0.1:" + probe.getLocalPort();
-        }
+        final String address = FreePorts.nextAddress();
         final Logger logger = (Logger) LoggerFactory.getLogger(TlsSecurity.class);
         final ListAppender<ILoggingEvent> events = new ListAppender<>();
         events.start();

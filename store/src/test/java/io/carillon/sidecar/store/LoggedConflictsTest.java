@@ -10,9 +10,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.carillon.certification.conflict.ConflictJournal;
+import io.carillon.group.transport.FreePorts;
 import io.carillon.sidecar.store.StoreTransaction.Isolation;
-import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,7 +53,7 @@ final class LoggedConflictsTest {
 
     @Test
     void aConflictIsLoggedWhereTheOptionIsOn() throws Exception {
-        final String address = address();
+        final String address = FreePorts.nextAddress();
         try (Store node = Store.open(new StoreConfig("n0", directory, "test", address, address, true, "cert.log_conflicts=yes",
             Duration.ofSeconds(30)))) {
             final StoreTransaction one = node.begin(Isolation.SNAPSHOT);
@@ -66,12 +65,6 @@ final class LoggedConflictsTest {
             final String line = lines.take();
             assertTrue(line.startsWith("trx conflict for key ") && line.contains("orders: source: ") && line.contains(" (n0) conn_id: ")
                 && line.contains(" <--X--> source: "), line);
-        }
-    }
-
-    private static String address() throws IOException {
-        try (ServerSocket probe = new ServerSocket(0)) {
-            return "127.0.0.1:" + probe.getLocalPort();
         }
     }
 

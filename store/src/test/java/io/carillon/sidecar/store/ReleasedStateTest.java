@@ -15,6 +15,7 @@ import io.carillon.certification.log.NodeDirectory;
 import io.carillon.certification.log.NodeStateFile;
 import io.carillon.certification.log.WriteSetLog;
 import io.carillon.group.transport.EngineLoop;
+import io.carillon.group.transport.FreePorts;
 import io.carillon.replicator.NodeSession;
 import io.carillon.replicator.node.Node;
 import io.carillon.replicator.node.NodeSettings;
@@ -23,7 +24,6 @@ import io.carillon.wsrep.KeyType;
 import io.carillon.wsrep.WriteSetFlags;
 import io.carillon.wsrep.grastate.GrastateFile;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -91,10 +92,10 @@ final class ReleasedStateTest {
 
     @Test
     void serversGetAllThatTheirTablesLackAndWriteOn() throws Exception {
-        final String first = address();
+        final String first = FreePorts.nextAddress();
         start("n1", first, "gcomm://");
-        start("n2", address(), "gcomm://" + first);
-        start("n3", address(), "gcomm://" + first);
+        start("n2", FreePorts.nextAddress(), "gcomm://" + first);
+        start("n3", FreePorts.nextAddress(), "gcomm://" + first);
         final List<Integer> written = IntStream.range(0, 300).boxed().toList();
         final String large = "x".repeat(600_000);
         for (final Member member : members) {
@@ -108,7 +109,7 @@ final class ReleasedStateTest {
         final long end = members.getLast().server.position().seqno();
         for (final Member member : members) {
             while (member.server.position().seqno() < end) {
-                Thread.onSpinWait();
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
             }
             assertEquals(List.of(), List.copyOf(member.server.events));
         }
@@ -156,11 +157,5 @@ final class ReleasedStateTest {
             }
         });
         return result.get();
-    }
-
-    private static String address() throws IOException {
-        try (ServerSocket probe = new ServerSocket(0)) {
-            return "127.0.0.1:" + probe.getLocalPort();
-        }
     }
 }

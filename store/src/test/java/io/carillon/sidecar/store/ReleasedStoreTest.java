@@ -7,9 +7,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.group.transport.FreePorts;
 import io.carillon.sidecar.store.StoreTransaction.Isolation;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -71,14 +71,7 @@ final class ReleasedStoreTest {
 
     /** All at once, as after an outage: each waits until it has what the others know. */
     private List<Store> open() throws IOException {
-        final List<ServerSocket> probes = new ArrayList<>();
-        for (int node = 1; node <= 3; node++) {
-            probes.add(new ServerSocket(0));
-        }
-        final List<String> addresses = probes.stream().map(probe -> "127.0.0.1:" + probe.getLocalPort()).toList();
-        for (final ServerSocket probe : probes) {
-            probe.close();
-        }
+        final List<String> addresses = List.of(FreePorts.nextAddress(), FreePorts.nextAddress(), FreePorts.nextAddress());
         final List<CompletableFuture<Store>> opening = new ArrayList<>();
         for (int node = 1; node <= 3; node++) {
             final StoreConfig config = new StoreConfig("n" + node, directory.resolve("n" + node), "released", addresses.get(node - 1),

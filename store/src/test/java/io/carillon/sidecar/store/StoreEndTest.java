@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.group.transport.FreePorts;
 import io.carillon.sidecar.store.StoreTransaction.Isolation;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,9 +33,7 @@ class StoreEndTest {
 
     @BeforeEach
     void findPort() throws IOException {
-        try (ServerSocket probe = new ServerSocket(0)) {
-            address = "127.0.0.1:" + probe.getLocalPort();
-        }
+        address = FreePorts.nextAddress();
     }
 
     private Store open(final boolean bootstrap, final String options) {

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.carillon.group.transport.FreePorts;
 import io.carillon.sidecar.store.StoreTransaction.Isolation;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,13 +35,8 @@ class StoreTest {
 
     @BeforeEach
     void open() throws IOException {
-        final List<ServerSocket> probes = new ArrayList<>();
         for (int node = 0; node < 3; node++) {
-            probes.add(new ServerSocket(0));
-            addresses.add("127.0.0.1:" + probes.get(node).getLocalPort());
-        }
-        for (final ServerSocket probe : probes) {
-            probe.close();
+            addresses.add(FreePorts.nextAddress());
         }
         for (int node = 0; node < 3; node++) {
             nodes.add(start(node, node == 0));

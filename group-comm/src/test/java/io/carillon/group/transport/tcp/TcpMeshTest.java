@@ -9,10 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.carillon.group.MemberId;
 import io.carillon.group.ring.TrafficClass;
 import io.carillon.group.transport.Admission;
+import io.carillon.group.transport.FreePorts;
 import io.carillon.group.transport.PeerAddress;
 import io.carillon.group.transport.TransportConfig;
-import java.io.IOException;
-import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
@@ -30,8 +28,6 @@ import org.junit.jupiter.api.Timeout;
 /** The time limit only ends a test that hangs. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class TcpMeshTest {
-    private static final int FIRST_EPHEMERAL_PORT = 32_768;
-    private static final AtomicInteger NEXT_PORT = new AtomicInteger(FIRST_EPHEMERAL_PORT - 1000);
 
     @Test
     void twoNodesLinkAndExchangePacketsOnBothConnections() throws Exception {
@@ -99,7 +95,7 @@ class TcpMeshTest {
     @Test
     void nodesThatDialEachOtherAtOnceEndWithOneLinkEach() throws Exception {
         for (int round = 0; round < 20; round++) {
-            final int[] ports = {freePort(), freePort(), freePort()};
+            final int[] ports = {FreePorts.next(), FreePorts.next(), FreePorts.next()};
             final List<PeerAddress> all = List.of(new PeerAddress("127.0.0.1", ports[0]), new PeerAddress("localhost", ports[1]),
                 new PeerAddress("127.0.0.1", ports[2]));
             try (MeshNode a = new MeshNode(1, "c", listening(ports[0])); MeshNode b = new MeshNode(2, "c", listening(ports[1]));
@@ -188,7 +184,7 @@ class TcpMeshTest {
 
     @Test
     void theOwnAddressInTheListIsRecognised() throws Exception {
-        final int port = freePort();
+        final int port = FreePorts.next();
         try (MeshNode a = new MeshNode(1, "c", listening(port));
             MeshNode b = new MeshNode(2, "c", MeshNode.loopback())) {
             a.start(List.of(new PeerAddress("127.0.0.1", port), new PeerAddress("localhost", port)));
@@ -382,18 +378,5 @@ class TcpMeshTest {
 
     private static Socket connect(final MeshNode node) throws Exception {
         return new Socket(InetAddress.getLoopbackAddress(), node.port());
-    }
-
-    /** The kernel could hand a port of its own choice out again before a node listens there, also to another node's outgoing connection. */
-    private static int freePort() throws IOException {
-        while (true) {
-            try (ServerSocket socket = new ServerSocket(NEXT_PORT.getAndIncrement(), 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
-            } catch (final BindException taken) {
-                if (NEXT_PORT.get() >= FIRST_EPHEMERAL_PORT) {
-                    throw taken;
-                }
-            }
-        }
     }
 }

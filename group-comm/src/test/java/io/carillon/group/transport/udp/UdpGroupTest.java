@@ -7,14 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.group.node.TestNode;
+import io.carillon.group.transport.FreePorts;
 import io.carillon.group.transport.LinkConfig;
 import io.carillon.group.transport.LinkMode;
 import io.carillon.group.transport.PeerAddress;
 import io.carillon.group.transport.RedundantMesh;
 import io.carillon.group.transport.TransportConfig;
-import java.net.DatagramSocket;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class UdpGroupTest {
     @Test
+    @Tag("full")
     void threeMembersHaveOneOrder() throws Exception {
         group(UdpNode.config(UdpNode.KEY), 0, 3000);
     }
@@ -35,11 +37,7 @@ class UdpGroupTest {
 
     @Test
     void whatGoesToAllGoesByMulticast() throws Exception {
-        final int port;
-        try (DatagramSocket free = new DatagramSocket()) {
-            port = free.getLocalPort();
-        }
-        group(UdpNode.multicast(port), 0, 2000);
+        group(UdpNode.multicast(FreePorts.next()), 0, 2000);
     }
 
     @ParameterizedTest

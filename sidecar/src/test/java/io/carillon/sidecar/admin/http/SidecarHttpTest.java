@@ -27,6 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,7 +76,7 @@ final class SidecarHttpTest {
 
     private static InetSocketAddress listening(final SidecarHttp server) {
         while (server.boundAddress() == null) {
-            Thread.onSpinWait();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         return server.boundAddress();
     }
@@ -178,7 +180,7 @@ final class SidecarHttpTest {
             second = start("127.0.0.1", taken.getLocalPort());
             address = new InetSocketAddress(InetAddress.getLoopbackAddress(), taken.getLocalPort());
             while (!second.isTakenSaid()) {
-                Thread.onSpinWait();
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
             }
         }
         try {
