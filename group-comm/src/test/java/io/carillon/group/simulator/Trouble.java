@@ -54,6 +54,12 @@ public enum Trouble {
         return Arrays.stream(values()).filter(trouble -> names.contains(trouble.name())).collect(Collectors.toSet());
     }
 
+    /** Tells whether {@code seed} draws this trouble. If it does not, its run is the same without it. */
+    public boolean isDrawnBy(final long seed) {
+        final SwarmOptions options = SwarmOptions.draw(seed);
+        return !options.equals(leftOutOf(options));
+    }
+
     /** {@code options} where none of {@code without} happens. */
     static SwarmOptions leftOut(final Set<Trouble> without, final SwarmOptions options) {
         SwarmOptions left = options;

@@ -189,6 +189,11 @@ final class SimulatedNodes implements SimulatedHosts {
         return new Operations(seed, node, has(NodeTrouble.OPERATIONS));
     }
 
+    /** Tells whether operators bootstrap in this run. */
+    boolean hasBootstraps() {
+        return bootstraps > 0;
+    }
+
     /**
      * Tells whether an operator has the server of {@code node} begin the group. A node that has not heard of another node's bootstrap is
      * left alone: two halves would fork the history, and {@link OperatorRun} judges that.
