@@ -9,7 +9,7 @@ FOLDERS := base write_set mariadb session order reader wsrep
 SOURCES := $(wildcard $(FOLDERS:%=%/*.c))
 PLUGIN_SOURCES := $(wildcard mysql/*.c mysql/*/*.c)
 MYSQL_SOURCES := $(PLUGIN_SOURCES) $(filter-out wsrep/loader.c,$(SOURCES))
-DOUBLES := test/check.h $(wildcard test/fake_*.[ch] test/mock_*.[ch])
+DOUBLES := $(wildcard test/fake_*.c test/mock_*.c)
 DRIVER := test/driver.c test/check.h $(wildcard test/toy_*.[ch])
 TESTS := $(basename $(notdir $(wildcard test/test_*.c)))
 MYSQL_TESTS := $(patsubst test/%.c,build/asan/%,$(wildcard test/mysql/test_*.c test/mysql/fuzz_*.c)) build/tsan/mysql/test_threads
@@ -19,10 +19,12 @@ WARN := -Wall -Wextra -Werror -Wshadow -Wstrict-prototypes -Wno-clobbered
 # char is signed on amd64 and unsigned on arm64. Nodes of both kinds are in one group, and must read statements and names alike.
 CFLAGS_ALL := -std=c11 -D_GNU_SOURCE -fsigned-char -fPIC -fvisibility=hidden -pthread -I. $(WARN) $(CFLAGS)
 LDFLAGS_ALL := -shared -pthread -Wl,-z,nodelete -Wl,-z,now -Wl,-z,relro -Wl,-z,noexecstack -Wl,--no-undefined $(LDFLAGS)
-ASAN := -O1 -g -fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer
-TSAN := -O1 -g -fsanitize=thread -fno-omit-frame-pointer
+# A sanitizer's report needs only line numbers. xxHash forces much inlining, which takes seconds to instrument.
+SANITIZED := -O1 -g1 -fno-omit-frame-pointer -DXXH_NO_INLINE_HINTS=1
+ASAN := $(SANITIZED) -fsanitize=address,undefined -fno-sanitize-recover=undefined
+TSAN := $(SANITIZED) -fsanitize=thread
 
-.PHONY: all asan tsan tests test circles clean
+.PHONY: all asan tsan asan-tests tests test circles clean
 .SECONDARY:
 all: $(OUT)/libcarillon.so $(OUT)/libcarillon_mysql.so
 asan: build/asan/libcarillon.so
@@ -49,10 +51,10 @@ build/tsan/%.o: %.c Makefile
 	$(CC) $(CFLAGS_ALL) $(TSAN) -MMD -MP -c -o $@ $<
 
 # Tests are linked with the sources themselves, so that they reach what the library hides, and can export what a server does.
-build/asan/test_%: test/test_%.c $(DOUBLES) $(SOURCES:%.c=build/asan/%.o)
-	$(CC) $(CFLAGS_ALL) $(ASAN) -rdynamic -o $@ $(filter %.c %.o,$^)
-build/tsan/test_%: test/test_%.c $(DOUBLES) $(SOURCES:%.c=build/tsan/%.o)
-	$(CC) $(CFLAGS_ALL) $(TSAN) -rdynamic -o $@ $(filter %.c %.o,$^)
+$(TESTS:%=build/asan/%): build/asan/%: build/asan/test/%.o $(DOUBLES:%.c=build/asan/%.o) $(SOURCES:%.c=build/asan/%.o)
+	$(CC) $(CFLAGS_ALL) $(ASAN) -rdynamic -o $@ $^
+$(TESTS:%=build/tsan/%): build/tsan/%: build/tsan/test/%.o $(DOUBLES:%.c=build/tsan/%.o) $(SOURCES:%.c=build/tsan/%.o)
+	$(CC) $(CFLAGS_ALL) $(TSAN) -rdynamic -o $@ $^
 
 # Garbage for the decoders: build/asan/fuzz_frames [FRAMES [SEED]].
 build/asan/fuzz_frames: test/check.h $(wildcard test/fuzz*.[ch]) $(SOURCES:%.c=build/asan/%.o)
@@ -85,8 +87,8 @@ build/release/same_as_galera: test/same_as_galera.c base/wsrep_abi.h
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS_ALL) -O2 -g -o $@ $< -ldl
 
-tests: $(TESTS:%=build/asan/%) $(TESTS:%=build/tsan/%) build/asan/fuzz_frames build/asan/driver build/tsan/driver \
-	build/release/same_as_galera $(MYSQL_TESTS)
+asan-tests: $(TESTS:%=build/asan/%) build/asan/fuzz_frames $(filter build/asan/%,$(MYSQL_TESTS))
+tests: asan-tests $(TESTS:%=build/tsan/%) build/asan/driver build/tsan/driver build/release/same_as_galera $(MYSQL_TESTS)
 test: tests
 	@for t in $(TESTS:%=build/asan/%) $(TESTS:%=build/tsan/%) build/asan/fuzz_frames $(MYSQL_TESTS); do echo "$$t"; ./$$t || exit 1; done
 
