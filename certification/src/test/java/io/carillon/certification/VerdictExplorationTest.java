@@ -15,12 +15,14 @@ import io.carillon.wsrep.KeyType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The ninth rule of the ring: whatever decides a verdict is a function of the ordered stream. Its history first, then every
  * small history; and the same with a part of the rule broken, to show that it would be noticed.
  */
+@Tag("simulation")
 final class VerdictExplorationTest {
     private static final int WINDOW = 64;
     /** Two keys at most: the third write set moves the floor. */
@@ -85,11 +87,13 @@ final class VerdictExplorationTest {
     }
 
     @Test
+    @Tag("full")
     void theBoundOfKeysMovesTheFloor() {
         agree(FEW_KEYS, false, TWO_KINDS, true, 1, 2, 3, 4);
     }
 
     @Test
+    @Tag("full")
     void theWindowMovesTheFloor() {
         agree(MANY_KEYS, false, TWO_KINDS, true, 1, 2, WINDOW + 1, WINDOW + 2);
     }

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * answered with a commit is found everywhere; and nothing stays without an answer. The time limit only ends a test that hangs.
  */
 @Timeout(120)
+@Tag("full")
 class AnswersUnderPartitionsTest {
     private static final int ROUNDS = 6;
     private static final int OPEN_MAX = 8;

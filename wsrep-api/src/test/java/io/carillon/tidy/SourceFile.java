@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /** A hand-written source file of the repository; {@code path} is relative to the root, with slashes. */
 record SourceFile(String path, String text, List<String> lines) {
-    private static final Set<String> SUFFIXES = Set.of("java", "c", "h", "py", "sh", "proto", "list");
-    private static final Set<String> NOT_OURS = Set.of("target", "dist", "dist.new", ".git", "results", "__pycache__");
+    private static final Set<String> SUFFIXES = Set.of("java", "c", "h", "py", "sh", "proto");
+    private static final Set<String> NOT_OURS = Set.of("target", "dist", "dist.new", ".git", "results", "__pycache__", "mvnw");
 
     static List<SourceFile> all() {
         final List<SourceFile> files = new ArrayList<>();
@@ -39,7 +39,7 @@ record SourceFile(String path, String text, List<String> lines) {
 
                 @Override
                 public FileVisitResult visitFile(final Path file, final BasicFileAttributes attributes) throws IOException {
-                    if (attributes.isRegularFile() && isSource(file)) {
+                    if (attributes.isRegularFile() && isSource(file) && !NOT_OURS.contains(file.getFileName().toString())) {
                         final String text = Files.readString(file);
                         files.add(new SourceFile(root.relativize(file).toString().replace('\\', '/'), text, text.lines().toList()));
                     }

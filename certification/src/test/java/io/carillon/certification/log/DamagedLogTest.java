@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,6 +75,7 @@ final class DamagedLogTest extends CrashedLog {
     /** Whatever the files say: a log that answers, or a refusal that names the directory. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
+    @Tag("full")
     void randomDamageNeverDoesWorse(final int seed) throws IOException {
         final SplittableRandom random = new SplittableRandom(seed);
         crashed(SMALL_SEGMENTS, 200, random);

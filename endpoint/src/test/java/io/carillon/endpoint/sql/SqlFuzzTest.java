@@ -9,8 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.carillon.endpoint.protocol.Packets;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever a client sends has some traits, soon, and they depend on its bytes alone. {@code -Dcarillon.fuzz.sql=N}: how many texts. */
@@ -93,13 +96,15 @@ final class SqlFuzzTest {
 
     /** A text that has one piece again and again takes a few milliseconds; were the time quadratic, minutes. */
     @Test
+    @Tag("full")
     void timeIsLinear() {
+        final ThreadMXBean threads = ManagementFactory.getThreadMXBean(); // a busy machine adds no processor time
         for (final String first : PIECES) {
             for (final String second : new String[] {"", " ", "/*", "(", "*/", ";"}) {
                 final byte[] text = (first + second).repeat((1 << 18) / (first + second).length()).getBytes(StandardCharsets.ISO_8859_1);
-                final long begin = System.nanoTime();
+                final long begin = threads.getCurrentThreadCpuTime();
                 SqlScanner.scan(Unpooled.wrappedBuffer(text), 0, text.length, 0, CHARSETS[3]);
-                final long ms = (System.nanoTime() - begin) / 1_000_000;
+                final long ms = (threads.getCurrentThreadCpuTime() - begin) / 1_000_000;
                 assertTrue(ms < 2000, () -> first + second + " took " + ms + " ms");
             }
         }

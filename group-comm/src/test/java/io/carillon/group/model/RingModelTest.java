@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -16,6 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The model of docs/internals/proof.md in small sizes, every state; and with one rule broken at a time in a size, or a story,
  * that just shows it. {@code bench/model} checks larger ones.
  */
+@Tag("simulation")
+@Tag("full")
 class RingModelTest {
     @TempDir
     private Path directory;

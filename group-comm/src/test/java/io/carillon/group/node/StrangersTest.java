@@ -6,6 +6,7 @@ package io.carillon.group.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.carillon.group.MemberId;
 import io.carillon.group.ring.RingState;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,6 +36,7 @@ final class StrangersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "udp"})
+    @Execution(CONCURRENT)
     void aNodeOfAnotherClusterAtAMembersAddressJoinsItsOwn(final String transport) throws Exception {
         try (TestNode a = new TestNode("a", config(transport)); TestNode former = new TestNode("b", config(transport));
             TestNode other = new TestNode("other", config(transport))) {
@@ -57,6 +60,7 @@ final class StrangersTest {
 
     /** Its log ends with a view in which it is the only voter, but it cannot continue: that view is not known to be stable. */
     @Test
+    @Execution(CONCURRENT)
     void aNodeThatWasStoppedDuringAChangeOfViewsJoinsTheGroupThatWasBegunAnew() throws Exception {
         try (TestNode a = new TestNode("a", config("tcp")); TestNode before = new TestNode("b", config("tcp"))) {
             a.join(true).awaitVoters(1);
@@ -78,6 +82,7 @@ final class StrangersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "udp"})
+    @Execution(CONCURRENT)
     void aCloneEndsAndTheMemberKeepsItsLink(final String transport) throws Exception {
         try (TestNode a = new TestNode("a", config(transport)); TestNode b = new TestNode("b", config(transport))) {
             a.join(true).awaitVoters(1);
@@ -96,6 +101,7 @@ final class StrangersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "udp"})
+    @Execution(CONCURRENT)
     void theOriginalJoinsUnderANewIdIfItsCloneCameFirst(final String transport) throws Exception {
         try (TestNode a = new TestNode("a", config(transport)); TestNode before = new TestNode("b", config(transport))) {
             a.join(true).awaitVoters(1);

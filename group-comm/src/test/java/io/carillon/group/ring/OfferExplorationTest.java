@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rule 8 for three nodes and two view changes, every interleaving; and the same with one part of it broken at a time. */
+@Tag("simulation")
+@Tag("full")
 class OfferExplorationTest {
     private static final int EQUAL = 1 | 1 << 2 | 1 << 4;
     private static final int HOLDER = 0;

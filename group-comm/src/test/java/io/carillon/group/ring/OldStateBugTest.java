@@ -9,9 +9,12 @@ import io.carillon.group.simulator.OldStateRun;
 import io.carillon.group.simulator.SimulationFailure;
 import java.util.List;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** {@link OldStateRun} notices each rule against old copies that is broken on purpose, within its first seeds. */
+@Tag("simulation")
+@Tag("full")
 class OldStateBugTest {
     private static final int SEEDS_MAX = 2_000;
 

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * Each rule that {@link PlantedBug} breaks is noticed by the simulator, with the seed kept for it in {@code
  * planted-bugs.txt}, and the same seed holds without the bug.
  */
+@Tag("simulation")
+@Tag("full")
 class PlantedBugTest {
     private static final long EVENTS = 20_000;
     private static final long MESSAGES = 200;
@@ -80,6 +83,7 @@ class PlantedBugTest {
     /** Looks for new seeds: {@code -Dcarillon.sim.plant=LEAVER_COUNTED,JOINER_COUNTED}, or {@code all}. */
     @Test
     @EnabledIfSystemProperty(named = "carillon.sim.plant", matches = ".+")
+    @Tag("long")
     void search() {
         BUGS.search(System.getProperty("carillon.sim.plant"), PlantedBugTest::runWith);
     }

@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The ring's own decision rules for three nodes and two view changes, every interleaving; and the same with one rule
  * broken at a time, to show that the exploration would notice.
  */
+@Tag("simulation")
+@Tag("full")
 class RuleExplorationTest {
     private static final int EQUAL = configuration(1, 1, 1);
     private static final int PAIR = configuration(1, 1, 0);

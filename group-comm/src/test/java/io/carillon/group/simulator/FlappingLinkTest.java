@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.TestFactory;
  * A link that comes and goes. Where connections break with it, one end is shut out, the same each time, and let in again after longer and
  * longer waits; where it is only silent nothing happens at all, unless it is the holder's silence. The others go on.
  */
+@Tag("simulation")
 class FlappingLinkTest {
     private static final long MINUTE = 60 * S;
     private static final long[] PERIODS = {10 * MS, 50 * MS, 200 * MS, 600 * MS, 1500 * MS, 4 * S, 8 * S};

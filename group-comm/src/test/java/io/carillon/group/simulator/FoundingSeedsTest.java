@@ -6,9 +6,11 @@ package io.carillon.group.simulator;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.carillon.group.ring.RingCore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs many seeds of {@link FoundingFaults}, chosen by the properties of {@link OldStateSeedsTest}. */
+@Tag("simulation")
 class FoundingSeedsTest {
     private static final int SEEDS = 150;
 

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Who is cut off from a majority says so within 600 ms, with default timers, wherever the token is, and whether connections break or are
  * only silent: the layer above answers 1047 from then on. (The majority goes on as soon, or never stopped.)
  */
+@Tag("simulation")
 class MinorityTest {
     private static final long BOUND = 600 * MS;
 

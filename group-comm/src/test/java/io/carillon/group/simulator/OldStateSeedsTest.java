@@ -10,12 +10,14 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs many seeds of {@link OldStateRun}. {@code -Dcarillon.old.seed=N} replays one; {@code -Dcarillon.old.seeds=N} and {@code
  * -Dcarillon.old.first=N} choose how many from where.
  */
+@Tag("simulation")
 class OldStateSeedsTest {
     private static final int SEEDS = 200;
 

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.TestFactory;
  * one of the largest, is the primary ring if it holds a majority, and stays it: nobody who is shut out makes it gather again. Without a
  * majority rings come to rest, too. Once the links are mended everybody is back at once.
  */
+@Tag("simulation")
 class OneWayCutTest {
     private static final int[] THREE = {1, 1, 1};
     private static final int[] THREE_WEIGHTED = {1, 1, 2};
@@ -39,6 +41,7 @@ class OneWayCutTest {
     }
 
     @TestFactory
+    @Tag("full")
     Stream<DynamicTest> drawnDirectionsAmongFiveAndSeven() {
         final Xoshiro256 random = Xoshiro256.stream(1, "one-way cuts");
         final List<DynamicTest> tests = new ArrayList<>();
@@ -53,6 +56,7 @@ class OneWayCutTest {
 
     /** So many that few of them leave a majority. */
     @TestFactory
+    @Tag("full")
     Stream<DynamicTest> manyDrawnDirectionsAmongFiveAndSeven() {
         final Xoshiro256 random = Xoshiro256.stream(1, "many one-way cuts");
         return IntStream.range(0, 200)

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.TestFactory;
  * on by one change of ring; nobody else is primary. Where parts meet that hold a majority, there is one primary view of all of them again.
  * Who is cut off learns it from a closed connection at once, from silence after {@code evs.suspect_timeout}.
  */
+@Tag("simulation")
 class PartitionTest {
     /** Ties, one that outweighs two, members that do not vote. */
     private static final int[][] WEIGHTS = {
@@ -50,6 +52,7 @@ class PartitionTest {
     }
 
     @TestFactory
+    @Tag("full")
     Stream<DynamicTest> everySplitOfSeven() {
         return Stream.of(test(SEVEN, true), test(SEVEN, false), test(SEVEN_WEIGHTED, true), test(SEVEN_WEIGHTED, false));
     }

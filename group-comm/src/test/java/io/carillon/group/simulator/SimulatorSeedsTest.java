@@ -15,6 +15,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * -Dcarillon.sim.first=N} choose how many from where, {@code
  * -Dcarillon.sim.events=N} how long each is, {@code -Dcarillon.sim.without=A,B} which {@link Trouble} is left out.
  */
+@Tag("simulation")
 class SimulatorSeedsTest {
     private static final long EVENTS = Long.getLong("carillon.sim.events", 20_000);
     private static final long MESSAGES = 200;
@@ -126,6 +128,14 @@ class SimulatorSeedsTest {
         for (final KeptSeeds.Kept kept : KeptSeeds.of(SimulatorSeedsTest.class, "regression-seeds.txt")) {
             final long seed = kept.seed();
             assertTrue(Simulator.run(seed, EVENTS, MESSAGES).messages() >= MESSAGES, "seed " + seed);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void seedsThatOnceFailedHoldWithLessTrouble() {
+        for (final KeptSeeds.Kept kept : KeptSeeds.of(SimulatorSeedsTest.class, "regression-seeds.txt")) {
+            final long seed = kept.seed();
             assertTrue(without(seed, LATER).messages() >= MESSAGES, "seed " + seed + ", without what came later");
             assertTrue(without(seed, ALL_LATER).messages() >= MESSAGES, "seed " + seed + ", with a parked token");
             assertTrue(Simulator.runFormer(seed, EVENTS, MESSAGES, true).messages() >= MESSAGES, "seed " + seed + ", without extremes");

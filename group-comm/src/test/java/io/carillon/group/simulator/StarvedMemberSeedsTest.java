@@ -12,14 +12,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Two of five members get the processor only for moments, as pods do that start on a busy machine. They answer often enough to be admitted,
  * and then keep each step of a change of ring waiting. The three others must stay together.
  */
+@Tag("simulation")
 class StarvedMemberSeedsTest {
-    private static final int SEEDS = 60;
+    private static final int SEEDS = Integer.getInteger("carillon.starved.seeds", 60);
     private static final int STARVED = 2;
     private static final long DURATION = 30 * S;
 

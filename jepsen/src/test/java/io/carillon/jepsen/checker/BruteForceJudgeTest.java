@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Dependency graphs and the definition of a model say the same of every small history whose lists are read in the end. */
 class BruteForceJudgeTest {
-    private static final int HISTORIES = 40_000;
+    private static final int HISTORIES = Integer.getInteger("carillon.fuzz.histories", 40_000);
 
     @Test
     void graphsAndDefinitionsAgree() {

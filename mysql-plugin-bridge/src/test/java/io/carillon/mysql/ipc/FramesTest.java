@@ -50,7 +50,6 @@ final class FramesTest {
 
     @Test
     void cConstantsAreThoseOfThePage() throws IOException {
-        org.junit.jupiter.api.Assumptions.assumeTrue(Files.exists(HEADER), "no provider source in this tree");
         final Map<String, Integer> found = new TreeMap<>();
         final Matcher constants = C_CONSTANT.matcher(Files.readString(HEADER));
         while (constants.find()) {

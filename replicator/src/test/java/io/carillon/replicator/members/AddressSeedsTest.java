@@ -18,12 +18,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Members ask for the writer address at their own pace, hear of the order late, and hang, while drains move the assignment back and forth.
  * The production rule and lease must never give the address two holders, and must give it one when all is calm.
  */
+@Tag("simulation")
 class AddressSeedsTest {
     private static final long MS = 1_000_000L;
     private static final int SEEDS = 300;

@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Searches for two writers at once. {@code -Dcarillon.term.seeds=N} searches longer. */
+@Tag("simulation")
 final class TermSeedsTest {
     private static final int SEEDS = Integer.getInteger("carillon.term.seeds", 500);
     private static final int STEPS = 3000;
@@ -32,6 +34,7 @@ final class TermSeedsTest {
 
     @ParameterizedTest
     @EnumSource(value = TermWorld.Bug.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("full")
     void theSearchFindsAPlantedBug(final TermWorld.Bug bug) {
         assertThrows(AssertionError.class, () -> LongStream.range(0, SEEDS).forEach(seed -> new TermWorld(seed, bug).run(STEPS)));
     }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.carillon.certification.log.Durability;
 import io.carillon.group.simulator.ProcessDied;
 import io.carillon.group.simulator.Xoshiro256;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * fails once, after which what it was to write can be read until the memory is wanted for something else: what was acknowledged is there,
  * in every mode that promises it, and nothing is there that was never appended.
  */
+@Tag("simulation")
 class DiskCrashTest {
     private static final long SEEDS = Long.getLong("carillon.disk.seeds", 400);
     private static final long FIRST = Long.getLong("carillon.disk.first", 1);

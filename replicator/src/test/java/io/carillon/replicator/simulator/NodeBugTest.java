@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * Whatever {@link NodeBug} does wrong is noticed, with the seed kept for it in {@code planted-node-bugs.txt}, and the same
  * seed holds without it.
  */
+@Tag("simulation")
+@Tag("full")
 class NodeBugTest {
     private static final PlantedBugs<NodeBug> BUGS = new PlantedBugs<>(NodeBug.class);
 
@@ -69,6 +72,7 @@ class NodeBugTest {
     /** Looks for new seeds: {@code -Dcarillon.nodes.plant=KEY_SKIPPED,TAIL_LOST}, or {@code all}. */
     @Test
     @EnabledIfSystemProperty(named = "carillon.nodes.plant", matches = ".+")
+    @Tag("long")
     void search() {
         BUGS.search(System.getProperty("carillon.nodes.plant"), NodeBugTest::runWith);
     }

@@ -10,12 +10,14 @@ import io.carillon.group.DataGuard;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * {@code -Dcarillon.operator.seed=N} replays one seed; {@code -Dcarillon.operator.seeds=N} and {@code -Dcarillon.operator.first=N} choose
  * how many run, and from where.
  */
+@Tag("simulation")
 class OperatorSeedsTest {
     private static final long USUAL = 400;
 

@@ -5,12 +5,14 @@ package io.carillon.replicator.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Short runs of whole nodes whose appliers fail at different seqnos. {@code -Dcarillon.votes.seeds=N} and {@code -Dcarillon.votes.first=N}
  * choose how many seeds run from where, and {@code -Dcarillon.votes.events=N} makes the runs longer.
  */
+@Tag("simulation")
 class VoteSeedsTest {
     private static final long USUAL = 100;
 

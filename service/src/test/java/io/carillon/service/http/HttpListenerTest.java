@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelOption;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -180,6 +182,7 @@ final class HttpListenerTest {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void halfRequestsAndEndlessHeadersAreRefused() throws IOException {
         listen(NO_SECRETS);
         final Socket slow = send("GET /ready HTTP/1.1\r\nHost: loc");
@@ -200,6 +203,7 @@ final class HttpListenerTest {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void streamsShareTheirEventsAndOutlastACrowd() throws IOException {
         listen(NO_SECRETS);
         final List<Socket> open = new ArrayList<>();
@@ -226,6 +230,7 @@ final class HttpListenerTest {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void aStreamEndsWhenItsTokenIsReplaced() throws IOException {
         listen(withToken(TOKEN));
         try (Socket client = send("GET /events HTTP/1.1\r\nAuthorization: Bearer " + TOKEN + "\r\n\r\n")) {

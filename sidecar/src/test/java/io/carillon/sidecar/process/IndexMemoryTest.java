@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
  * memory ran out, everybody's would.
  */
 @Timeout(300)
+@Tag("full")
 final class IndexMemoryTest {
     private static final Pattern HEAP = Pattern.compile("-Xmx\\d+m");
     /** For all else that a sidecar keeps on its heap: measured 20 MB. */
