@@ -99,11 +99,13 @@ final class VerdictExplorationTest {
     }
 
     @Test
+    @Tag("full")
     void bothBoundsMoveTheFloorAndWriteSetsHaveBothKeys() {
         agree(config(3), true, TWO_KINDS, true, 1, WINDOW, WINDOW + 1);
     }
 
     @Test
+    @Tag("full")
     void everyKindOfKey() {
         agree(MANY_KEYS, false, ALL_KINDS, false, 1, 2, 3);
     }

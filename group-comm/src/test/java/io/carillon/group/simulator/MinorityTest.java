@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * only silent: the layer above answers 1047 from then on. (The majority goes on as soon, or never stopped.)
  */
 @Tag("simulation")
+@Tag("full")
 class MinorityTest {
     private static final long BOUND = 600 * MS;
 
