@@ -52,8 +52,8 @@ final class ClusterOptions {
         try {
             return node.isGiven() || addresses.isEmpty() ? onThisMachine() : new ChosenServers(addresses);
         } catch (final IOException notFound) {
-            throw new StepFailure("no server is named as an argument (HOST[:PORT], or the path of its socket), and "
-                + notFound.getMessage());
+            throw new StepFailure(notFound.getMessage()
+                + " (A server can also be named as a plain argument: HOST[:PORT], or the path of its socket.)");
         }
     }
 

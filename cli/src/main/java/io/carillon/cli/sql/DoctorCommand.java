@@ -51,7 +51,8 @@ import picocli.CommandLine.Parameters;
 /** {@code carillon doctor}: its command line. */
 @Command(name = "doctor", sortOptions = false, usageHelpWidth = 120, abbreviateSynopsis = true,
     description = "Looks for mistakes in the setup of this machine's node, whether it runs or not: configuration, ports, names, disks, "
-        + "clocks, certificates, AppArmor, versions, tables, and settings that differ between nodes. It changes nothing. Run it as root.",
+        + "clocks, certificates, AppArmor, versions, tables, and settings that differ between nodes. It changes nothing. "
+        + "Run it as root, or as the server's user.",
     exitCodeListHeading = "Exit status:%n", exitCodeOnExecutionException = 3, exitCodeList = {
         "0:No error and no warning was found.", "1:There is an error or a warning.", "2:The command line is wrong.",
         "3:The server's option files cannot be read, or this user cannot examine the node."},
