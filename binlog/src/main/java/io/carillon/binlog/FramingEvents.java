@@ -30,7 +30,8 @@ public final class FramingEvents {
     }
 
     public static byte[] formatDescription() {
-        final ByteBuffer event = EventHeader.newEvent(EventType.FORMAT_DESCRIPTION, 2 + SERVER_VERSION_LENGTH + 4 + 1 + EVENT_TYPES + 1 + 4);
+        final ByteBuffer event = EventHeader.newEvent(EventType.FORMAT_DESCRIPTION,
+            2 + SERVER_VERSION_LENGTH + 4 + 1 + EVENT_TYPES + 1 + 4);
         event.putShort((short) 4).put(SERVER_VERSION.getBytes(StandardCharsets.US_ASCII));
         event.position(EventHeader.LENGTH + 2 + SERVER_VERSION_LENGTH).putInt(0).put((byte) EventHeader.LENGTH);
         final int lengths = event.position();
