@@ -27,7 +27,7 @@
         <executions>
           <execution>
             <id>run-time-jars</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals><goal>build-classpath</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
