@@ -3,6 +3,7 @@
 """All commands find their node, and log in, in the same way."""
 import json
 import os
+import socket
 import subprocess
 from pathlib import Path
 
@@ -63,3 +64,19 @@ def test_another_server_at_the_nodes_socket_is_refused(shared_cluster):
 def test_a_node_and_servers_exclude_each_other(shared_cluster):
     done = carillon('check', '--dir', state(shared_cluster, 1), shared_cluster.socket(2))
     assert done.returncode == 2 and 'but not both' in said(done)
+
+
+@pytest.mark.full
+@pytest.mark.root
+def test_the_machines_own_server_counts_before_a_quickstart_beside_it(tmp_path):
+    trial = tmp_path / 'carillon-quickstart'
+    (trial / 'n1').mkdir(parents=True)
+    (trial / '.carillon-quickstart').touch()
+    (trial / 'n1/data.carillon').symlink_to(tmp_path)  # the path of a socket must be short
+    machine = (f'cd {ROOT}; mount -t tmpfs none /run; mkdir /run/mysqld; touch /run/mysqld/mysqld.sock; mount -t tmpfs none /var/lib; '
+               f'mkdir /run/dist; mount --bind dist /run/dist; mount --bind {tmp_path} /var/tmp; exec /run/dist/bin/carillon check "$@"')
+    with socket.create_server(f'{tmp_path}/admin.sock', family=socket.AF_UNIX):
+        for variables, asked in (([], '/run/mysqld/mysqld.sock'), ([f'QUICKSTART_DIR={trial}'], 'n1/mysqld.sock')):
+            done = subprocess.run(['env', *variables, 'unshare', '--mount', 'sh', '-ec', machine, '-', *AS_ROOT], capture_output=True,
+                                  text=True, check=False)
+            assert asked in said(done)

@@ -58,11 +58,16 @@ final class ClusterOptions {
     }
 
     private ChosenServers onThisMachine() throws IOException {
+        final Path usual = Path.of(LoginOptions.USUAL_SOCKET);
         try {
-            return new NodeServer(node.socket(StateDirectories.PACKAGED)).servers();
+            final Path socket = node.socket(StateDirectories.PACKAGED);
+            // A script that checks this machine's own server must not get the verdict on a cluster that somebody is trying out beside it.
+            final boolean isUnaskedTrial = !node.isGiven() && System.getenv("QUICKSTART_DIR") == null
+                && Quickstart.runs(socket.resolveSibling(""));
+            return isUnaskedTrial && Files.exists(usual) ? new ChosenServers(List.of(ServerAddress.ofSocket(usual)))
+                : new NodeServer(socket).servers();
         } catch (final IOException noNode) {
             // A server of Galera has no sidecar, and a user who may not ask the sidecar may still have an account.
-            final Path usual = Path.of(LoginOptions.USUAL_SOCKET);
             final List<Path> sockets = node.isGiven() ? List.of()
                 : Files.exists(usual) ? List.of(usual) : Quickstart.USUAL.listening(Quickstart.SERVER_SOCKET);
             if (sockets.isEmpty()) {
