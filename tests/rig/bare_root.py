@@ -68,9 +68,9 @@ class BareRoot:
 
     def become_user(self) -> None:
         """From now on scripts run as an ordinary user without sudo, who owns the checkout."""
-        home = f'/home/{USER}'
+        home = f'/srv/{USER}'
         if not self.inside(home).exists():
-            self.do(f'useradd --create-home --uid {USER_ID} {USER} && if [ -d ~/.m2 ]; then cp -a ~/.m2 {home}; fi')
+            self.do(f'useradd --create-home --home-dir {home} --uid {USER_ID} {USER} && if [ -d ~/.m2 ]; then cp -a ~/.m2 {home}; fi')
         self.do(f'chown -R {USER}: {home} {CHECKOUT}')
         self.environment.update(HOME=home, PATH='/usr/local/bin:/usr/bin:/bin')
         self.is_root = False

@@ -13,7 +13,8 @@ import java.util.stream.IntStream;
 public final class LoopbackEnvironment extends FilteredEnvironment {
     /** Only a run that has faults of the network changes this machine's firewall. */
     public LoopbackEnvironment(final int nodes, final boolean hasNetworkFaults) {
-        final List<Place> made = IntStream.rangeClosed(1, nodes).mapToObj(nth -> new Place("n" + nth, "127.77.0." + nth, List.of())).toList();
+        final List<Place> made = IntStream.rangeClosed(1, nodes)
+            .mapToObj(nth -> new Place("n" + nth, "127.77.0." + nth, List.of())).toList();
         if (hasNetworkFaults) {
             filter(made);
         } else {
