@@ -7,6 +7,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
 import org.agrona.DirectBuffer;
 
 /**
@@ -21,6 +24,7 @@ public class MemoryLog implements RingLog {
     private static final byte SCRAMBLED = (byte) 0xEE;
 
     private final List<Held> entries = new ArrayList<>();
+    private final NavigableSet<Long> configurations = new TreeSet<>();
     private long baseIndex;
     private long baseSeqno;
     private long baseEpoch;
@@ -63,18 +67,22 @@ public class MemoryLog implements RingLog {
         final byte[] copy = new byte[length];
         payload.getBytes(offset, copy);
         entries.add(new Held(index, seqno, epoch, new MemberId(originMsb, originLsb), originSeq, kind, copy));
+        if (kind.isConfiguration()) {
+            configurations.add(index);
+        }
     }
 
     @Override
     public void truncateAfter(final long index) {
         while (endIndex() > index) {
-            entries.removeLast();
+            configurations.remove(entries.removeLast().index);
         }
     }
 
     @Override
     public void reset(final long index, final long seqno, final long epoch) {
         entries.clear();
+        configurations.clear();
         baseIndex = index;
         baseSeqno = seqno;
         baseEpoch = epoch;
@@ -84,10 +92,16 @@ public class MemoryLog implements RingLog {
     public void purge(final long index) {
         while (!entries.isEmpty() && baseIndex < index) {
             final Held first = entries.removeFirst();
+            configurations.remove(first.index);
             baseIndex = first.index;
             baseSeqno = first.seqno;
             baseEpoch = first.epoch;
         }
+    }
+
+    /** The index of the latest configuration that it holds up to {@code index}, or -1. */
+    public long configurationIndex(final long index) {
+        return Objects.requireNonNullElse(configurations.floor(index), -1L);
     }
 
     private Held held(final long index) {

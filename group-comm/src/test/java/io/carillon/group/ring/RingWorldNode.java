@@ -144,14 +144,7 @@ final class RingWorldNode implements RingEffects {
 
     RingView view() {
         final LogEntry entry = new LogEntry();
-        for (long index = stable; index > log.baseIndex(); index--) {
-            // Reading an entry copies its payload, so only the configuration is read.
-            if (index <= log.endIndex() && log.entries().get((int) (index - log.baseIndex() - 1)).kind().isConfiguration()) {
-                log.read(index, entry);
-                return Configuration.viewOf(entry);
-            }
-        }
-        return null;
+        return log.read(log.configurationIndex(stable), entry) ? Configuration.viewOf(entry) : null;
     }
 
     boolean isPrimary(final int members) {
