@@ -10,7 +10,9 @@ import io.carillon.group.MemoryLog;
 import io.carillon.group.RingView;
 import io.carillon.group.message.Configuration;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -109,6 +111,7 @@ final class RingWorldNode implements RingEffects {
         armTimer();
     }
 
+    private final Map<MemoryLog.Held, RingView> views = new IdentityHashMap<>();
     private long armedNs = Long.MAX_VALUE;
 
     private void armTimer() {
@@ -142,9 +145,13 @@ final class RingWorldNode implements RingEffects {
         armTimer();
     }
 
+    /** Tests ask after every event, so a configuration is decoded only once. */
     RingView view() {
         final LogEntry entry = new LogEntry();
-        return log.read(log.configurationIndex(stable), entry) ? Configuration.viewOf(entry) : null;
+        if (!log.read(log.configurationIndex(stable), entry)) {
+            return null;
+        }
+        return views.computeIfAbsent(log.entries().get((int) (entry.index - log.baseIndex() - 1)), held -> Configuration.viewOf(entry));
     }
 
     boolean isPrimary(final int members) {
