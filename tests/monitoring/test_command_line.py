@@ -76,7 +76,7 @@ def test_the_machines_own_server_counts_before_a_quickstart_beside_it(tmp_path):
     machine = (f'cd {ROOT}; mount -t tmpfs none /run; mkdir /run/mysqld; touch /run/mysqld/mysqld.sock; mount -t tmpfs none /var/lib; '
                f'mkdir /run/dist; mount --bind dist /run/dist; mount --bind {tmp_path} /var/tmp; exec /run/dist/bin/carillon check "$@"')
     with socket.create_server(f'{tmp_path}/admin.sock', family=socket.AF_UNIX):
-        for variables, asked in (([], '/run/mysqld/mysqld.sock'), ([f'QUICKSTART_DIR={trial}'], 'n1/mysqld.sock')):
+        for variables, asked in (([], '/run/mysqld/mysqld.sock'), ([f'QUICKSTART_DIR=/var/tmp/{trial.name}'], 'n1/mysqld.sock')):
             done = subprocess.run(['env', *variables, 'unshare', '--mount', 'sh', '-ec', machine, '-', *AS_ROOT], capture_output=True,
                                   text=True, check=False)
             assert asked in said(done)
