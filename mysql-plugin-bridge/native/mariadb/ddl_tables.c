@@ -59,7 +59,7 @@ static bool hash_file(const char *path, uint64_t *hash) {
         return errno == ENOENT;
     }
     uint8_t block[BUFSIZ];
-    for (size_t length; (length = fread(block, 1, sizeof block, file)) > 0;) {
+    for (size_t length; !feof(file) && !ferror(file) && (length = fread(block, 1, sizeof block, file)) > 0;) {
         *hash = XXH3_64bits_withSeed(block, length, *hash);
     }
     const bool is_read = !ferror(file);

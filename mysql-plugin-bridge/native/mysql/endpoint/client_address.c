@@ -38,8 +38,8 @@ bool client_address_read(int socket, struct client_address *address) {
     size_t length = 0;
     const int64_t deadline = now_ns() + PATIENCE;
     while (length < 2 || memcmp(line + length - 2, "\r\n", 2) != 0) {
-        const ssize_t got = recv(socket, line + length, sizeof line - length, MSG_DONTWAIT);
         const int64_t left = deadline - now_ns();
+        const ssize_t got = recv(socket, line + length, sizeof line - length, MSG_DONTWAIT);
         if (got > 0) {
             length += (size_t)got;
         } else if (got == 0 || (errno != EAGAIN && errno != EINTR) || length == sizeof line || left <= 0) {
