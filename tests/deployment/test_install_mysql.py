@@ -31,3 +31,11 @@ def test_mysql_comes_from_the_cheapest_source(place, installed, micromamba_works
     script(place / 'build/install-mysql', text.replace(' /usr/sbin/mysqld /usr/local/mysql/bin/mysqld /opt/mysql/bin/mysqld', ''))
     subprocess.run([place / 'build/install-mysql', place / 'target'], env={'PATH': f'{place}/usr/sbin:/usr/bin'}, check=True)
     assert subprocess.check_output([place / 'target/bin/mysqld'], text=True).split()[-1] == source
+
+
+def test_callers_at_the_same_time_share_one_installation(tmp_path):
+    script(tmp_path / 'micromamba', f'echo once >>{tmp_path}/calls; install -D /bin/true {tmp_path}/target/bin/mysqld')
+    command = [f'{ROOT}/build/install-mysql', tmp_path / 'target', '8.4.2']
+    callers = [subprocess.Popen(command, env={'PATH': f'{tmp_path}:/usr/bin'}) for _ in range(8)]
+    assert [caller.wait() for caller in callers] == [0] * 8
+    assert (tmp_path / 'calls').read_text() == 'once\n'
