@@ -1,7 +1,8 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Calls one tier of ./verify, which installs what it needs: the default for each change, full each night, and any tier on request.
+# Calls one tier of ./verify, which installs what it needs: the default for each change, full each night, and either on request.
+# The long tier takes longer than a hosted job may run.
 name: verify
 
 on:
@@ -15,7 +16,7 @@ on:
       tier:
         description: The tier of ./verify
         type: choice
-        options: [default, full, long]
+        options: [default, full]
 
 permissions:
   contents: read
@@ -25,7 +26,7 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: debian:13
-      # The tiers full and long create namespaces, mounts and packet filters. The servers' data stays off the overlay file system.
+      # The full tier creates namespaces, mounts and packet filters. The servers' data stays off the overlay file system.
       options: --init --privileged --shm-size 1g
       volumes: [/var/tmp]
     env:

@@ -122,7 +122,7 @@ PLANTED = {
     'db2.invalid, which does not resolve': {'line': 'wsrep_cluster_address = gcomm://127.0.0.1,db2.invalid', 'before': 'true'},
     'which means this machine alone': {'line': f'{REMOTE}\nwsrep_node_address = localhost', 'before': REFUSING},
     'other machines cannot reach': {'line': REMOTE, 'option': f'gmcast.listen_addr=tcp://127.0.0.1:{GROUP}', 'before': REFUSING},
-    '10.9.0.2:20781 cannot be reached': {'line': REMOTE, 'before': SILENT},
+    f'10.9.0.2:{GROUP} cannot be reached': {'line': REMOTE, 'before': SILENT},
     'cannot write to': {'option': 'carillon.dir=@/locked'},
     'and needs 1.0 GiB': {'option': 'carillon.dir=@/small', 'before': 'truncate -s 50M @/image; mkfs.ext4 -qF @/image; '
                                                                       'mount -o loop @/image @/small; chown mysql @/small'},
@@ -153,7 +153,7 @@ def test_without_a_running_node(machine, expected):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize('port', [GROUP, SNAPSHOT, HTTP])
+@pytest.mark.parametrize('port', [GROUP, SNAPSHOT, HTTP], ids=['group', 'snapshot', 'http'])
 def test_a_port_is_taken(machine, port):
     with socket.create_server(('127.0.0.1', port)):
         only(examine(machine), str(port))

@@ -95,7 +95,7 @@ def search(move: Move, options: argparse.Namespace) -> None:
     chance, ends, done = random.Random(options.seed), time.monotonic() + 60 * options.minutes, 0
     faults = [fault for fault in FAULTS if not options.fault or fault.__name__ in options.fault]
     with Load(move.source, 'late', options.seed, rest=options.rest) as load:
-        while not done or time.monotonic() < ends:
+        while (done < options.rounds) if options.rounds else (not done or time.monotonic() < ends):
             load.await_commits(chance.randrange(1, 200))
             fault, active = chance.choice(faults), move.replicating()
             node = chance.choice([active, active, *move.group.nodes])
@@ -115,6 +115,7 @@ def search(move: Move, options: argparse.Namespace) -> None:
 def add_follow_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument('--seed', type=int, default=1)
     parser.add_argument('--minutes', type=float, default=5)
+    parser.add_argument('--rounds', type=int, help='this number of faults, instead of --minutes')
     parser.add_argument('--rest', type=float, default=0.01, metavar='SECONDS', help='of each of four clients between its transactions')
     parser.add_argument('--set', action='append', default=[], metavar='NAME=VALUE', help="a line for the nodes' my.cnf")
     parser.add_argument('--fault', action='append', choices=sorted({fault.__name__ for fault in FAULTS}), help='only these')
