@@ -286,7 +286,7 @@ final class MockConnection {
         user = login.userName();
         final String schema = new String(login.database(), StandardCharsets.UTF_8);
         if (!user.equals(SYSTEM_USER)) {
-            server.receive("login " + user + (schema.isEmpty() ? "" : " " + schema));
+            server.receive(this, "login " + user + (schema.isEmpty() ? "" : " " + schema));
         }
         final MockAnswer its = server.answerTo(MockServer.LOGIN);
         if (its != null) {
@@ -353,14 +353,14 @@ final class MockConnection {
             case CommandType.STMT_EXECUTE -> execute(in);
             case CommandType.STMT_CLOSE -> {
                 final Prepared closed = statements.remove(in.readIntLE());
-                server.receive("CLOSE " + (closed == null ? "?" : closed.text));
+                server.receive(this, "CLOSE " + (closed == null ? "?" : closed.text));
             }
             case CommandType.STMT_FETCH -> {
                 final Prepared fetched = statements.get(in.readIntLE());
                 isBinary = true;
                 answer("FETCH " + (fetched == null ? "?" : fetched.text), MockConnection::endRows);
             }
-            case CommandType.STMT_SEND_LONG_DATA -> server.receive("LONG DATA");
+            case CommandType.STMT_SEND_LONG_DATA -> server.receive(this, "LONG DATA");
             default -> throw new AssertionError("command " + type);
         }
     }
@@ -371,7 +371,7 @@ final class MockConnection {
 
     private void answer(final String command, final MockAnswer usual) throws IOException {
         if (!user.equals(SYSTEM_USER)) {
-            server.receive(command);
+            server.receive(this, command);
         }
         if (command.startsWith("BEGIN") || command.endsWith("AND CHAIN")) {
             status(ServerStatus.IN_TRANSACTION, 0);
@@ -414,7 +414,7 @@ final class MockConnection {
         in.readBytes(proof);
         final String schema = new String(Packets.readToZero(in), StandardCharsets.UTF_8);
         in.skipBytes(2);
-        server.receive("CHANGE USER " + user + (schema.isEmpty() ? "" : " " + schema));
+        server.receive(this, "CHANGE USER " + user + (schema.isEmpty() ? "" : " " + schema));
         if (authenticate(new String(Packets.readToZero(in), StandardCharsets.US_ASCII), proof)) {
             statements.clear();
         } else {
@@ -423,7 +423,7 @@ final class MockConnection {
     }
 
     private void prepare(final String text) throws IOException {
-        server.receive("PREPARE " + text);
+        server.receive(this, "PREPARE " + text);
         final MockAnswer its = server.answerTo("PREPARE " + text);
         if (its != null) {
             its.give(this);
@@ -444,7 +444,7 @@ final class MockConnection {
         final int number = in.readIntLE();
         final Prepared prepared = statements.get(number == CommandType.LAST_PREPARED ? numbers : number);
         if (prepared == null) {
-            server.receive("EXECUTE ?");
+            server.receive(this, "EXECUTE ?");
             error(1243);
             return;
         }
@@ -457,7 +457,7 @@ final class MockConnection {
                 prepared.hasTypes = true;
             }
             if (!prepared.hasTypes) {
-                server.receive("EXECUTE without types");
+                server.receive(this, "EXECUTE without types");
                 error(1210);
                 return;
             }

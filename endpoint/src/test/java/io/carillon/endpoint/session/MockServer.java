@@ -57,6 +57,7 @@ final class MockServer implements AutoCloseable {
     private final ServerSocketChannel listener;
     private final Map<String, Deque<MockAnswer>> answers = new HashMap<>();
     private final List<String> received = new ArrayList<>();
+    private final Map<MockConnection, List<String>> receivedByConnection = new HashMap<>();
     private final List<MockConnection> open = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
     private int connections;
@@ -77,6 +78,11 @@ final class MockServer implements AutoCloseable {
     /** What clients sent, in order. */
     synchronized List<String> received() {
         return List.copyOf(received);
+    }
+
+    /** All commands of each connection that has sent {@code command}. Commands of different connections have no fixed order. */
+    synchronized List<List<String>> connectionsWith(final String command) {
+        return receivedByConnection.values().stream().filter(commands -> commands.contains(command)).map(List::copyOf).toList();
     }
 
     /** Waits until a client has sent {@code command}. */
@@ -153,11 +159,12 @@ final class MockServer implements AutoCloseable {
 
     // ---- for its connections
 
-    synchronized void receive(final String command) {
+    synchronized void receive(final MockConnection connection, final String command) {
         if (INQUIRIES.containsKey(command) || Warnings.QUESTIONS.contains(command)) {
             return;
         }
         received.add(command.startsWith(SessionState.TRACK) ? "track" : command);
+        receivedByConnection.computeIfAbsent(connection, first -> new ArrayList<>()).add(received.getLast());
         notifyAll();
     }
 

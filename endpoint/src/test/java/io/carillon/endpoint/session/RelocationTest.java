@@ -184,8 +184,7 @@ final class RelocationTest {
             SessionBed.await("the first server ends", () -> bed.cluster.view().members().size() == 2);
             assertEquals("[1]", client.query("SELECT 1"));
             assertEquals("[1]", client.query("SELECT 2"));
-            final List<String> received = bed.server(2).received();
-            assertEquals(List.of("login app", "track", "SELECT 1", "SELECT 2"), received.subList(received.size() - 4, received.size()));
+            assertEquals(List.of(List.of("login app", "track", "SELECT 1", "SELECT 2")), bed.server(2).connectionsWith("SELECT 1"));
             SessionBed.await("one connection is left", () -> bed.links.channels.stream().filter(Channel::isActive).count() == 1);
         }
     }
