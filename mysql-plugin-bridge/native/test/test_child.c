@@ -15,6 +15,7 @@
 #include <pwd.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -42,6 +43,9 @@ static void write_launcher(char *path, size_t size) {
     char directory[PATH_MAX];
     snprintf(directory, sizeof directory, "%.4000s/../bin", dirname(self));
     CHECK(mkdir(directory, 0755) == 0 || access(directory, W_OK) == 0);
+    // This test's builds for both sanitizers have the same launcher, and may run at once. The lock lasts until the process exits.
+    const int lock = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    CHECK(lock >= 0 && flock(lock, LOCK_EX) == 0);
     CHECK((size_t)snprintf(path, size, "%.4000s/carillon", directory) < size);
     const int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0755);
     CHECK(fd >= 0 && write(fd, script, sizeof script - 1) == (ssize_t)sizeof script - 1 && close(fd) == 0);
