@@ -4,6 +4,7 @@
 // The connection: options, status, a sidecar that goes and comes.
 #include "base/uuid.h"
 #include "mock_server.h"
+#include "order/passing.h"
 #include "session/session.h"
 
 #include <sched.h>
@@ -82,6 +83,25 @@ static void what_is_wanted_is_told_at_once(bool another_thread_sends) {
         fake_event(&n->f, FRAME_FRAGMENT_DONE, number, sizeof number);
         sched_yield();
     }
+    node_end(n);
+}
+
+// A new sidecar reads the greeting before it hears of the statement, and could save a position that includes the statement.
+static void a_new_sidecar_is_told_no_position_beyond_open_ddl(void) {
+    struct node *n = node_begin("", 1);
+    struct provider *p = n->s.w.ctx;
+    server_await_synced(&n->s, 1);
+    p->passing->open = 102;
+    // These two stand for the statement and for a write set that has passed it. Neither reaches an applier, which would wait.
+    fake_write_set(&n->f, -1, WHOLE, false, 7, "x", 1);
+    fake_write_set(&n->f, -1, WHOLE, false, 8, "x", 1);
+    while (provider_released(p) < 103) {
+        sched_yield();
+    }
+    fake_drop(&n->f, true);
+    fake_await_sessions(&n->f, 2);
+    CHECK(told_released(&n->f) == 101);
+    passing_end(p->passing);
     node_end(n);
 }
 
@@ -385,6 +405,7 @@ int main(void) {
     sync_wait_and_options();
     what_is_wanted_is_told_at_once(false);
     what_is_wanted_is_told_at_once(true);
+    a_new_sidecar_is_told_no_position_beyond_open_ddl();
     statistics();
     a_refused_resync_is_no_success();
     numbers_of_calls_are_not_used_again();

@@ -12,11 +12,14 @@ import io.carillon.group.EntryKind;
 import io.carillon.group.LogEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /** When what was appended counts as logged, by durability, and what a disk that fails leaves. */
@@ -51,6 +54,34 @@ final class LogDurabilityTest extends LogFixture {
             // The first flush had the disk to itself, all others shared the next one.
             assertEquals(List.of(1L, 50L), reported);
         }
+    }
+
+    /** Otherwise a loss of power brings the segment back, perhaps torn, and the log would end with it. */
+    @Test
+    void theRemovalOfAPurgedSegmentIsForcedToTheDisk() throws Exception {
+        final List<String> calls = new CopyOnWriteArrayList<>();
+        final Storage recording = (Storage) Proxy.newProxyInstance(Storage.class.getClassLoader(), new Class<?>[] {Storage.class},
+            (proxy, method, arguments) -> {
+                calls.add(method.getName());
+                try {
+                    return method.invoke(Storage.FILES, arguments);
+                } catch (final InvocationTargetException failure) {
+                    throw failure.getCause();
+                }
+            });
+        directory.close();
+        directory = NodeDirectory.open(path, locked -> recording);
+        try (WriteSetLog log = open(Durability.DISK)) {
+            final LogModel model = new LogModel();
+            for (int i = 0; i < 20; i++) {
+                model.append(log, EntryKind.WRITE_SET, 1, new byte[SEGMENT_LENGTH / 4]);
+                log.flush();
+                owner.runUntil(() -> log.loggedIndex() == log.endIndex());
+            }
+            log.purgeBelow(10);
+            assertTrue(log.baseIndex() > 0);
+        }
+        assertTrue(calls.subList(calls.lastIndexOf("delete"), calls.size()).contains("forceDirectory"));
     }
 
     @Test
