@@ -108,6 +108,14 @@ shared_lone_server = pytest.fixture(new_lone_server, name='shared_lone_server', 
 shared_mysql_group = pytest.fixture(new_mysql_group, name='shared_mysql_group', scope='module')
 
 
+@pytest.fixture(scope='module')
+def patient_endpoints():
+    """A busy machine needs more than the usual second to read many stored programs, and a session would then not move."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv('CARILLON_JAVA_OPTS', f'{os.environ.get("CARILLON_JAVA_OPTS", "")} -Dcarillon.endpoint.catalog_patience_ms=30000')
+        yield
+
+
 @pytest.fixture(scope='session')
 def machine_network():
     rig.machines.isolate_mounts()

@@ -3,28 +3,20 @@
 """What triggers, routines and dynamic SQL leave in a session is kept, or the session gets an error.
 
 A story runs in a database of its own, whose programs are defined at a server's own port just before. All stories share one drain and one
-kill.
+kill. No test here may drop a program: an endpoint that has missed it rightly doubts all sessions of that time.
 """
 import asyncio
-import os
-from contextlib import closing
 from typing import NamedTuple
 
-import pymysql
 import pytest
 
-from rig import until
+from endpoint.program_texts import INSERT, LOCK, ROLLED_BACK, SESSION_ENDED, ZONE, define, function, procedure, trigger
 from rig.async_client import AsyncClient
 from rig.endpoints import drain, writer
-from rig.server_kind import IS_MYSQL, ISOLATION, is_understood
+from rig.server_kind import IS_MYSQL, is_understood
 
-pytestmark = pytest.mark.full
-ROLLED_BACK, SESSION_ENDED = 1213, 1927
-TABLE = 'create table t (id int primary key, n int)'
-INSERT = 'insert into t values (1, 0)'
+pytestmark = [pytest.mark.full, pytest.mark.usefixtures('patient_endpoints')]
 HOLDS_LOCK = 'select is_used_lock(database()) is not null'
-LOCK = 'do get_lock(database(), 0)'
-ZONE = "set @@time_zone = '+01:00'"
 FAIL = "signal sqlstate '45000'"
 ALWAYS, AFTER_DRAIN, NEVER = ('drain', 'kill'), ('drain',), ()
 
@@ -36,18 +28,6 @@ class Story(NamedTuple):
     question: str
     answer: object
     survives: tuple
-
-
-def procedure(body, name='p'):
-    return f'create procedure {name}() begin {body}; end'
-
-
-def function(body):
-    return f'create function f() returns int begin {body}; return 1; end'
-
-
-def trigger(body):
-    return f'create trigger g before insert on t for each row begin {body}; end'
 
 
 # The ways in which a statement reaches a body: the definitions, and the statement.
@@ -131,10 +111,6 @@ STORIES |= {
 STORIES = {name: story for name, story in STORIES.items() if is_understood(story)}
 
 
-def define(cluster, node, database, *definitions):
-    cluster.sql(node, f'create database {database}', f'use {database}', TABLE, *definitions)
-
-
 async def connected(endpoint, database):
     client = AsyncClient()
     assert not (await client.connect(endpoint.port, 'root', '', database)).error
@@ -184,117 +160,6 @@ async def perform(endpoints, event):
     if event == 'drain':
         drain(cluster, node, '--off')
     return answers
-
-
-def value(connection, *statements):
-    with connection.cursor() as cursor:
-        for statement in statements:
-            cursor.execute(statement)
-        return (cursor.fetchone() or [None])[0]
-
-
-@pytest.fixture(scope='module', autouse=True)
-def patient_endpoints():
-    """A busy machine needs more than the usual second to read the programs of all stories, and a session would then not move."""
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setenv('CARILLON_JAVA_OPTS', f'{os.environ.get("CARILLON_JAVA_OPTS", "")} -Dcarillon.endpoint.catalog_patience_ms=30000')
-        yield
-
-
-@pytest.fixture
-def beside(shared_endpoints):
-    """The cluster, the writer's number, and an endpoint whose own server is not the writer."""
-    node = int(writer(shared_endpoints)[1:])
-    return shared_endpoints[0].cluster, node, next(endpoint for endpoint in shared_endpoints if endpoint.node != node)
-
-
-@pytest.mark.parametrize('database, body, before, is_replayed', [
-    ('harmless', 'set new.n = @n', 'do 1', True),
-    ('counting', 'set @n = @n + 1', 'do 1', False),
-    ('counting_unreported', 'select @n + 1 into @n', 'do 1', False),
-    ('locking', LOCK, 'do 1', False),
-    ('seeded', 'set new.n = rand() * 1000', 'set rand_seed1 = 1, rand_seed2 = 2', False)])
-def test_conflict_is_replayed_only_if_nothing_would_happen_twice(beside, database, body, before, is_replayed):
-    cluster, node, other = beside
-    define(cluster, node, database, 'insert into t values (5, 0)', trigger(body))
-    with closing(other.connect(database=database)) as client:
-        value(client, 'set @n = 0', before, 'begin', INSERT, 'update t set n = n + 1 where id = 5')
-        cluster.drained(other.node)
-        cluster.sql(other.node, f'update {database}.t set n = 100 where id = 5')
-        if is_replayed:
-            assert value(client, 'commit', 'select n from t where id = 5') == 101
-        else:
-            with pytest.raises(pymysql.MySQLError) as refused:
-                value(client, 'commit')
-            assert refused.value.args[0] == ROLLED_BACK
-        assert value(client, 'select @n') == ('@n + 1' in body)
-
-
-def read_elsewhere(client, node, question):
-    """The answer in a read-only transaction at another server than the writer."""
-    answers = []
-
-    def has_moved():
-        place = value(client, 'start transaction read only', 'select @@wsrep_node_name')
-        answers.append(value(client, question))
-        value(client, 'commit')
-        return place != f'n{node}'
-    until(has_moved, 'a read-only transaction runs beside the endpoint')
-    return answers[-1]
-
-
-def test_trigger_that_was_dropped_at_once_has_still_left_its_setting(beside):
-    cluster, node, other = beside
-    define(cluster, node, 'dropped')
-    with closing(other.connect(database='dropped')) as client:
-        cluster.sql(node, 'use dropped', trigger(ZONE))
-        value(client, INSERT)
-        cluster.sql(node, 'drop trigger dropped.g')
-        assert read_elsewhere(client, node, 'select @@time_zone') == '+01:00'
-
-
-def test_lock_of_a_function_holds_against_clients_of_the_port_for_reads(beside):
-    cluster, node, other = beside
-    with closing(other.connect()) as holder:
-        define(cluster, node, 'excluding', "create function f() returns int return get_lock('job', 0)")
-        assert value(holder, "select get_lock('job', 0)") == 1
-
-        def is_refused():
-            with closing(other.connect(database='excluding', port=other.port_reads)) as rival:
-                return value(rival, 'select f()') == 0
-        until(is_refused, 'the endpoint has read the new function, and runs it at the writer')
-
-
-@pytest.mark.mariadb
-def test_variables_of_a_package_keep_the_session_at_its_server(beside):
-    cluster, node, other = beside
-    define(cluster, node, 'packaged', 'set sql_mode = ORACLE', 'create package k as function f return int; end',
-           'create package body k as n int := 0; function f return int as begin n := n + 1; return n; end; end')
-    with closing(other.connect(database='packaged')) as client:
-        assert value(client, 'select packaged.k.f()') == 1
-        cluster.drained(other.node)
-        assert value(client, 'start transaction read only', 'select packaged.k.f()') == 2
-    cluster.sql(node, 'drop database packaged')
-
-
-def test_session_keeps_the_defaults_of_its_login_at_another_server(beside):
-    cluster, node, other = beside
-    cluster.sql(node, "set global time_zone = '+03:00', global sql_mode = 'ANSI_QUOTES', global completion_type = CHAIN",
-                'set global transaction isolation level read uncommitted')
-    try:
-        client = other.connect()
-    finally:
-        cluster.sql(node, 'set global time_zone = default, global sql_mode = default, global completion_type = default',
-                    'set global transaction isolation level repeatable read')
-    with closing(client):
-        assert value(client, 'select @@warning_count') == 0
-
-        def has_moved():
-            value(client, 'commit and no chain', 'start transaction read only')
-            return value(client, 'select @@wsrep_node_name') != f'n{node}'
-        until(has_moved, 'a read-only transaction runs beside the endpoint')
-        assert value(client, "select concat_ws(' ', @@time_zone, @@sql_mode, @@completion_type)") == '+03:00 ANSI_QUOTES CHAIN'
-        assert value(client, f'select {ISOLATION}') == 'READ-UNCOMMITTED'
 
 
 @pytest.fixture(scope='module', params=['drain', 'kill'])
