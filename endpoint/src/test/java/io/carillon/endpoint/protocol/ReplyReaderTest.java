@@ -144,6 +144,15 @@ class ReplyReaderTest {
         assertEquals(List.of("ok 7", "ended"), follow(NO_EOF, newer.out, CommandType.QUERY).events);
     }
 
+    /** A replay must give the same bytes, and only in the replay may a report of the session be due. */
+    @Test
+    void aDueReportDoesNotShowBeforeTheRows() {
+        final Server plain = new Server().packet(1).packet(3, 'd', 'e', 'f').eof(AUTOCOMMIT).packet(1, 'a').eof(AUTOCOMMIT);
+        final Server due = new Server().packet(1).packet(3, 'd', 'e', 'f').eof(AUTOCOMMIT | ServerStatus.SESSION_STATE_CHANGED)
+            .packet(1, 'a').eof(AUTOCOMMIT);
+        assertEquals(follow(EOF_KEPT, plain.out, CommandType.QUERY).client, follow(EOF_KEPT, due.out, CommandType.QUERY).client);
+    }
+
     @Test
     void aBinaryRowThatBeginsAsAnOkIsARow() {
         final Server server = new Server().packet(1).packet(3, 'd', 'e', 'f').packet(0, 0, 1, 2, 3, 4, 5).ok(0xFE, AUTOCOMMIT);
