@@ -15,6 +15,10 @@ AS_SERVER_USER = ('setpriv', '--reuid=mysql', '--regid=mysql', '--clear-groups')
 WORKER = int(os.environ.get('RIG_WORKER', 0))
 PORTS_OF_A_WORKER = 10000
 
+# These would send the tests' clients to another server, in spite of --no-defaults and a socket.
+for variable in ('MYSQL_HOST', 'MARIADB_HOST', 'MYSQL_TCP_PORT', 'MYSQL_UNIX_PORT', 'MYSQL_PWD'):
+    os.environ.pop(variable, None)
+
 
 def worker_port(port: int) -> int:
     """Tests name ports from 20000 to 29999. The second worker's lie below these, since Linux gives the higher ones to clients."""

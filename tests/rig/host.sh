@@ -11,5 +11,8 @@ fi
 scratch=$shared_scratch
 [ "${RIG_WORKER:-0}" = 0 ] || scratch+=/w$RIG_WORKER
 
+# These would send the tests' clients to another server, in spite of --no-defaults and a socket.
+unset MYSQL_HOST MARIADB_HOST MYSQL_TCP_PORT MYSQL_UNIX_PORT MYSQL_PWD
+
 worker_port() { echo $(($1 - ${RIG_WORKER:-0} * 10000)); }
 give_to_server() { [ $EUID != 0 ] || chown -R mysql: "$@"; }
