@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from rig import ROOT
+from rig import ROOT, until
 
 SQL_COMMANDS = (['check'], ['alter', '--dry-run', 'OPTIMIZE TABLE nowhere.t'], ['doctor'])
 AS_ROOT = ('--defaults-file=/dev/null', '--user=root')
@@ -64,6 +64,24 @@ def test_another_server_at_the_nodes_socket_is_refused(shared_cluster):
 def test_a_node_and_servers_exclude_each_other(shared_cluster):
     done = carillon('check', '--dir', state(shared_cluster, 1), shared_cluster.socket(2))
     assert done.returncode == 2 and 'but not both' in said(done)
+
+
+def test_doctor_judges_no_other_files_for_a_directory_without_a_node(shared_cluster):
+    done = carillon('doctor', '--dir', state(shared_cluster, 1).with_name('data'))
+    assert done.returncode == 3 and 'is not the state directory of a node' in said(done)
+
+
+@pytest.mark.full
+def test_one_socket_of_a_quickstart_leads_to_its_running_nodes_and_a_dead_one_is_named(cluster, place):
+    Path(place, '.carillon-quickstart').touch()
+    for node in cluster.nodes:
+        Path(place, f'n{node}').mkdir()
+        Path(place, f'n{node}/mysqld.sock').symlink_to(cluster.socket(node))
+    cluster.do('kill', 3)
+    until(lambda: all(cluster.status(node, 'wsrep_cluster_size') == '2' for node in (1, 2)), 'n3 has left')
+    report = json.loads(carillon('check', '--json', '--database=nowhere', *AS_ROOT, f'{place}/n2/mysqld.sock').stdout)
+    assert [node['address'] for node in report['nodes']] == [f'{place}/n{node}/mysqld.sock' for node in (2, 1)]
+    assert 'names 3 nodes, and the cluster has 2 now' in report['notes'][0]
 
 
 @pytest.mark.full

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,7 +62,17 @@ public final class NodeDiscovery {
         if (members > addresses.size()) {
             listener.note("The cluster has " + members + " nodes, and only " + addresses.size() + " were named.");
         }
+        nodes.read(NodeDiscovery::missingNodes).values().stream().flatMap(Optional::stream).findFirst().ifPresent(listener::note);
         return nodes;
+    }
+
+    /** A note if the cluster has fewer nodes than its address lists. */
+    private static Optional<String> missingNodes(final Server node) throws StepFailure {
+        final String members = node.query("SELECT @@wsrep_cluster_address AS members").getFirst().text("members");
+        final long listed = Arrays.stream(members.replaceFirst("\\?.*", "").split(",")).distinct().count();
+        final String size = node.status().getOrDefault("wsrep_cluster_size", "0");
+        return listed <= Long.parseLong(size) ? Optional.empty() : Optional.of("wsrep_cluster_address names " + listed
+            + " nodes, and the cluster has " + size + " now. A node that is down or has left is not compared.");
     }
 
     /** An address may lead nowhere, or to a server that another address leads to. Only the count of the members found decides. */
@@ -71,12 +82,7 @@ public final class NodeDiscovery {
         chosen.requireIdentity(first.identity());
         final List<String> inView = addressesInView(first);
         final ResultRow settings = first.query("SELECT @@port AS port, @@wsrep_cluster_address AS members").getFirst();
-        final long listed = Arrays.stream(settings.text("members").replaceFirst("\\?.*", "").split(",")).distinct().count();
-        final String size = first.status().getOrDefault("wsrep_cluster_size", "0");
-        if (listed > Long.parseLong(size)) {
-            listener.note("wsrep_cluster_address names " + listed + " nodes, and the cluster has " + size + " now. A node that is down or "
-                + "has left is not compared.");
-        }
+        missingNodes(first).ifPresent(listener::note);
         final List<Server> candidates = new ArrayList<>(List.of(first));
         try {
             candidates(inView, settings.text("members"), (int) settings.number("port")).stream()

@@ -50,7 +50,7 @@ final class ClusterOptions {
 
     private ChosenServers choose(final List<ServerAddress> addresses) throws StepFailure {
         try {
-            return node.isGiven() || addresses.isEmpty() ? onThisMachine() : new ChosenServers(addresses);
+            return node.isGiven() || addresses.isEmpty() ? onThisMachine() : NodeServer.named(addresses);
         } catch (final IOException notFound) {
             throw new StepFailure(notFound.getMessage()
                 + " (A server can also be named as a plain argument: HOST[:PORT], or the path of its socket.)");

@@ -127,8 +127,14 @@ public final class DoctorCommand implements Callable<Integer> {
                 + ". Install the database server first, or name its file with --server-config");
             return UNREADABLE;
         }
+        if (state != null && serverFile == null && !movesFromGalera && !node.namesCarillon() && hasNoNode(state)) {
+            System.err.println("carillon: " + state + " is not the state directory of a node, and this machine's option files do not name "
+                + "Carillon. The state directory is usually DATADIR.carillon. For a node that has never run, use --server-config");
+            return UNREADABLE;
+        }
         if (!List.of("root", node.user()).contains(System.getProperty("user.name")) && !Files.isWritable(node.stateDirectory())) {
-            System.err.println("carillon: only root and user " + node.user() + " can read the node's files. Run the doctor as root");
+            System.err.println("carillon: only root and user " + node.user() + " can read the node's files. Run the doctor as root"
+                + (node.namesCarillon() ? "" : ", or name a node of your own with --dir"));
             return UNREADABLE;
         }
         final Advice advice = new Advice(new Remedies(Supervisor.ofMachine(), serverFile));
@@ -147,6 +153,10 @@ public final class DoctorCommand implements Callable<Integer> {
         System.out.print(!json ? AdviceText.of(advice, source, Terminal.detect())
             : new ObjectMapper().writeValueAsString(Map.of("findings", advice.findings(), "unchecked", advice.unchecked())) + "\n");
         return advice.count(Level.ERROR) + advice.count(Level.WARNING) == 0 ? 0 : 1;
+    }
+
+    private static boolean hasNoNode(final Path stateDirectory) {
+        return Files.notExists(AdminSocket.of(stateDirectory)) && Files.notExists(stateDirectory.resolve("node.state"));
     }
 
     /** The option file with which the node's running server was started. The files of ./quickstart are known without asking. */
@@ -230,10 +240,10 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    private List<ServerSession> connect(final NodeConfiguration node, final Advice advice) throws SQLException {
+    private List<ServerSession> connect(final NodeConfiguration node, final Advice advice) throws IOException, SQLException {
         try {
             return new SessionOpener(login.account(TIMEOUT), advice)
-                .connect(addresses.isEmpty() ? serversOf(node) : new ChosenServers(login.servers(addresses)));
+                .connect(addresses.isEmpty() ? serversOf(node) : NodeServer.named(login.servers(addresses)));
         } catch (final IllegalArgumentException wrong) {
             throw new CommandLine.ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
         }

@@ -9,6 +9,7 @@ import io.carillon.cli.node.AdminAnswer;
 import io.carillon.service.process.Quickstart;
 import io.carillon.service.process.ServerCommandLine;
 import io.carillon.sidecar.admin.AdminClient;
+import io.carillon.sidecar.admin.AdminSocket;
 import io.carillon.sql.ChosenServers;
 import io.carillon.sql.LoginOptions;
 import io.carillon.sql.ServerAddress;
@@ -23,6 +24,18 @@ final class NodeServer {
 
     NodeServer(final Path adminSocket) {
         this.adminSocket = adminSocket.toAbsolutePath().normalize();
+    }
+
+    /** The servers that the operator has named. The socket of one server of ./quickstart stands for its node. */
+    static ChosenServers named(final List<ServerAddress> addresses) throws IOException {
+        if (addresses.size() == 1 && addresses.getFirst().isSocket()) {
+            final Path socket = Path.of(addresses.getFirst().host()).toAbsolutePath();
+            final Path state = socket.resolveSibling(Quickstart.STATE);
+            if (socket.endsWith(Quickstart.SERVER_SOCKET) && Quickstart.runs(state)) {
+                return new NodeServer(AdminSocket.of(state)).servers();
+            }
+        }
+        return new ChosenServers(addresses);
     }
 
     /** The node's server comes first. The other servers of ./quickstart follow, since they admit their operator only by socket. */
