@@ -12,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import javax.crypto.Cipher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The server's part of {@code caching_sha2_password} for a client without TLS. Such a client encrypts its password with an RSA key that it
@@ -27,6 +29,7 @@ public final class Sha2Password {
     public static final int FAST_PATH = 3;
     /** The server's request for the password itself. */
     public static final int FULL_AUTHENTICATION = 4;
+    private static final Logger LOG = LoggerFactory.getLogger(Sha2Password.class);
     private static final int KEY_BITS = 2048;
     private static final int PEM_COLUMNS = 64;
     private static final Executor WORKER = Executors.newSingleThreadExecutor(Thread.ofPlatform().name("endpoint-rsa").daemon().factory());
@@ -38,7 +41,7 @@ public final class Sha2Password {
 
     /** Begins to make the key, which takes a cold and busy process seconds that no login should wait for. */
     public static void prepare() {
-        final CompletableFuture<?> _ = publicKey();
+        final CompletableFuture<?> _ = publicKey().thenRun(() -> LOG.info("The RSA key for logins without TLS is ready"));
     }
 
     private static KeyPair newKeys() {
