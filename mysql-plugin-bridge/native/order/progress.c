@@ -43,7 +43,7 @@ void session_progress(struct provider *p, bool always) {
     const int fd = atomic_load_explicit(&s->fd, memory_order_relaxed);
     // With write sets in the queue it is also a sign of life: for a server that gives none, nobody is asked to wait.
     const bool alive = has_queue && now_ns() - s->progress_at >= ALIVE_PERIOD;
-    const bool changed = consumed != s->consumed_sent || released != s->released_sent;
+    const bool changed = consumed != s->consumed_sent || released != s->released_sent || length != length_told;
     if (fd >= 0 && (worth || (always && (changed || alive)))) {
         uint8_t frame[FRAME_HEADER_LENGTH + 20];
         frame_header(frame, sizeof frame, FRAME_PROGRESS, 0);

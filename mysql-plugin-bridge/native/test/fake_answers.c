@@ -199,6 +199,7 @@ void fake_on_frame(struct fake *f, const uint8_t *frame, size_t length) {
         CHECK(released >= f->released && consumed >= f->consumed && consumed <= f->fed);
         f->released = released;
         f->consumed = consumed;
+        f->queue_length = frame_get_u32(&in);
         break;
     }
     case FRAME_REVOKE:

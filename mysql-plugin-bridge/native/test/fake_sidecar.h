@@ -58,6 +58,7 @@ struct fake {
     uint64_t fragment_sum;
     int64_t released;
     uint64_t consumed;
+    _Atomic uint32_t queue_length;
     uint64_t fed;
 };
 

@@ -4,6 +4,7 @@
 // The connection: options, status, a sidecar that goes and comes.
 #include "base/uuid.h"
 #include "mock_server.h"
+#include "order/feed.h"
 #include "order/passing.h"
 #include "session/session.h"
 
@@ -102,6 +103,33 @@ static void a_new_sidecar_is_told_no_position_beyond_open_ddl(void) {
     fake_await_sessions(&n->f, 2);
     CHECK(told_released(&n->f) == 101);
     passing_end(p->passing);
+    node_end(n);
+}
+
+static void set_paused(struct feed *feed, bool is_paused) {
+    pthread_mutex_lock(&feed->lock);
+    feed->paused = is_paused;
+    pthread_mutex_unlock(&feed->lock);
+    feed_wake(feed);
+}
+
+// The sidecar shows the length that it was told last as wsrep_local_recv_queue.
+static void an_emptied_queue_is_told_although_nothing_commits(void) {
+    struct node *n = node_begin("", 1);
+    server_await_synced(&n->s, 1);
+    server_hold(&n->s, 102);
+    struct provider *p = n->s.w.ctx;
+    set_paused(p->feed, true);
+    fake_write_set(&n->f, -1, WHOLE, true, 7, "x", 1);
+    while (n->f.queue_length != 1) {
+        sched_yield();
+    }
+    set_paused(p->feed, false);
+    while (n->f.queue_length != 0) {
+        sched_yield();
+    }
+    server_hold(&n->s, -2);
+    server_await_applied(&n->s, 1);
     node_end(n);
 }
 
@@ -406,6 +434,7 @@ int main(void) {
     what_is_wanted_is_told_at_once(false);
     what_is_wanted_is_told_at_once(true);
     a_new_sidecar_is_told_no_position_beyond_open_ddl();
+    an_emptied_queue_is_told_although_nothing_commits();
     statistics();
     a_refused_resync_is_no_success();
     numbers_of_calls_are_not_used_again();
