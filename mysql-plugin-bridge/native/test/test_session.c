@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // The connection: options, status, a sidecar that goes and comes.
+#include "base/park.h"
 #include "base/uuid.h"
 #include "mock_server.h"
 #include "order/feed.h"
@@ -96,8 +97,8 @@ static void a_new_sidecar_is_told_no_position_beyond_open_ddl(void) {
     // These two stand for the statement and for a write set that has passed it. Neither reaches an applier, which would wait.
     fake_write_set(&n->f, -1, WHOLE, false, 7, "x", 1);
     fake_write_set(&n->f, -1, WHOLE, false, 8, "x", 1);
-    while (provider_released(p) < 103) {
-        sched_yield();
+    for (const int64_t began = now_ns(); provider_released(p) < 103; sched_yield()) {
+        CHECK(now_ns() - began < 60 * SECOND);
     }
     fake_drop(&n->f, true);
     fake_await_sessions(&n->f, 2);
@@ -121,12 +122,12 @@ static void an_emptied_queue_is_told_although_nothing_commits(void) {
     struct provider *p = n->s.w.ctx;
     set_paused(p->feed, true);
     fake_write_set(&n->f, -1, WHOLE, true, 7, "x", 1);
-    while (n->f.queue_length != 1) {
-        sched_yield();
+    for (const int64_t began = now_ns(); n->f.queue_length != 1; sched_yield()) {
+        CHECK(now_ns() - began < 60 * SECOND);
     }
     set_paused(p->feed, false);
-    while (n->f.queue_length != 0) {
-        sched_yield();
+    for (const int64_t began = now_ns(); n->f.queue_length != 0; sched_yield()) {
+        CHECK(now_ns() - began < 60 * SECOND);
     }
     server_hold(&n->s, -2);
     server_await_applied(&n->s, 1);
