@@ -15,6 +15,7 @@ import subprocess
 import sys
 import time
 import uuid
+from collections.abc import Iterable
 
 from rig import HERE, ROOT, Failure, require
 
@@ -231,6 +232,15 @@ class Machine:
     def read(self, path):
         with open(self.path(path), encoding='utf-8') as file:
             return file.read()
+
+
+def save_journals(machines: Iterable[Machine], prefix: str) -> None:
+    """The cause of a failure is often on another machine, and the next test replaces them all."""
+    for machine in machines:
+        if machine.init:
+            with open(f'{prefix}.{machine.name}.log', 'w', encoding='utf-8') as file:
+                file.write(machine.shell('journalctl --no-pager --output short-precise').stdout)
+    print(f'        the journals are in {prefix}.*.log', flush=True)
 
 
 def server(place, release=None):
