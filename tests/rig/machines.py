@@ -161,6 +161,7 @@ class Machine:
         self.root = overlay(place, name, f'{place}/{name}.changes', image.layers())
         os.unlink(self.path(POLICY))
         self.write('/etc/hostname', name + '\n')
+        self.write('/etc/hosts', '127.0.0.1 localhost\n')  # Debian's installer writes this file, and debootstrap does not
         self.write('/etc/machine-id', uuid.uuid4().hex + '\n')
         self.group = f'{run("findmnt", "-nfo", "TARGET", "-t", "cgroup2")}/carillon-{uuid.uuid4().hex}'
         self.process = self.init = None
