@@ -217,6 +217,8 @@ class Machine:
         if self.init:
             self.lose_power()
         run('umount', '-R', self.root)
+        # The kernel would keep the card until the namespace's last connection has timed out, and the next machine needs its name.
+        run('ip', '-n', HUB, 'link', 'delete', f'to-{self.name}')
         run('ip', 'netns', 'delete', self.name)
 
     def path(self, path):

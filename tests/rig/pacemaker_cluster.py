@@ -93,8 +93,6 @@ class PacemakerCluster:
         self.holders.close()
         for name, machine in self.machines.items():
             self.bmcs[name].close()
-            # The kernel would keep the card until the namespace's last connection has timed out, and the next machine needs its name.
-            run('ip', '-n', machines.HUB, 'link', 'delete', f'to-{name}')
             machine.end()
 
     # What Pacemaker and the nodes say

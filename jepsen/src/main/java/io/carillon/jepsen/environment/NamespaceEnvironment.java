@@ -45,12 +45,12 @@ public final class NamespaceEnvironment extends FilteredEnvironment {
     private static void removeNetwork() {
         ShellCommands.run("iptables", "-w", "-S", "FORWARD").lines().filter(rule -> rule.contains("-i " + BRIDGE + " "))
             .forEach(rule -> ShellCommands.run("iptables", "-w", "-D", "FORWARD", "-i", BRIDGE, "-o", BRIDGE, "-j", "ACCEPT"));
-        ShellCommands.run("ip", "netns", "list").lines().map(line -> line.split(" ")[0]).filter(name -> name.startsWith("carillon-j"))
-            .forEach(name -> ShellCommands.run("ip", "netns", "delete", name));
-        // Servers of a run that was killed still hold their namespaces, and with these the other ends.
+        // The links go first: the kernel removes those of a deleted namespace at some later time, or never while a server holds it.
         for (String left = oneLeft(); left != null; left = oneLeft()) {
             ShellCommands.run("ip", "link", "delete", left);
         }
+        ShellCommands.run("ip", "netns", "list").lines().map(line -> line.split(" ")[0]).filter(name -> name.startsWith("carillon-j"))
+            .forEach(name -> ShellCommands.run("ip", "netns", "delete", name));
     }
 
     private static String oneLeft() {
