@@ -79,8 +79,6 @@ def new_mysql_endpoints(request):
     """As `endpoints`, before three nodes of stock MySQL."""
     with directory(request) as path, mysql_services(path, marked(request, 'mysql_settings'), MYSQL_BASES[request.scope]) as nodes:
         with rig.endpoints.endpoints(nodes.cluster, **marked(request, 'endpoint_options')) as running:
-            # On a busy machine, making the key can take longer than a login may.
-            rig.until(lambda: all('The RSA key' in endpoint.said() for endpoint in running), 'the endpoints have their RSA keys', 180, 0.1)
             rig.endpoints.writer(running)
             yield running
 

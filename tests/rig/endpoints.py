@@ -186,7 +186,11 @@ def endpoints(cluster: Cluster, **options: str) -> Iterator[list[Endpoint]]:
         for endpoint in running:
             stopping.callback(endpoint.stop)
             endpoint.launch()
-        yield [endpoint.await_clients() for endpoint in running]
+        for endpoint in running:
+            endpoint.await_clients()
+        if isinstance(cluster, Servers):  # on a busy machine, making the key can take longer than a login may
+            until(lambda: all('The RSA key' in endpoint.said() for endpoint in running), 'the endpoints have their RSA keys', 180, 0.1)
+        yield running
 
 
 def writer(running: list[Endpoint], former: str = '') -> str:
