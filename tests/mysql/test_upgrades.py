@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Nodes go from one series of MySQL to the next in place, one after the other, and a joiner clones only a donor of its own version."""
 import itertools
+import re
 import shutil
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
@@ -17,6 +18,10 @@ pytestmark = pytest.mark.long
 NO_PARENT = 1452
 
 
+def comes_from_stopping_server(number, message):
+    return number in (*LOST, 1053, 1205, 1317) or number == 1180 and re.search('shuts down|was killed|interrupted|It is not known', message)
+
+
 def cascade_until_the_end(group, writers):
     """Gives parents children, moves them and deletes them, each time on the next node. Returns how often all of that has succeeded."""
     rounds, nodes = 0, itertools.cycle(group.nodes)
@@ -25,9 +30,10 @@ def cascade_until_the_end(group, writers):
             return rounds
         statements = (f'insert into parent values ({key}, 0)', f'insert into child values ({key}, {key}, 0), ({key + 1}, {key}, 0)',
                       f'update parent set id = id + 1 where id = {key}', f'delete from parent where id = {key - 9}')
-        errors = {error_of(lambda: group.sql(next(nodes), 'set wsrep_sync_wait = 1', each, database='c'))[0] for each in statements}
-        assert errors <= {0, DEADLOCK, NOT_READY, NO_PARENT, *LOST, 1053, 1205, 1317}  # the last ones come from a server that stops
-        rounds += errors == {0}
+        errors = [error_of(lambda: group.sql(next(nodes), 'set wsrep_sync_wait = 1', each, database='c')) for each in statements]
+        for number, message in errors:
+            assert number in (0, DEADLOCK, NOT_READY, NO_PARENT) or comes_from_stopping_server(number, message), message
+        rounds += not any(number for number, _ in errors)
 
 
 def upgrade_all(group, writers, series):
