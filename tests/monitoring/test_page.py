@@ -29,7 +29,8 @@ class Page:
         self.driver, self.cluster, self.pictures = driver, cluster, pictures
 
     def text(self, selector):
-        return self.driver.execute_script('return document.querySelector(arguments[0]).textContent', selector)
+        """A connection that the browser has opened in advance holds the answer for load balancers, which reloads the page."""
+        return self.driver.execute_script('return document.querySelector(arguments[0])?.textContent ?? ""', selector)
 
     def await_text(self, selector, wanted, seconds=30):
         until(lambda: wanted in self.text(selector), f'{selector} shows {wanted}', seconds, 0.1)
@@ -101,6 +102,7 @@ def test_a_killed_node_is_missing_and_then_catches_up(page):
     page.await_text('#problems', 'n3 is missing: its connection was closed, as after a crash.', 5)
     assert 'gone: n3' in page.text('#history') and 'Missing' in page.text('#ring')
     page.driver.refresh()
+    page.await_text('h1', 'survives no further failure')
     until(lambda: 'n3' in page.driver.execute_script('return curves.names'), 'a new page draws the past of n3', pause=0.2)
     page.photograph('killed')
     by_keyboard(page)
