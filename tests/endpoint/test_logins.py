@@ -17,6 +17,7 @@ import pytest
 
 from rig import until
 from rig.endpoints import HOST, Endpoint
+from rig.host import give_to_server
 from rig.raw_client import CAPABILITIES, LOGIN, OK, TLS, UTF8, RawClient, packet, tls_request
 
 # A single handshake that fails blocks its client's address. Servers block only where they look up names, and never 127.0.0.1.
@@ -66,6 +67,21 @@ def test_driver_chooses_whether_it_uses_tls(endpoint, tls):
 
 
 def test_self_signed_certificate_is_proven_by_the_password(endpoint):
+    assert_proof_of_certificate(endpoint)
+
+
+def test_certificate_of_a_private_ca_is_proven_by_the_password(cluster, place):
+    """The image and the chart make such a certificate, and most clients are not given its CA."""
+    for name, signer in (('ca', ()), ('leaf', ('-CA', f'{place}/ca.crt', '-CAkey', f'{place}/ca.key'))):
+        run('openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj', f'/CN={name}', *signer,
+            '-keyout', f'{place}/{name}.key', '-out', f'{place}/{name}.crt')
+    give_to_server(f'{place}/leaf.key')
+    cluster.sql(1, f"create user app identified by '{PASSWORD}'")
+    with Endpoint(cluster, 1, ssl_cert=f'{place}/leaf.crt', ssl_key=f'{place}/leaf.key') as endpoint:
+        assert_proof_of_certificate(endpoint)
+
+
+def assert_proof_of_certificate(endpoint):
     with RawClient((HOST, endpoint.port)) as client:
         greeting = client.packet().split(b'\0', 1)[1]
         scramble = greeting[4:12] + greeting[31:43]

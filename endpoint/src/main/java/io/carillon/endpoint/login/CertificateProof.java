@@ -19,8 +19,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows a client that a self-signed certificate belongs to somebody who knows the hash of its password, as MariaDB does from 11.4 on: the
- * OK of the login has a digest of that hash, the scramble and the certificate. The server's own proof is for another certificate.
+ * Shows a client that the certificate belongs to somebody who knows the hash of its password, as MariaDB does from 11.4 on: the OK of the
+ * login has a digest of that hash, the scramble and the certificate. The server's own proof is for another certificate. A client needs the
+ * proof for a self-signed certificate, and for a certificate whose CA it does not know.
  */
 public final class CertificateProof {
     private static final byte[] NONE = {};
@@ -35,12 +36,11 @@ public final class CertificateProof {
         this.certificate = certificate;
     }
 
-    /** For the certificate that the client of {@code channel} was shown; null: none, or one that an authority vouches for. */
+    /** For the certificate that the client of {@code channel} was shown; null if that client has no TLS. */
     public static @Nullable CertificateProof of(final Channel channel) {
         final SslHandler tls = channel.pipeline().get(SslHandler.class);
         final Certificate[] shown = tls == null ? null : tls.engine().getSession().getLocalCertificates();
-        return shown != null && shown.length > 0 && shown[0] instanceof final X509Certificate own
-            && own.getIssuerX500Principal().equals(own.getSubjectX500Principal()) ? new CertificateProof(own) : null;
+        return shown != null && shown.length > 0 && shown[0] instanceof final X509Certificate own ? new CertificateProof(own) : null;
     }
 
     /** The OK's text for a client that logged into {@code account} by {@code plugin}; empty: there is no proof for it. */
