@@ -45,7 +45,7 @@ class TestAlter(AlterScenarios):
     def test_the_statement_is_repeated_when_it_has_blocked_an_applier(self, nodes):
         with inserting(nodes, [nodes.connect(1)]) as inserters, alter.running(nodes, ADD) as run:
             with blocked(nodes, 2):
-                assert 'Lock wait timeout' not in run.await_line('n2: repeating the statement')
+                assert 'Lock wait timeout' not in run.await_line('n2: retrying the statement')
             run.finish()
         assert (indexed_nodes(nodes), inserters[0].errors) == ([1, 2, 3], [])
         nodes.require_same_gtids()

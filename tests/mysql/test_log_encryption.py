@@ -15,7 +15,7 @@ WARNING = "Carillon's log is not encrypted"
 
 
 def keyring_file(group, node):
-    return group.directory(node) / 'keyring'
+    return group.directory(node) / 'keyring/keys'
 
 
 @pytest.fixture
@@ -33,15 +33,20 @@ def group(mysql_group, monkeypatch):
     (home / 'bin/mysqld.my').write_text(json.dumps({'components': 'file://component_keyring_file'}))
     (home / 'plugins/component_keyring_file.cnf').write_text(json.dumps({'read_local_config': True}))
     for node in mysql_group.nodes:
+        keys = keyring_file(mysql_group, node)
+        keys.parent.mkdir()
+        keys.touch()
+        for path in (keys.parent, keys):
+            give_to_server(path)
         configure_keyring(mysql_group, node, read_only=False)
-        keyring_file(mysql_group, node).touch()
-        give_to_server(keyring_file(mysql_group, node))
     monkeypatch.setattr(mysql, 'HOME', home)
     mysql_group.common['plugin_dir'] = home / 'plugins'
     return mysql_group
 
 
 def configure_keyring(group, node, read_only):
+    """MySQL 8.4 stores a new key in spite of read_only, unless it cannot make its backup of the file."""
+    keyring_file(group, node).parent.chmod(0o500 if read_only else 0o700)
     settings = {'path': str(keyring_file(group, node)), 'read_only': read_only}
     (group.directory(node) / 'data/component_keyring_file.cnf').write_text(json.dumps(settings))
 
