@@ -3,7 +3,6 @@
 
 package io.carillon.group.ring;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.group.Check;
@@ -54,7 +53,8 @@ class PacketFuzzTest {
         final long heapBefore = usedHeap();
         final long directBefore = usedDirect();
         run(world, FRAMES);
-        assertEquals(directBefore, usedDirect(), "direct memory, seed " + SEED);
+        final long directGrown = usedDirect() - directBefore; // negative if the JVM frees buffers of earlier tests
+        assertTrue(directGrown <= 0, "direct memory grew by " + directGrown + " bytes, seed " + SEED);
         final long grown = usedHeap() - heapBefore;
         assertTrue(grown < HEAP_TOLERANCE, "heap grew by " + grown + " bytes, seed " + SEED);
         assertTrue(decoded > FRAMES / 100, "control messages that decoded: " + decoded);
