@@ -30,10 +30,10 @@ class Page:
 
     def text(self, selector):
         """A connection that the browser has opened in advance holds the answer for load balancers, which reloads the page."""
-        return self.driver.execute_script('return document.querySelector(arguments[0])?.textContent ?? ""', selector)
+        return self.driver.execute_script('return document.querySelector(arguments[0])?.textContent', selector)
 
     def await_text(self, selector, wanted, seconds=30):
-        until(lambda: wanted in self.text(selector), f'{selector} shows {wanted}', seconds, 0.1)
+        until(lambda: wanted in (self.text(selector) or ''), f'{selector} shows {wanted}', seconds, 0.1)
 
     def emulate(self, width, scheme='light', height=900):
         self.driver.execute_cdp_cmd('Emulation.setEmulatedMedia', {'features': [{'name': 'prefers-color-scheme', 'value': scheme}]})
