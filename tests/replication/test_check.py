@@ -46,9 +46,13 @@ class TestCheck(CheckScenarios):
         assert any('Use an account that may log in at all nodes' in each['reason'] for each in report['unchecked']), report
 
     @pytest.mark.long
-    def test_the_check_continues_without_a_server_that_hangs(self, nodes, sql):
+    @pytest.mark.parametrize('by_tcp', [False, True])
+    def test_the_check_continues_without_a_server_that_hangs(self, nodes, sql, by_tcp):
         sql('create table big (id int primary key)', f'insert into big select n from {check.numbers(10000)}')
-        process = check.start(nodes, '--chunk-rows', '20', '--timeout', '5')
+        command = check.command(nodes, '--json', '--chunk-rows', '20', '--timeout', '5')
+        if by_tcp:
+            command[-1] = f'127.0.0.1:{nodes.sql(3, "select @@port")[0][0]}'
+        process = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
         until(lambda: is_checking(nodes, 3), 'the check reads rows', 60, 0)
         nodes.signal(3, signal.SIGSTOP)
         try:

@@ -3,12 +3,14 @@
 
 package io.carillon.sql;
 
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Properties;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.mariadb.jdbc.Configuration;
 import org.mariadb.jdbc.Driver;
 
 /** How a command logs in on every server. It is no record, so that no message can print the password by accident. */
@@ -54,6 +56,10 @@ public final class SqlAccount {
             if (sslMode == SslMode.PREFERRED && String.valueOf(failure.getMessage()).contains("ssl not enabled in the server")) {
                 return connect(address, SslMode.DISABLED);
             }
+            if (address.isSocket() && failure.getCause() instanceof final IOException cause) {
+                // These are the driver's words, with the path in place of its TCP address.
+                throw new SQLException("Socket fail to connect to " + address + ": " + cause.getMessage(), failure.getSQLState(), failure);
+            }
             if (PLUGIN_ERRORS.contains(failure.getErrorCode())) {
                 // MySQL hides that a user is unknown behind an authentication plugin that it picks by the name.
                 throw new SQLException("the user " + user + " may not exist. If it does, give it the default authentication plugin: "
@@ -75,11 +81,9 @@ public final class SqlAccount {
         if (sslCa != null && (mode == SslMode.VERIFY_CA || mode == SslMode.VERIFY_IDENTITY)) {
             options.setProperty("serverSslCert", sslCa);
         }
-        if (address.isSocket()) {
-            options.setProperty("localSocket", address.host());
-        }
         try {
-            return new Driver().connect("jdbc:mariadb://" + (address.isSocket() ? "localhost" : address) + "/", options);
+            return Driver.connect(address.isSocket() ? UnixSocketFactory.configuration(address.host(), options)
+                : Configuration.parse("jdbc:mariadb://" + address + "/", options));
         } catch (final IllegalArgumentException | IndexOutOfBoundsException unreadable) {
             // The driver throws these for a greeting that is not a server's.
             throw new SQLException("what listens there is no SQL server. Name the server's port, not that of replication", unreadable);
