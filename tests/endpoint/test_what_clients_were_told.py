@@ -74,6 +74,27 @@ async def found_rows(stage, question):
     await stage.expect_unless_killed(question, ((12345,),))
 
 
+@story('do 1', 'select nothing', 'select * from missing', 'select from', 'nonsense', 'call counts(0)', 'call counts(1)',
+       'insert into item (n) select 1', 'update item set n = 2', 'alter table item comment "a"')
+async def found_rows_outlives_a_query_of_the_endpoint(stage, between):
+    """No server reports SET @@name, so the endpoint asks for the value. Computed dynamic SQL would end a session that has lost a count."""
+    await stage.run(ITEMS, 'create procedure counts(does int) if does then select 1 into @one; end if')
+    await stage.client.query(between)
+    for rows in (0, 1, 7, 200):
+        told = []
+        for scope in ('session ', '@@'):
+            await stage.run(f'select seq from {numbers(1, 200)} where seq <= {rows}', f'set {scope}div_precision_increment = 5')
+            await stage.client.query(between)
+            told.append(await stage.value('select found_rows()'))
+        assert told[0] == told[1]
+
+
+@story(needs='begin not atomic end')
+async def variable_of_a_block_is_no_setting(stage):
+    await stage.run("set sql_mode = ''", "begin not atomic declare a, b char(9); set b = cast('abc' as char(1)); end")
+    assert [row[1] for row in (await stage.run('show warnings')).rows] == [1292]
+
+
 @story()
 async def found_rows_in_a_replayed_transaction(stage):
     await stage.run('begin', f'select sql_calc_found_rows seq from {numbers(1, 50)} limit 10')

@@ -13,6 +13,7 @@ import io.carillon.endpoint.sql.SqlText;
 import io.carillon.endpoint.sql.SqlTraits;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,8 @@ public final class Leftovers {
     /** {@code ROW_COUNT()} is -1 after an error or a result set. */
     private static final long UNKNOWN = -2;
     private static final int DUPLICATE_KEY = 1062;
+    /** The server finds a wrong syntax, or a missing schema, column or table, before the statement runs. */
+    private static final Set<Integer> ERRORS_BEFORE_RUNNING = Set.of(1046, 1049, 1054, 1064, 1109, 1146);
     /** Statements that may run any other statement. */
     private static final long OPAQUE = SqlTraits.CALLS | SqlTraits.MULTIPLE;
     /** No connection of the session has had another value than 0, so no server needs to be told. */
@@ -136,8 +139,21 @@ public final class Leftovers {
         if (pending == 0 && command.isStatement() && (isKeyDue || !isInPlace(asks))) {
             restore(asks);
         }
-        waiter = pending > 0 && (asks != 0 || isKeyDue) && command.isStatement() ? then : null;
+        final boolean wouldLose = asks == 0 && wouldLoseFoundRows(command);
+        if (wouldLose && pending == 0 && hasFewFoundRows()) {
+            send(Restoration.fewFoundRows(foundRows), FOUND_ROWS, false);
+        }
+        waiter = pending > 0 && (asks != 0 || isKeyDue || wouldLose) && command.isStatement() ? then : null;
         return waiter != null;
+    }
+
+    /**
+     * Nobody could tell afterwards whether {@code command} has replaced the displaced value. The value cannot be put back while another
+     * statement of the client's runs, because that statement may give it a new one.
+     */
+    private boolean wouldLoseFoundRows(final Command command) {
+        return !isInPlace(FOUND_ROWS) && command.isStatement() && !command.has(SqlFacts.QUERY) && mayChangeFoundRows(command)
+            && server.open().stream().allMatch(open -> open.keyBefore == null);
     }
 
     private void restore(final long asks) {
@@ -165,6 +181,8 @@ public final class Leftovers {
             } else if (!hasBoth || canRestoreFoundRows()) {
                 run(Restoration.rowCount(rowCount, hasBoth ? foundRows : 0), hasBoth ? ROW_COUNT | FOUND_ROWS : ROW_COUNT);
             }
+        } else if (!isInPlace(asks & FOUND_ROWS) && hasFewFoundRows() && isInPlace(asks & WARNINGS)) {
+            send(Restoration.fewFoundRows(foundRows), FOUND_ROWS, false);
         } else if (!isInPlace(asks & FOUND_ROWS) && canRestoreFoundRows()) {
             run(Restoration.foundRows(foundRows), FOUND_ROWS);
         } else if (!isInPlace(asks & ROW_COUNT) && (rowCount == 0 || rowCount == -1)) {
@@ -187,6 +205,10 @@ public final class Leftovers {
 
     private boolean canRestoreFoundRows() {
         return foundRows >= 0 && foundRows <= Restoration.FOUND_ROWS_MAX;
+    }
+
+    private boolean hasFewFoundRows() {
+        return foundRows >= 0 && foundRows <= Restoration.FEW_FOUND_ROWS_MAX;
     }
 
     /** Runs a statement that puts {@code values} back. It opens a table, so it displaces all else, and leaves no warnings. */
@@ -309,8 +331,14 @@ public final class Leftovers {
         return command.has(WARNINGS) && !command.has(OPAQUE) && !command.mentions("@@");
     }
 
+    private boolean mayChangeFoundRows(final Command command) {
+        return command.has(SqlFacts.HAS_QUERY | OPAQUE) || command.isDefinition() || isMysql && command.has(SqlFacts.OPENS_TABLE);
+    }
+
     private void noteFoundRows(final Command command) {
-        if (command.has(SqlFacts.HAS_QUERY | OPAQUE) || command.isDefinition() || isMysql && command.has(SqlFacts.OPENS_TABLE)) {
+        final boolean isRefusedQuery = command.errorCode != 0 && command.has(SqlFacts.QUERY) && !command.has(OPAQUE)
+            && ERRORS_BEFORE_RUNNING.contains(command.errorCode);
+        if (mayChangeFoundRows(command) && !isRefusedQuery) {
             foundRows = UNKNOWN;
         }
         if (command.has(SqlFacts.QUERY) && command.errorCode == 0) {

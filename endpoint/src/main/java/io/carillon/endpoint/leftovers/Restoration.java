@@ -13,6 +13,7 @@ final class Restoration {
     /** A server counts to each of these in about a quarter of a second. Larger values are lost. */
     static final long FOUND_ROWS_MAX = 10_000_000;
     static final long ROW_COUNT_MAX = 100_000;
+    static final long FEW_FOUND_ROWS_MAX = 200;
     /** Any statement that opens a table clears the warnings, and a derived table counts as one. */
     static final String CLEAR_WARNINGS = "DO (SELECT 1 FROM (SELECT 1) t)";
 
@@ -24,6 +25,11 @@ final class Restoration {
 
     static String foundRows(final long count) {
         return "SELECT SQL_CALC_FOUND_ROWS 1" + rowsThatAreOnlyCounted(count);
+    }
+
+    /** This query opens no table, so it leaves the transaction alone, and in MariaDB also the warnings. */
+    static String fewFoundRows(final long count) {
+        return count == 0 ? "SELECT 1 FROM DUAL WHERE 0" : "SELECT 1" + " UNION ALL SELECT 1".repeat((int) count - 1) + " LIMIT " + count;
     }
 
     /** For 0 and -1, which statements leave that change neither {@code FOUND_ROWS()} nor the warnings. */

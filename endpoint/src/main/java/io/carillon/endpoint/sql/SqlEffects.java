@@ -8,8 +8,10 @@ import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.sql.SqlEffect.Kind;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
@@ -26,6 +28,8 @@ public final class SqlEffects {
 
     private final List<Token> statement = new ArrayList<>();
     private final List<SqlEffect> effects = new ArrayList<>();
+    /** The variables that a block has declared so far. They hide system variables. */
+    private final Set<String> declared = new HashSet<>();
     private final IntFunction<String> firstParameter;
     private final boolean isMysql;
     private boolean isCertain = true;
@@ -45,6 +49,7 @@ public final class SqlEffects {
         do {
             type = tokens.next();
             if (type == SqlTokens.END || type == ';') {
+                declarations();
                 verb();
                 functions();
                 statement.clear();
@@ -111,6 +116,16 @@ public final class SqlEffects {
     private void table(final Kind kind) {
         final String first = token(at++).text;
         effects.add(skip(".") ? new SqlEffect(kind, first, token(at++).text) : new SqlEffect(kind, "", first));
+    }
+
+    private void declarations() {
+        for (at = 0; at < statement.size(); at++) {
+            if (skip("declare")) {
+                do {
+                    declared.add(folded());
+                } while (skip(","));
+            }
+        }
     }
 
     private void verb() {
@@ -197,7 +212,10 @@ public final class SqlEffects {
             isGlobal = hasScope && !isPrefixed ? saysGlobal : isGlobal;
             skip(".");
             if (!(isPrefixed ? saysGlobal : isGlobal) && (token(at).type == SqlTokens.WORD || token(at).type == SqlTokens.NAME)) {
-                assignment(kind, folded());
+                final String name = folded();
+                if (isPrefixed || hasScope || kind != Kind.ASSIGN || !declared.contains(name)) {
+                    assignment(kind, name);
+                }
             }
             for (int depth = 0; at < statement.size() && (depth > 0 || !is(at, ",") && !is(at, "for")); at++) {
                 depth += is(at, "(") ? 1 : is(at, ")") ? -1 : 0;
