@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from rig import until
+
 pytestmark = pytest.mark.long
 
 
@@ -26,6 +28,8 @@ def test_bootstrapped_node_is_operational_before_the_others_start(cluster):
     cluster.do('start', 1, 'bootstrap')
     cluster.option(1, 'pc.bootstrap', 'yes')
 
+    # Kolla-Ansible polls, too. The node applies what its log has before it is synced again.
+    until(lambda: 'Shifting JOINED -> SYNCED' in cluster.log_since(1, 0).partition("an operator's word")[2], 'n1 is synced')
     alone = variables(cluster)
     assert 'does not begin the group alone' in cluster.log_since(1, 0)
     assert (alone['wsrep_local_state_comment'], alone['wsrep_evs_state']) == ('Synced', 'OPERATIONAL')
