@@ -197,6 +197,32 @@ def test_good_nodes_keep_their_rows_beside_an_old_image_that_went_on_alone(site)
 
 
 @pytest.mark.long
+@pytest.mark.servers(OPTS=SHORT_WAIT)
+@pytest.mark.parametrize('is_stopped', [False, True])
+def test_running_server_that_needs_a_snapshot_starts_no_script(site, is_stopped):
+    site.leave_n1_with_an_old_image()
+    site.start(1)
+    site.insert(1, 1001, 1060)
+    logged = len(site.cluster.log_since(1, 0))
+    if is_stopped:  # the shutdown opens this sync point
+        site.cluster.option(1, 'dbug', 'd,after_shift_to_joining')
+    good = site.launch(2, 3)
+    for node in (2, 3):
+        site.await_obstacle(node, 'the history of n1 has diverged')
+    assert site.carillon(2, 'bootstrap', '--force').returncode == 0
+    good()
+    if is_stopped:
+        until(lambda: 'after_shift_to_joining' in site.cluster.status(1, 'wsrep_debug_sync_waiters'), 'n1 needs a snapshot')
+    else:
+        until(lambda: any('restart it so that it takes a snapshot' in line for line in site.errors(1)), 'n1 asks for a restart')
+    site.stop(1)
+    log = site.cluster.log_since(1, 0)[logged:]
+    assert "Running: 'wsrep_sst_" not in log and 'Shutdown complete' in log
+    site.start(1)
+    assert site.rows(1) == 200
+
+
+@pytest.mark.long
 @pytest.mark.servers(OPTS='carillon.outage_wait=0;carillon.outage_wait_for_all=yes;pc.wait_prim_timeout=PT20S')
 def test_majority_waits_for_all_if_the_option_says_so(site):
     site.kill(1, 2, 3)

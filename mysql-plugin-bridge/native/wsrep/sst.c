@@ -9,6 +9,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "base/shell.h"
+#include "base/symbols.h"
 #include "ddl_repeat.h"
 #include "ddl_waits.h"
 #include "order/event.h"
@@ -79,6 +80,14 @@ static void end_server(struct provider *p, const char *why) {
 // A dump goes to a server that has its engines open and ends in its own way.
 static bool is_dump(const void *request, size_t length) { return length >= sizeof DUMP && memcmp(request, DUMP, sizeof DUMP) == 0; }
 
+// MariaDB refuses this itself, but not while it shuts down. It would then start the receiving script on the files that it has open, and
+// its shutdown would wait for that script forever.
+static bool would_replace_open_files(void) {
+    const _Atomic int *has_started = symbol_address(SYMBOL_MYSQLD_SERVER_STARTED);
+    bool (*method_copies_files)(void);
+    return has_started && *has_started && symbol_bind(&method_copies_files, SYMBOL_WSREP_BEFORE_SE) && method_copies_files();
+}
+
 wsrep_status_t sst_request(struct provider *p, struct event *event) {
     (void)event;
     void *request = NULL;
@@ -90,7 +99,8 @@ wsrep_status_t sst_request(struct provider *p, struct event *event) {
     pthread_mutex_unlock(&p->feed->lock);
     debug_sync(&p->debug_sync, DEBUG_SYNC_AFTER_SHIFT_TO_JOINING);
     state_link_hide(p);
-    const wsrep_cb_status_t result = p->args.sst_request_cb(p->args.app_ctx, &request, &length);
+    const wsrep_cb_status_t result =
+        would_replace_open_files() ? WSREP_CB_SUCCESS : p->args.sst_request_cb(p->args.app_ctx, &request, &length);
     debug_sync(&p->debug_sync, DEBUG_SYNC_BEFORE_SEND_STATE_REQUEST);
     if (result != WSREP_CB_SUCCESS) {
         provider_log(p, WSREP_LOG_ERROR, "SST request callback failed. This is unrecoverable, restart required.");
