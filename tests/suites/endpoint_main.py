@@ -28,6 +28,8 @@ MODES = ('through', 'moving', 'alternating')
 SAME, DIFFERS, UNSTEADY = 'the same', 'different', 'not even the same directly'
 # A login for each statement makes a test of short statements so much slower.
 SLOWER = 40
+# The endpoint reads the stored programs some time after DDL, which SHOW TABLE_STATISTICS then counts.
+READS_OF_PROGRAMS = re.compile(r'^mysql\tproc\t\d+\t0\t0\n', re.MULTILINE)
 
 
 def known_differences(mode: str) -> set[str]:
@@ -124,6 +126,8 @@ def compare(bed: Bed, test: str, seconds: int, direct: Results, through: Results
     first, expected = direct.facts(test), extern_suite.read(direct.path(test, 'out'))
     result, figures = bed.run(test, seconds + first['seconds'] * (SLOWER if bed.moving else 3), False)
     outcome = SAME if (result.verdict, result.output) == (first['verdict'], expected) or result.verdict == PASSED else DIFFERS
+    if result.verdict == ENDED and result.output != expected == READS_OF_PROGRAMS.sub('', result.output):
+        outcome = SAME
     if outcome == DIFFERS and first['verdict'] != PASSED:  # it may print times, or numbers of connections
         second, _ = bed.run(test, 3 * seconds, True)
         outcome = SAME if second.output == result.output else DIFFERS if second.output == expected else UNSTEADY
