@@ -68,6 +68,7 @@ def test_trigger_of_a_cascade_fires_once(shared_mysql_group):
 
 def test_session_with_its_own_division_may_not_open_a_child_by_its_parent(shared_mysql_group):
     group = shared_mysql_group
+    fresh(group, 'c')  # the cascades leave tables of the same names there, which the refusal could name instead
     fresh(group, 'd', *cascades.FAMILY, 'alter table child add third double as (n / 3) stored')
     number, message = error_of(lambda: group.sql(1, 'set div_precision_increment = 0', 'delete from d.parent'))
     assert number == REFUSED and 'd.parent has or uses' in message
