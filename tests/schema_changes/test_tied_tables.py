@@ -1,6 +1,7 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """Tables that foreign keys and triggers tie to a DDL statement. An applier that locked one of its tables would crash the server."""
+import pymysql
 import pytest
 
 from rig import LogTail, check, until
@@ -9,6 +10,7 @@ from schema_changes.shop import HELD, Client, Sales
 
 CASCADE = 'on delete cascade on update cascade'
 ROWS = 5000
+LOCK_WAIT_TIMEOUT, DEADLOCK = 1205, 1213
 SCHEMA = (
     'create table region (id int primary key, n int)',
     f'create table `störe-1` (id int primary key, n int, region int, foreign key (region) references region (id) {CASCADE})',
@@ -48,7 +50,7 @@ def test_only_writers_of_tied_tables_are_held_back(shared_cluster):
             until(lambda writers=writers: sum(one.is_alive() for one in writers.values()) == len(shop.clients_in(shared_cluster, 2, HELD)),
                   'each writer is held back or has committed')
             waiting = {table for table, writer in writers.items() if writer.is_alive()}
-        assert [writer.result() for writer in writers.values()] == [0] * len(TABLES)
+        assert [writer.result() for writer in writers.values()] == [0] * len(TABLES), changed
         assert waiting == held, changed
 
 
@@ -60,6 +62,50 @@ def test_row_of_a_new_parent_is_not_deleted_behind_the_foreign_key(shared_cluste
         deleter = Client(shared_cluster, 2, 'begin', 'delete from item where id = 1', 'commit')
         until(lambda: shop.clients_in(shared_cluster, 2, HELD), 'the transaction is held back')
     assert deleter.result() == 1213
+    shop.require_clean(shared_cluster)
+
+
+def error_of(client, *statements):
+    try:
+        for statement in statements:
+            client.query(statement)
+    except pymysql.MySQLError as error:
+        assert error.args[0] in (LOCK_WAIT_TIMEOUT, DEADLOCK)
+        return error.args[0]
+    return 0
+
+
+@pytest.mark.full
+@pytest.mark.parametrize('table', ('`störe-1`', 'region'))
+def test_delete_during_a_new_foreign_key_cannot_commit_after_it(shared_cluster, table):
+    create(shared_cluster)
+    statement = f'alter table price add foreign key (id) references `störe-1` (id) {CASCADE}'
+    shared_cluster.sql(2, 'delete from shop.label')
+    with shared_cluster.connect(2, database='shop') as client:
+        with shop.open_ddl(shared_cluster, ('set foreign_key_checks = 0', statement)):
+            assert error_of(client, 'begin', f'delete from {table} where id = 1') == 0
+        assert error_of(client, 'commit') == DEADLOCK
+        assert error_of(client, 'begin', f'delete from {table} where id = 1', 'commit') == 0
+    shop.require_clean(shared_cluster)
+
+
+@pytest.mark.full
+@pytest.mark.parametrize('node, table', ((1, '`störe-1`'), (2, '`störe-1`'), (2, 'region')))
+def test_delete_cascades_although_the_child_is_being_replaced(shared_cluster, node, table):
+    """InnoDB forgets the child's keys for a moment. The client finds that moment as the first one without the child's lock."""
+    create(shared_cluster)
+    shared_cluster.sql(1, 'drop table shop.label')
+    with shared_cluster.connect(node, database='shop') as client:
+        client.query('set lock_wait_timeout = 0')
+        for row in range(1, 6):
+            alter, has_met_lock = Client(shared_cluster, 1, 'alter table shelf force, algorithm = copy'), False
+            while (error := error_of(client, 'rollback', 'begin', f'delete from {table} where id = {row}')) or (
+                    not has_met_lock and alter.is_alive()):
+                has_met_lock |= error == LOCK_WAIT_TIMEOUT
+            assert alter.result() == 0
+            shared_cluster.drained(node)
+            children = 1 if error_of(client, 'commit') else 0
+            assert shared_cluster.sql(node, f'select count(*) from shop.shelf where store = {row}') == ((children,),)
     shop.require_clean(shared_cluster)
 
 

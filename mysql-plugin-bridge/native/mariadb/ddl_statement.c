@@ -142,3 +142,20 @@ bool ddl_statement_mentions(const struct ddl_statement *statement, const char *t
     }
     return lexer.token.kind != TOKEN_END || !is_ascii(table, strlen(table)); // the text need not be in UTF-8
 }
+
+bool ddl_statement_may_change(const struct ddl_statement *statement, const char *table) {
+    struct lexer lexer = lexer_begin(&statement->text);
+    skip_settings(&lexer);
+    while (!takes(&lexer, "TABLE TABLES ON ") && lexer_advance(&lexer)) {
+    }
+    while (takes(&lexer, "IF EXISTS ")) {
+    }
+    do {
+        const bool is_database = token_is(lexer_peek(lexer), ". ");
+        const bool may_be_recoded = !is_ascii(table, strlen(table)) && !is_ascii(lexer.token.at, lexer.token.length);
+        if (!is_database && (token_spells(lexer.token, table) || may_be_recoded)) {
+            return true;
+        }
+    } while (lexer_advance(&lexer) && takes(&lexer, ". , "));
+    return false;
+}

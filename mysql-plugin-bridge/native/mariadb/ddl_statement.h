@@ -21,5 +21,7 @@ struct ddl_statement {
 void ddl_statement_read(struct ddl_statement *statement, struct bytes events);
 // Whether the text may have the name of this table.
 bool ddl_statement_mentions(const struct ddl_statement *statement, const char *table);
+// Whether a statement that alters tables may alter this one. A column or a parent of that name does not count.
+bool ddl_statement_may_change(const struct ddl_statement *statement, const char *table);
 
 #endif

@@ -6,6 +6,7 @@
 #include "base/symbols.h"
 #include "ddl_statement.h"
 #include "local_query.h"
+#include "parent_writes.h"
 #include "server_locks.h"
 
 #include <errno.h>
@@ -204,6 +205,24 @@ static void add_tied(const struct foreign_key *keys, size_t count, const struct 
     }
 }
 
+static void exempt_children(const struct foreign_key *keys, size_t count, const struct table_set *changed) {
+    struct table_set parents = {0};
+    struct table_set children = {0};
+    for (size_t i = 0; i < count; i++) {
+        if (table_set_has(changed, keys[i].child)) {
+            table_set_add(&parents, keys[i].parent);
+        }
+    }
+    for (size_t i = 0; i < count; i++) {
+        const uint64_t child = keys[i].child;
+        if (table_set_has(changed, keys[i].parent) && !table_set_has(changed, child) && !table_set_has(&parents, child)) {
+            table_set_add(&children, child);
+        }
+    }
+    table_set_free(&parents);
+    parent_writes_exempt(&children);
+}
+
 const char *ddl_tables_find_tied(const char *data_dir, struct bytes names, const struct ddl_statement *statement, struct table_set *tied) {
     size_t count = 0;
     struct foreign_key *keys = read_foreign_keys(data_dir, &count);
@@ -212,14 +231,21 @@ const char *ddl_tables_find_tied(const char *data_dir, struct bytes names, const
     }
     struct table_set locked = {0}; // by the statement
     struct table_set mentioned = {0};
+    struct table_set changed = {0}; // or made a parent
     table_set_add_names(&locked, names);
     table_set_add_names(tied, names);
     struct table table;
     for (struct table_name name; names_next_table(&names, &name);) {
-        if (!locate(data_dir, name, &table) || ddl_statement_mentions(statement, table.name)) {
+        const bool is_located = locate(data_dir, name, &table);
+        if (!is_located || ddl_statement_mentions(statement, table.name)) {
             table_set_add(&mentioned, table_hash(name));
+            if (!is_located || statement->may_add_foreign_key || ddl_statement_may_change(statement, table.name)) {
+                table_set_add(&changed, table_hash(name));
+            }
         }
     }
+    exempt_children(keys, count, &changed);
+    table_set_free(&changed);
     bool has_foreign_key = false;
     for (size_t i = 0; i < count; i++) {
         has_foreign_key |= table_set_has(&locked, keys[i].child) || table_set_has(&locked, keys[i].parent);

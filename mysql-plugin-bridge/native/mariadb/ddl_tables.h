@@ -18,6 +18,7 @@ const char *ddl_tables_obstacle(const char *data_dir, struct bytes names);
 // Forces the names of the .frm files to the disk. False: errno says why not.
 bool ddl_tables_sync(const char *data_dir, struct bytes names);
 // Adds the tables whose write sets must not pass the statement (docs/internals/long-ddl.md, "What passes").
+// It also tells the watch of parent_writes.h which of the names are only children.
 const char *ddl_tables_find_tied(const char *data_dir, struct bytes names, const struct ddl_statement *statement, struct table_set *tied);
 
 #endif

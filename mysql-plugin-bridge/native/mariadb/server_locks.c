@@ -12,7 +12,7 @@
 
 enum { VISITED_MAX = 64 };
 enum { COMMAND_SLEEP = 0, KILL_CONNECTION = 12 }; // the server's own numbers; the connection ends with any from the latter on
-enum { LOCK_OF_TABLE = 2, LOCK_SHARED_WRITE = 4 };
+enum { LOCK_OF_TABLE = 2, LOCK_SHARED = 1, LOCK_SHARED_WRITE = 4 };
 
 enum { SEARCH_HOLDERS = 0, SEARCH_ABORT, SEARCH_END };
 
@@ -95,6 +95,7 @@ static void look_up(void) {
         protection_turn_off(PROTECTION_LOCK_WATCH);
         protection_turn_off(PROTECTION_LONG_DDL);
         protection_turn_off(PROTECTION_DDL_WAITS);
+        protection_turn_off(PROTECTION_PARENT_WRITES);
     }
 }
 
@@ -116,12 +117,20 @@ void *server_own_thread(uint64_t connection) {
     return thread;
 }
 
-bool server_may_hold_table_lock(const char *database, const char *table) {
+static bool holds_table_lock(const char *database, const char *table, int weakest, bool if_unknown) {
     bool (*is_owner)(void *locks, int kind, const char *database, const char *table, int at_least);
     void *thread = server_thread();
-    return !thread || !symbol_bind(&is_owner, SYMBOL_IS_LOCK_OWNER) ||
-           is_owner(server.locks_of(thread), LOCK_OF_TABLE, database, table, LOCK_SHARED_WRITE);
+    if (!thread || !symbol_bind(&is_owner, SYMBOL_IS_LOCK_OWNER)) {
+        return if_unknown;
+    }
+    return is_owner(server.locks_of(thread), LOCK_OF_TABLE, database, table, weakest);
 }
+
+bool server_may_hold_table_lock(const char *database, const char *table) {
+    return holds_table_lock(database, table, LOCK_SHARED_WRITE, true);
+}
+
+bool server_holds_any_table_lock(const char *database, const char *table) { return holds_table_lock(database, table, LOCK_SHARED, false); }
 
 static const char *skip_comments(const char *at) {
     for (;;) {

@@ -99,6 +99,7 @@ struct trx *trx_new(struct provider *p, uint64_t id, bool listed) {
     trx->previous_seqno = WSREP_SEQNO_UNDEFINED;
     trx->seen_at_most = INT64_MAX;
     trx->is_unshielded = false;
+    trx->has_missed_foreign_key = false;
     trx->has_mixed_keys = p->mixed->is_on;
     trx->listed = listed;
     trx_begin_again(trx);

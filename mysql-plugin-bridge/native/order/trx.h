@@ -49,6 +49,7 @@ struct trx {
     int64_t seen_at_most;   // it may not have seen what the server committed after this seqno
     bool is_unshielded;     // no lock keeps it from overwriting what it has not seen of this server's own
     bool has_mixed_keys;    // the group was mixed when it began to get keys
+    bool has_missed_foreign_key; // perhaps, so it must not commit (parent_writes.h)
     uint64_t ticket;
     struct call call;
     struct waiter commit_waiter;

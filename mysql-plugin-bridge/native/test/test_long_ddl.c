@@ -64,6 +64,21 @@ static void only_known_statements_open(void) {
     check_statement("", "kind");
 }
 
+static void changed_table_is_told_from_its_parent(void) {
+    static const char *const queries[] = {
+        "ALTER TABLE child ADD FOREIGN KEY (parent) REFERENCES parent (id)", "alter table if exists `parent`.`child` force, drop parent",
+        "CREATE INDEX parent ON parent.child (a, parent)", "OPTIMIZE TABLE shop.other, child",
+        "SET STATEMENT unique_checks = ON FOR DROP INDEX IF EXISTS parent ON child"};
+    for (size_t i = 0; i < sizeof queries / sizeof *queries; i++) {
+        struct text events = {0};
+        add_query(&events, queries[i]);
+        struct ddl_statement statement;
+        ddl_statement_read(&statement, bytes_of(&events));
+        CHECK(ddl_statement_may_change(&statement, "child") && !ddl_statement_may_change(&statement, "parent"));
+        text_free(&events);
+    }
+}
+
 static void words_of_a_statement_have_no_value(void) {
     struct text events = {0};
     add_query(&events, "ALTER USER u IDENTIFIED BY 'secret'");
@@ -163,6 +178,7 @@ static void record_is_read_whole_or_not_at_all(void) {
 
 int main(void) {
     only_known_statements_open();
+    changed_table_is_told_from_its_parent();
     words_of_a_statement_have_no_value();
     only_whole_transactions_of_rows_are_plain();
     writers_of_its_tables_are_held_until_the_release();

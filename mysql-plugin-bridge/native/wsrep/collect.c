@@ -6,6 +6,7 @@
 #include "base/provider.h"
 #include "mariadb/binlog_cache.h"
 #include "mariadb/mixed_mariadb.h"
+#include "mariadb/parent_writes.h"
 #include "order/trx.h"
 #include "write_set/write_set.h"
 
@@ -28,6 +29,11 @@ wsrep_status_t provider_append_key(wsrep_t *w, wsrep_ws_handle_t *handle, const 
         binlog_cache_follow_rollbacks();
     }
     for (size_t i = 0; i < count; i++) {
+        if (keys[i].key_parts_num == WS_KEY_PARTS_MAX && (type == WSREP_KEY_UPDATE || type == WSREP_KEY_EXCLUSIVE)) {
+            const wsrep_buf_t *parts = keys[i].key_parts;
+            const struct table_name table = {{parts[0].ptr, parts[0].len}, {parts[1].ptr, parts[1].len}};
+            trx->has_missed_foreign_key |= parent_write_may_have_missed_key(table);
+        }
         if (!(trx->has_mixed_keys ? mixed_append_key : ws_append_key)(&trx->ws, keys[i].key_parts, keys[i].key_parts_num, type)) {
             return WSREP_NODE_FAIL;
         }

@@ -8,6 +8,7 @@
 #include "mariadb/checkpoint.h"
 #include "mariadb/ddl_settings.h"
 #include "mariadb/ddl_tables.h"
+#include "mariadb/parent_writes.h"
 #include "mariadb/saved_state.h"
 #include "mariadb/server_threads.h"
 #include "order/feed.h"
@@ -177,6 +178,7 @@ void long_ddl_begin(struct provider *p, const struct ddl_record *write_set, cons
     ddl_statement_read(&ddl->statement, write_set->data);
     ddl->obstacle = prepare(p);
     ddl->is_reported = ddl->is_recorded = ddl->has_spare_applier = false;
+    parent_writes_watch(&ddl->statement, write_set->names);
     passing_begin(p->passing, ddl->run.seqno, write_set->names, !ddl->obstacle, ddl->statement.may_add_foreign_key);
     // Not by thread_start: an applier that the opener starts inherits its signal mask, which must be that of a server's thread.
     ddl->has_opener = pthread_create(&ddl->opener, NULL, open_when_long, p) == 0;
@@ -205,6 +207,7 @@ void long_ddl_end(struct provider *p, int64_t seqno) {
     if (state == LONG_DDL_NONE) {
         return;
     }
+    parent_writes_end_watch();
     checkpoint_unguard();
     if (ddl->has_opener) {
         pthread_join(ddl->opener, NULL);

@@ -306,6 +306,9 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
         if (status != WSREP_OK) {
             return status;
         }
+        if (trx->has_missed_foreign_key && !(flags & WSREP_FLAG_ROLLBACK)) {
+            return WSREP_TRX_FAIL; // only after the wait for the DDL, so that a retry can succeed
+        }
         if (!atomic_load(&p->primary) || !session_await(p)) {
             return atomic_load(&p->inconsistent) ? WSREP_NODE_FAIL : WSREP_CONN_FAIL;
         }
