@@ -38,6 +38,9 @@ final class KeyValue {
         if (isText(bytes, at, length)) {
             return "'" + new String(bytes, at, length, StandardCharsets.US_ASCII) + "'";
         }
+        if (isWideText(bytes, at, length)) {
+            return "'" + new String(bytes, at, length, StandardCharsets.UTF_16BE) + "'";
+        }
         if (length > Long.BYTES || length == 0 || isOdd(length) && length > 1) {
             return HexFormat.of().formatHex(bytes, at, at + length);
         }
@@ -46,6 +49,15 @@ final class KeyValue {
             number = number << Byte.SIZE | bytes[at + i] & 0xFF;
         }
         return Long.toString(number);
+    }
+
+    /** The collations utf8mb3_general_ci and utf8mb4_general_ci give each character two bytes. One such pair is rather a SMALLINT. */
+    private static boolean isWideText(final byte[] bytes, final int at, final int length) {
+        boolean isWide = length > Short.BYTES && !isOdd(length);
+        for (int i = at; isWide && i < at + length; i += Short.BYTES) {
+            isWide = bytes[i] == 0 && isText(bytes, i + 1, 1);
+        }
+        return isWide;
     }
 
     private static boolean isText(final byte[] bytes, final int at, final int length) {
