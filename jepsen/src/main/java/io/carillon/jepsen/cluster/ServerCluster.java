@@ -137,7 +137,7 @@ public abstract class ServerCluster implements Cluster {
     public void kill(final List<Integer> killed, final Part part) {
         final List<ProcessHandle> processes = killed.stream().flatMap(node -> nodes.get(node).processes(part).stream()).toList();
         processes.forEach(ProcessHandle::destroyForcibly);
-        processes.forEach(process -> process.onExit().join());
+        processes.forEach(ProcessExit::await);
     }
 
     @Override
