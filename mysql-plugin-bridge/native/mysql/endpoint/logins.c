@@ -85,13 +85,17 @@ static int check_native(struct login_channel *channel, struct login *login) { re
 static void stand_before_password_plugins(void) {
     static const struct {
         enum symbol declaration;
+        const char *name;
         authenticate *check;
-    } known[PLUGINS] = {[CACHING_SHA2] = {SYMBOL_BUILTIN_CACHING_SHA2_PASSWORD_PLUGIN, check_caching_sha2},
-                        [SHA256] = {SYMBOL_BUILTIN_SHA256_PASSWORD_PLUGIN, check_sha256},
-                        [NATIVE] = {SYMBOL_BUILTIN_MYSQL_NATIVE_PASSWORD_PLUGIN, check_native}};
+    } known[PLUGINS] = {[CACHING_SHA2] = {SYMBOL_BUILTIN_CACHING_SHA2_PASSWORD_PLUGIN, "caching_sha2_password", check_caching_sha2},
+                        [SHA256] = {SYMBOL_BUILTIN_SHA256_PASSWORD_PLUGIN, "sha256_password", check_sha256},
+                        [NATIVE] = {SYMBOL_BUILTIN_MYSQL_NATIVE_PASSWORD_PLUGIN, "mysql_native_password", check_native}};
     for (size_t i = 0; i < PLUGINS; i++) {
         const struct plugin_descriptor *plugin = symbol_address(known[i].declaration);
-        if (plugin) {
+        while (plugin && plugin->info && strcmp(plugin->name, known[i].name) != 0) { // MySQL 8.0 declares the last two in one array
+            plugin++;
+        }
+        if (plugin && plugin->info) {
             struct password_functions *functions = plugin->info;
             servers_own[i] = functions->check;
             functions->check = known[i].check;
