@@ -83,8 +83,8 @@ class Container:
             node = subprocess.Popen([*self.command(*variables), *options], stdout=output, stderr=output)
 
         def inside(*command):
-            return subprocess.run(['nsenter', f'--target={node.pid}', '--mount', '--net', 'env', f'PATH={self.path}', *command],
-                                  capture_output=True, text=True, check=False)
+            return subprocess.run(['nsenter', f'--target={node.pid}', '--mount', '--net', '--root', '--wd', 'env', f'PATH={self.path}',
+                                   *command], capture_output=True, text=True, check=False)
 
         def probe():
             assert node.poll() is None, self.log.read_text()
