@@ -20,18 +20,34 @@ struct spelled_table {
     char name[NAME_BYTES];
 };
 
+struct children {
+    struct spelled_table tables[CHILDREN_MAX];
+    size_t count; // it may exceed CHILDREN_MAX
+};
+
 struct watch {
-    int64_t until; // statements from this query id on have begun after the DDL
+    // Each changed row reads these two without the lock, so that the writers of most other tables never take it.
+    _Atomic int64_t until;       // statements from this query id on have begun after the DDL
+    _Atomic uint64_t named_bits; // has the bit of each table in `named`
     struct table_set named;
     struct table_set exempt;
-    struct spelled_table children[CHILDREN_MAX];
-    size_t child_count; // it may exceed CHILDREN_MAX
+    struct children children;
 };
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct watch watches[WATCHES_KEPT];
 static size_t latest;
 static _Atomic int64_t watched_until; // of the latest watch. Each changed row reads it without the lock
+
+static uint64_t bit_of(uint64_t hash) { return UINT64_C(1) << (hash % 64); }
+
+static uint64_t bits_of(const struct table_set *tables) {
+    uint64_t bits = tables->failed ? UINT64_MAX : 0;
+    for (size_t i = 0; i < tables->count; i++) {
+        bits |= bit_of(tables->hashes[i]);
+    }
+    return bits;
+}
 
 // The keys of a cascade have InnoDB's spelling, which is that of the files.
 static uint64_t hash_in_innodb(const struct spelled_table *table) {
@@ -47,26 +63,31 @@ void parent_writes_watch(const struct ddl_statement *statement, struct bytes nam
     if (!statement->alters_table || !server_thread() || protection_is_off(PROTECTION_PARENT_WRITES)) {
         return;
     }
-    struct watch watch = {.until = STILL_RUNS};
-    table_set_add_names(&watch.named, names);
-    if (watch.named.count <= 1 && !watch.named.failed) { // the table has no parent
-        table_set_free(&watch.named);
+    struct table_set named = {0};
+    table_set_add_names(&named, names);
+    if (named.count <= 1 && !named.failed) { // the table has no parent
+        table_set_free(&named);
         return;
     }
+    struct children children = {0};
     for (struct table_name name; names_next_table(&names, &name);) {
         struct spelled_table table;
         snprintf(table.database, sizeof table.database, "%.*s", (int)name.database.length, (const char *)name.database.at);
         snprintf(table.name, sizeof table.name, "%.*s", (int)name.table.length, (const char *)name.table.at);
-        table_set_add(&watch.named, hash_in_innodb(&table));
+        table_set_add(&named, hash_in_innodb(&table));
         if (ddl_statement_may_change(statement, table.name)) {
-            watch.children[watch.child_count++ % CHILDREN_MAX] = table;
+            children.tables[children.count++ % CHILDREN_MAX] = table;
         }
     }
     pthread_mutex_lock(&lock);
     latest = (latest + 1) % WATCHES_KEPT;
-    table_set_free(&watches[latest].named);
-    table_set_free(&watches[latest].exempt);
-    watches[latest] = watch;
+    struct watch *watch = &watches[latest];
+    table_set_free(&watch->named);
+    table_set_free(&watch->exempt);
+    watch->named = named;
+    watch->children = children;
+    watch->named_bits = bits_of(&named);
+    watch->until = STILL_RUNS;
     watched_until = STILL_RUNS;
     pthread_mutex_unlock(&lock);
 }
@@ -92,12 +113,23 @@ void parent_writes_end_watch(void) {
 }
 
 // A writer locks the children that it knows of. With those locks it has either waited for the DDL, or the DDL will abort it.
-static bool locks_children(const struct watch *watch) {
-    bool locks_all = watch->child_count > 0 && watch->child_count <= CHILDREN_MAX;
-    for (size_t i = 0; locks_all && i < watch->child_count; i++) {
-        locks_all = server_holds_any_table_lock(watch->children[i].database, watch->children[i].name);
+static bool locks_children(const struct children *children) {
+    bool locks_all = children->count > 0 && children->count <= CHILDREN_MAX;
+    for (size_t i = 0; locks_all && i < children->count; i++) {
+        locks_all = server_holds_any_table_lock(children->tables[i].database, children->tables[i].name);
     }
     return locks_all;
+}
+
+static bool has_missed_key_of(const struct watch *watch, int64_t query_id, uint64_t hash) {
+    if (query_id >= watch->until || !(watch->named_bits & bit_of(hash))) {
+        return false;
+    }
+    pthread_mutex_lock(&lock);
+    const bool is_watched = table_set_has(&watch->named, hash) && !table_set_has(&watch->exempt, hash);
+    const struct children children = watch->children; // a copy, so that the lock is not held across a call into the server
+    pthread_mutex_unlock(&lock);
+    return is_watched && !locks_children(&children);
 }
 
 bool parent_write_may_have_missed_key(struct table_name table) {
@@ -109,11 +141,8 @@ bool parent_write_may_have_missed_key(struct table_name table) {
     }
     const uint64_t hash = table_hash(table);
     bool has_missed = false;
-    pthread_mutex_lock(&lock);
-    for (const struct watch *watch = watches; !has_missed && watch < watches + WATCHES_KEPT; watch++) {
-        has_missed = query_id < watch->until && table_set_has(&watch->named, hash) && !table_set_has(&watch->exempt, hash) &&
-                     !locks_children(watch);
+    for (size_t i = 0; !has_missed && i < WATCHES_KEPT; i++) {
+        has_missed = has_missed_key_of(&watches[i], query_id, hash);
     }
-    pthread_mutex_unlock(&lock);
     return has_missed;
 }
