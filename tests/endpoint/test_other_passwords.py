@@ -11,6 +11,7 @@ import pytest
 
 from rig import until
 from rig.endpoints import HOST, drain, writer
+from rig.host import packaged
 from rig.raw_client import ERROR, OK, packet
 from rig.socket_client import COM_CHANGE_USER, SocketClient, final_answer, login_without_password
 
@@ -18,7 +19,7 @@ DENIED = 1045
 PASSWORD = 'secret'
 # MariaDB 11.6 has brought parsec, and later versions caching_sha2_password.
 LIBRARIES = {'ed25519': 'auth_ed25519', 'parsec': 'auth_parsec', 'caching_sha2_password': 'auth_mysql_sha2'}
-PLUGINS = [plugin for plugin, library in LIBRARIES.items() if Path(f'/usr/lib/mysql/plugin/{library}.so').exists()]
+PLUGINS = [plugin for plugin, library in LIBRARIES.items() if Path(packaged(f'/usr/lib/mysql/plugin/{library}.so')).exists()]
 
 pytestmark = [pytest.mark.mariadb, pytest.mark.long, pytest.mark.servers(EXTRA='--plugin-maturity=unknown')]
 

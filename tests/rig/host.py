@@ -35,6 +35,12 @@ def scratch(name: str) -> str:
     return os.environ.get('RIG', shared_scratch(name)) + (f'/w{WORKER}' if WORKER else '')
 
 
+def packaged(*paths: str) -> str:
+    """The first of these paths that exists, among the packages that were unpacked for this user or on the system."""
+    candidates = [tree + path for tree in (os.environ.get('CARILLON_PACKAGES', ''), '') for path in paths]
+    return next(filter(os.path.exists, candidates), paths[0])
+
+
 def mariadb_basedir() -> Path:
     """It is /usr, unless build/install-packages has unpacked the server for this user."""
     return Path(shutil.which('mariadbd') or '/usr/sbin/mariadbd').resolve().parents[1]

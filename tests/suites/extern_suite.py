@@ -15,10 +15,10 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-from rig.host import AS_SERVER_USER, give_to_server
+from rig.host import AS_SERVER_USER, give_to_server, packaged
 
 # Where Debian 13 has them, and where Debian 12 does.
-SUITES = Path('/usr/share/mariadb/mariadb-test' if Path('/usr/share/mariadb/mariadb-test').is_dir() else '/usr/share/mysql/mysql-test')
+SUITES = Path(packaged('/usr/share/mariadb/mariadb-test', '/usr/share/mysql/mysql-test'))
 # As recorded; to its end, with other output; until a statement failed. Tests get no server options of their own, and the server replicates.
 PASSED, ENDED, STOPPED = 'passed', 'ended otherwise than recorded', 'stopped at an error'
 SKIPPED, TOO_SLOW = 'skipped', 'out of time'
