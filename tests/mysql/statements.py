@@ -25,6 +25,7 @@ REFUSALS = (
     ('binlog_row_value_options', 'set binlog_row_value_options = PARTIAL_JSON', "update t set j = json_set(j, '$.a', 2)"),
     ('gtid_next = AUTOMATIC', "set gtid_next = '11111111-1111-1111-1111-111111111111:1'", 'insert into t values (2, null)'),
     ('--set-gtid-purged=OFF', "set @@global.gtid_purged = /*!80000 '+'*/ '11111111-1111-1111-1111-111111111111:1'"),
+    ('can hang the server', 'set global replication_optimize_for_static_plugin_config = OFF'),
     ('files of tablespaces', 'alter table t discard tablespace'),
 )
 

@@ -14,6 +14,7 @@
 #include "mysql/replica/replica_threads.h"
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
+#include "mysql/server/observer_locks.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/names.h"
 #include "mysql/statements/varying.h"
@@ -172,6 +173,11 @@ static bool admit_text(THD *thread, const struct audit_query *query, enum statem
     if ((kind == STATEMENT_SET || kind == STATEMENT_RESET) && statement_changes_gtids(statement)) {
         server_raise(ER_NOT_SUPPORTED_YET, "The GTIDs are this node's position in its cluster, and stay as they are. Make dumps with "
                      "--set-gtid-purged=OFF");
+        return false;
+    }
+    if (kind == STATEMENT_SET && statement_assigns(statement, OBSERVER_LOCKS_VARIABLE)) {
+        server_raise(ER_NOT_SUPPORTED_YET, "An assignment to " OBSERVER_LOCKS_VARIABLE " can hang the server. A node turns that variable "
+                     "on by itself, so leave the assignment out");
         return false;
     }
     if (kind == STATEMENT_REPLICA_START) {

@@ -12,6 +12,7 @@
 #include "mysql/replica/channels.h"
 #include "mysql/replica/role.h"
 #include "mysql/server/errand.h"
+#include "mysql/server/observer_locks.h"
 #include "mysql/server/settings.h"
 #include "mysql/snapshot/snapshot.h"
 #include "node.h"
@@ -87,7 +88,11 @@ static void keep(struct sql *sql, void *context) {
     (void)context;
     while (!server.session->is_available() && node_pause(10 * MS)) {
     }
-    if (node_is_stopping() || !requirements_hold(sql) || !addresses_settle(sql) || !start_provider(sql)) {
+    if (node_is_stopping() || !requirements_hold(sql)) {
+        return;
+    }
+    observer_locks_optimize();
+    if (!addresses_settle(sql) || !start_provider(sql)) {
         return;
     }
     const bool helped = errands_start() && blockers_start() && channels_start();

@@ -59,9 +59,7 @@ bool requirements_hold(struct sql *sql) {
         }
     }
     bool is_filtered = false;
-    // Without that option each statement takes a global lock to keep the observers loaded.
-    if (!sql_select(sql, on_log_status, &is_filtered, server.version < 80200 ? "SHOW MASTER STATUS" : "SHOW BINARY LOG STATUS") ||
-        !sql_run(sql, "SET GLOBAL replication_optimize_for_static_plugin_config = ON")) {
+    if (!sql_select(sql, on_log_status, &is_filtered, server.version < 80200 ? "SHOW MASTER STATUS" : "SHOW BINARY LOG STATUS")) {
         node_fail("%s", sql->message);
         return false;
     }

@@ -12,20 +12,29 @@ bool statement_is_about(const struct statement *statement, const char *words) {
     return token_is(lexer.token, "CREATE ALTER DROP ") && token_is(lexer_peek(lexer), words);
 }
 
+bool statement_assigns(const struct statement *statement, const char *variable) {
+    struct lexer lexer = lexer_begin(statement);
+    const bool sets = token_is(lexer.token, "SET ");
+    bool is_for_next_start = false;
+    // One @ begins a user's variable.
+    for (int signs = 0; sets && lexer_advance(&lexer); signs = token_is(lexer.token, "@ ") ? signs + 1 : 0) {
+        if (signs != 1 && !is_for_next_start && token_spells(lexer.token, variable) && token_is(lexer_peek(lexer), "= : ")) {
+            return true;
+        }
+        is_for_next_start = token_is(token_is(lexer.token, ". ") ? lexer.before : lexer.token, "PERSIST_ONLY ");
+    }
+    return false;
+}
+
 bool statement_changes_gtids(const struct statement *statement) {
     struct lexer lexer = lexer_begin(statement);
     const bool resets = token_is(lexer.token, "RESET ") && !token_is(lexer_peek(lexer), "PERSIST ");
-    const bool sets = token_is(lexer.token, "SET ");
-    // One @ begins a user's variable.
-    for (int signs = 0; lexer_advance(&lexer); signs = token_is(lexer.token, "@ ") ? signs + 1 : 0) {
-        if (resets && token_is(lexer.token, "MASTER BINARY ")) {
-            return true;
-        }
-        if (sets && signs != 1 && token_spells(lexer.token, "gtid_purged") && token_is(lexer_peek(lexer), "= : ")) {
+    while (resets && lexer_advance(&lexer)) {
+        if (token_is(lexer.token, "MASTER BINARY ")) {
             return true;
         }
     }
-    return false;
+    return statement_assigns(statement, "gtid_purged");
 }
 
 bool statement_is_maintenance(const struct statement *statement) {

@@ -11,6 +11,8 @@
 bool statement_begins_with(const struct statement *statement, const char *words);
 // Whether the statement creates, alters or drops that kind of thing, which its second word names: TEMPORARY, UNDO, FUNCTION.
 bool statement_is_about(const struct statement *statement, const char *words);
+// Whether it is a SET that changes this system variable now. PERSIST_ONLY does not.
+bool statement_assigns(const struct statement *statement, const char *variable);
 // RESET MASTER, and SET GLOBAL gtid_purged.
 bool statement_changes_gtids(const struct statement *statement);
 // An applier has no session of the client to ask for the statement's kind, and needs these two.

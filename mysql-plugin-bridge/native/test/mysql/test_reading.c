@@ -102,6 +102,8 @@ static void expect_truth(bool (*holds_for)(const struct statement *), bool wante
 
 static bool is_temporary(const struct statement *statement) { return statement_is_about(statement, "TEMPORARY "); }
 
+static bool assigns_limit(const struct statement *statement) { return statement_assigns(statement, "limit"); }
+
 static void kinds(void) {
     CHECK(kind_of_command(command_named("create_trigger")) == STATEMENT_TRIGGER && kind_of_command(0) == STATEMENT_LOCAL);
     CHECK(kind_of_command(command_named("of_a_later_server")) == STATEMENT_UNKNOWN && kind_of_command(-1) == STATEMENT_UNKNOWN);
@@ -119,6 +121,8 @@ static void kinds(void) {
                                                       "SET GLOBAL `gtid_purged` := ''", "SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ ''",
                                                       "SET @@gtid_purged = ''"));
     expect_truth(statement_changes_gtids, false, TEXTS("SET @a = @@gtid_purged", "RESET SLAVE", "SET @gtid_purged = @@gtid_purged"));
+    expect_truth(assigns_limit, true, TEXTS("SET PERSIST limit = 1", "SET PERSIST_ONLY other = 1, GLOBAL limit = 1", "SET @@limit := 1"));
+    expect_truth(assigns_limit, false, TEXTS("SET PERSIST_ONLY limit = 1", "SET @@persist_only.limit = 1", "UPDATE t SET limit = 1"));
 }
 
 static void expect_names(void (*add)(const struct statement *, const char *, struct text *), const char *text, const char *wanted) {
