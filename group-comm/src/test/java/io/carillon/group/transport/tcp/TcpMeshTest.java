@@ -10,6 +10,7 @@ import io.carillon.group.MemberId;
 import io.carillon.group.ring.TrafficClass;
 import io.carillon.group.transport.Admission;
 import io.carillon.group.transport.FreePorts;
+import io.carillon.group.transport.Loopback;
 import io.carillon.group.transport.PeerAddress;
 import io.carillon.group.transport.TransportConfig;
 import java.net.InetAddress;
@@ -345,6 +346,7 @@ class TcpMeshTest {
 
     @Test
     void ipv6IsCarried() throws Exception {
+        Loopback.assumeIpv6();
         final TransportConfig v6 = TransportConfig.defaults().withListen(PeerAddress.parse("tcp://[::1]:0", 1));
         try (MeshNode a = new MeshNode(1, "c", v6); MeshNode b = new MeshNode(2, "c", v6)) {
             a.mesh.admission((ip, answer) -> answer.accept(ip.equals("::1")));

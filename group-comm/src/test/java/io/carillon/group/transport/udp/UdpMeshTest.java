@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.carillon.group.ring.TrafficClass;
 import io.carillon.group.transport.Admission;
 import io.carillon.group.transport.LinkStatus;
+import io.carillon.group.transport.Loopback;
 import io.carillon.group.transport.PeerAddress;
 import io.carillon.group.transport.RingKey;
 import io.carillon.group.transport.TransportConfig;
@@ -330,6 +331,7 @@ class UdpMeshTest {
 
     @Test
     void ipv6IsCarried() throws Exception {
+        Loopback.assumeIpv6();
         final TransportConfig v6 = KEYED.withListen(PeerAddress.parse("tcp://[::1]:0", 1));
         try (UdpNode a = new UdpNode(1, v6); UdpNode b = new UdpNode(2, v6).start()) {
             a.mesh.admission((ip, answer) -> answer.accept(ip.equals("::1")));
