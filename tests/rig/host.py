@@ -35,6 +35,11 @@ def scratch(name: str) -> str:
     return os.environ.get('RIG', shared_scratch(name)) + (f'/w{WORKER}' if WORKER else '')
 
 
+def fast_scratch() -> str:
+    """Where a temporary cluster is fastest. Its programs lie beside its data, and containers and hardened hosts run none from /dev/shm."""
+    return '/var/tmp' if os.statvfs('/dev/shm').f_flag & os.ST_NOEXEC else '/dev/shm'
+
+
 def packaged(*paths: str) -> str:
     """The first of these paths that exists, among the packages that were unpacked for this user or on the system."""
     candidates = [tree + path for tree in (os.environ.get('CARILLON_PACKAGES', ''), '') for path in paths]

@@ -18,6 +18,7 @@ import pymysql
 
 from rig import ROOT, Cluster, Failure, require
 from rig.endpoints import HOST, Endpoint, options_of_servers
+from rig.host import fast_scratch
 from suites import extern_suite
 from suites.clean_server import CleanServer
 from suites.extern_suite import ENDED, PASSED, SKIPPED, STOPPED, Result, Runner
@@ -146,8 +147,8 @@ def main_suite(place: str, options: argparse.Namespace) -> None:
     kept = Path(place, 'main')
     direct, through = Results(kept / ('direct-of-two' if options.mode == 'alternating' else 'direct')), Results(kept / options.mode)
     tests, known, compared, unexplained = chosen(options), known_differences(options.mode), [], 0
-    with tempfile.TemporaryDirectory(prefix='main-', dir='/dev/shm') as memory:
-        bed = Bed(memory, options.mode)
+    with tempfile.TemporaryDirectory(prefix='main-', dir=fast_scratch()) as temporary:
+        bed = Bed(temporary, options.mode)
         with bed.running:
             for test in tests:
                 if not direct.facts(test):

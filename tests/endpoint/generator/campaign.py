@@ -13,6 +13,7 @@ from pathlib import Path
 
 import rig.endpoints
 from rig.clusters import services
+from rig.host import fast_scratch
 from rig.mysql_services import lone_mysql
 from rig.plain_server import PlainServer
 from rig.server_kind import IS_MYSQL
@@ -52,10 +53,10 @@ def judge_server(place):
 
 @contextmanager
 def servers(logs):
-    """The Faults of three nodes with endpoints, and the lone server's socket. Their files are in memory; `logs` gets their logs."""
+    """The Faults of three nodes with endpoints, and the lone server's socket. Their files are temporary; `logs` gets their logs."""
     _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
-    with tempfile.TemporaryDirectory(prefix='carillon-', dir='/dev/shm') as place:
+    with tempfile.TemporaryDirectory(prefix='carillon-', dir=fast_scratch()) as place:
         needed = rig.endpoints.options_of_servers(place)
         settings = {**needed, 'EXTRA': ' '.join((needed['EXTRA'], *SERVER_OPTIONS)), 'OPTS': PROVIDER_OPTIONS, 'RECOVER': 'no'}
         try:
