@@ -59,11 +59,15 @@ public final class TestNode implements GroupListener, RingStateStore, Closeable 
         node.listener(this);
     }
 
-    /** Nobody is suspected for being slow: a test's machine may be, and only closed sockets are meant here. */
+    /**
+     * Nobody is suspected for being slow: a test's machine may be, and only closed sockets are meant here. The quick patience is also the
+     * deadline of a gathering. A joiner that a new ring has left out waits for that deadline, so it must be shorter than a test waits.
+     */
     static RingConfig patient(final String name) {
         final RingConfig c = RingConfig.defaults(name);
         final long patience = 300_000_000_000L;
-        return new RingConfig(name, c.weight(), c.keepaliveNs(), c.memberKeepaliveNs(), patience, patience, c.joinNs(),
+        final long quickPatience = TimeUnit.SECONDS.toNanos(LoopProbe.HANG_S) / 4;
+        return new RingConfig(name, c.weight(), c.keepaliveNs(), c.memberKeepaliveNs(), patience, quickPatience, c.joinNs(),
             c.installNs(), patience,
             c.entryLengthMax(), c.offeredBytesMax(), c.heldBytesMax(), c.pullBytes(), c.tokenPassAfter(),
                 c.certificationWindow(), c.stableAll());
