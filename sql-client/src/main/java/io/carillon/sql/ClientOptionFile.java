@@ -11,10 +11,15 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads an option file as the {@code mysql} client does, so that the same file serves both. */
 public final class ClientOptionFile {
-    private static final Set<String> SECTIONS = Set.of("client", "carillon-check");
+    private static final Set<String> SECTIONS = Set.of("client", "client-server", "client-mariadb", "carillon-check");
+    /** An option that is turned on by its name alone, and off by a prefix. */
+    private static final Pattern SWITCH = Pattern.compile("(?:(skip-|disable-)|enable-)?(" + ClientTls.SSL + "|" + ClientTls.VERIFY_SERVER
+        + ")");
     private static final String ESCAPED = "btnrs\\\"'";
     private static final String UNESCAPED = "\b\t\n\r \\\"'";
 
@@ -35,11 +40,19 @@ public final class ClientOptionFile {
             if (line.startsWith("[") && line.endsWith("]")) {
                 isForClients = SECTIONS.contains(line.substring(1, line.length() - 1).strip().toLowerCase(Locale.ROOT));
             } else if (isForClients && equals > 0 && !line.startsWith(";")) {
-                final String name = line.substring(0, equals).strip().toLowerCase(Locale.ROOT).replace('_', '-');
-                options.put(name.replaceFirst("^loose-", ""), value(line.substring(equals + 1).strip()));
+                options.put(name(line.substring(0, equals)), value(line.substring(equals + 1).strip()));
+            } else if (isForClients) {
+                final Matcher alone = SWITCH.matcher(name(line));
+                if (alone.matches()) {
+                    options.put(alone.group(2), alone.group(1) == null ? "1" : "0");
+                }
             }
         }
         return options;
+    }
+
+    private static String name(final String typed) {
+        return typed.strip().toLowerCase(Locale.ROOT).replace('_', '-').replaceFirst("^loose-", "");
     }
 
     private static String withoutComment(final String line) {

@@ -3,13 +3,12 @@
 
 package io.carillon.sql;
 
-import io.carillon.sql.SqlAccount.SslMode;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +21,7 @@ public final class LoginOptions {
     public static final String USUAL_SOCKET = "/run/mysqld/mysqld.sock";
 
     @Option(names = "--defaults-file", paramLabel = "FILE",
-        description = "An option file whose section [client] has user, password, host, port, socket, ssl-ca or ssl-mode; "
+        description = "An option file whose section [client] has user, password, host, port, socket or the options for TLS; "
             + "default: ~/.my.cnf.")
     private @Nullable Path file;
 
@@ -37,7 +36,16 @@ public final class LoginOptions {
 
     @Option(names = "--ssl-mode", paramLabel = "MODE",
         description = "${COMPLETION-CANDIDATES}; default: VERIFY_CA with a CA, else PREFERRED.")
-    private @Nullable SslMode sslMode;
+    private ClientTls.@Nullable Mode sslMode;
+
+    @Option(names = "--ssl-verify-server-cert", description = "MariaDB's name for --ssl-mode=VERIFY_IDENTITY.")
+    private boolean verifiesServer;
+
+    @Option(names = "--ssl-cert", paramLabel = "FILE", description = "Your certificate, for an account with REQUIRE X509.")
+    private @Nullable String sslCert;
+
+    @Option(names = "--ssl-key", paramLabel = "FILE", description = "The key of your certificate.")
+    private @Nullable String sslKey;
 
     /** The file is read once, as it may be a pipe. */
     private @Nullable Map<String, String> ofFile;
@@ -54,18 +62,19 @@ public final class LoginOptions {
 
     public SqlAccount account(final Duration timeout) {
         final Map<String, String> options = fromFile();
-        final String ca = sslCa != null ? sslCa : options.get("ssl-ca");
-        if (ca != null && !Files.isReadable(Path.of(ca))) {
-            throw new IllegalArgumentException("cannot read the CA's certificate " + ca);
-        }
-        final SslMode mode = sslMode != null ? sslMode : mode(options.getOrDefault("ssl-mode", ca == null ? "PREFERRED" : "VERIFY_CA"));
+        final ClientTls tls = tls();
         return new SqlAccount(user != null ? user : options.getOrDefault("user", System.getProperty("user.name")),
-            asksPassword ? askPassword() : options.getOrDefault("password", ""), mode, ca, timeout);
+            asksPassword ? askPassword() : options.getOrDefault("password", ""), tls, timeout);
     }
 
-    private static SslMode mode(final String name) {
-        return Arrays.stream(SslMode.values()).filter(mode -> mode.name().equalsIgnoreCase(name)).findAny().orElseThrow(
-            () -> new IllegalArgumentException("ssl-mode is '" + name + "', and must be one of " + Arrays.toString(SslMode.values())));
+    private ClientTls tls() {
+        final Map<String, String> options = new HashMap<>(fromFile());
+        final ClientTls.Mode mode = sslMode == null && verifiesServer ? ClientTls.Mode.VERIFY_IDENTITY : sslMode;
+        Optional.ofNullable(mode).ifPresent(typed -> options.put("ssl-mode", typed.name()));
+        Optional.ofNullable(sslCa).ifPresent(typed -> options.put("ssl-ca", typed));
+        Optional.ofNullable(sslCert).ifPresent(typed -> options.put("ssl-cert", typed));
+        Optional.ofNullable(sslKey).ifPresent(typed -> options.put("ssl-key", typed));
+        return ClientTls.of(options);
     }
 
     private static String askPassword() {

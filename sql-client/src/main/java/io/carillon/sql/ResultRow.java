@@ -9,7 +9,8 @@ import java.util.Objects;
 /**
  * A row of a query's result.
  *
- * @param values by the column's label in lower case, in the order of the columns. Columns that are NULL are left out.
+ * @param values by the column's label in lower case, in the order of the columns. Columns that are NULL are left out. A byte that is
+ *     no UTF-8 is U+FFFD and two hexadecimal digits.
  */
 public record ResultRow(Map<String, String> values) {
     /** The value; empty if it is NULL. */

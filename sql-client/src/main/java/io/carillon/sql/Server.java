@@ -7,13 +7,8 @@ import static io.carillon.sql.Quoting.literal;
 
 import io.carillon.sql.StepFailure.Kind;
 import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,14 +18,17 @@ import org.jspecify.annotations.Nullable;
 /** One server and a command's session on it. One thread at a time runs queries; {@link #watch} is called beside that thread. */
 public final class Server {
     /**
-     * Values are printed alike on all nodes, whatever their defaults are. The server closes the session, and with it the snapshot and
-     * the metadata locks, if the command is stopped or waits long for another node.
+     * Values are printed alike on all nodes, whatever their defaults are, and no conversion loses a byte of them. The driver would close
+     * a session that tells it of that character set. The server closes the session, and with it the snapshot and the metadata locks, if
+     * the command is stopped or waits long for another node.
      */
-    private static final String SETTINGS = "SET SESSION sql_mode = 'ALLOW_INVALID_DATES', time_zone = '+00:00', wait_timeout = 10, "
-        + "sql_select_limit = 18446744073709551615, sql_big_selects = 1, sql_quote_show_create = 1, sql_auto_is_null = 0, "
-        + "completion_type = 0, ";
-    private static final String MARIADB_SETTINGS = "lock_wait_timeout = 0, max_statement_time = 0, query_cache_type = OFF";
-    private static final String MYSQL_SETTINGS = "lock_wait_timeout = 1, max_execution_time = 0";
+    private static final String SETTINGS = "SET SESSION session_track_system_variables = '', character_set_results = binary, "
+        + "time_zone = '+00:00', wait_timeout = 10, sql_select_limit = 18446744073709551615, sql_big_selects = 1, "
+        + "sql_quote_show_create = 1, sql_auto_is_null = 0, completion_type = 0, ";
+    private static final String MARIADB_SETTINGS = "lock_wait_timeout = 0, max_statement_time = 0, query_cache_type = OFF, "
+        + "max_error_count = 65535, system_versioning_asof = DEFAULT";
+    private static final String MYSQL_SETTINGS = "lock_wait_timeout = 1, max_execution_time = 0 "
+        + "/*!80030 , show_gipk_in_create_table_and_information_schema = ON */";
 
     private final ServerAddress address;
     private final SqlAccount account;
@@ -203,8 +201,8 @@ public final class Server {
     /** The same through a second session, since a server does not wait within a transaction. */
     public void catchUpBesideTransaction() throws StepFailure {
         try (Connection second = account.connect(address)) {
-            query(second, "SET SESSION wsrep_sync_wait = 1");
-            query(second, "SELECT COUNT(*) FROM mysql.plugin");
+            ResultRows.of(second, "SET SESSION wsrep_sync_wait = 1");
+            ResultRows.of(second, "SELECT COUNT(*) FROM mysql.plugin");
         } catch (final SQLException failure) {
             throw new StepFailure(this, failure);
         }
@@ -222,33 +220,10 @@ public final class Server {
             throw new StepFailure(Kind.DISTURBED, this, "the connection is lost");
         }
         try {
-            return query(connection, sql);
+            return ResultRows.of(connection, sql);
         } catch (final SQLException failure) {
             throw new StepFailure(this, failure);
         }
-    }
-
-    private static List<ResultRow> query(final Connection connection, final String sql) throws SQLException {
-        final List<ResultRow> rows = new ArrayList<>();
-        try (Statement statement = connection.createStatement()) {
-            statement.setEscapeProcessing(false);
-            if (!statement.execute(sql)) {
-                return rows;
-            }
-            final ResultSet result = statement.getResultSet();
-            final ResultSetMetaData columns = result.getMetaData();
-            while (result.next()) {
-                final Map<String, String> values = new LinkedHashMap<>();
-                for (int i = 1; i <= columns.getColumnCount(); i++) {
-                    final String value = result.getString(i);
-                    if (value != null) {
-                        values.put(columns.getColumnLabel(i).toLowerCase(Locale.ROOT), value);
-                    }
-                }
-                rows.add(new ResultRow(values));
-            }
-        }
-        return rows;
     }
 
     /**
@@ -258,11 +233,11 @@ public final class Server {
     void watch(final @Nullable String table) {
         try (Connection second = account.connect(address)) {
             second.setNetworkTimeout(Runnable::run, (int) account.timeout().toMillis());
-            query(second, "SET SESSION wsrep_sync_wait = 0, sql_mode = ''");
-            if (table != null && !query(second, "SELECT id FROM information_schema.processlist WHERE id <> " + sessionId
+            ResultRows.of(second, "SET SESSION wsrep_sync_wait = 0");
+            if (table != null && !ResultRows.of(second, "SELECT id FROM information_schema.processlist WHERE id <> " + sessionId
                 + " AND state = 'Waiting for table metadata lock' AND (INSTR(info, " + literal(table) + ") OR info LIKE 'DROP%')")
                 .isEmpty()) {
-                query(second, "KILL QUERY " + sessionId);
+                ResultRows.of(second, "KILL QUERY " + sessionId);
             }
         } catch (final SQLException failure) {
             // A server that sends an error, such as "too many connections", is alive. The next look may succeed.

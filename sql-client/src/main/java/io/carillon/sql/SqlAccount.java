@@ -6,41 +6,30 @@ package io.carillon.sql;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Properties;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.mariadb.jdbc.Configuration;
-import org.mariadb.jdbc.Driver;
+import org.mariadb.jdbc.client.impl.StandardClient;
+import org.mariadb.jdbc.client.util.ClosableLock;
 
 /** How a command logs in on every server. It is no record, so that no message can print the password by accident. */
 public final class SqlAccount {
-    /** As the {@code mysql} client's {@code --ssl-mode}. */
-    public enum SslMode {
-        DISABLED("disable"), PREFERRED("trust"), REQUIRED("trust"), VERIFY_CA("verify-ca"), VERIFY_IDENTITY("verify-full");
-
-        private final String ofDriver;
-
-        SslMode(final String ofDriver) {
-            this.ofDriver = ofDriver;
-        }
-    }
-
     /** The driver lacks the authentication plugin, or the server has not loaded it. */
     private static final Set<Integer> PLUGIN_ERRORS = Set.of(1251, 1524);
+    /** No global sql_mode changes what the commands' statements mean. */
+    private static final String FIRST_STATEMENT = "SET NAMES utf8mb4, autocommit = 1, sql_mode = 'ALLOW_INVALID_DATES'";
 
     private final String user;
     private final String password;
-    private final SslMode sslMode;
-    private final @Nullable String sslCa;
+    private final ClientTls tls;
     private final Duration timeout;
 
-    public SqlAccount(final String user, final String password, final SslMode sslMode, final @Nullable String sslCa,
-        final Duration timeout) {
+    public SqlAccount(final String user, final String password, final ClientTls tls, final Duration timeout) {
         this.user = user;
         this.password = password;
-        this.sslMode = sslMode;
-        this.sslCa = sslCa;
+        this.tls = tls;
         this.timeout = timeout;
     }
 
@@ -51,10 +40,10 @@ public final class SqlAccount {
 
     public Connection connect(final ServerAddress address) throws SQLException {
         try {
-            return connect(address, address.isSocket() ? SslMode.DISABLED : sslMode);
+            return connect(address, address.isSocket() ? ClientTls.NONE : tls);
         } catch (final SQLException failure) {
-            if (sslMode == SslMode.PREFERRED && String.valueOf(failure.getMessage()).contains("ssl not enabled in the server")) {
-                return connect(address, SslMode.DISABLED);
+            if (tls.mode() == ClientTls.Mode.PREFERRED && String.valueOf(failure.getMessage()).contains("ssl not enabled in the server")) {
+                return connect(address, ClientTls.NONE);
             }
             if (address.isSocket() && failure.getCause() instanceof final IOException cause) {
                 // These are the driver's words, with the path in place of its TCP address.
@@ -69,24 +58,37 @@ public final class SqlAccount {
         }
     }
 
-    private Connection connect(final ServerAddress address, final SslMode mode) throws SQLException {
+    private Connection connect(final ServerAddress address, final ClientTls used) throws SQLException {
         final Properties options = new Properties();
         options.setProperty("user", user);
         options.setProperty("password", password);
-        options.setProperty("sslMode", mode.ofDriver);
         options.setProperty("connectTimeout", Long.toString(timeout.toMillis()));
         options.setProperty("allowLocalInfile", "false");
         options.setProperty("permitRedirect", "false");
         options.setProperty("tinyInt1isBit", "false");
-        if (sslCa != null && (mode == SslMode.VERIFY_CA || mode == SslMode.VERIFY_IDENTITY)) {
-            options.setProperty("serverSslCert", sslCa);
-        }
+        used.configure(options);
         try {
-            return Driver.connect(address.isSocket() ? UnixSocketFactory.configuration(address.host(), options)
+            return logIn(address.isSocket() ? UnixSocketFactory.configuration(address.host(), options)
                 : Configuration.parse("jdbc:mariadb://" + address + "/", options));
         } catch (final IllegalArgumentException | IndexOutOfBoundsException unreadable) {
             // The driver throws these for a greeting that is not a server's.
             throw new SQLException("what listens there is no SQL server. Name the server's port, not that of replication", unreadable);
         }
+    }
+
+    /** Leaves out the driver's own first statement, which fails under MariaDB's sql_mode EMPTY_STRING_IS_NULL. */
+    private Connection logIn(final Configuration configuration) throws SQLException {
+        final ClosableLock lock = new ClosableLock();
+        final Connection connection = new org.mariadb.jdbc.Connection(configuration, lock,
+            new StandardClient(configuration, configuration.addresses().getFirst(), lock, true));
+        try (Statement statement = connection.createStatement()) {
+            connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
+            statement.execute(FIRST_STATEMENT);
+            connection.setNetworkTimeout(Runnable::run, 0);
+        } catch (final SQLException failure) {
+            connection.close();
+            throw failure;
+        }
+        return connection;
     }
 }

@@ -21,8 +21,12 @@ public final class StepFailure extends Exception {
         NO_COMMON_SEQNO
     }
 
-    /** Not ready, unknown column, unknown table, unknown index, lock wait, deadlock, savepoint lost, killed, table changed, timeouts. */
-    private static final Set<Integer> PASSING_ERRORS = Set.of(1047, 1054, 1146, 1176, 1205, 1213, 1305, 1317, 1412, 1927, 3024, 4031);
+    /**
+     * Not ready; unknown column, table or index; lock wait, deadlock, savepoint or routine lost, killed; unknown view or trigger; table
+     * changed, unknown event, table skipped, and timeouts.
+     */
+    private static final Set<Integer> PASSING_ERRORS =
+        Set.of(1047, 1054, 1146, 1176, 1205, 1213, 1305, 1317, 1347, 1360, 1412, 1539, 1684, 1927, 3024, 4031);
 
     private final Kind kind;
     private final transient @Nullable Server node;

@@ -13,6 +13,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class SqlAccountTest {
     private static String failureAt(final Path socket) {
-        final SqlAccount account = new SqlAccount("root", "", SqlAccount.SslMode.PREFERRED, null, Duration.ofMillis(200));
+        final SqlAccount account = new SqlAccount("root", "", ClientTls.of(Map.of()), Duration.ofMillis(200));
         return assertThrows(SQLException.class, () -> account.connect(ServerAddress.ofSocket(socket))).getMessage();
     }
 
