@@ -9,6 +9,8 @@ import pytest
 from rig import check, until
 from rig.check import on_one_node, writing
 
+from consistency.planted_differences import errors_of_check
+
 # Columns, the row that all nodes have, and what one node changes. A careless checksum misses each of these.
 VALUES = {
     'null_or_empty': ('a varchar(9)', "''", 'a = null'),
@@ -141,6 +143,41 @@ class CheckScenarios:
             ('account', "'ann'@'%'"), ('account', "'bob'@'%'"), ('database', 'shop')]}
         assert {group['definition'] for each in report['differences'] if each['kind'] == 'account' for group in each['groups']} == {''}
 
+    @pytest.mark.parametrize(('seeds', 'each'), [(range(1, 2), 20), pytest.param(range(2, 22), 100, marks=pytest.mark.long)], ids=str)
+    def test_planted_differences_are_found_and_no_others(self, nodes, seeds, each):
+        assert [error for seed in seeds for error in errors_of_check(nodes, seed, each)] == []
+
+    @pytest.mark.parametrize(('move', 'name'), [
+        pytest.param('rename table z to other.z', 'z', marks=pytest.mark.full),
+        ('rename table a to c, z to a, c to z', 'a'),
+        pytest.param('alter table b exchange partition p0 with table z', 'b', marks=pytest.mark.full)])
+    def test_rows_that_move_behind_the_check_are_compared(self, nodes, sql, move, name):
+        sql('create table a (id int primary key, v int)', 'create table b like a', 'alter table b partition by hash (id) partitions 1',
+            'create table before_locked like a', 'create table locked like a', 'create table z like a', 'insert into z values (1, 1)',
+            'create database other')
+        on_one_node(nodes, 3, 'update shop.z set v = 2')
+        before = int(nodes.status(3, 'Com_show_create_table'))
+        try:
+            with nodes.connect(3) as connection, connection.cursor() as cursor:
+                cursor.execute(check.without_replication(nodes))
+                cursor.execute('lock tables shop.locked write')
+                process = check.start(nodes)
+                until(lambda: int(nodes.status(3, 'Com_show_create_table')) >= before + 3, 'the check has passed a and b', 60)
+                sql(move)
+            assert found(check.finish(process)) == {('rows', name, 'n3')}
+        finally:
+            sql('drop database other')
+
+    @pytest.mark.long
+    @pytest.mark.parametrize('cycle', [['rename table a to c, b to a, c to b'], ['rename table b to c', 'rename table c to b']], ids=len)
+    def test_tables_that_keep_changing_places_are_never_equal_if_one_differs(self, nodes, sql, cycle):
+        sql('create table a (id int primary key, v int)', f'insert into a select n, 0 from {check.numbers(100)}', 'create table b like a',
+            'insert into b select * from a')
+        on_one_node(nodes, 3, 'update shop.b set v = 1 where id = 50')
+        with writing(nodes, 'shop', lambda _: cycle, nodes=(1,), pause=0.1):
+            results = [check.run(nodes, '--database', 'shop', '--chunk-rows', '40', '--timeout', '10')['result'] for _ in range(8)]
+        assert 'equal' not in results and 'different' in results, results
+
     def test_hot_rows_are_equal_while_all_nodes_write(self, nodes, hot_table):
         with writing(nodes, 'shop', transfer):
             report = check.run(nodes)
@@ -154,9 +191,18 @@ class CheckScenarios:
                  'create table passing (primary key (id)) select * from b', 'drop view seen', 'drop user passing', 'drop table passing']
         with writing(nodes, 'shop', transfer, nodes=(2, 3)), writing(nodes, 'shop', lambda _: cycle, nodes=(1,), pause=0.2):
             for _ in range(3):
-                checks = [check.start(nodes, '--chunk-rows', '10') for _ in range(2)]
+                checks = [check.start(nodes, '--chunk-rows', '10', '--timeout', '280') for _ in range(2)]
                 reports = [check.finish(each) for each in checks]
-                assert [report['result'] for report in reports] == ['equal', 'equal'], reports
+                assert [report['result'] for report in reports] == ['equal', 'equal'], str(reports)
+
+    @pytest.mark.long
+    def test_tables_that_are_created_and_dropped_all_the_time_let_the_check_end(self, nodes, hot_table):
+        def cycle(choices):
+            return [f'create table if not exists passing{choices.randrange(9)} like hot',
+                    f'drop table if exists passing{choices.randrange(9)}']
+        with writing(nodes, 'shop', cycle, nodes=(1,), pause=0.02):
+            report = check.run(nodes)
+        assert report['result'] == 'equal', str(report)
 
     @pytest.mark.long
     def test_the_report_names_ranges_and_shows_progress(self, nodes, hot_table):

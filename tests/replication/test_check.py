@@ -3,6 +3,7 @@
 """`carillon check` on MariaDB nodes."""
 import signal
 import subprocess
+from contextlib import ExitStack
 
 import pytest
 
@@ -33,6 +34,20 @@ class TestCheck(CheckScenarios):
                           'update shop.typed set b = 1 where a is null')
         report = check.run(nodes, '--chunk-rows', '1')
         assert (found(report), report['unchecked']) == ({('table', 'changed', 'n2'), ('rows', 'typed', 'n2'), ('rows', 'local', 'n1')}, [])
+
+    def test_global_settings_hide_nothing(self, nodes, sql):
+        sql('create table versioned (id int primary key, a char(2)) with system versioning', "insert into versioned values (1, '')")
+        check.on_one_node(nodes, 2, 'update shop.versioned set a = null')
+        settings = {'sql_mode': "'ORACLE,EMPTY_STRING_IS_NULL,NO_BACKSLASH_ESCAPES,PAD_CHAR_TO_FULL_LENGTH'", 'max_error_count': 0,
+                    'system_versioning_asof': "'2020-01-01 00:00:00'", 'autocommit': 0, 'sql_select_limit': 1}
+        with ExitStack() as restoring:
+            for node in nodes.nodes:
+                cursor = restoring.enter_context(nodes.connect(node)).cursor()
+                restoring.callback(cursor.execute, 'set ' + ', '.join(f'global {name} = default' for name in settings))
+                cursor.execute('set ' + ', '.join(f'global {name} = {value}' for name, value in settings.items()))
+            report = check.run(nodes)
+        assert (found(report), report['unchecked']) == ({('rows', 'versioned', 'n2')}, [])
+        assert report['notes'] == ['The history of shop.versioned is not compared, only its current rows.']
 
     def test_no_note_misses_a_node_of_a_whole_cluster(self, nodes, sql):
         command = [word for word in check.command(nodes, '--json') if word not in (nodes.socket(2), nodes.socket(3))]

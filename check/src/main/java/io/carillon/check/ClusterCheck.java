@@ -8,6 +8,7 @@ import static io.carillon.sql.Quoting.literal;
 import io.carillon.check.definitions.DefinitionCheck;
 import io.carillon.check.definitions.DefinitionKind;
 import io.carillon.check.rows.TableCheck;
+import io.carillon.check.rows.TableLedger;
 import io.carillon.check.rows.TableName;
 import io.carillon.check.snapshot.Steps.Abandoned;
 import io.carillon.sql.ResultRow;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The course of a whole check: accounts, then the definitions of each database, then the tables. */
@@ -25,8 +27,19 @@ public final class ClusterCheck {
     private static final String DATABASES = "SELECT schema_name AS name, 0 AS size FROM information_schema.schemata WHERE "
         + "CAST(schema_name AS BINARY) NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') "
         + "AND schema_name NOT LIKE '#mysql50#%'";
+    private static final int FEWEST_ROUNDS_BEFORE_GIVING_UP = 5;
+
+    /**
+     * The chosen tables at one moment.
+     *
+     * @param sizes the estimated rows of each.
+     * @param entries what their names stand for on each node.
+     */
+    private record Listing(Map<TableName, Long> sizes, List<TableLedger.Entry> entries) {
+    }
 
     private final TableCheck.Context context;
+    private final TableLedger ledger = new TableLedger();
     private final DefinitionCheck definitions;
     private final List<String> chosenDatabases;
     private final List<String> chosenTables;
@@ -40,35 +53,84 @@ public final class ClusterCheck {
     }
 
     public void run() throws Abandoned, InterruptedException {
-        final boolean isEverything = chosenDatabases.isEmpty() && chosenTables.isEmpty();
-        if (isEverything) {
+        if (isEverything()) {
             definitions.compare(DefinitionKind.ACCOUNT, null);
             definitions.compare(DefinitionKind.TABLESPACE, null);
         }
-        final List<String> databases = new ArrayList<>(list("the list of databases", DATABASES).keySet());
-        final Map<TableName, Long> tables = new LinkedHashMap<>();
+        final Set<String> databases = listDatabases();
         for (final String database : databases) {
-            final boolean isWhole = isEverything || chosenDatabases.contains(database);
-            for (final DefinitionKind kind : isWhole ? OF_DATABASE : List.<DefinitionKind>of()) {
+            for (final DefinitionKind kind : isWhole(database) ? OF_DATABASE : List.<DefinitionKind>of()) {
                 definitions.compare(kind, database);
             }
-            if (isWhole || chosenTables.stream().anyMatch(table -> table.startsWith(database + "."))) {
+        }
+        final Listing tables = listTables();
+        chosenDatabases.stream().filter(chosen -> !databases.contains(chosen)).forEach(
+            chosen -> context.findings().unchecked("database " + chosen, "no node has it, or it is one of the server's own"));
+        chosenTables.stream().filter(chosen -> tables.sizes().keySet().stream().noneMatch(table -> table.toString().equals(chosen)))
+            .forEach(chosen -> context.findings().unchecked("table " + chosen, "no node has it. A table is named DATABASE.TABLE"));
+        compare(tables);
+        compareWhatHasMoved();
+    }
+
+    /**
+     * The rows of a table that was renamed or replaced may now be under any name. They cannot have escaped a round in which each listed
+     * table was still found under its name.
+     */
+    private void compareWhatHasMoved() throws Abandoned, InterruptedException {
+        final long deadlineNs = System.nanoTime() + context.steps().timeout().toNanos();
+        for (int round = 1;; round++) {
+            context.snapshot().expire(); // MySQL's catalog shows the tables that existed at the snapshot
+            final Listing tables = listTables();
+            compare(tables);
+            final Set<TableName> escaped = ledger.open(tables.entries(), context.nodes().all());
+            if (escaped.isEmpty()) {
+                return;
+            }
+            if (round >= FEWEST_ROUNDS_BEFORE_GIVING_UP && System.nanoTime() - deadlineNs > 0) {
+                escaped.forEach(table -> context.findings().unchecked("table " + table,
+                    "tables keep being renamed or replaced while they are compared. Raise --timeout, or choose the other tables"));
+                return;
+            }
+        }
+    }
+
+    private void compare(final Listing tables) throws Abandoned, InterruptedException {
+        final Map<TableName, Long> open = new LinkedHashMap<>(tables.sizes());
+        open.keySet().retainAll(ledger.open(tables.entries(), context.nodes().all()));
+        open.values().forEach(context.progress()::expect);
+        for (final Map.Entry<TableName, Long> table : open.entrySet()) {
+            context.progress().beginTable(table.getKey().toString(), table.getValue());
+            new TableCheck(context, ledger, table.getKey()).run();
+        }
+    }
+
+    private boolean isEverything() {
+        return chosenDatabases.isEmpty() && chosenTables.isEmpty();
+    }
+
+    private boolean isWhole(final String database) {
+        return isEverything() || chosenDatabases.contains(database);
+    }
+
+    private Set<String> listDatabases() throws Abandoned, InterruptedException {
+        return list("the list of databases", DATABASES).keySet();
+    }
+
+    private Listing listTables() throws Abandoned, InterruptedException {
+        final Map<TableName, Long> sizes = new LinkedHashMap<>();
+        for (final String database : listDatabases()) {
+            if (isWhole(database) || chosenTables.stream().anyMatch(table -> table.startsWith(database + "."))) {
                 listTables(database).forEach((name, rows) -> {
-                    if (isWhole || chosenTables.contains(database + "." + name)) {
-                        tables.put(new TableName(database, name), rows);
+                    if (isWhole(database) || chosenTables.contains(database + "." + name)) {
+                        sizes.put(new TableName(database, name), rows);
                     }
                 });
             }
         }
-        chosenDatabases.stream().filter(chosen -> !databases.contains(chosen)).forEach(
-            chosen -> context.findings().unchecked("database " + chosen, "no node has it, or it is one of the server's own"));
-        chosenTables.stream().filter(chosen -> tables.keySet().stream().noneMatch(table -> table.toString().equals(chosen))).forEach(
-            chosen -> context.findings().unchecked("table " + chosen, "no node has it. A table is named DATABASE.TABLE"));
-        tables.values().forEach(context.progress()::expect);
-        for (final Map.Entry<TableName, Long> table : tables.entrySet()) {
-            context.progress().beginTable(table.getKey().toString(), table.getValue());
-            new TableCheck(context, table.getKey()).run();
-        }
+        final List<TableLedger.Entry> entries = new ArrayList<>();
+        context.steps().run("the tables", () -> context.snapshot()
+            .read(context.nodes().all(), null, node -> ledger.identify(node, sizes.keySet())).values().forEach(entries::addAll));
+        return new Listing(sizes, entries);
     }
 
     /** The server opens each table to estimate its rows, so it is asked for that only if there is a progress bar. */

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the definitions of one kind. No snapshot covers a catalog, so what seems to differ is read again while commits are held. */
@@ -40,12 +41,13 @@ public final class DefinitionCheck {
     }
 
     private void compareOnce(final DefinitionKind kind, final @Nullable String database) throws StepFailure, InterruptedException {
-        final Nodes.Read<Map<String, String>> read = node -> kind.read(node, database == null ? "" : database);
-        Map<Server, Map<String, String>> definitions = snapshot.read(nodes.all(), null, read);
-        if (!differences(kind, database, definitions).isEmpty()) {
-            definitions = snapshot.renew(read);
+        final String schema = database == null ? "" : database;
+        final Map<Server, Map<String, String>> definitions = snapshot.read(nodes.all(), null, node -> kind.read(node, schema, any -> true));
+        final Set<String> suspects = differences(kind, database, definitions).stream().map(Difference::name).collect(Collectors.toSet());
+        if (!suspects.isEmpty()) {
+            final Map<Server, Map<String, String>> atOneSeqno = snapshot.renew(node -> kind.read(node, schema, suspects::contains));
             snapshot.close();
-            differences(kind, database, definitions).forEach(findings::add);
+            differences(kind, database, atOneSeqno).forEach(findings::add);
         }
         findings.countDefinitions(names(definitions).size());
     }

@@ -3,6 +3,7 @@
 
 package io.carillon.check.definitions;
 
+import static io.carillon.sql.Quoting.identifier;
 import static io.carillon.sql.Quoting.literal;
 
 import io.carillon.sql.ResultRow;
@@ -14,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -30,18 +32,26 @@ public enum DefinitionKind {
     private static final String NO_DONOR = " WHERE user NOT LIKE 'carillon.sst.%' AND user NOT LIKE 'wsrep.sst.%'";
     private static final String ACCOUNT_NAME = "SELECT CONCAT(QUOTE(user), '@', QUOTE(host)) AS object, ";
     private static final List<String> GRANT_TABLES = List.of("db", "tables_priv", "columns_priv", "procs_priv", "proxies_priv");
+    /** The beginning of a trigger is kept as it was typed on one node, and as it was replicated on the others. */
+    private static final String BEFORE_TRIGGER_BODY = "(?si)^.*?\\bFOR\\s+EACH\\s+ROW\\b\\s*";
+    /** The beginning of an event has its status. */
+    private static final String BEFORE_EVENT_BODY = "(?s)^.*? PRESERVE (?:ENABLE|DISABLE ON \\w+|DISABLE) ";
 
     /** As reports name it. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The definitions as text, by their names. Kinds that belong to no database ignore {@code database}. */
-    Map<String, String> read(final Server node, final String database) throws StepFailure {
+    /** The {@code wanted} definitions as text, by their names. Kinds that belong to no database ignore {@code database}. */
+    Map<String, String> read(final Server node, final String database, final Predicate<String> wanted) throws StepFailure {
         final Map<String, List<String>> parts = new TreeMap<>();
         for (final String query : queries(node, literal(database))) {
             for (final ResultRow row : node.query(query)) {
-                parts.computeIfAbsent(row.text("object"), any -> new ArrayList<>()).add(describe(row));
+                final String name = row.text("object");
+                if (wanted.test(name)) {
+                    parts.computeIfAbsent(name, any -> new ArrayList<>())
+                        .add(describe(row) + stored(node, identifier(database) + '.' + identifier(name), row));
+                }
             }
         }
         final Map<String, String> definitions = new TreeMap<>();
@@ -52,6 +62,31 @@ public enum DefinitionKind {
     private static String describe(final ResultRow row) {
         return row.values().entrySet().stream().filter(column -> !MAY_DIFFER.contains(column.getKey()))
             .map(column -> column.getKey() + ": " + column.getValue()).collect(Collectors.joining("\n"));
+    }
+
+    /**
+     * The catalog shows SQL text in utf8mb3, and without the character sets of its literals. SHOW CREATE has the bytes. MariaDB's
+     * table of routines has them, too.
+     */
+    private String stored(final Server node, final String name, final ResultRow row) throws StepFailure {
+        final String type = this == ROUTINE ? row.text("routine_type") : name();
+        final String text = switch (this) {
+            case VIEW -> showCreate(node, type, name, "create view");
+            case TRIGGER -> showCreate(node, type, name, "sql original statement").replaceFirst(BEFORE_TRIGGER_BODY, "");
+            case EVENT -> showCreate(node, type, name, "create event").replaceFirst(BEFORE_EVENT_BODY, "");
+            case ROUTINE -> row.values().containsKey("routine_name")
+                ? showCreate(node, type, name, "create " + type.toLowerCase(Locale.ROOT)) : "";
+            case DATABASE, TABLESPACE, ACCOUNT -> "";
+        };
+        return text.isEmpty() ? "" : "\nstored: " + text;
+    }
+
+    private static String showCreate(final Server node, final String type, final String name, final String label) throws StepFailure {
+        final String text = node.query("SHOW CREATE " + type + ' ' + name).getFirst().text(label);
+        if (text.isEmpty()) {
+            throw new StepFailure(StepFailure.Kind.REJECTED, node, "the server does not show the text of " + name + " to this account");
+        }
+        return text;
     }
 
     private List<String> queries(final Server node, final String database) {

@@ -6,8 +6,11 @@ package io.carillon.check.report;
 import io.carillon.sql.NodeDiscovery;
 import io.carillon.sql.Server;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** What a check has compared and found so far. Only the main thread uses it. */
@@ -38,10 +41,10 @@ public final class Findings implements NodeDiscovery.Listener {
     final Set<Difference> differences = new LinkedHashSet<>();
     final Set<Unchecked> unchecked = new LinkedHashSet<>();
     final Set<String> notes = new LinkedHashSet<>();
+    private final Map<String, Long> rowsByTable = new HashMap<>();
+    private final Set<String> wholeTables = new HashSet<>();
     long differencesOmitted;
     long definitions;
-    long tables;
-    long rows;
     long firstSeqno = -1;
     long lastSeqno = -1;
     long longestPauseMs;
@@ -80,12 +83,20 @@ public final class Findings implements NodeDiscovery.Listener {
         definitions += count;
     }
 
-    public void countTable() {
-        tables++;
+    /** A table that is compared again counts once. */
+    public void countTable(final String name, final long rows, final boolean isWhole) {
+        rowsByTable.put(name, rows);
+        if (isWhole) {
+            wholeTables.add(name);
+        }
     }
 
-    public void countRows(final long count) {
-        rows += count;
+    long tables() {
+        return wholeTables.size();
+    }
+
+    long rows() {
+        return rowsByTable.values().stream().mapToLong(Long::longValue).sum();
     }
 
     public void snapshotAt(final long seqno) {

@@ -31,8 +31,8 @@ public final class FindingsJson {
             }
             json.writeEndArray();
             json.writeNumberField("definitions", findings.definitions);
-            json.writeNumberField("tables", findings.tables);
-            json.writeNumberField("rows", findings.rows);
+            json.writeNumberField("tables", findings.tables());
+            json.writeNumberField("rows", findings.rows());
             json.writeNumberField("firstSeqno", findings.firstSeqno);
             json.writeNumberField("lastSeqno", findings.lastSeqno);
             json.writeNumberField("longestPauseMs", findings.longestPauseMs);

@@ -30,7 +30,7 @@ public final class FindingsText {
         findings.notes.forEach(note -> lines.add("Note: " + note));
         if (findings.firstSeqno >= 0) {
             lines.add(String.format(Locale.ROOT, "Compared %s and %s in %s on %s in %.1f s. Commits waited for at most %d ms.",
-                count(findings.definitions, "definition"), count(findings.rows, "row"), count(findings.tables, "table"),
+                count(findings.definitions, "definition"), count(findings.rows(), "row"), count(findings.tables(), "table"),
                 findings.nodes.stream().map(Server::name).collect(Collectors.joining(", ")), findings.seconds(), findings.longestPauseMs));
         }
         lines.add(switch (findings.result()) {

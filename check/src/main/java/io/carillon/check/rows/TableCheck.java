@@ -14,18 +14,24 @@ import io.carillon.sql.Nodes;
 import io.carillon.sql.Server;
 import io.carillon.sql.StepFailure;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares one table: its definition, and then its rows chunk by chunk.
  *
  * <p>A snapshot does not protect from DDL: after TRUNCATE or RENAME one node can show another table than the next. So nothing is reported
- * before it was seen again in a new snapshot, in which each node has locked the table since that snapshot's seqno.
+ * before it was seen again in a new snapshot, in which each node has locked the table since that snapshot's seqno. And the ledger
+ * learns which table each node really had under the name.
  */
 public final class TableCheck {
     private static final Duration TIME_PER_CHUNK = Duration.ofMillis(100);
@@ -36,8 +42,11 @@ public final class TableCheck {
     private static final int SPLITS_PER_TABLE = 500;
     private static final int MOST_RESTARTS = 3;
     private static final String INNODB = "InnoDB";
-    /** Other engines keep their rows in other tables or on other servers, or keep none. */
-    private static final Set<String> ENGINES_WITH_ROWS = Set.of(INNODB, "MyISAM", "Aria", "MEMORY", "CSV", "ARCHIVE");
+    /** Counting more rows in one query would break the limit on the load. */
+    private static final long MOST_COUNTED_ROWS = 2_000_000;
+    /** These engines keep their rows in other tables or on other servers, or keep none. */
+    private static final Set<String> ENGINES_WITHOUT_ROWS = Set.of("BLACKHOLE", "CONNECT", "EXAMPLE", "FEDERATED", "MRG_MYISAM", "OQGRAPH",
+        "S3", "SPHINX", "SPIDER", TableDefinition.SEQUENCE);
 
     /**
      * What all tables of a check share.
@@ -47,16 +56,35 @@ public final class TableCheck {
     public record Context(Nodes nodes, CommonSnapshot snapshot, Steps steps, Findings findings, ProgressBar progress, long chunkRows) {
     }
 
+    /**
+     * What one node has under the table's name.
+     *
+     * @param definition empty if it has no such table.
+     * @param layout empty if it has no rows to compare.
+     */
+    private record Found(Optional<TableDefinition> definition, Optional<TableLayout> layout) {
+        String engine() {
+            return definition.map(TableDefinition::engine).orElse("");
+        }
+    }
+
     private final Context context;
     private final Nodes nodes;
     private final CommonSnapshot snapshot;
     private final Findings findings;
+    private final TableLedger ledger;
     private final TableName table;
+    private final Set<TableLedger.Entry> met = ConcurrentHashMap.newKeySet();
+    /** What the chunks so far had on each node, and the seqnos of their snapshots. */
+    private final Map<Server, Long> rowsByNode = new HashMap<>();
+    private final Set<Long> seqnos = new HashSet<>();
     private @Nullable TableLayout layout;
     /** False from the beginning of a step to its end, since the reason of a failure may be DDL. */
     private boolean isLayoutCurrent;
     private boolean hasSnapshots;
     private boolean isDone;
+    private boolean exists = true;
+    private boolean trustsKey = true;
     private List<ChunkKey.Value> after = List.of();
     private long chunkRows;
     private int restarts;
@@ -64,11 +92,12 @@ public final class TableCheck {
     /** The latest range that differs. It is reported when the next one does not continue it. */
     private @Nullable Compared unreported;
 
-    public TableCheck(final Context context, final TableName table) {
+    public TableCheck(final Context context, final TableLedger ledger, final TableName table) {
         this.context = context;
         this.nodes = context.nodes();
         this.snapshot = context.snapshot();
         this.findings = context.findings();
+        this.ledger = ledger;
         this.table = table;
     }
 
@@ -76,20 +105,22 @@ public final class TableCheck {
         try {
             while (!isDone) {
                 if (!context.steps().run("table " + table, this::compareChunk)) {
+                    ledger.addReported(table);
                     return;
                 }
             }
-            findings.countTable();
+            ledger.addCompared(met); // a table that was renamed away leaves another identity behind, and a dropped one does not
         } finally {
+            if (exists) {
+                findings.countTable(table.quoted(), rowsByNode.values().stream().max(Long::compare).orElse(0L), isDone);
+            }
             report();
         }
     }
 
     private void compareChunk() throws StepFailure, InterruptedException {
         if (!isLayoutCurrent) {
-            final Map<Server, Optional<TableDefinition>> definitions =
-                snapshot.read(nodes.all(), null, node -> TableDefinition.read(node, table));
-            if (!adopt(definitions, false)) {
+            if (!adopt(snapshot.read(nodes.all(), null, node -> describe(node, TableDefinition.lockAndRead(node, table))), false)) {
                 lock();
                 snapshot.close();
                 isLayoutCurrent = true;
@@ -105,14 +136,31 @@ public final class TableCheck {
         final Range range = new Range(after, chunkEnd(used));
         final Compared chunk = compare(used, range);
         adaptChunkRows(System.nanoTime() - beganNs);
+        final long seqno = snapshot.seqno();
+        final boolean lacksRows = range.through().isEmpty() && !range.after().isEmpty() && lacksRows(used, chunk);
         if (!chunk.differs() || confirm(used, chunk)) {
-            final long rows = chunk.fullest().getValue().rows();
-            findings.countRows(rows);
-            context.progress().advance(rows);
+            chunk.digests().forEach((node, digest) -> rowsByNode.merge(node, digest.rows(), Long::sum));
+            seqnos.add(seqno);
+            context.progress().advance(chunk.fullest().getValue().rows());
             after = range.through();
-            isDone = after.isEmpty();
+            isDone = after.isEmpty() && !lacksRows;
+            if (lacksRows) {
+                trustsKey = false;
+                restart();
+                layout = used.asOneChunk();
+            }
         }
         isLayoutCurrent = true;
+    }
+
+    /** Rows fall between chunks where an index sorts otherwise than the server compares. Only a count at the same seqno can tell. */
+    private boolean lacksRows(final TableLayout used, final Compared last) throws StepFailure, InterruptedException {
+        if (!seqnos.equals(Set.of(snapshot.seqno())) || rowsByNode.values().stream().anyMatch(rows -> rows > MOST_COUNTED_ROWS)) {
+            return false;
+        }
+        final Map<Server, Long> counts = snapshot.read(nodes.all(), table.name(), used::count);
+        return last.digests().entrySet().stream().anyMatch(
+            each -> !Objects.equals(counts.get(each.getKey()), rowsByNode.getOrDefault(each.getKey(), 0L) + each.getValue().rows()));
     }
 
     private List<ChunkKey.Value> chunkEnd(final TableLayout used) throws StepFailure, InterruptedException {
@@ -122,7 +170,11 @@ public final class TableCheck {
     }
 
     private Compared compare(final TableLayout used, final Range range) throws StepFailure, InterruptedException {
-        return new Compared(range, snapshot.read(nodes.all(), table.name(), node -> used.digest(node, range)));
+        return new Compared(range, snapshot.read(nodes.all(), table.name(), node -> {
+            final TableLayout.Digest digest = used.digest(node, range);
+            met.addAll(ledger.identify(node, List.of(table)));
+            return digest;
+        }));
     }
 
     private void adaptChunkRows(final long tookNs) {
@@ -151,46 +203,76 @@ public final class TableCheck {
 
     /** Opens a new snapshot with the table locked, and compares the definitions that the nodes have at its seqno. */
     private void lock() throws StepFailure, InterruptedException {
-        adopt(snapshot.renew(node -> TableDefinition.lockAndRead(node, table)), true);
+        final Map<Server, Optional<TableDefinition>> definitions = snapshot.renew(node -> {
+            final Optional<TableDefinition> definition = TableDefinition.lockAndRead(node, table);
+            if (definition.isEmpty()) { // no lock keeps a table that was renamed away from coming back afterwards
+                met.addAll(ledger.identify(node, List.of(table)));
+            }
+            return definition;
+        });
+        adopt(snapshot.read(nodes.all(), null, node -> describe(node, Objects.requireNonNull(definitions.get(node)))), true);
+    }
+
+    /** The node's session must have the table's metadata lock. */
+    private Found describe(final Server node, final Optional<TableDefinition> definition) throws StepFailure {
+        met.addAll(ledger.identify(node, List.of(table)));
+        final boolean hasRows = definition.isPresent()
+            && !ENGINES_WITHOUT_ROWS.contains(definition.get().engine().toUpperCase(Locale.ROOT));
+        return new Found(definition, hasRows ? Optional.of(TableLayout.read(node, table, definition.get())) : Optional.empty());
     }
 
     /**
      * Takes the layout from the nodes, or ends the table's check if there are no rows to compare. Definitions that differ are reported if
      * they were read at one seqno; otherwise this only returns false.
      */
-    private boolean adopt(final Map<Server, Optional<TableDefinition>> definitions, final boolean isAtOneSeqno)
-        throws StepFailure, InterruptedException {
-        final List<List<Difference.Group>> variants = nodes.bySeries().stream().map(series -> variants(definitions, series))
+    private boolean adopt(final Map<Server, Found> found, final boolean isAtOneSeqno) {
+        final List<List<Difference.Group>> variants = nodes.bySeries().stream().map(series -> variants(found, series))
             .filter(groups -> groups.size() > 1).toList();
-        final List<String> engines = definitions.values().stream().map(each -> each.map(TableDefinition::engine).orElse("")).toList();
-        final boolean hasRows = ENGINES_WITH_ROWS.containsAll(engines);
-        final List<TableLayout> layouts = !hasRows ? List.of()
-            : List.copyOf(snapshot.read(nodes.all(), null, node -> TableLayout.read(node, table)).values());
+        final List<String> engines = found.values().stream().map(Found::engine).toList();
+        final List<TableLayout> layouts = found.values().stream().flatMap(each -> each.layout().stream()).toList();
+        final boolean hasRows = layouts.size() == found.size();
         final boolean isAlike = hasRows ? layouts.stream().map(TableLayout::columns).distinct().count() == 1
             : Set.copyOf(engines).size() == 1;
         if (!isAtOneSeqno && (!variants.isEmpty() || !isAlike || engines.contains(""))) {
             return false;
         }
         // Definitions of different series are never equal as text. They count if they have other columns, or if a table is missing.
-        (variants.isEmpty() && !isAlike ? List.of(variants(definitions, nodes.all())) : variants)
+        (variants.isEmpty() && !isAlike ? List.of(variants(found, nodes.all())) : variants)
             .forEach(groups -> findings.add(new Difference("table", table.database(), table.name(), null, groups)));
+        found.forEach((node, each) -> each.definition().ifPresent(definition -> noteWhatIsLeftOut(node, definition)));
         if (hasRows && isAlike) {
             hasSnapshots = engines.stream().allMatch(INNODB::equals);
-            use(Set.copyOf(layouts).size() == 1 ? layouts.getFirst() : new TableLayout(table, layouts.getFirst().columns(), ChunkKey.NONE));
+            use(trustsKey && Set.copyOf(layouts).size() == 1 ? layouts.getFirst() : layouts.getFirst().asOneChunk());
             return true;
         }
         isDone = true;
+        exists = !engines.stream().allMatch(String::isEmpty);
+        if (!isAlike) {
+            ledger.addReported(table);
+        }
         if (!isAlike && !engines.contains("")) {
             findings.unchecked("rows of " + table, "the nodes have different columns or engines");
-        } else if (isAlike && !Set.of("", TableDefinition.SEQUENCE).contains(engines.getFirst())) {
+        } else if (!exists) {
+            findings.note("The table " + table + " was listed, but no node had it when its turn came.");
+        } else if (isAlike && !TableDefinition.SEQUENCE.equals(engines.getFirst())) {
             findings.note("The rows of " + table + " are not compared: its engine is " + engines.getFirst() + ".");
         }
         return true;
     }
 
-    private static List<Difference.Group> variants(final Map<Server, Optional<TableDefinition>> definitions, final List<Server> some) {
-        final Map<Server, Optional<TableDefinition>> chosen = new LinkedHashMap<>(definitions);
-        chosen.keySet().retainAll(some);
+    private void noteWhatIsLeftOut(final Server node, final TableDefinition definition) {
+        if (definition.isVersioned()) {
+            findings.note("The history of " + table + " is not compared, only its current rows.");
+        }
+        if (StoredConstants.hidesMembers(node, definition.text())) {
+            findings.note("MySQL prints a member of an ENUM or SET of " + table + " with a question mark, which may stand for another "
+                + "character. That member is compared only in the rows that have it.");
+        }
+    }
+
+    private static List<Difference.Group> variants(final Map<Server, Found> found, final List<Server> some) {
+        final Map<Server, Optional<TableDefinition>> chosen = new LinkedHashMap<>();
+        some.forEach(node -> chosen.put(node, Objects.requireNonNull(found.get(node)).definition()));
         return Difference.groupsOf(chosen,
             (names, each) -> new Difference.Group(names, null, each.map(TableDefinition::text).orElse(null)));
     }
@@ -200,14 +282,21 @@ public final class TableCheck {
             chunkRows = context.chunkRows() > 0 ? context.chunkRows()
                 : current.hasLargeColumns() ? FIRST_CHUNK_ROWS_IF_LARGE : FIRST_CHUNK_ROWS;
         } else if (!layout.key().equals(current.key()) && !after.isEmpty()) {
-            report();
-            after = List.of();
+            restart();
             if (++restarts > MOST_RESTARTS) {
                 findings.unchecked("table " + table, "DDL has changed its key " + restarts + " times during the check");
+                ledger.addReported(table);
                 isDone = true;
             }
         }
         layout = current;
+    }
+
+    private void restart() {
+        report();
+        after = List.of();
+        rowsByNode.clear();
+        seqnos.clear();
     }
 
     private void record(final Compared next) {

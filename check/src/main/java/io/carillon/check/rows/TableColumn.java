@@ -23,7 +23,7 @@ record TableColumn(String name, Type type) {
         STRING,
         /** A FLOAT is printed with six digits, and a DOUBLE(M,D) with D decimals. A product is a DOUBLE, and is printed exactly. */
         FLOATING,
-        /** ENUM, SET and BIT. Their texts are ambiguous, and their numbers are not. */
+        /** ENUM, SET and BIT. Two members can have one text, and the text of a number can differ although the definitions print alike. */
         ENUMERATED,
         /** TEXT, BLOB, JSON, geometries and all unknown types. A value can exceed max_allowed_packet, so it is hashed by itself. */
         LARGE;
@@ -47,10 +47,14 @@ record TableColumn(String name, Type type) {
         return switch (type) {
             case NUMBER, PRINTED -> delimited(column);
             case FLOATING -> delimited(column + " * 1e0");
-            case ENUMERATED -> delimited("CAST(" + column + " AS UNSIGNED)");
-            case STRING -> "IFNULL(LENGTH(" + column + "), 'N'), ':', IFNULL(CAST(" + column + " AS BINARY), '')";
+            case ENUMERATED -> delimited("CAST(" + column + " AS UNSIGNED)") + ", " + counted("CAST(" + column + " AS BINARY)");
+            case STRING -> counted("CAST(" + column + " AS BINARY)");
             case LARGE -> "IF(" + column + " IS NULL, 'N', SHA2(" + column + ", 256)), ','";
         };
+    }
+
+    private static String counted(final String bytes) {
+        return "IFNULL(LENGTH(" + bytes + "), 'N'), ':', IFNULL(" + bytes + ", '')";
     }
 
     private static String delimited(final String value) {

@@ -6,6 +6,7 @@ package io.carillon.check.rows;
 import io.carillon.sql.ResultRow;
 import io.carillon.sql.Server;
 import io.carillon.sql.StepFailure;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -24,6 +25,7 @@ public record TableDefinition(String text, String engine) {
     private static final Set<Integer> MISSING = Set.of(1049, 1146);
     /** The line of the table's options. A line break in a comment or a default is printed as an escape, so none can imitate it. */
     private static final Pattern OPTIONS = Pattern.compile("(?md)^(\\) (?:/\\*!.*?\\*/ )*?ENGINE=(\\w+))(?: AUTO_INCREMENT=\\d+)?(.*)");
+    private static final Pattern COLUMN = Pattern.compile("\n  ((?:`[^`]*+`)++) [a-z]");
 
     /** Empty if the node has no such table. */
     public static Optional<TableDefinition> read(final Server node, final TableName table) throws StepFailure {
@@ -41,7 +43,7 @@ public record TableDefinition(String text, String engine) {
         }
     }
 
-    /** The same, but first takes a metadata lock that keeps DDL from the table until the transaction ends. */
+    /** The same with the exact constants. First takes a metadata lock that keeps DDL from the table until the transaction ends. */
     static Optional<TableDefinition> lockAndRead(final Server node, final TableName table) throws StepFailure {
         try {
             // Commits wait for this statement, so it must not wait long itself. MariaDB's sessions have lock_wait_timeout = 0 instead.
@@ -49,7 +51,19 @@ public record TableDefinition(String text, String engine) {
         } catch (final StepFailure failure) {
             return missing(failure);
         }
-        return read(node, table);
+        final TableDefinition printed = read(node, table).orElse(null);
+        return printed == null ? Optional.empty()
+            : Optional.of(new TableDefinition(printed.text + StoredConstants.read(node, table, printed.text), printed.engine));
+    }
+
+    /** The quoted names of the columns. */
+    List<String> columns() {
+        return COLUMN.matcher(text).results().map(column -> column.group(1)).toList();
+    }
+
+    boolean isVersioned() {
+        final Matcher options = OPTIONS.matcher(text);
+        return options.find() && options.group(3).replaceFirst(" COMMENT='.*'", "").contains(" WITH SYSTEM VERSIONING");
     }
 
     private static Optional<TableDefinition> missing(final StepFailure failure) throws StepFailure {

@@ -3,6 +3,7 @@
 
 package io.carillon.check.rows;
 
+import io.carillon.sql.Quoting;
 import io.carillon.sql.ResultRow;
 import io.carillon.sql.Server;
 import io.carillon.sql.StepFailure;
@@ -40,11 +41,16 @@ record TableLayout(TableName table, List<TableColumn> columns, ChunkKey key) {
     record Digest(long rows, BigDecimal sum) {
     }
 
-    static TableLayout read(final Server node, final TableName table) throws StepFailure {
+    /** Fails unless the catalog lists exactly the columns of {@code definition}. */
+    static TableLayout read(final Server node, final TableName table, final TableDefinition definition) throws StepFailure {
         final List<TableColumn> columns = new ArrayList<>();
         final Map<String, ChunkKey.Part> keyColumns = new HashMap<>();
-        for (final ResultRow row : node.query("SELECT column_name, data_type, is_nullable, collation_name, extra, generation_expression "
-            + "FROM information_schema.columns WHERE " + table.condition() + " ORDER BY ordinal_position")) {
+        final List<ResultRow> listed = node.query("SELECT column_name, data_type, is_nullable, collation_name, extra, "
+            + "generation_expression FROM information_schema.columns WHERE " + table.condition() + " ORDER BY ordinal_position");
+        if (!listed.stream().map(row -> Quoting.identifier(row.text("column_name"))).toList().equals(definition.columns())) {
+            throw new StepFailure(StepFailure.Kind.DISTURBED, node, "the catalog lists other columns than SHOW CREATE TABLE does");
+        }
+        for (final ResultRow row : listed) {
             // A virtual column has no stored value. Each node stamps the period of a system-versioned row by itself.
             if (row.text("extra").contains("VIRTUAL") || row.text("generation_expression").matches("ROW (START|END)")) {
                 continue;
@@ -52,12 +58,17 @@ record TableLayout(TableName table, List<TableColumn> columns, ChunkKey key) {
             final TableColumn column = new TableColumn(row.text("column_name"),
                 TableColumn.Type.of(row.text("data_type").toLowerCase(Locale.ROOT)));
             columns.add(column);
-            if (row.text("is_nullable").equals("NO") && KEY_TYPES.contains(column.type())) {
+            if (row.text("is_nullable").equals("NO") && KEY_TYPES.contains(column.type()) && !sortsPadded(node, row)) {
                 final String collation = column.type() == TableColumn.Type.STRING ? row.text("collation_name") : "";
                 keyColumns.put(column.name(), new ChunkKey.Part(column, collation.replaceFirst("^utf8_", "utf8mb3_"), false));
             }
         }
         return new TableLayout(table, columns, chooseKey(node, table, keyColumns));
+    }
+
+    /** MariaDB's index sorts a CHAR with the blanks that fill it, and a NO PAD collation compares it without them. */
+    private static boolean sortsPadded(final Server node, final ResultRow column) {
+        return node.isMariaDb() && column.text("data_type").equals("char") && column.text("collation_name").matches(".*_(nopad|0900)_.*");
     }
 
     /** Prefers the primary key, then a unique index, then the index of which most columns are usable. */
@@ -88,6 +99,14 @@ record TableLayout(TableName table, List<TableColumn> columns, ChunkKey key) {
             .thenComparing(candidate -> candidate.key().index().equals("PRIMARY"))
             .thenComparingInt(candidate -> candidate.key().parts().size())
             .thenComparing(candidate -> candidate.key().index())).map(Candidate::key).orElse(ChunkKey.NONE);
+    }
+
+    TableLayout asOneChunk() {
+        return new TableLayout(table, columns, ChunkKey.NONE);
+    }
+
+    long count(final Server node) throws StepFailure {
+        return node.query("SELECT COUNT(*) AS found FROM " + table.quoted()).getFirst().number("found");
     }
 
     boolean hasLargeColumns() {

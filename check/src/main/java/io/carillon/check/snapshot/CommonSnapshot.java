@@ -25,7 +25,8 @@ public final class CommonSnapshot {
     private boolean isOpen;
     private boolean keepsLocks;
     private long openedNs;
-    private long lastSeqno = -1;
+    private long seqno = -1;
+    private long lastHeldSeqno = -1;
     private long nextHoldNs = System.nanoTime();
 
     public CommonSnapshot(final Nodes nodes, final Duration maxPause, final Findings findings) {
@@ -60,7 +61,8 @@ public final class CommonSnapshot {
             return atSeqno.on(node);
         });
         keepsLocks = true;
-        findings.snapshotAt(readings.seqno());
+        seqno = readings.seqno();
+        findings.snapshotAt(seqno);
         isOpen = true;
         openedNs = System.nanoTime();
         return readings.values();
@@ -73,8 +75,8 @@ public final class CommonSnapshot {
         boolean hasDelayedCommits = true;
         try {
             final Meeting.Readings<T> readings = held.read(read);
-            hasDelayedCommits = lastSeqno >= 0 && readings.seqno() != lastSeqno;
-            lastSeqno = readings.seqno();
+            hasDelayedCommits = lastHeldSeqno >= 0 && readings.seqno() != lastHeldSeqno;
+            lastHeldSeqno = readings.seqno();
             return readings;
         } catch (final HeldMeeting.Refused refused) {
             meeting = new QuietMeeting(nodes, "a node refuses to hold its commits (" + refused.getMessage() + "). To check while clients "
@@ -97,6 +99,11 @@ public final class CommonSnapshot {
         });
     }
 
+    /** The seqno of the latest snapshot. */
+    public long seqno() {
+        return seqno;
+    }
+
     /** Whether the snapshot is open, and will still be young after {@code time}. */
     boolean outlasts(final Duration time) {
         return isOpen && System.nanoTime() + time.toNanos() - openedNs < LIFETIME.toNanos();
@@ -107,6 +114,11 @@ public final class CommonSnapshot {
             isOpen = false;
             nodes.forEach(Server::endTransaction);
         }
+    }
+
+    /** Makes the next step open a new snapshot. */
+    public void expire() {
+        openedNs = System.nanoTime() - LIFETIME.toNanos();
     }
 
     /** The nodes' sessions were reset. */

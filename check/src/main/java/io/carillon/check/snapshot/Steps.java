@@ -72,6 +72,11 @@ public final class Steps {
         }
     }
 
+    /** How long a step is retried. */
+    public Duration timeout() {
+        return timeout;
+    }
+
     /** Ends all transactions, and tells whether a node had to be left out. */
     private boolean recover() throws Abandoned, InterruptedException {
         snapshot.forget();

@@ -6,6 +6,7 @@ package io.carillon.check.rows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class TableDefinitionTest {
@@ -20,6 +21,12 @@ final class TableDefinitionTest {
     void aCommentMakesNoSequence() {
         assertEquals("InnoDB", TableDefinition.parse("CREATE TABLE `t` (\n) ENGINE=InnoDB COMMENT='a SEQUENCE=1'").engine());
         assertEquals("SEQUENCE", TableDefinition.parse("CREATE TABLE `t` (\n) ENGINE=InnoDB SEQUENCE=1 COMMENT='a'").engine());
+    }
+
+    @Test
+    void columnsAreFoundWhateverTheirNames() {
+        final String statement = "CREATE TABLE `t` (\n  `a``b` int,\n  `c\n  ``d`` int` text,\n  KEY `k` (`a``b`)\n) ENGINE=InnoDB";
+        assertEquals(List.of("`a``b`", "`c\n  ``d`` int`"), TableDefinition.parse(statement).columns());
     }
 
     @Test
