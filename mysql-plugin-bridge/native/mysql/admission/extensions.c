@@ -4,7 +4,7 @@
 #include "extensions.h"
 
 #include "mysql/server/errand.h"
-#include "mysql/statements/statement.h"
+#include "sql/statement.h"
 #include "strict.h"
 
 #include <string.h>

@@ -6,7 +6,7 @@
 #include "base/lease.h"
 #include "mysql/node/node.h"
 #include "mysql/server/server.h"
-#include "mysql/statements/statement.h"
+#include "sql/statement.h"
 
 // The command's own DDL has sql_log_bin=0 and does not come here, so no connection is exempt.
 bool leased_names_allow(const struct text *names) {

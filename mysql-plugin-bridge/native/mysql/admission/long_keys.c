@@ -6,7 +6,7 @@
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
 #include "mysql/server/settings.h"
-#include "mysql/statements/statement.h"
+#include "sql/statement.h"
 #include "strict.h"
 
 static const char FUNCTIONAL_KEYS[] =

@@ -7,7 +7,7 @@
 #define CARILLON_MYSQL_LONG_KEYS_H
 
 #include "mysql/server/server.h"
-#include "mysql/statements/table_ddl.h"
+#include "sql/table_ddl.h"
 
 // Call it last before DDL on these tables runs. False: the client has its error.
 bool long_keys_watch(THD *thread, const struct table_ddl *ddl, const struct text *tables);

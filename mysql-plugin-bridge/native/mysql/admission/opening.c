@@ -8,8 +8,8 @@
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
 #include "mysql/server/settings.h"
-#include "mysql/statements/statement.h"
-#include "mysql/statements/table_ddl.h"
+#include "sql/statement.h"
+#include "sql/table_ddl.h"
 #include "strict.h"
 #include "upgrade.h"
 

@@ -4,8 +4,8 @@
 #include "prepared.h"
 
 #include "mysql/server/settings.h"
-#include "mysql/statements/statement.h"
-#include "mysql/statements/table_ddl.h"
+#include "sql/statement.h"
+#include "sql/table_ddl.h"
 #include "strict.h"
 
 #include <pthread.h>

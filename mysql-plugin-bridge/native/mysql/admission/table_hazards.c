@@ -11,7 +11,7 @@
 #include "mysql/server/errors.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/names.h"
-#include "mysql/statements/table_ddl.h"
+#include "sql/table_ddl.h"
 #include "strict.h"
 #include "upgrade.h"
 

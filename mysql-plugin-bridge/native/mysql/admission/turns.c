@@ -8,9 +8,9 @@
 #include "mysql/commit/keys.h"
 #include "mysql/node/node.h"
 #include "mysql/replica/replica_threads.h"
-#include "mysql/statements/statement.h"
 #include "order/trx.h"
 #include "session/identity.h"
+#include "sql/statement.h"
 #include "wsrep/api.h"
 #include "wsrep/commit.h"
 

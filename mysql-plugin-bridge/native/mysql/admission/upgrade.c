@@ -10,7 +10,7 @@
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
 #include "mysql/server/settings.h"
-#include "mysql/statements/statement.h"
+#include "sql/statement.h"
 #include "strict.h"
 #include "write_set/mixed.h"
 

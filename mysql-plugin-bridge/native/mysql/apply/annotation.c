@@ -3,7 +3,7 @@
 
 #include "annotation.h"
 
-#include "mysql/statements/statement.h"
+#include "sql/statement.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,9 +6,9 @@
 #include "annotation.h"
 #include "exemptions.h"
 #include "mysql/node/position.h"
-#include "mysql/statements/account_ddl.h"
 #include "mysql/statements/names.h"
-#include "mysql/statements/table_ddl.h"
+#include "sql/account_ddl.h"
+#include "sql/table_ddl.h"
 
 #include <string.h>
 

@@ -6,9 +6,9 @@
 #include "annotation.h"
 #include "definition.h"
 #include "mysql/node/position.h"
-#include "mysql/statements/statement.h"
-#include "mysql/statements/table_ddl.h"
 #include "other_series.h"
+#include "sql/statement.h"
+#include "sql/table_ddl.h"
 
 #include <stdio.h>
 #include <string.h>

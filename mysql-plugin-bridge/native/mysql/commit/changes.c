@@ -16,8 +16,8 @@
 #include "mysql/replica/source_gtid.h"
 #include "mysql/server/errand.h"
 #include "mysql/statements/names.h"
-#include "mysql/statements/table_ddl.h"
 #include "rewriting.h"
+#include "sql/table_ddl.h"
 #include "write_set/mixed.h"
 
 #include <stdio.h>

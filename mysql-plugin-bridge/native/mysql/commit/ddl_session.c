@@ -7,7 +7,7 @@
 #include "mysql/apply/annotation.h"
 #include "mysql/server/errand.h"
 #include "mysql/statements/names.h"
-#include "mysql/statements/table_ddl.h"
+#include "sql/table_ddl.h"
 
 #include <stdio.h>
 

@@ -4,7 +4,7 @@
 #include "describe.h"
 
 #include "dependence.h"
-#include "mysql/statements/statement.h"
+#include "sql/statement.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -7,7 +7,7 @@
 #include "mysql/admission/strict.h"
 #include "mysql/admission/upgrade.h"
 #include "mysql/apply/annotation.h"
-#include "mysql/statements/statement.h"
+#include "sql/statement.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
 
 #include "keys.h"
 
-#include "mysql/statements/statement.h"
+#include "sql/statement.h"
 #include "write_set/mixed.h"
 
 #include <stdlib.h>

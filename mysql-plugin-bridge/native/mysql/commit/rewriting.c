@@ -5,9 +5,9 @@
 
 #include "mysql/admission/strict.h"
 #include "mysql/apply/annotation.h"
-#include "mysql/statements/account_ddl.h"
 #include "mysql/statements/names.h"
-#include "mysql/statements/table_ddl.h"
+#include "sql/account_ddl.h"
+#include "sql/table_ddl.h"
 
 #include <string.h>
 

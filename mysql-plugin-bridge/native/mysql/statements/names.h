@@ -7,7 +7,7 @@
 
 #include "kinds.h"
 #include "mysql/server/server.h"
-#include "statement.h"
+#include "sql/statement.h"
 #include "write_set/binlog.h"
 
 // The statement in UTF-8; in `converted` where it was not.

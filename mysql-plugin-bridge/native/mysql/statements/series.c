@@ -3,7 +3,7 @@
 
 #include "series.h"
 
-#include "statement.h"
+#include "sql/statement.h"
 
 #include <limits.h>
 #include <string.h>

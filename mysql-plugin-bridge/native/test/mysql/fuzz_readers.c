@@ -12,7 +12,7 @@
 #include "mysql/snapshot/snapshot.h"
 #include "mysql/statements/names.h"
 #include "mysql/statements/series.h"
-#include "mysql/statements/table_ddl.h"
+#include "sql/table_ddl.h"
 
 #include <signal.h>
 

@@ -7,7 +7,7 @@
 #include "mysql/server/gtids.h"
 #include "mysql/snapshot/snapshot.h"
 #include "mysql/statements/names.h"
-#include "mysql/statements/table_ddl.h"
+#include "sql/table_ddl.h"
 
 enum { ANSI_QUOTES = 1 << 2, NO_BACKSLASH_ESCAPES = 1 << 20 };
 

@@ -9,7 +9,7 @@
 #include "mysql/commit/catalog.h"
 #include "mysql/commit/changes.h"
 #include "mysql/server/errand.h"
-#include "mysql/statements/statement.h"
+#include "sql/statement.h"
 
 #include <fnmatch.h>
 

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Functions whose values differ between servers. Each node runs DDL by itself, and would get its own.
-#ifndef CARILLON_MYSQL_VARYING_H
-#define CARILLON_MYSQL_VARYING_H
+#ifndef CARILLON_VARYING_H
+#define CARILLON_VARYING_H
 
 #include "base/lexer.h"
 

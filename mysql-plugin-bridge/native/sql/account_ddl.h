@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // The server logs ALTER USER ... IDENTIFIED BY '' as IDENTIFIED WITH 'plugin'. That is another statement, which also expires the password.
-#ifndef CARILLON_MYSQL_ACCOUNT_DDL_H
-#define CARILLON_MYSQL_ACCOUNT_DDL_H
+#ifndef CARILLON_ACCOUNT_DDL_H
+#define CARILLON_ACCOUNT_DDL_H
 
 #include "base/lexer.h"
 

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // What the text of a statement says of it. Where there is doubt, a table too many is named.
-#ifndef CARILLON_MYSQL_STATEMENT_H
-#define CARILLON_MYSQL_STATEMENT_H
+#ifndef CARILLON_STATEMENT_H
+#define CARILLON_STATEMENT_H
 
 #include "base/lexer.h"
 

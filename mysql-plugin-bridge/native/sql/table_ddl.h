@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // What CREATE TABLE, ALTER TABLE and CREATE INDEX ask for, as far as it decides whether other nodes can do the same.
-#ifndef CARILLON_MYSQL_TABLE_DDL_H
-#define CARILLON_MYSQL_TABLE_DDL_H
+#ifndef CARILLON_TABLE_DDL_H
+#define CARILLON_TABLE_DDL_H
 
 #include "base/lexer.h"
 
