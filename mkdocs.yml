@@ -47,6 +47,7 @@ nav:
       - After failures: recover.md
       - Schema changes: schema-changes.md
       - Consistency check: check.md
+      - The guard for MariaDB: guard.md
       - Upgrading: upgrade.md
       - Troubleshooting: troubleshooting.md
   - Reference:
@@ -77,6 +78,7 @@ nav:
       - Long DDL: internals/long-ddl.md
       - Rolling schema changes: internals/alter.md
       - Check: internals/check.md
+      - Guard: internals/guard.md
       - Endpoint: internals/endpoint.md
       - Plugin for MySQL: internals/mysql.md
       - MySQL as a replica: internals/mysql-replica.md

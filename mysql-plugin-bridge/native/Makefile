@@ -5,7 +5,7 @@
 # make asan, make tsan: the library so built.  make CC=aarch64-linux-gnu-gcc OUT=build/arm64: both libraries for another processor.
 CC ?= gcc
 OUT := build
-FOLDERS := base sql write_set mariadb session order reader wsrep
+FOLDERS := base sql write_set mariadb guard session order reader wsrep
 SOURCES := $(wildcard $(FOLDERS:%=%/*.c))
 PLUGIN_SOURCES := $(wildcard mysql/*.c mysql/*/*.c)
 MYSQL_SOURCES := $(PLUGIN_SOURCES) $(filter-out wsrep/loader.c,$(SOURCES))

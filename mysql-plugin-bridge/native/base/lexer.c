@@ -23,6 +23,16 @@ static void skip_beyond(struct lexer *lexer, const char *text) {
 
 // Behind its "/*". What is in /*!50100 ... */ counts from that version of the server on.
 static void enter_comment(struct lexer *lexer) {
+    if (lexer->statement->server_version == VERSION_OF_MARIADB && (follows(lexer, "!") || follows(lexer, "M!"))) {
+        skip_beyond(lexer, "!");
+        size_t digits = 0;
+        while (digits <= VERSION_DIGITS && lexer->at + digits < lexer->end && is_digit(lexer->at[digits])) {
+            digits++;
+        }
+        lexer->at += digits >= VERSION_DIGITS ? digits : 0;
+        lexer->in_versioned_comment = true;
+        return;
+    }
     if (follows(lexer, "!")) {
         lexer->at++;
         int version = 0;

@@ -7,9 +7,12 @@
 
 #include "text.h"
 
+#include <limits.h>
 #include <stdint.h>
 
 enum { MODE_ANSI_QUOTES = 1 << 2, MODE_NO_BACKSLASH_ESCAPES = 1 << 20 };
+// MariaDB makes plain comments of the versioned ones that it skips, so all others count, and so does /*M! ... */.
+enum { VERSION_OF_MARIADB = INT_MAX };
 
 // In UTF-8, or another character set in which a byte below 128 is always that character.
 struct statement {

@@ -162,6 +162,16 @@ bool options_bool(const char *text, const char *name, bool standard) {
     return is;
 }
 
+static enum strictness strictness_option(const char *text) {
+    char *value = options_find(text, "carillon.strict_mode");
+    const enum strictness strictness = !value                                 ? STRICTNESS_ENFORCING
+                                       : strcasecmp(value, "off") == 0        ? STRICTNESS_OFF
+                                       : strcasecmp(value, "permissive") == 0 ? STRICTNESS_PERMISSIVE
+                                                                              : STRICTNESS_ENFORCING;
+    free(value);
+    return strictness;
+}
+
 bool options_init(struct options *options, const char *text) {
     memset(options, 0, sizeof *options);
     pthread_mutex_init(&options->lock, NULL);
@@ -177,6 +187,7 @@ bool options_init(struct options *options, const char *text) {
 void options_destroy(struct options *options) {
     free(options->text);
     free(options->for_sidecar);
+    free(options->local_tables);
     free(options->sidecar);
     free(options->dir);
     pthread_mutex_destroy(&options->lock);
@@ -198,7 +209,10 @@ void options_keep(struct options *options, const char *text, size_t length) {
     atomic_store(&options->ddl_passing, options_bool(copy, "carillon.ddl.passing", true));
     atomic_store(&options->ddl_pass_after, duration_option(copy, "carillon.ddl.pass_after", DDL_PASS_AFTER));
     atomic_store(&options->max_ws_size, size_option(copy, "repl.max_ws_size", INT32_MAX));
+    atomic_store(&options->strictness, strictness_option(copy));
     pthread_mutex_lock(&options->lock);
+    free(options->local_tables);
+    options->local_tables = options_find(copy, "carillon.local_tables");
     free(options->text);
     options->text = copy;
     pthread_mutex_unlock(&options->lock);

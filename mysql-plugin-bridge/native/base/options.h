@@ -14,6 +14,9 @@
 // No option, but the way by which `carillon check` asks for a hold, and `carillon alter` for a lease.
 #define HOLD_OPTION "carillon.hold"
 
+// The values of carillon.strict_mode.
+enum strictness { STRICTNESS_ENFORCING, STRICTNESS_PERMISSIVE, STRICTNESS_OFF };
+
 struct options {
     pthread_mutex_t lock;
     char *text;
@@ -29,6 +32,8 @@ struct options {
     _Atomic bool batches;
     _Atomic bool ddl_passing;
     _Atomic int64_t ddl_pass_after;
+    _Atomic enum strictness strictness;
+    char *local_tables; // under the lock; NULL: the default
     char *sidecar;
     char *dir;
 };

@@ -3,11 +3,12 @@
 
 #include "ddl_statement.h"
 
-#include <limits.h>
+#include "query_event.h"
+
 #include <stdio.h>
 #include <string.h>
 
-enum { CHECKSUM_BYTES = 4, CHECKSUM_CRC32 = 1, NOPAD_OFFSET = 1024 };
+enum { NOPAD_OFFSET = 1024 };
 
 // In big5, sjis, gbk and cp932 the second byte of a character can be a backslash or a backtick, which misleads the lexer.
 static bool hides_signs(uint32_t collation) {
@@ -27,37 +28,12 @@ static bool is_ascii(const char *text, size_t length) {
     return length == 0;
 }
 
-// Returns how many statements the events have, and leaves the last one in `query`.
-static int read_queries(struct bytes events, struct query *query) {
-    int count = 0;
-    size_t checksum = 0;
-    for (struct bytes event; binlog_next(&events, &event);) {
-        if (binlog_type(event) == BINLOG_FORMAT) {
-            checksum = event.at[event.length - CHECKSUM_BYTES - 1] == CHECKSUM_CRC32 ? CHECKSUM_BYTES : 0;
-        } else if (binlog_type(event) == BINLOG_QUERY) {
-            if (!binlog_read_query(event, query) || query->text.length < checksum) {
-                return 0;
-            }
-            query->text.length -= checksum;
-            count++;
-        }
-    }
-    return count;
-}
-
 static bool takes(struct lexer *lexer, const char *choices) {
     const bool is_one = token_is(lexer->token, choices);
     if (is_one) {
         lexer_advance(lexer);
     }
     return is_one;
-}
-
-static void skip_settings(struct lexer *lexer) {
-    if (token_is(lexer->token, "SET ") && token_is(lexer_peek(*lexer), "STATEMENT ")) {
-        while (!takes(lexer, "FOR ") && lexer_advance(lexer)) {
-        }
-    }
 }
 
 static bool alters_table(struct lexer *lexer) {
@@ -112,24 +88,21 @@ static void keep_words(struct ddl_statement *statement, const struct lexer *lexe
 
 void ddl_statement_read(struct ddl_statement *statement, struct bytes events) {
     *statement = (struct ddl_statement){.obstacle = "nothing passes a statement of this kind"};
-    struct query query;
-    const int count = read_queries(events, &query);
-    if (count == 0) {
+    struct query_event found;
+    if (!query_event_read(events, &found)) {
         return;
     }
-    // The origin has already made plain comments of the versioned ones that it skipped.
-    statement->text = (struct statement){(const char *)query.text.at, query.text.length, query.sql_mode, INT_MAX};
+    statement->text = found.body;
     struct lexer lexer = lexer_begin(&statement->text);
-    skip_settings(&lexer);
     keep_words(statement, &lexer);
-    statement->alters_table = count == 1 && alters_table(&lexer);
+    statement->alters_table = found.count == 1 && alters_table(&lexer);
     if (!statement->alters_table) {
         return;
     }
     statement->may_add_foreign_key = ddl_statement_mentions(statement, "REFERENCES");
-    if (memmem(query.text.at, query.text.length, "/*M!", strlen("/*M!"))) {
+    if (memmem(found.whole.text, found.whole.length, "/*M!", strlen("/*M!"))) {
         statement->obstacle = "the statement has an executable comment of the form /*M!";
-    } else if (hides_signs(query.client_charset) && !is_ascii(statement->text.text, statement->text.length)) {
+    } else if (hides_signs(found.query.client_charset) && !is_ascii(found.whole.text, found.whole.length)) {
         statement->obstacle = "the statement is written in big5, cp932, gbk or sjis";
     } else {
         statement->obstacle = obstacle_among(&lexer);
@@ -145,7 +118,6 @@ bool ddl_statement_mentions(const struct ddl_statement *statement, const char *t
 
 bool ddl_statement_may_change(const struct ddl_statement *statement, const char *table) {
     struct lexer lexer = lexer_begin(&statement->text);
-    skip_settings(&lexer);
     while (!takes(&lexer, "TABLE TABLES ON ") && lexer_advance(&lexer)) {
     }
     while (takes(&lexer, "IF EXISTS ")) {

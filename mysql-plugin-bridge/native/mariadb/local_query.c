@@ -33,6 +33,7 @@ static pthread_mutex_t one_at_a_time = PTHREAD_MUTEX_INITIALIZER;
 static _Thread_local bool runs_here;
 
 struct call {
+    const char *first; // a statement before the query, or NULL
     const char *query;
     struct text *answer;
     bool succeeded;
@@ -61,6 +62,7 @@ static void ask(void *client, struct call *call) {
     static const char settings[] =
         "SET sql_mode = '', sql_select_limit = 1, sql_big_selects = 1, max_statement_time = 10, lock_wait_timeout = 10";
     const bool has_run = service.connect(client) && service.query(client, settings, sizeof settings - 1) == 0 &&
+                         (!call->first || service.query(client, call->first, strlen(call->first)) == 0) &&
                          service.query(client, call->query, strlen(call->query)) == 0;
     void *result = has_run ? service.store_result(client) : NULL;
     char **row = result ? service.fetch_row(result) : NULL;
@@ -87,8 +89,8 @@ static void *run(void *call) {
 }
 
 // In a client's thread the server would take that client's session, which is in the midst of its commit.
-bool local_query(const char *query, struct text *answer) {
-    struct call call = {query, answer, false};
+bool local_query_after(const char *first, const char *query, struct text *answer) {
+    struct call call = {first, query, answer, false};
     pthread_attr_t attributes;
     pthread_attr_init(&attributes);
     pthread_attr_setstacksize(&attributes, STACK_BYTES);

@@ -6,13 +6,15 @@
 #define CARILLON_LOCAL_QUERY_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 struct text;
 
 // The service came with MariaDB 10.7.
 bool local_query_is_possible(void);
-// Adds the first field of the first row, if there is one. False: `answer` has the error.
-bool local_query(const char *query, struct text *answer);
+// Runs the statement `first`, unless it is NULL. Adds the first field of the first row, if there is one. False: `answer` has the error.
+bool local_query_after(const char *first, const char *query, struct text *answer);
+static inline bool local_query(const char *query, struct text *answer) { return local_query_after(NULL, query, answer); }
 // Whether the server calls the provider from within such a query.
 bool local_query_runs_here(void);
 

@@ -12,7 +12,7 @@
 
 enum { VISITED_MAX = 64 };
 enum { COMMAND_SLEEP = 0, KILL_CONNECTION = 12 }; // the server's own numbers; the connection ends with any from the latter on
-enum { LOCK_OF_TABLE = 2, LOCK_SHARED = 1, LOCK_SHARED_WRITE = 4 };
+enum { LOCK_OF_TABLE = 2, LOCK_SHARED = 1, LOCK_SHARED_WRITE = 4, LOCK_SHARED_NO_READ_WRITE = 8 };
 
 enum { SEARCH_HOLDERS = 0, SEARCH_ABORT, SEARCH_END };
 
@@ -131,6 +131,10 @@ bool server_may_hold_table_lock(const char *database, const char *table) {
 }
 
 bool server_holds_any_table_lock(const char *database, const char *table) { return holds_table_lock(database, table, LOCK_SHARED, false); }
+
+bool server_may_have_locked_for_writing(const char *database, const char *table) {
+    return holds_table_lock(database, table, LOCK_SHARED_NO_READ_WRITE, true);
+}
 
 static const char *skip_comments(const char *at) {
     for (;;) {

@@ -50,6 +50,8 @@ struct trx {
     bool is_unshielded;     // no lock keeps it from overwriting what it has not seen of this server's own
     bool has_mixed_keys;    // the group was mixed when it began to get keys
     bool has_missed_foreign_key; // perhaps, so it must not commit (parent_writes.h)
+    bool fills_in_bulk;          // InnoDB fills an empty table without undo records for its rows
+    uint64_t fragment_query_id;  // statements with lower ids began before its latest fragment
     uint64_t ticket;
     struct call call;
     struct waiter commit_waiter;

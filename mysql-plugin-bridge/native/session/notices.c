@@ -8,6 +8,7 @@
 #include "base/protections.h"
 #include "base/provider.h"
 #include "base/text.h"
+#include "guard/guard.h"
 #include "session.h"
 
 #include <sys/socket.h>
@@ -25,6 +26,7 @@ void notices_send(struct provider *p, const struct notices *notices) {
     struct text protections = {0};
     lease_add_interrupted_table(p->lease, &table);
     protections_describe_off(&protections);
+    guard_describe(p, &protections);
     struct frame_out out;
     frame_begin(&out, FRAME_NOTICES, 0);
     frame_put_text(&out, table.at ? table.at : "");

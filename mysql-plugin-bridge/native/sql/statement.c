@@ -5,6 +5,36 @@
 
 #include <string.h>
 
+struct statement statement_without_settings(struct statement statement) {
+    const struct statement whole = statement;
+    struct lexer lexer = lexer_begin(&whole);
+    while (token_is(lexer.token, "SET ") && token_is(lexer_peek(lexer), "STATEMENT ")) {
+        for (int depth = 0; lexer_advance(&lexer) && (depth > 0 || !token_is(lexer.token, "FOR "));) {
+            depth += token_is(lexer.token, "( ") - token_is(lexer.token, ") ");
+        }
+        statement.text = lexer.at;
+        statement.length = (size_t)(lexer.end - lexer.at);
+        lexer_advance(&lexer);
+    }
+    return statement;
+}
+
+bool statement_has(const struct statement *statement, const char *words) {
+    struct lexer lexer = lexer_begin(statement);
+    while (!token_is(lexer.token, words) && lexer_advance(&lexer)) {
+    }
+    return lexer.token.kind != TOKEN_END;
+}
+
+bool statement_has_pair(const struct statement *statement, const char *first_words, const char *second_words) {
+    for (struct lexer lexer = lexer_begin(statement); lexer_advance(&lexer);) {
+        if (token_is(lexer.before, first_words) && token_is(lexer.token, second_words)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool statement_begins_with(const struct statement *statement, const char *words) { return token_is(lexer_begin(statement).token, words); }
 
 bool statement_is_about(const struct statement *statement, const char *words) {
@@ -108,7 +138,7 @@ void statement_add_disabled_event(const struct statement *statement, struct text
 
 static bool is_qualified(struct lexer lexer) { return token_is(lexer_peek(lexer), ". "); }
 
-static void add_table(struct lexer lexer, const char *database, struct text *names) {
+void statement_add_name(struct lexer lexer, const char *database, struct text *names) {
     if (is_qualified(lexer)) {
         token_add_name(lexer.token, names);
         lexer_advance(&lexer);
@@ -138,7 +168,7 @@ void statement_add_tables(const struct statement *statement, const char *databas
         }
         if (token_is(lexer.before, "TABLE TABLES EXISTS ON REFERENCES TO AS RENAME TRUNCATE ") ||
             (has_list && token_is(lexer.before, ", "))) {
-            add_table(lexer, database, names);
+            statement_add_name(lexer, database, names);
             if (token_is(lexer.before, "REFERENCES ") && !is_qualified(lexer)) {
                 add_in_each_database(lexer, names);
             }
@@ -156,7 +186,7 @@ static bool advance_beyond(struct lexer *lexer, const char *word) {
 void statement_add_model(const struct statement *statement, const char *database, struct text *names) {
     struct lexer lexer = lexer_begin(statement);
     if (advance_beyond(&lexer, "LIKE ")) {
-        add_table(lexer, database, names);
+        statement_add_name(lexer, database, names);
     }
 }
 
@@ -170,7 +200,7 @@ void statement_add_trigger_table(const struct statement *statement, const char *
         token_add_name(trigger.token, names);
         token_add_name(table.token, names);
     } else {
-        add_table(table, database, names);
+        statement_add_name(table, database, names);
     }
 }
 
@@ -190,7 +220,7 @@ void statement_add_database(const struct statement *statement, const char *datab
 void statement_add_objects(const struct statement *statement, const char *database, struct text *names) {
     struct lexer lexer = at_name(statement);
     do {
-        add_table(lexer, database, names);
+        statement_add_name(lexer, database, names);
     } while (statement_begins_with(statement, "DROP ") && advance_beyond(&lexer, ", "));
 }
 

@@ -7,7 +7,11 @@
 
 #include "base/lexer.h"
 
+// What follows MariaDB's SET STATEMENT ... FOR; the whole statement if it has none.
+struct statement statement_without_settings(struct statement statement);
 // `words` as for token_is.
+bool statement_has(const struct statement *statement, const char *words);
+bool statement_has_pair(const struct statement *statement, const char *first_words, const char *second_words);
 bool statement_begins_with(const struct statement *statement, const char *words);
 // Whether the statement creates, alters or drops that kind of thing, which its second word names: TEMPORARY, UNDO, FUNCTION.
 bool statement_is_about(const struct statement *statement, const char *words);
@@ -29,11 +33,13 @@ void statement_add_disabled_event(const struct statement *statement, struct text
 
 // The following add names: database, zero, table, zero. An empty table stands for the whole database. `database` is the session's.
 
+// The name at which the lexer stands.
+void statement_add_name(struct lexer lexer, const char *database, struct text *names);
 // Of DDL on tables: each table whose rows it may concern. The first is the one that it creates or alters.
 void statement_add_tables(const struct statement *statement, const char *database, struct text *names);
 // The table that CREATE TABLE ... LIKE copies.
 void statement_add_model(const struct statement *statement, const char *database, struct text *names);
-// The table of CREATE TRIGGER.
+// The table of CREATE TRIGGER, or of DDL on an index.
 void statement_add_trigger_table(const struct statement *statement, const char *database, struct text *names);
 // The database that it creates, alters or drops.
 void statement_add_database(const struct statement *statement, const char *database, struct text *names);

@@ -24,7 +24,9 @@ static void read_column(struct lexer *lexer, struct token present_name, bool is_
     bool is_in_default = false;
     for (int depth = 0; lexer_advance(lexer) && (depth > 0 || !token_is(lexer->token, ", ) ")); depth += depth_change(lexer->token)) {
         if (depth == 0) {
-            is_in_default = token_is(lexer->before, "DEFAULT ");
+            // MariaDB's defaults need no parentheses around them, so one lasts until the next attribute.
+            is_in_default = token_is(lexer->before, "DEFAULT ") ||
+                            (is_in_default && !token_is(lexer->token, "REFERENCES CHECK CONSTRAINT COMMENT AFTER "));
         }
         if (is_column && depth == 0 && token_is(lexer->token, "AUTO_INCREMENT SERIAL ") &&
             !token_is(lexer->before, "AFTER REFERENCES CONSTRAINT . ")) {
@@ -41,8 +43,7 @@ static void read_columns(struct lexer *lexer, struct table_ddl *ddl) {
     const bool is_new = token_is(lexer->token, "ADD ");
     const bool renames = token_is(lexer->token, "CHANGE ");
     lexer_advance(lexer);
-    if (token_is(lexer->token, "COLUMN ")) {
-        lexer_advance(lexer);
+    while (token_is(lexer->token, "COLUMN IF NOT EXISTS ") && lexer_advance(lexer)) {
     }
     if (token_is(lexer->token, "( ")) {
         while (!token_is(lexer->token, ") ") && lexer_advance(lexer)) {
@@ -106,10 +107,19 @@ static bool begins_query(const struct lexer *lexer) {
 struct table_ddl table_ddl_read(const struct statement *statement) {
     struct lexer lexer = lexer_begin(statement);
     const bool alters = token_is(lexer.token, "ALTER ");
-    struct table_ddl ddl = {.creates = token_is(lexer.token, "CREATE ") && token_is(lexer_peek(lexer), "TABLE ")};
-    ddl.computes_rows = token_is(lexer.token, "ALTER OPTIMIZE ") || (token_is(lexer.token, "CREATE ") && !ddl.creates);
-    if (!alters && !token_is(lexer.token, "CREATE ")) {
+    const bool optimizes = token_is(lexer.token, "OPTIMIZE ");
+    const bool begins_with_create = token_is(lexer.token, "CREATE ");
+    while (begins_with_create && token_is(lexer_peek(lexer), "OR REPLACE ")) {
+        lexer_advance(&lexer);
+    }
+    struct table_ddl ddl = {.creates = begins_with_create && token_is(lexer_peek(lexer), "TABLE ")};
+    ddl.replaces = ddl.creates && token_is(lexer.token, "REPLACE ");
+    ddl.computes_rows = alters || optimizes || (begins_with_create && !ddl.creates);
+    if (!alters && !begins_with_create) {
         return ddl;
+    }
+    if (ddl.replaces) {
+        lexer_advance(&lexer); // behind REPLACE, the word TABLE would begin a query
     }
     int depth = 0;
     int default_depth = 0; // not 0: within the parentheses of a default, which begin at this depth

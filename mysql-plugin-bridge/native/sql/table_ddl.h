@@ -10,6 +10,7 @@
 // A token that the statement lacks has the kind TOKEN_END.
 struct table_ddl {
     bool creates;
+    bool replaces;          // MariaDB's CREATE OR REPLACE TABLE
     bool if_not_exists;
     bool copies;            // CREATE TABLE ... LIKE
     bool has_key;           // a primary or unique one

@@ -11,6 +11,8 @@
 bool varying_is_called(const struct lexer *lexer);
 // The same for those that the server lets into generated columns.
 bool varying_is_called_in_generator(const struct lexer *lexer);
+// The first such call in a write. Its kind is TOKEN_END if there is none.
+struct token varying_find(const struct statement *statement);
 // Whether the schedule of an event has such a call, or a variable.
 bool varying_is_in_schedule(const struct statement *statement);
 

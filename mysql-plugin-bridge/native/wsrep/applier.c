@@ -7,6 +7,7 @@
 #include "base/provider.h"
 #include "batch_turn.h"
 #include "ddl_waits.h"
+#include "guard/guard.h"
 #include "long_ddl.h"
 #include "mariadb/batch_proof.h"
 #include "mariadb/saved_state.h"
@@ -82,11 +83,19 @@ static bool hand_to_server(struct provider *p, const struct event *event, uint32
     wsrep_trx_meta_t meta = {.stid = event->stid, .depends_on = event->depends_on};
     provider_group(p, &meta.gtid.uuid);
     meta.gtid.seqno = event->seqno;
-    const wsrep_buf_t data = {.ptr = event->data_length ? event->data : NULL, .len = event->data_length};
+    wsrep_buf_t data = {.ptr = event->data_length ? event->data : NULL, .len = event->data_length};
+    struct text adapted = {0};
+    if (flags & WSREP_FLAG_ISOLATION && guard_begin_applied_statement((struct bytes){data.ptr, data.len}, &adapted)) {
+        data = (wsrep_buf_t){adapted.at, adapted.length};
+    }
     atomic_store_explicit(&applier.seqno, remote.seqno, memory_order_relaxed);
     const int64_t began = now_ns();
     wsrep_bool_t is_to_exit = false;
     const wsrep_cb_status_t result = p->args.apply_cb(recv_ctx, &handle, flags, &data, &meta, &is_to_exit);
+    if (flags & WSREP_FLAG_ISOLATION) {
+        guard_end_applied_statement();
+        text_free(&adapted);
+    }
     // The server decides that anew with each commit, and after a write set without one repeats its last answer.
     applier.exits_asked += is_to_exit && (!applier.exits_asked || (event->certified && remote.outcome != BATCH_ROLLED_BACK));
     atomic_store_explicit(&applier.seqno, WSREP_SEQNO_UNDEFINED, memory_order_relaxed);

@@ -5,6 +5,7 @@
 #include "api.h"
 #include "base/provider.h"
 #include "conflicts.h"
+#include "guard/guard.h"
 #include "order/passing.h"
 #include "order/trx.h"
 #include "session/calls.h"
@@ -46,6 +47,7 @@ wsrep_status_t provider_abort_certification(wsrep_t *w, wsrep_seqno_t bf_seqno, 
     const uint64_t connection = trx->connection_id;
     const bool ok = !is_safe_from(p, trx, bf_seqno);
     const bool marks = ok && needs_mark(trx);
+    const bool has_fragments = trx->previous_seqno >= 0 && trx->state == TRX_EXECUTING;
     if (marks) {
         trx->must_abort = true;
         trx->aborted_by = bf_seqno;
@@ -58,6 +60,11 @@ wsrep_status_t provider_abort_certification(wsrep_t *w, wsrep_seqno_t bf_seqno, 
         passing_call(p->passing, connection, false);
     }
     trx_unpin(p, trx);
+    // MariaDB sends no rollback for a victim of DDL, as if the statement met it on every node. But a table that the victim has not changed
+    // is locked on this node alone.
+    if (marks && has_fragments && guard_runs_statement()) {
+        provider_rollback(w, victim, NULL);
+    }
     debug_sync(&p->debug_sync, DEBUG_SYNC_ABORT_TRX_END);
     return ok ? WSREP_OK : WSREP_NOT_ALLOWED;
 }

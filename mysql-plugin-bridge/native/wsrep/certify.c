@@ -6,6 +6,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "commit.h"
+#include "guard/guard.h"
 #include "mariadb/binlog_cache.h"
 #include "order/shield.h"
 #include "order/trx.h"
@@ -92,6 +93,9 @@ static wsrep_status_t submit(struct provider *p, wsrep_conn_id_t connection, wsr
     const bool aborted = trx->must_abort;
     trx->connection_id = connection;
     trx->flags = flags & WSREP_FLAGS_MASK;
+    if (!(flags & WSREP_FLAG_TRX_END)) {
+        trx->fragment_query_id = guard_next_query_id();
+    }
     trx->ticketed = sequence != NULL;
     trx->wakes_once = may_wake_once(p, flags, trx->ticketed);
     trx->state = aborted ? TRX_ABORTING : TRX_REPLICATING;

@@ -4,6 +4,7 @@
 // The server adds keys and rows to a client's transaction.
 #include "api.h"
 #include "base/provider.h"
+#include "guard/guard.h"
 #include "mariadb/binlog_cache.h"
 #include "mariadb/mixed_mariadb.h"
 #include "mariadb/parent_writes.h"
@@ -25,7 +26,11 @@ wsrep_status_t provider_append_key(wsrep_t *w, wsrep_ws_handle_t *handle, const 
     if (!trx) {
         return WSREP_NODE_FAIL;
     }
-    if (count > 0 && keys[0].key_parts_num == WS_KEY_PARTS_MAX) { // of a row; the server adds other keys while it commits
+    // InnoDB adds a table's key in place of those of its rows for a bulk insert. The server adds other keys while it commits.
+    const bool is_bulk = count > 0 && keys[0].key_parts_num == WS_KEY_PARTS_MAX - 1 && type == WSREP_KEY_EXCLUSIVE &&
+                         guard_inserts_in_bulk();
+    trx->fills_in_bulk |= is_bulk;
+    if (is_bulk || (count > 0 && keys[0].key_parts_num == WS_KEY_PARTS_MAX)) {
         binlog_cache_follow_rollbacks();
     }
     for (size_t i = 0; i < count; i++) {

@@ -11,6 +11,8 @@
 #include "base/provider.h"
 #include "base/symbols.h"
 #include "ddl_repeat.h"
+#include "guard/guard.h"
+#include "guarding.h"
 #include "long_ddl.h"
 #include "mariadb/batch_proof.h"
 #include "mariadb/binlog_cache.h"
@@ -107,6 +109,7 @@ static struct provider *allocate(void) {
 static char *copy(const char *text) { return strdup(text ? text : ""); }
 
 void provider_destroy(struct provider *p) {
+    guard_stop(p);
     votes_forget(p);
     pthread_mutex_destroy(&p->vote_lock);
     pthread_mutex_destroy(&p->startup->lock);
@@ -205,6 +208,7 @@ wsrep_status_t provider_init(wsrep_t *w, const struct wsrep_init_args *args) {
     }
     debug_sync_set(&p->debug_sync, args->options ? args->options : "");
     binlog_cache_init();
+    guarding_start(p);
     if (!server_may_be_node(p)) {
         w->ctx = NULL;
         provider_destroy(p);

@@ -49,6 +49,14 @@ static wsrep_status_t sync_point(struct provider *p, int64_t deadline, int64_t *
     return status == WSREP_OK ? WSREP_OK : WSREP_TRX_FAIL;
 }
 
+void pause_catch_up(struct provider *p) {
+    const int64_t deadline = deadline_after(p, -1);
+    int64_t seqno = WSREP_SEQNO_UNDEFINED;
+    if (sync_point(p, deadline, &seqno) == WSREP_OK) {
+        monitor_wait(&p->apply, &(struct waiter){0}, seqno, deadline);
+    }
+}
+
 wsrep_status_t provider_sync_wait(wsrep_t *w, wsrep_gtid_t *upto, int timeout, wsrep_gtid_t *out) {
     struct provider *p = provider_of(w);
     const int64_t deadline = deadline_after(p, timeout);

@@ -15,5 +15,7 @@ int64_t order_hold(struct provider *p);
 void order_go_on(struct provider *p);
 // Waits for the end of a pause that seqno is behind.
 void order_await_turn(struct provider *p, int64_t seqno);
+// Waits until the server has all that was committed before. It gives up without a primary view, and after repl.causal_read_timeout.
+void pause_catch_up(struct provider *p);
 
 #endif

@@ -7,6 +7,7 @@
 #include "base/provider.h"
 #include "commit.h"
 #include "ddl_waits.h"
+#include "guard/guard.h"
 #include "long_ddl.h"
 #include "mariadb/batch_proof.h"
 #include "mariadb/leased_table.h"
@@ -57,10 +58,8 @@ static void hand_over(struct provider *p, struct trx *trx) {
     watch_call_appliers(p);
 }
 
-wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection, const wsrep_key_t *keys, size_t keys_num,
-                                         const wsrep_buf_t *action, size_t count, uint32_t flags, wsrep_trx_meta_t *meta) {
-    struct provider *p = provider_of(w);
-    meta_undefined(meta);
+static wsrep_status_t start(struct provider *p, wsrep_conn_id_t connection, const wsrep_key_t *keys, size_t keys_num,
+                            const wsrep_buf_t *action, size_t count, uint32_t flags, wsrep_trx_meta_t *meta) {
     struct toi *toi = calloc(1, sizeof *toi);
     struct trx *trx = toi ? trx_new(p, UINT64_MAX, false) : NULL;
     if (!trx || !collect(p, trx, keys, keys_num, action, count)) {
@@ -107,6 +106,19 @@ wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection,
         long_ddl_begin(p, &write_set, &connection);
     }
     return failed ? WSREP_TRX_FAIL : WSREP_OK;
+}
+
+wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection, const wsrep_key_t *keys, size_t keys_num,
+                                         const wsrep_buf_t *action, size_t count, uint32_t flags, wsrep_trx_meta_t *meta) {
+    meta_undefined(meta);
+    struct text completed = {0};
+    wsrep_status_t status = WSREP_SIZE_EXCEEDED; // the server takes that for final, and leaves the client the reason
+    if (count != 1 || guard_admits_statement((struct bytes){action->ptr, action->len}, keys, keys_num, &completed)) {
+        const wsrep_buf_t instead = {completed.at, completed.length};
+        status = start(provider_of(w), connection, keys, keys_num, completed.length > 0 ? &instead : action, count, flags, meta);
+    }
+    text_free(&completed);
+    return status;
 }
 
 wsrep_status_t provider_to_execute_end(wsrep_t *w, wsrep_conn_id_t connection, const wsrep_buf_t *error) {

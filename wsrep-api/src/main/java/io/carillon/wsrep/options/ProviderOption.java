@@ -3,6 +3,7 @@
 
 package io.carillon.wsrep.options;
 
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;
 
@@ -24,7 +25,7 @@ record ProviderOption(String name, Type type, String defaultText, boolean atConn
     /** Forms of values. */
     enum Type {
         TEXT, BOOL, INTEGER, REAL, DURATION, BOOL_OR_INTEGER, SIZE_OR_AUTO, KEY_FORMAT, DURABILITY, STABILITY, TOKEN, LINK_MODE, TRANSPORT,
-        BOOL_OR_AUTO
+        BOOL_OR_AUTO, STRICTNESS, TABLES
     }
 
     static ProviderOption fixed(final String name, final Type type, final String defaultText) {
@@ -64,6 +65,8 @@ record ProviderOption(String name, Type type, String defaultText, boolean atConn
             case TOKEN -> oneOf(text, "park", "rotate");
             case TRANSPORT -> oneOf(text, "tcp", "udp");
             case LINK_MODE -> oneOf(text, "passive", "active");
+            case STRICTNESS -> oneOf(text, "enforcing", "permissive", "off");
+            case TABLES -> checkTables(text);
         }
     }
 
@@ -79,7 +82,8 @@ record ProviderOption(String name, Type type, String defaultText, boolean atConn
     String inUsualCase(final String text) {
         final String lower = text.toLowerCase(Locale.ROOT);
         final boolean isKeyword = switch (type) {
-            case DURABILITY, STABILITY, TOKEN, TRANSPORT, LINK_MODE -> true;
+            case DURABILITY, STABILITY, TOKEN, TRANSPORT, LINK_MODE, STRICTNESS -> true;
+            case TABLES -> lower.equals("all") || lower.equals("none");
             case SIZE_OR_AUTO, BOOL_OR_AUTO -> lower.equals("auto");
             case TEXT -> lower.equals("none") && MAY_BE_NONE.contains(name);
             case BOOL, INTEGER, REAL, DURATION, BOOL_OR_INTEGER, KEY_FORMAT -> false;
@@ -89,7 +93,7 @@ record ProviderOption(String name, Type type, String defaultText, boolean atConn
 
     /** Tells whether {@code text} repeats the {@code present} value, which may be null. Only in free text does the letter case matter. */
     boolean isSame(final String text, final String present) {
-        return type == Type.TEXT ? written(text).equals(present) : written(text).equalsIgnoreCase(present);
+        return type == Type.TEXT || type == Type.TABLES ? written(text).equals(present) : written(text).equalsIgnoreCase(present);
     }
 
     /** What is no number stays as it is, for {@link #check} to refuse. */
@@ -98,6 +102,12 @@ record ProviderOption(String name, Type type, String defaultText, boolean atConn
             return Long.toString(OptionValue.integer(text));
         } catch (final IllegalArgumentException noNumber) {
             return text;
+        }
+    }
+
+    private static void checkTables(final String text) {
+        if (!text.equals("all") && !text.equals("none") && !Arrays.stream(text.split(",")).allMatch(name -> name.matches("(?s).+\\..+"))) {
+            throw new IllegalArgumentException("all, none, or names such as shop.cache and shop.tmp_* with commas between them");
         }
     }
 

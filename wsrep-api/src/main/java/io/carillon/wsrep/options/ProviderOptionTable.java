@@ -14,6 +14,8 @@ import static io.carillon.wsrep.options.ProviderOption.Type.LINK_MODE;
 import static io.carillon.wsrep.options.ProviderOption.Type.REAL;
 import static io.carillon.wsrep.options.ProviderOption.Type.SIZE_OR_AUTO;
 import static io.carillon.wsrep.options.ProviderOption.Type.STABILITY;
+import static io.carillon.wsrep.options.ProviderOption.Type.STRICTNESS;
+import static io.carillon.wsrep.options.ProviderOption.Type.TABLES;
 import static io.carillon.wsrep.options.ProviderOption.Type.TEXT;
 import static io.carillon.wsrep.options.ProviderOption.Type.TOKEN;
 import static io.carillon.wsrep.options.ProviderOption.Type.TRANSPORT;
@@ -194,6 +196,7 @@ final class ProviderOptionTable {
         add(fixed("carillon.http.ssl_cert", TEXT, null));
         add(fixed("carillon.http.ssl_key", TEXT, null));
         add(fixed("carillon.http.token_file", TEXT, null));
+        add(dynamic("carillon.local_tables", TABLES, null));
         add(fixed("carillon.log.durability", DURABILITY, null));
         add(fixed("carillon.log.encryption", BOOL, null));
         add(fixed("carillon.log.key_file", TEXT, null));
@@ -215,6 +218,7 @@ final class ProviderOptionTable {
         add(fixed("carillon.ring.window", INTEGER, null).within(1, 4096));
         add(fixed("carillon.sidecar", TEXT, null));
         add(fixed("carillon.sidecar_grace", DURATION, null));
+        add(dynamic("carillon.strict_mode", STRICTNESS, null));
         add(dynamic("carillon.wake_once", BOOL, null));
     }
 }

@@ -1,0 +1,180 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "audit.h"
+
+#include "base/protections.h"
+#include "base/symbols.h"
+#include "client_statement.h"
+#include "mariadb/local_query.h"
+#include "server.h"
+#include "strict.h"
+#include "system_tables.h"
+#include "table_facts.h"
+#include "write_rules.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+// The following constants and structures are those of the server's public interface for plugins.
+enum { CLASS_GENERAL = 0, CLASS_CONNECTION = 1, CLASS_TABLE = 15 };
+enum { GENERAL_LOG = 0, GENERAL_STATUS = 3, CONNECTION_DISCONNECT = 1, TABLE_LOCK = 0, TABLE_RENAME = 3, TABLE_ALTER = 4 };
+enum { AUDIT_PLUGIN = 5, AUDIT_VERSION = 0x0302, LICENSE_GPL = 1, MATURITY_STABLE = 5, UNSIGNED_LONG_LONG = 4 };
+
+struct general_event {
+    unsigned kind;
+    int error;
+    unsigned long connection;
+    const char *user;
+    unsigned user_length;
+    const char *command;
+    unsigned command_length;
+};
+
+struct table_event_head {
+    unsigned kind;
+    unsigned long connection;
+    const char *account[7];
+};
+
+// This follows the head, in newer versions of the interface behind the client's port.
+struct table_event_tail {
+    struct server_string database, name, new_database, new_name;
+    int is_only_read;
+    unsigned long long query_id;
+};
+
+struct plugin {
+    int type;
+    const void *functions;
+    const char *name, *author, *description;
+    int license;
+    int (*begin)(void *plugin);
+    int (*end)(void *plugin);
+    unsigned version;
+    const struct server_counter *counters;
+    void **variables;
+    const char *version_text;
+    unsigned maturity;
+};
+
+static const struct guard_host *_Atomic served;
+static _Atomic size_t tail_offset; // 0: not known yet
+
+// The tail is where the statement's id is. Only numbers are read until that is found.
+static const struct table_event_tail *tail_of(void *session, const char *event) {
+    const unsigned long long id = tail_offset ? 0 : mariadb.query_id(session);
+    for (size_t offset = sizeof(struct table_event_head); !tail_offset && id > 1; offset += sizeof(void *)) {
+        if (offset > sizeof(struct table_event_head) + sizeof(void *)) {
+            protection_turn_off(PROTECTION_WRITE_GUARD);
+            served = NULL;
+            return NULL;
+        }
+        if (((const struct table_event_tail *)(event + offset))->query_id == id) {
+            tail_offset = offset;
+        }
+    }
+    return tail_offset ? (const struct table_event_tail *)(event + tail_offset) : NULL;
+}
+
+static void on_table(const struct guard_host *host, void *session, const struct table_event_head *event) {
+    const struct table_event_tail *tail = tail_of(session, (const char *)event);
+    if (!tail) {
+        return;
+    }
+    const struct object_name table = {tail->database.at, tail->name.at};
+    if (event->kind == TABLE_LOCK) {
+        if (mariadb.is_local(session)) {
+            write_rules_lock(host->provider, session, table, !tail->is_only_read);
+        }
+    } else if (event->kind == TABLE_ALTER) {
+        table_facts_begin_change(table);
+    } else {
+        table_facts_forget(table);
+        if (event->kind == TABLE_RENAME) {
+            table_facts_forget((struct object_name){tail->new_database.at, tail->new_name.at});
+        }
+    }
+}
+
+static void on_general(const struct guard_host *host, void *session, const struct general_event *event) {
+    static const char query[] = "Query";
+    if (event->kind == GENERAL_LOG && event->command_length == sizeof query - 1 && memcmp(event->command, query, sizeof query - 1) == 0 &&
+        mariadb.is_local(session)) {
+        client_statement_begin(host->provider, session);
+    } else if (event->kind == GENERAL_STATUS) {
+        if (event->error && mariadb.is_local(session) &&
+            host->keeps_undone_rows(host->provider, mariadb.transaction(session), mariadb.query_id(session), event->error)) {
+            mariadb.abort_transaction(session); // the client's next statement gets error 1213, as after a conflict
+        }
+        table_facts_end_change();
+        system_tables_look_for_unlock(session, false);
+        if (client_statement_end(session)) {
+            write_rules_close_spoiled_tables();
+        }
+    }
+}
+
+static void notify(void *session, unsigned class, const void *event) {
+    const struct guard_host *host = served;
+    if (!session || !host || local_query_runs_here()) {
+        return;
+    }
+    if (class == CLASS_GENERAL) {
+        on_general(host, session, event);
+    } else if (class == CLASS_TABLE) {
+        on_table(host, session, event);
+    } else if (*(const unsigned *)event == CONNECTION_DISCONNECT) {
+        system_tables_look_for_unlock(session, true);
+    }
+}
+
+static int begin(void *plugin) {
+    (void)plugin;
+    const bool works = client_statement_prepare() && write_rules_prepare();
+    protection_set(PROTECTION_WRITE_GUARD, works);
+    return !works;
+}
+
+static const struct {
+    int version;
+    void (*release)(void *session);
+    void (*notify)(void *session, unsigned class, const void *event);
+    unsigned long classes;
+} functions = {AUDIT_VERSION, NULL, notify, 1 << CLASS_GENERAL | 1 << CLASS_CONNECTION | 1 << CLASS_TABLE};
+
+static const struct server_counter counters[] = {
+    {"carillon_guard_refusals", (void *)&strict_refusals, UNSIGNED_LONG_LONG},
+    {"carillon_guard_writes_to_local_tables", (void *)&writes_to_local_tables, UNSIGNED_LONG_LONG},
+    {"carillon_guard_writes_with_wsrep_off", (void *)&writes_with_wsrep_off, UNSIGNED_LONG_LONG},
+    {0}};
+
+static const struct plugin declaration = {
+    .type = AUDIT_PLUGIN, .functions = &functions, .name = "carillon_guard", .author = "The Carillon authors",
+    .description = "Keeps the nodes of a cluster equal", .license = LICENSE_GPL, .begin = begin, .version = 1, .counters = counters,
+    .version_text = CARILLON_VERSION, .maturity = MATURITY_STABLE};
+
+static void install(void) {
+    struct plugin **lists = symbol_address(SYMBOL_MYSQL_OPTIONAL_PLUGINS);
+    const bool *is_too_late = symbol_address(SYMBOL_PLUGINS_ARE_INITIALIZED);
+    size_t count = 0;
+    while (lists && *lists && (*lists)[count].functions) {
+        count++;
+    }
+    // The server uses the list until it exits.
+    struct plugin *longer = count > 0 && is_too_late && !*is_too_late ? calloc(count + 2, sizeof *longer) : NULL;
+    if (!longer) {
+        protection_turn_off(PROTECTION_WRITE_GUARD);
+        return;
+    }
+    memcpy(longer, *lists, count * sizeof *longer);
+    longer[count] = declaration;
+    *lists = longer;
+}
+
+void audit_install(void) {
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, install);
+}
+
+void audit_serve(const struct guard_host *host) { served = host; }

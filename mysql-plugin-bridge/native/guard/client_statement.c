@@ -1,0 +1,119 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "client_statement.h"
+
+#include "current_database.h"
+#include "local_tables.h"
+#include "server.h"
+#include "sql/statement.h"
+#include "sql/table_ddl.h"
+#include "strict.h"
+#include "system_tables.h"
+#include "table_facts.h"
+
+// Scripts may set binlog_format by these numbers, so no release of the server can change them.
+enum { FORMAT_STATEMENT = 1, FORMAT_ROW = 2 };
+enum { COMMAND_QUERY = 3 };
+
+static void *format_variable;
+
+// Of the statement that the thread's client has sent as text. A thread runs one at a time, but the server's thread pool
+// may end a statement on another thread.
+static _Thread_local struct outermost {
+    const void *session;
+    struct server_string text;
+    int open; // this statement, and those of stored programs within it
+    bool has_own_format; // which the session gets back afterwards
+    unsigned long own_format;
+} outermost;
+
+bool client_statement_prepare(void) {
+    format_variable = mariadb_variable("binlog_format");
+    return format_variable != NULL;
+}
+
+bool client_statement_is_in_row_format(void *session) { return *mariadb_choice_of(format_variable, session) == FORMAT_ROW; }
+
+bool client_statement_is_outermost(void *session) {
+    return outermost.session == session && (uintptr_t)mariadb.text(session)->at - (uintptr_t)outermost.text.at < outermost.text.length;
+}
+
+// The server drops the old table at once, and tells the other nodes only if the statement commits.
+static void refuse_replacement(struct provider *p, void *session, const struct statement *statement) {
+    if (!statement_begins_with(statement, "CREATE ") || !statement_is_about(statement, "OR ")) {
+        return;
+    }
+    struct lexer end = lexer_begin(statement);
+    while (lexer_advance(&end) && !token_is(end.token, "; ")) {
+    }
+    struct statement first = *statement; // of those that the client has sent together
+    first.length = (size_t)(end.token.at - first.text);
+    const struct table_ddl ddl = table_ddl_read(&first);
+    const struct server_string *current = mariadb.database(session);
+    struct text names = {0};
+    struct object_name table = {0};
+    statement_add_tables(statement, current->at ? current->at : "", &names);
+    const bool replaces = ddl.replaces && ddl.selects && names_next(&names, &table.database, &table.name);
+    const int engine = replaces ? table_facts_read_engine(table) : ENGINE_NONE;
+    if (engine == ENGINE_INNODB || (engine != ENGINE_NONE && local_tables_locality(p, table) == LOCALITY_FORBIDDEN)) {
+        strict_allows_write(p, session, "if CREATE OR REPLACE TABLE ... SELECT fails, only this node loses the old table. Run "
+                            "DROP TABLE first");
+    }
+    text_free(&names);
+}
+
+void client_statement_refuse_replacement(struct provider *p, void *session) {
+    const struct statement statement = mariadb_statement(session);
+    refuse_replacement(p, session, &statement);
+}
+
+// A write that travels as text can change other rows on other nodes. Tools for checksums count on that with REPLACE ... SELECT: as rows it
+// would make all nodes seem equal, so it is refused later. The server itself sends CREATE TABLE ... SELECT as rows.
+static void replicate_as_rows(void *session, const struct statement *statement) {
+    unsigned long *format = mariadb_choice_of(format_variable, session);
+    if (*format != FORMAT_ROW && !statement_begins_with(statement, "SET SHOW CREATE ") && !statement_has(statement, "binlog_format ") &&
+        !(*format == FORMAT_STATEMENT && statement_begins_with(statement, "REPLACE ") && statement_has(statement, "SELECT "))) {
+        outermost.has_own_format = true;
+        outermost.own_format = *format;
+        *format = FORMAT_ROW;
+    }
+}
+
+void client_statement_begin(struct provider *p, void *session) {
+    // The text of a stored program's statement cannot lie where that of its caller does.
+    const bool is_within = outermost.session == session && outermost.text.at != mariadb.text(session)->at;
+    const bool begins = !is_within && mariadb.protocol_command(session) == COMMAND_QUERY;
+    if (begins) {
+        outermost = (struct outermost){.session = session, .text = *mariadb.text(session)};
+    }
+    outermost.open++;
+    if (!mariadb.replicates(session) || mariadb.is_replica(session)) { // a replica logs a statement only when it has run
+        return;
+    }
+    const struct statement statement = mariadb_statement(session);
+    refuse_replacement(p, session, &statement);
+    if (begins && statement_begins_with(&statement, "CREATE ALTER ") && current_database_is_stale(session)) {
+        current_database_refresh(session);
+    }
+    if (begins && p->options.strictness == STRICTNESS_ENFORCING) {
+        replicate_as_rows(session, &statement);
+    }
+    if (begins && p->options.strictness != STRICTNESS_OFF) {
+        system_tables_keep_own_state(p, session, &statement);
+    }
+}
+
+bool client_statement_end(void *session) {
+    // The server makes a new copy of the text when it retries a statement, so the text alone does not tell.
+    outermost.open -= outermost.open > 0;
+    const bool is_own = outermost.session == session;
+    if (is_own && outermost.open > 0 && !client_statement_is_outermost(session)) {
+        return false;
+    }
+    if (is_own && outermost.has_own_format) {
+        *mariadb_choice_of(format_variable, session) = outermost.own_format;
+    }
+    outermost.session = NULL;
+    return true;
+}

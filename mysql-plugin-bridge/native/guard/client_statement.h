@@ -1,0 +1,23 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// What the guard does before the server parses a statement, and after it has run it.
+#ifndef CARILLON_GUARD_CLIENT_STATEMENT_H
+#define CARILLON_GUARD_CLIENT_STATEMENT_H
+
+#include <stdbool.h>
+
+struct provider;
+
+// False: the server lacks a variable.
+bool client_statement_prepare(void);
+// The server calls these two also for each statement of a stored program. The second one is false for those.
+void client_statement_begin(struct provider *p, void *session);
+bool client_statement_end(void *session);
+// Whether the session runs the text that its client has sent, and no prepared statement or stored program.
+bool client_statement_is_outermost(void *session);
+bool client_statement_is_in_row_format(void *session);
+// For a CREATE OR REPLACE TABLE ... SELECT that client_statement_begin has not seen.
+void client_statement_refuse_replacement(struct provider *p, void *session);
+
+#endif

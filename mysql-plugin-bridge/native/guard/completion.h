@@ -1,0 +1,19 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// A Query event lacks most settings of its session, so other nodes would run DDL under their own. The origin puts those that the statement
+// may read before its text, as SET STATEMENT, which every MariaDB understands and which leaves nothing behind in an applier.
+#ifndef CARILLON_GUARD_COMPLETION_H
+#define CARILLON_GUARD_COMPLETION_H
+
+#include "mariadb/query_event.h"
+
+// On the origin. Adds the events to send in place of `found`. False: memory has run out.
+bool completion_add(void *session, const struct query_event *found, struct text *events);
+// In an applier. Adds events without the settings that it has already or does not know, so that its binary log mostly has the text that
+// the client has sent. False: there is nothing to take out, or no memory for that.
+bool completion_reduce(void *session, const struct query_event *found, struct text *events);
+// Appliers get a copy of replicate_do_db and replicate_ignore_db, by which they would skip statements, but no rows.
+void completion_remove_filter(const struct query_event *found);
+
+#endif

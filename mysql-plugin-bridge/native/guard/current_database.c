@@ -1,0 +1,53 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "current_database.h"
+
+#include "server.h"
+#include "write_set/binlog.h"
+
+#include <limits.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <string.h>
+
+static void *variable;
+
+static void find_variable(void) { variable = mariadb_variable("collation_database"); }
+
+// Servers before 10.6 wrote utf8 for utf8mb3.
+static const char *without_utf8(const char *collation) {
+    const size_t length = strcspn(collation, "_");
+    return token_is((struct token){TOKEN_WORD, collation, length}, "utf8 utf8mb3 ") ? collation + length : collation;
+}
+
+bool current_database_is_stale(void *session) {
+    const char *name = mariadb.database(session)->at;
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, find_variable);
+    if (!name || !variable) {
+        return false;
+    }
+    char path[PATH_MAX];
+    mariadb.file_of(path, sizeof path - 1, name, "", "db.opt", 0);
+    FILE *file = fopen(path, "re");
+    if (!file) {
+        return false;
+    }
+    char stored[VALUE_BYTES];
+    const bool is_read = fscanf(file, "%*s default-collation=%255s", stored) == 1;
+    fclose(file);
+    return is_read && strcmp(without_utf8(stored), without_utf8(mariadb_text_of(variable, session, SCOPE_SESSION))) != 0;
+}
+
+// The server keeps the collation if the database stays the same, so the session leaves it for a moment. The first call shows that the
+// account may still use it.
+void current_database_refresh(void *session) {
+    char name[NAME_BYTES]; // the server frees its own copy
+    snprintf(name, sizeof name, "%s", mariadb.database(session)->at);
+    const struct server_string own = {name, strlen(name)};
+    if (mariadb.use_database(session, &own, true) != 0 || mariadb.use_database(session, &(struct server_string){"", 0}, true) != 0 ||
+        mariadb.use_database(session, &own, true) != 0) {
+        mariadb.clear_error(session, true);
+    }
+}

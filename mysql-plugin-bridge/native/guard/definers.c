@@ -1,0 +1,92 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "definers.h"
+
+#include "server.h"
+#include "sql/statement.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+struct account {
+    struct server_string user, host;
+};
+
+static struct account account_of(void *session) {
+    struct account account = {0};
+    account.user.at = mariadb.user(session, &account.user.length);
+    account.host.at = mariadb.host(session, &account.host.length);
+    return account;
+}
+
+static bool is_same(struct server_string own, const char *text, size_t length) {
+    return own.at && own.length == length && memcmp(own.at, text, length) == 0;
+}
+
+static bool spells(struct token token, struct server_string own) {
+    const struct token bare = token_unquoted(token);
+    return is_same(own, bare.at, bare.length);
+}
+
+// Stops at the account behind DEFINER =. False if the statement has none.
+static bool find_definer(struct lexer *lexer) {
+    while (lexer_advance(lexer) && !token_is(lexer->token, "VIEW TRIGGER EVENT ")) {
+        if (token_is(lexer->before, "DEFINER ") && token_is(lexer->token, "= ")) {
+            return lexer_advance(lexer);
+        }
+    }
+    return false;
+}
+
+bool definers_is_forbidden(void *session, const struct statement *sent) {
+    struct lexer lexer = lexer_begin(sent);
+    if (!mariadb_runs(session, "create_view create_trigger create_event alter_event ") || !find_definer(&lexer)) {
+        return false;
+    }
+    const struct account own = account_of(session);
+    const bool is_own = spells(lexer.token, own.user) && lexer_advance(&lexer) && token_is(lexer.token, "@ ") &&
+                        spells(lexer_peek(lexer), own.host);
+    if (is_own || !mariadb.refuses_definer(session)) {
+        return false;
+    }
+    mariadb.clear_error(session, true);
+    return true;
+}
+
+// Whether this line of a view's file gives the field another value.
+static bool differs(const char *line, const char *field, struct server_string usual) {
+    return strncmp(line, field, strlen(field)) == 0 && !is_same(usual, line + strlen(field), strcspn(line + strlen(field), "\n"));
+}
+
+// The session has locked the view, so the catalog does not show it. Its file has a line NAME=VALUE for each attribute.
+bool definers_view_loses_attribute(void *session, struct object_name view) {
+    const struct statement typed = mariadb_statement(session);
+    char path[PATH_MAX];
+    mariadb.file_of(path, sizeof path - 1, view.database, view.name, ".frm", 0);
+    FILE *file = statement_begins_with(&typed, "ALTER ") ? fopen(path, "re") : NULL;
+    if (!file) {
+        return false;
+    }
+    bool names_definer = false;
+    bool names_security = false;
+    bool names_algorithm = false;
+    for (struct lexer lexer = lexer_begin(&typed); lexer_advance(&lexer) && !token_is(lexer.token, "VIEW ");) {
+        names_definer |= token_is(lexer.token, "DEFINER ") && !token_is(lexer.before, "SECURITY ");
+        names_security |= token_is(lexer.token, "SECURITY ");
+        names_algorithm |= token_is(lexer.token, "ALGORITHM ");
+    }
+    const struct account own = account_of(session);
+    bool loses = false;
+    char *line = NULL;
+    for (size_t size = 0; getline(&line, &size, file) > 0;) {
+        loses |= !names_definer && (differs(line, "definer_user=", own.user) || differs(line, "definer_host=", own.host));
+        loses |= !names_security && strcmp(line, "suid=0\n") == 0;
+        loses |= !names_algorithm && differs(line, "algorithm=", (struct server_string){"0", 1});
+    }
+    free(line);
+    fclose(file);
+    return loses;
+}

@@ -1,0 +1,16 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// With whose privileges a view or a stored program will run. Appliers have all privileges, and take the definer from the statement's text.
+#ifndef CARILLON_GUARD_DEFINERS_H
+#define CARILLON_GUARD_DEFINERS_H
+
+#include "base/lexer.h"
+#include "catalog.h"
+
+// Whether the text that is about to be sent has a definer that the session may not name. The server would find that out only afterwards.
+bool definers_is_forbidden(void *session, const struct statement *sent);
+// What ALTER VIEW leaves out stays as it was on the origin, whereas the other nodes get the defaults for a new view.
+bool definers_view_loses_attribute(void *session, struct object_name view);
+
+#endif

@@ -1,0 +1,42 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// The guard: what a client sends to MariaDB is replicated rightly, or refused with a reason (docs/internals/guard.md). In another server,
+// and in a MariaDB that lacks a symbol, all these functions admit everything and change nothing.
+#ifndef CARILLON_GUARD_H
+#define CARILLON_GUARD_H
+
+#include "base/provider.h"
+#include "write_set/binlog.h"
+
+// What the guard needs of the parts above it.
+struct guard_host {
+    struct provider *provider;
+    // Waits until the server has all that was committed before, or until that fails.
+    void (*catch_up)(struct provider *p);
+    // Whether the write set keeps rows that the server has undone, if the statement with that id has failed with that error.
+    bool (*keeps_undone_rows)(struct provider *p, uint64_t transaction, uint64_t query_id, int error);
+};
+
+void guard_start(struct guard_host host);
+void guard_stop(const struct provider *p);
+
+// A client's statement is about to be sent. False: the client has the reason. Otherwise `completed` has the events to send instead, or
+// stays empty.
+bool guard_admits_statement(struct bytes events, const wsrep_key_t *keys, size_t key_count, struct text *completed);
+// An applier is about to run a statement. False: it takes `events` as they are, and not `adapted`.
+bool guard_begin_applied_statement(struct bytes events, struct text *adapted);
+void guard_end_applied_statement(void);
+// Whether the calling thread runs a statement in total order.
+bool guard_runs_statement(void);
+
+// A transaction or a fragment is about to be sent. False: other nodes could not apply it.
+bool guard_admits_rows(struct bytes events, bool is_commit);
+// Whether the calling thread runs a statement for which InnoDB may fill an empty table in bulk.
+bool guard_inserts_in_bulk(void);
+// All statements that have begun have lower ids than this.
+uint64_t guard_next_query_id(void);
+// Adds lines as protections_describe_off does.
+void guard_describe(struct provider *p, struct text *out);
+
+#endif

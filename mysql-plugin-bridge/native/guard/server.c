@@ -1,0 +1,125 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "server.h"
+
+#include "base/protections.h"
+#include "base/symbols.h"
+#include "sql/statement.h"
+
+#include <pthread.h>
+#include <string.h>
+
+enum { COMMANDS_MAX = 256 };
+
+struct mariadb mariadb;
+static const char *command_names[COMMANDS_MAX];
+static bool is_found;
+static const struct server_string no_base;
+
+static const struct {
+    void *place;
+    enum symbol symbol;
+} symbols[] = {
+    {&mariadb.session, SYMBOL_CURRENT_THD},
+    {&mariadb.sql_command, SYMBOL_THD_SQL_COMMAND},
+    {&mariadb.protocol_command, SYMBOL_THD_CURRENT_COMMAND},
+    {&mariadb.text, SYMBOL_THD_QUERY_STRING},
+    {&mariadb.database, SYMBOL_THD_CURRENT_DB},
+    {&mariadb.user, SYMBOL_THD_PRIV_USER},
+    {&mariadb.host, SYMBOL_THD_PRIV_HOST},
+    {&mariadb.start_time, SYMBOL_THD_START_UTIME},
+    {&mariadb.query_id, SYMBOL_THD_QUERY_ID},
+    {&mariadb.options, SYMBOL_THD_TEST_OPTIONS},
+    {&mariadb.moves_tablespace, SYMBOL_THD_TABLESPACE_OP},
+    {&mariadb.replicates, SYMBOL_WSREP_IS_ON_IN_SESSION},
+    {&mariadb.is_replica, SYMBOL_THD_IS_SLAVE},
+    {&mariadb.is_local, SYMBOL_WSREP_THD_IS_LOCAL},
+    {&mariadb.is_isolated, SYMBOL_WSREP_THD_IS_TOI},
+    {&mariadb.transaction, SYMBOL_WSREP_THD_TRANSACTION_ID},
+    {&mariadb.abort_transaction, SYMBOL_WSREP_THD_SELF_ABORT},
+    {&mariadb.raise_error, SYMBOL_MY_PRINTF_ERROR},
+    {&mariadb.warn, SYMBOL_MARIADB_PUSH_WARNING},
+    {&mariadb.stop, SYMBOL_THD_SET_KILLED},
+    {&mariadb.clear_error, SYMBOL_THD_CLEAR_ERROR},
+    {&mariadb.lacks_privilege, SYMBOL_CHECK_GLOBAL_ACCESS},
+    {&mariadb.refuses_definer, SYMBOL_SP_PROCESS_DEFINER},
+    {&mariadb.use_database, SYMBOL_MYSQL_CHANGE_DB},
+    {&mariadb.isolate, SYMBOL_WSREP_TO_ISOLATION_BEGIN},
+    {&mariadb.variable, SYMBOL_INTERN_FIND_SYS_VAR},
+    {&mariadb.text_of, SYMBOL_SYS_VAR_SHOWN_VALUE},
+    {&mariadb.number_of, SYMBOL_SYS_VAR_VAL_INT},
+    {&mariadb.session_value, SYMBOL_SYS_VAR_SESSION_VALUE},
+    {&mariadb.global_value, SYMBOL_SYS_VAR_GLOBAL_VALUE},
+    {&mariadb.file_of, SYMBOL_BUILD_TABLE_FILENAME},
+    {&mariadb.filter_of, SYMBOL_GET_RPL_FILTER},
+    {&mariadb.passes, SYMBOL_RPL_FILTER_DB_OK},
+    {&mariadb.set_wanted_databases, SYMBOL_RPL_FILTER_SET_DO_DB},
+    {&mariadb.set_ignored_databases, SYMBOL_RPL_FILTER_SET_IGNORE_DB},
+    {&mariadb.close_unused_tables, SYMBOL_TC_PURGE},
+    {&mariadb.system_time_zone, SYMBOL_SYSTEM_TIME_ZONE},
+    {&mariadb.binlog_filter, SYMBOL_BINLOG_FILTER},
+    {&mariadb.wsrep_mode, SYMBOL_WSREP_MODE},
+    {&mariadb.next_query_id, SYMBOL_GLOBAL_QUERY_ID},
+    {&mariadb.commands, SYMBOL_COM_STATUS_VARS},
+};
+
+// The numbers of commands change between series. Their counters stand in the order of those numbers, and SELECT has the number 0.
+static void name_commands(void) {
+    uintptr_t first = 0;
+    for (const struct server_counter *counter = mariadb.commands; counter->name; counter++) {
+        first = strcmp(counter->name, "select") == 0 ? (uintptr_t)counter->value : first;
+    }
+    for (const struct server_counter *counter = mariadb.commands; counter->name; counter++) {
+        const uintptr_t number = ((uintptr_t)counter->value - first) / sizeof(long);
+        if (number < COMMANDS_MAX) {
+            command_names[number] = counter->name;
+        }
+    }
+}
+
+static void find(void) {
+    is_found = server_is_mariadb() && !protection_is_off(PROTECTION_GUARD);
+    for (size_t i = 0; is_found && i < sizeof symbols / sizeof symbols[0]; i++) {
+        is_found = symbol_bind(symbols[i].place, symbols[i].symbol);
+    }
+    if (is_found) {
+        name_commands();
+    }
+}
+
+bool mariadb_find(void) {
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, find);
+    return is_found;
+}
+
+bool mariadb_runs(const void *session, const char *names) {
+    const char *name = command_names[(unsigned)mariadb.sql_command(session) % COMMANDS_MAX];
+    return name && token_is((struct token){TOKEN_WORD, name, strlen(name)}, names);
+}
+
+struct statement mariadb_statement(void *session) {
+    const struct server_string *text = mariadb.text(session);
+    return statement_without_settings((struct statement){text->at ? text->at : "", text->at ? text->length : 0, 0, VERSION_OF_MARIADB});
+}
+
+void *mariadb_variable(const char *name) { return mariadb.variable(name, strlen(name)); }
+
+const char *mariadb_text_of(void *variable, void *session, int scope) {
+    const char *text = mariadb.text_of(variable, session, scope, &no_base);
+    return text ? text : "";
+}
+
+long long mariadb_number_of(void *variable, void *session, int scope) {
+    bool is_null = false;
+    return mariadb.number_of(variable, &is_null, session, scope, &no_base);
+}
+
+unsigned long *mariadb_choice_of(void *variable, void *session) { return mariadb.session_value(variable, session, &no_base); }
+
+void mariadb_run_on_all_nodes(void *session, const char *database, const char *table) {
+    if (mariadb.isolate(session, database, table, NULL, NULL, NULL, NULL) != 0) {
+        mariadb.stop(session, KILL_QUERY, 0, NULL);
+    }
+}

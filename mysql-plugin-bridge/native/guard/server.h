@@ -1,0 +1,91 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// What the guard uses of MariaDB. All of it is found by name, so no offset into the server's classes is known here.
+#ifndef CARILLON_GUARD_SERVER_H
+#define CARILLON_GUARD_SERVER_H
+
+#include "base/lexer.h"
+
+#include <stdint.h>
+
+// For mariadb_runs. LOAD DATA is not among them.
+#define WRITES "insert insert_select replace replace_select update update_multi delete delete_multi "
+
+// Bits of a session's options.
+enum { OPTION_SAFE_UPDATES = 1 << 16, OPTIONS_OF_TRANSACTION = 3 << 19, OPTION_TABLE_LOCK = 1 << 21, OPTIONS_WITHOUT_KEY_CHECKS = 3 << 26 };
+enum { SCOPE_SESSION = 1, SCOPE_GLOBAL = 2, KILL_QUERY = 4, VALUE_BYTES = 256 };
+
+struct server_string {
+    const char *at;
+    size_t length;
+};
+
+// The server's SHOW_VAR.
+struct server_counter {
+    const char *name;
+    void *value;
+    int type;
+};
+
+extern struct mariadb {
+    void *(*session)(void);
+    int (*sql_command)(const void *session);
+    int (*protocol_command)(void *session);
+    const struct server_string *(*text)(void *session);
+    const struct server_string *(*database)(void *session);
+    const char *(*user)(void *session, size_t *length);
+    const char *(*host)(void *session, size_t *length);
+    unsigned long long (*start_time)(const void *session);
+    unsigned long long (*query_id)(const void *session);
+    long long (*options)(const void *session, long long mask);
+    int (*moves_tablespace)(const void *session);
+    char (*replicates)(const void *session);
+    char (*is_replica)(const void *session);
+    char (*is_local)(const void *session);
+    char (*is_isolated)(const void *session);
+    uint64_t (*transaction)(const void *session);
+    void (*abort_transaction)(void *session);
+    void (*raise_error)(unsigned error, const char *format, unsigned long flags, ...);
+    void (*warn)(void *session, int level, unsigned error, const char *message);
+    void (*stop)(void *session, int level, int error, const char *message);
+    void (*clear_error)(void *session, bool all);
+    bool (*lacks_privilege)(void *session, unsigned long long privilege, bool is_silent);
+    bool (*refuses_definer)(void *session);
+    unsigned (*use_database)(void *session, const struct server_string *name, bool even_if_dropped);
+    int (*isolate)(void *session, const char *database, const char *table, void *tables, void *alteration, void *parents, void *creation);
+    void *(*variable)(const char *name, size_t length);
+    const char *(*text_of)(void *variable, void *session, int scope, const struct server_string *base);
+    long long (*number_of)(void *variable, bool *is_null, void *session, int scope, const struct server_string *base);
+    void *(*session_value)(void *variable, void *session, const struct server_string *base);
+    void *(*global_value)(void *variable, void *session, const struct server_string *base);
+    unsigned (*file_of)(char *path, size_t size, const char *database, const char *table, const char *extension, unsigned flags);
+    void *(*filter_of)(const struct server_string *connection);
+    bool (*passes)(void *filter, const char *database);
+    int (*set_wanted_databases)(void *filter, const char *databases);
+    int (*set_ignored_databases)(void *filter, const char *databases);
+    void (*close_unused_tables)(void);
+    const char *system_time_zone;
+    void *const *binlog_filter;
+    _Atomic unsigned long long *wsrep_mode;
+    const _Atomic unsigned long long *next_query_id;
+    const struct server_counter *commands;
+} mariadb;
+
+// False: the server lacks a symbol, or is no MariaDB.
+bool mariadb_find(void);
+// `names` are those of the status variables Com_*, as for token_is.
+bool mariadb_runs(const void *session, const char *names);
+// The text of the session's statement, without SET STATEMENT ... FOR.
+struct statement mariadb_statement(void *session);
+// NULL if the server has no such variable. For variables that no plugin can take away, once the server has started.
+void *mariadb_variable(const char *name);
+// The value of a variable that the server shows as text; an empty text for NULL.
+const char *mariadb_text_of(void *variable, void *session, int scope);
+long long mariadb_number_of(void *variable, void *session, int scope);
+// Where the session keeps the number of its choice, for a variable such as binlog_format.
+unsigned long *mariadb_choice_of(void *variable, void *session);
+// Sends the session's statement in total order, or stops it. The server ends its place in the order by itself.
+void mariadb_run_on_all_nodes(void *session, const char *database, const char *table);
+
+#endif

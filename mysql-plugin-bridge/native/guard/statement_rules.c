@@ -1,0 +1,270 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "statement_rules.h"
+
+#include "catalog.h"
+#include "current_database.h"
+#include "definers.h"
+#include "mariadb/server_locks.h"
+#include "server.h"
+#include "sql/statement.h"
+#include "sql/table_ddl.h"
+#include "sql/varying.h"
+#include "strict.h"
+#include "system_tables.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define OF_TABLE " WHERE table_schema = %d AND table_name = %n"
+
+// What a rule knows of the statement. Each rule returns NULL, or the reason for a refusal.
+struct subject {
+    const struct proposal *proposal;
+    const struct statement *text;
+    char database[NAME_BYTES];
+    char name[NAME_BYTES];
+    bool has_caught_up;
+};
+
+static bool runs(const struct subject *subject, const char *commands) { return mariadb_runs(subject->proposal->session, commands); }
+
+static long ask(struct subject *subject, const char *query) {
+    if (!subject->has_caught_up) {
+        subject->proposal->catch_up(subject->proposal->provider);
+        subject->has_caught_up = true;
+    }
+    return catalog_ask((struct object_name){subject->database, subject->name}, query);
+}
+
+static bool is_ascii(const char *text) {
+    while (*text && !(*text & 0x80)) {
+        text++;
+    }
+    return !*text;
+}
+
+// The statement's text has the client's character set and letter case. Its keys have the names as the server spells them.
+static void spell(char name[NAME_BYTES], const struct proposal *proposal, size_t part) {
+    char similar[NAME_BYTES] = "";
+    for (size_t i = 0; i < proposal->key_count; i++) {
+        char spelled[NAME_BYTES] = "";
+        if (part < proposal->keys[i].key_parts_num && proposal->keys[i].key_parts[part].len > 0) {
+            const wsrep_buf_t key = proposal->keys[i].key_parts[part];
+            snprintf(spelled, sizeof spelled, "%.*s", (int)key.len, (const char *)key.ptr);
+        }
+        if (strcmp(spelled, name) == 0) {
+            return;
+        }
+        if (!*similar && (strcasecmp(spelled, name) == 0 || (!is_ascii(spelled) && !is_ascii(name)))) {
+            memcpy(similar, spelled, sizeof similar);
+        }
+    }
+    if (*similar) {
+        memcpy(name, similar, sizeof similar);
+    }
+}
+
+static void choose(struct subject *subject, const char *database, const char *name) {
+    snprintf(subject->database, NAME_BYTES, "%s", database);
+    snprintf(subject->name, NAME_BYTES, "%s", name);
+    spell(subject->database, subject->proposal, 0);
+    spell(subject->name, subject->proposal, 1);
+}
+
+typedef void name_reader(const struct statement *statement, const char *database, struct text *names);
+
+static void choose_first(struct subject *subject, name_reader *add_names) {
+    struct text names = {0};
+    const char *database = NULL;
+    const char *name = NULL;
+    add_names(subject->text, subject->proposal->event->query.database, &names);
+    const bool has_one = names_next(&names, &database, &name);
+    choose(subject, has_one ? database : "", has_one ? name : "");
+    text_free(&names);
+}
+
+static bool may_have_rows(struct subject *subject) {
+    return ask(subject, "SELECT EXISTS (SELECT 1 FROM %t)") != 0 && ask(subject, "SELECT COUNT(*) FROM information_schema.tables" OF_TABLE);
+}
+
+// Each node keeps the rows of such a table in the order in which it has got them.
+static bool lacks_order(struct subject *subject) {
+    return ask(subject, "SELECT MAX(column_key = 'PRI') FROM information_schema.columns" OF_TABLE) != 1 && may_have_rows(subject);
+}
+
+// A new column fails this query.
+static bool may_get_numbers(struct subject *subject, struct token column) {
+    struct text query = {0};
+    const int length = memchr(column.at, '%', column.length) ? 0 : (int)column.length;
+    text_format(&query, "SELECT EXISTS (SELECT 1 FROM %%t t WHERE IFNULL(t.%.*s, 0) = 0)", length, column.at);
+    const bool may = query.failed || ask(subject, query.at) != 0;
+    text_free(&query);
+    return may;
+}
+
+static const char *new_values(struct subject *subject, const struct table_ddl *ddl) {
+    if (ddl->varying_default.kind != TOKEN_END && may_have_rows(subject)) {
+        return "each node would compute other values for the new column. Add the column without its default, UPDATE the rows, and then "
+               "set the default";
+    }
+    if (ddl->numbered.kind != TOKEN_END && lacks_order(subject) && may_get_numbers(subject, ddl->numbered)) {
+        return "the table has no primary key, so each node would number its rows in another order. Create a new table with the "
+               "AUTO_INCREMENT column, fill it with INSERT ... SELECT, and swap the two with RENAME TABLE";
+    }
+    if (ddl->has_key && statement_has_pair(subject->text, "ALTER ONLINE ", "IGNORE ") && lacks_order(subject)) {
+        return "the table has no primary key, so each node would keep another one of the duplicates. Delete the duplicates first, and "
+               "leave out IGNORE";
+    }
+    return NULL;
+}
+
+static const char *versioned_cascade(struct subject *subject, const struct table_ddl *ddl) {
+    const bool cascades = statement_has(subject->text, "REFERENCES ") &&
+                          statement_has_pair(subject->text, "UPDATE DELETE ", "CASCADE SET ");
+    bool versions = false;
+    for (struct lexer lexer = lexer_begin(subject->text); lexer_advance(&lexer);) {
+        versions |= token_is(lexer.before, "WITH ADD ") && token_is(lexer.token, "SYSTEM ") && token_is(lexer_peek(lexer), "VERSIONING ");
+    }
+    bool has_both = cascades && versions;
+    if (!ddl->creates && cascades && !versions) {
+        has_both = ask(subject, "SELECT table_type = 'SYSTEM VERSIONED' FROM information_schema.tables" OF_TABLE) == 1;
+    } else if (!ddl->creates && versions && !cascades) {
+        has_both = ask(subject, "SELECT MAX(CONCAT(update_rule, delete_rule) RLIKE 'CASCADE|SET') FROM "
+                                "information_schema.referential_constraints WHERE constraint_schema = %d AND table_name = %n") == 1;
+    }
+    return has_both ? "each node would give other times to the versions that a cascade makes, and a node could leave. Use RESTRICT in the "
+                      "foreign keys of a system-versioned table"
+                    : NULL;
+}
+
+// The server sends a write as text if wsrep_mode replicates its table's engine, and so does the guard for system tables.
+static const char *varying_write(const struct subject *subject) {
+    if (varying_find(subject->text).kind != TOKEN_END || statement_has(subject->text, "? ") ||
+        (statement_has(subject->text, "LIMIT ") && !statement_has_pair(subject->text, "ORDER ", "BY "))) {
+        return "this write is replicated as text, and its variables, functions such as UUID(), or LIMIT would give other rows on each "
+               "node. Write constants, or use InnoDB";
+    }
+    return NULL;
+}
+
+static const char *table_rules(struct subject *subject) {
+    const struct table_ddl ddl = table_ddl_read(subject->text);
+    choose_first(subject, statement_add_tables);
+    const char *reason = ddl.selects ? varying_write(subject) : new_values(subject, &ddl);
+    return reason ? reason : versioned_cascade(subject, &ddl);
+}
+
+// The server finds out only after it has replicated the statement that LOCK TABLES forbids it.
+static const char *unlocked_table(struct subject *subject) {
+    static const char reason[] = "under LOCK TABLES this statement would fail on this node, and succeed on the others. Lock its table for "
+                                 "WRITE, or run UNLOCK TABLES first";
+    if (!mariadb.options(subject->proposal->session, OPTION_TABLE_LOCK) || runs(subject, WRITES "load flush drop_trigger ")) {
+        return NULL;
+    }
+    const bool has_list = runs(subject, "drop_table ");
+    if (!has_list && !runs(subject, "create_table alter_table create_index drop_index truncate optimize analyze repair create_trigger ")) {
+        return reason;
+    }
+    struct text names = {0};
+    name_reader *add_names = runs(subject, "create_trigger create_index drop_index ") ? statement_add_trigger_table : statement_add_tables;
+    add_names(subject->text, subject->proposal->event->query.database, &names);
+    bool are_locked = true;
+    for (const char *database = NULL, *name = NULL; are_locked && names_next(&names, &database, &name);) {
+        choose(subject, database, name);
+        are_locked = server_may_have_locked_for_writing(subject->database, subject->name);
+        if (!has_list) {
+            break;
+        }
+    }
+    text_free(&names);
+    return are_locked ? NULL : reason;
+}
+
+// An applier keeps a dropped routine in its cache.
+static const char *missing_routine(struct subject *subject) {
+    struct lexer lexer = lexer_begin(subject->text);
+    while (lexer_advance(&lexer) && !token_is(lexer.before, "ON ")) {
+    }
+    if (!token_is(lexer.token, "PROCEDURE FUNCTION PACKAGE ") || token_is(lexer_peek(lexer), ". TO ")) {
+        return NULL;
+    }
+    const bool is_body = token_is(lexer.token, "PACKAGE ") && token_is(lexer_peek(lexer), "BODY ");
+    char query[VALUE_BYTES];
+    snprintf(query, sizeof query, "SELECT COUNT(*) FROM mysql.proc WHERE (db = %%d OR @@lower_case_table_names AND LOWER(db) = LOWER(%%d)) "
+             "AND name = %%n AND type = '%.*s%s'", (int)lexer.token.length, lexer.token.at, is_body ? " BODY" : "");
+    lexer_advance(&lexer);
+    if (is_body) {
+        lexer_advance(&lexer);
+    }
+    struct text names = {0};
+    const char *database = NULL;
+    const char *name = NULL;
+    statement_add_name(lexer, subject->proposal->event->query.database, &names);
+    const bool is_named = names_next(&names, &database, &name);
+    choose(subject, is_named ? database : "", is_named ? name : "");
+    text_free(&names);
+    return is_named && ask(subject, query) == 0 ? "the routine of this GRANT does not exist" : NULL;
+}
+
+static const char *account_rules(struct subject *subject) {
+    for (struct lexer lexer = lexer_begin(subject->text); lexer_advance(&lexer);) {
+        if (token_is(lexer.token, "CURRENT_ROLE ") && !token_is(lexer.before, "ADMIN ")) {
+            return "the other nodes do not know the session's role. Write its name in place of CURRENT_ROLE";
+        }
+    }
+    return runs(subject, "grant ") ? missing_routine(subject) : NULL;
+}
+
+static const char *reason_against(struct subject *subject) {
+    const char *reason = unlocked_table(subject);
+    if (reason) {
+        return reason;
+    }
+    // An event that names a collation of the database comes from a session that has set collation_database.
+    if (runs(subject, "create_table alter_table create_procedure create_function create_trigger create_event ") &&
+        !subject->proposal->event->query.database_collation && current_database_is_stale(subject->proposal->session)) {
+        return "another session has changed the collation of the current database. Connect anew, and repeat the statement";
+    }
+    if (runs(subject, "create_table alter_table ")) {
+        return table_rules(subject);
+    }
+    if (runs(subject, "grant revoke revoke_all grant_role revoke_role ")) {
+        return account_rules(subject);
+    }
+    if (runs(subject, "create_event alter_event ") && varying_is_in_schedule(subject->text)) {
+        return "each node would compute another schedule. Use constants and NOW()";
+    }
+    if (runs(subject, "create_view ")) {
+        choose_first(subject, statement_add_objects);
+        return definers_view_loses_attribute(subject->proposal->session, (struct object_name){subject->database, subject->name})
+                   ? "only this node would keep the view's ALGORITHM, DEFINER and SQL SECURITY. Name them in the statement"
+                   : NULL;
+    }
+    return runs(subject, WRITES) ? varying_write(subject) : NULL;
+}
+
+static bool writes_beyond_system_tables(const struct subject *subject) {
+    const struct proposal *proposal = subject->proposal;
+    bool is_beyond = false;
+    for (size_t i = 0; i < proposal->key_count; i++) {
+        const wsrep_buf_t database = proposal->keys[i].key_parts[0];
+        is_beyond |= database.len != strlen("mysql") || memcmp(database.ptr, "mysql", database.len) != 0;
+    }
+    return is_beyond && runs(subject, WRITES "load ");
+}
+
+bool statement_rules_admit(const struct proposal *proposal) {
+    struct subject subject = {.proposal = proposal, .text = &proposal->event->body};
+    if (definers_is_forbidden(proposal->session, subject.text)) {
+        strict_refuse("access denied. Another account as DEFINER needs the privilege SET USER");
+        return false;
+    }
+    if (system_tables_make_aria_replicate() && writes_beyond_system_tables(&subject)) {
+        strict_refuse("another session is loading system tables, and a write to an Aria table would be replicated meanwhile. Retry it");
+        return false;
+    }
+    const char *reason = proposal->provider->options.strictness == STRICTNESS_OFF ? NULL : reason_against(&subject);
+    return !reason || strict_allows_sending(proposal->provider, proposal->session, reason);
+}

@@ -1,0 +1,174 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "write_rules.h"
+
+#include "client_statement.h"
+#include "local_tables.h"
+#include "server.h"
+#include "sql/statement.h"
+#include "sql/table_ddl.h"
+#include "strict.h"
+#include "system_tables.h"
+#include "table_facts.h"
+
+#include <string.h>
+
+// Scripts may set binlog_row_image by this number, so no release of the server can change it.
+enum { IMAGE_FULL = 2 };
+enum { ALWAYS_LOGGED = 16 };
+
+#define MAINTENANCE "check checksum analyze optimize repair flush assign_to_keycache preload_keys "
+#define TABLES_OF_EACH_SERVER                                                                                                              \
+    "general_log slow_log table_stats column_stats index_stats innodb_table_stats innodb_index_stats gtid_slave_pos "                      \
+    "transaction_registry wsrep_streaming_log wsrep_cluster wsrep_cluster_members wsrep_allowlist "
+
+_Atomic uint64_t writes_with_wsrep_off;
+_Atomic uint64_t writes_to_local_tables;
+
+static struct {
+    void *row_image, *precision, *time_zone;
+} variables;
+
+static _Thread_local bool has_spoiled_table;
+
+bool write_rules_prepare(void) {
+    variables.row_image = mariadb_variable("binlog_row_image");
+    variables.precision = mariadb_variable("div_precision_increment");
+    variables.time_zone = mariadb_variable("time_zone");
+    return variables.row_image && variables.precision && variables.time_zone;
+}
+
+// Of a number or a pointer. The low half tells in both, and some series have only that half.
+static bool has_own_value(void *variable, void *session) {
+    return memcmp(mariadb.session_value(variable, session, NULL), mariadb.global_value(variable, session, NULL), sizeof(int)) != 0;
+}
+
+static bool is_in_utc(void *session, int scope) {
+    const char *zone = mariadb_text_of(variables.time_zone, session, scope);
+    zone = strcmp(zone, "SYSTEM") == 0 ? mariadb.system_time_zone : zone;
+    return strcmp(zone, "+00:00") == 0 || strcmp(zone, "UTC") == 0;
+}
+
+// The catalog does not show a table while CREATE TABLE ... SELECT fills it.
+static bool creates_plain_table(void *session) {
+    const struct statement statement = mariadb_statement(session);
+    return mariadb_runs(session, "create_table ") && !table_ddl_read(&statement).has_expressions;
+}
+
+static const char *setting_of_index(void *session, struct object_name table) {
+    if (has_own_value(variables.precision, session) && table_facts_dependence(table) & DEPENDS_ON_PRECISION) {
+        return "div_precision_increment";
+    }
+    const bool depends_on_zone = has_own_value(variables.time_zone, session) && table_facts_dependence(table) & DEPENDS_ON_TIME_ZONE;
+    return depends_on_zone && !(is_in_utc(session, SCOPE_SESSION) && is_in_utc(session, SCOPE_GLOBAL)) ? "time_zone" : NULL;
+}
+
+static bool only_locks_rows(void *session) {
+    const struct statement statement = mariadb_statement(session);
+    return mariadb_runs(session, "select ") && statement_has_pair(&statement, "FOR ", "UPDATE ");
+}
+
+static bool is_replicated_by_mode(int engine) {
+    return engine == ENGINE_MYISAM ? system_tables_mode_has_myisam() : engine == ENGINE_ARIA && system_tables_mode_has_aria();
+}
+
+// A write that wsrep_mode replicates has its place in the order by now, and does not come here.
+static void write_other_engine(struct provider *p, void *session, struct object_name table, int engine) {
+    if ((mariadb_runs(session, "lock_tables ") && is_replicated_by_mode(engine)) || only_locks_rows(session)) {
+        return;
+    }
+    const enum locality locality = local_tables_locality(p, table);
+    if (locality != LOCALITY_NAMED && strcmp(table.database, "mysql") == 0 && engine == ENGINE_ARIA && !mariadb.is_replica(session) &&
+        p->options.strictness != STRICTNESS_OFF) {
+        system_tables_write(p, session, table, client_statement_is_outermost(session));
+        return;
+    }
+    if (locality == LOCALITY_FORBIDDEN &&
+        !strict_allows_write(p, session, "only this node would get the rows of %s.%s, whose engine is not replicated. Use ENGINE=InnoDB, "
+                             "or name the table in carillon.local_tables", table.database, table.name)) {
+        return;
+    }
+    writes_to_local_tables++;
+    if (locality == LOCALITY_BY_DEFAULT && p->options.strictness != STRICTNESS_OFF) {
+        local_tables_note_write(p, table);
+    }
+}
+
+static void write_innodb(struct provider *p, void *session, struct object_name table, bool is_partitioned) {
+    // An applier keeps the old values of columns that a REPLACE has left out of its row.
+    *mariadb_choice_of(variables.row_image, session) = IMAGE_FULL;
+    const char *setting = setting_of_index(session, table);
+    setting = setting && creates_plain_table(session) ? NULL : setting;
+    const bool is_filtered = !mariadb.passes(*mariadb.binlog_filter, table.database) && local_tables_locality(p, table) != LOCALITY_NAMED;
+    if ((setting || is_filtered) && only_locks_rows(session)) {
+        return;
+    }
+    if (is_filtered) {
+        strict_allows_write(p, session, "binlog_do_db or binlog_ignore_db keeps the rows of %s.%s from the other nodes. Remove the filter, "
+                            "or name the table in carillon.local_tables", table.database, table.name);
+    } else if (mariadb.moves_tablespace(session)) {
+        strict_allows_write(p, session, "only this node would discard or import the tablespace. Load the rows by SQL, or do it on each "
+                            "node with wsrep_on=OFF");
+    } else if (setting) {
+        strict_allows_write(p, session, "a generated column of %s.%s depends on %s, and the other nodes have the global value. Give the "
+                            "session that value", table.database, table.name, setting);
+    } else if (is_partitioned && mariadb_runs(session, "create_table ")) {
+        strict_allows_write(p, session, "the server does not replicate CREATE TABLE ... SELECT with partitions. Create the table first, "
+                            "and then fill it");
+    } else if (!client_statement_is_in_row_format(session) && mariadb_runs(session, WRITES "load ")) {
+        strict_allows_write(p, session, "as text this write could change other rows on other nodes. Set binlog_format=ROW. To compare the "
+                            "nodes, use carillon check");
+    }
+}
+
+static bool is_servers_own_write(const void *session, struct object_name table) {
+    return strcmp(table.database, "mysql") == 0 &&
+           (!mariadb_runs(session, WRITES "load lock_tables ") ||
+            token_is((struct token){TOKEN_WORD, table.name, strlen(table.name)}, TABLES_OF_EACH_SERVER));
+}
+
+static void count_write_with_wsrep_off(const struct provider *p, struct object_name table) {
+    const uint64_t count = ++writes_with_wsrep_off;
+    if (count <= ALWAYS_LOGGED || (count & (count - 1)) == 0) {
+        provider_log(p, WSREP_LOG_INFO, "A session writes %s.%s with wsrep_on=OFF, so the nodes may differ there. That is write %llu of "
+                     "this kind", table.database, table.name, (unsigned long long)count);
+    }
+}
+
+void write_rules_lock(struct provider *p, void *session, struct object_name table, bool is_for_writing) {
+    // An open table keeps the precision of the session that has opened it, and then goes to the next session.
+    has_spoiled_table |= has_own_value(variables.precision, session) && table_facts_dependence(table) & DEPENDS_ON_PRECISION;
+    if (!is_for_writing) {
+        // A prepared statement shows itself only now. The server locks the tables that it reads before it drops the old one.
+        if (mariadb_runs(session, "create_table ") && mariadb.replicates(session) && strcmp(table.database, "mysql") != 0 &&
+            p->options.strictness == STRICTNESS_ENFORCING) {
+            client_statement_refuse_replacement(p, session);
+        }
+        return;
+    }
+    if (is_servers_own_write(session, table)) {
+        if (mariadb.replicates(session) && strcmp(table.name, "proc") == 0 && mariadb_runs(session, "alter_procedure alter_function ")) {
+            mariadb_run_on_all_nodes(session, "mysql", NULL);
+        }
+        return;
+    }
+    const struct table_facts facts = table_facts_of(table);
+    if (facts.engine == ENGINE_NONE || facts.engine == ENGINE_BLACKHOLE || mariadb_runs(session, MAINTENANCE)) {
+        return;
+    }
+    if (!mariadb.replicates(session)) {
+        count_write_with_wsrep_off(p, table);
+    } else if (facts.engine == ENGINE_INNODB) {
+        write_innodb(p, session, table, facts.is_partitioned);
+    } else {
+        write_other_engine(p, session, table, facts.engine);
+    }
+}
+
+void write_rules_close_spoiled_tables(void) {
+    if (has_spoiled_table) {
+        has_spoiled_table = false;
+        mariadb.close_unused_tables();
+    }
+}

@@ -1,0 +1,25 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// What the guard does for each table that a client's statement locks. It hears of that lock before a row is changed, also through views,
+// triggers and routines.
+#ifndef CARILLON_GUARD_WRITE_RULES_H
+#define CARILLON_GUARD_WRITE_RULES_H
+
+#include "catalog.h"
+
+#include <stdint.h>
+
+struct provider;
+
+// How often a statement has locked a table for a write that is not replicated: with wsrep_on=OFF, and because the table is local.
+extern _Atomic uint64_t writes_with_wsrep_off;
+extern _Atomic uint64_t writes_to_local_tables;
+
+// False: the server lacks a variable.
+bool write_rules_prepare(void);
+void write_rules_lock(struct provider *p, void *session, struct object_name table, bool is_for_writing);
+// The thread's statement has ended.
+void write_rules_close_spoiled_tables(void);
+
+#endif

@@ -1,0 +1,76 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// What the guard for MariaDB reads without a server: its option, and the text of statements.
+#include "check.h"
+#include "guard/local_tables.h"
+#include "sql/statement.h"
+#include "sql/table_ddl.h"
+#include "sql/varying.h"
+
+#include <string.h>
+
+static struct statement of_mariadb(const char *text) { return (struct statement){text, strlen(text), 0, VERSION_OF_MARIADB}; }
+
+static void local_tables(void) {
+    static const struct {
+        const char *list;
+        enum locality locality;
+    } cases[] = {{"ALL", LOCALITY_BY_DEFAULT},       {"none", LOCALITY_FORBIDDEN},       {"", LOCALITY_FORBIDDEN},
+                 {"shop.cache", LOCALITY_NAMED},     {"shop.cach", LOCALITY_FORBIDDEN},  {"shop.caches", LOCALITY_FORBIDDEN},
+                 {"Shop.cache", LOCALITY_FORBIDDEN}, {"`shop`.`cache`", LOCALITY_NAMED}, {"a.b , shop.* ,", LOCALITY_NAMED},
+                 {"*.*c*e*", LOCALITY_NAMED},        {"*.*x*", LOCALITY_FORBIDDEN},      {", ,", LOCALITY_FORBIDDEN}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        CHECK(local_tables_match(cases[i].list, (struct object_name){"shop", "cache"}) == cases[i].locality);
+    }
+}
+
+static void settings_before_a_statement(void) {
+    static const char *const cases[][2] = {{"SET STATEMENT a = 'FOR' FOR DO 1", " DO 1"},
+                                           {"SET STATEMENT a = (NEXT VALUE FOR s) FOR SET STATEMENT b = 1 FOR DO 1", " DO 1"},
+                                           {"SET statement_timeout = 1", "SET statement_timeout = 1"},
+                                           {"SET STATEMENT a = 1", ""}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        const struct statement body = statement_without_settings(of_mariadb(cases[i][0]));
+        CHECK(body.length == strlen(cases[i][1]) && memcmp(body.text, cases[i][1], body.length) == 0);
+    }
+}
+
+static bool has_varying_default(const char *text) {
+    const struct statement statement = of_mariadb(text);
+    return table_ddl_read(&statement).varying_default.kind != TOKEN_END;
+}
+
+static void defaults(void) {
+    CHECK(has_varying_default("ALTER TABLE t ADD a TEXT DEFAULT concat('a', sys_guid())"));
+    CHECK(has_varying_default("ALTER TABLE t ADD IF NOT EXISTS (a INT, b INT DEFAULT s.nextval)"));
+    CHECK(has_varying_default("ALTER TABLE t /*M!100500ADD a INT DEFAULT @a*/"));
+    CHECK(!has_varying_default("ALTER TABLE t ADD a TEXT DEFAULT '@uuid()' COMMENT 'rand()' REFERENCES user (id)"));
+    CHECK(!has_varying_default("ALTER TABLE t ADD a DATETIME DEFAULT now(), ALTER b SET DEFAULT uuid()"));
+}
+
+static void replacements(void) {
+    const struct statement with_rows = of_mariadb("CREATE OR REPLACE TABLE t SELECT 1");
+    const struct statement without = of_mariadb("CREATE OR REPLACE TABLE t (a INT)");
+    const struct statement temporary = of_mariadb("CREATE OR REPLACE TEMPORARY TABLE t SELECT 1");
+    CHECK(table_ddl_read(&with_rows).replaces && table_ddl_read(&with_rows).selects);
+    CHECK(table_ddl_read(&without).replaces && !table_ddl_read(&without).selects);
+    CHECK(!table_ddl_read(&temporary).replaces);
+}
+
+static void writes(void) {
+    const struct statement constants = of_mariadb("INSERT INTO mysql.user (host, user) VALUES ('a@b', 'uuid()')");
+    const struct statement varying = of_mariadb("INSERT INTO user (host) VALUES (uuid())");
+    CHECK(varying_find(&constants).kind == TOKEN_END);
+    CHECK(token_is(varying_find(&varying), "UUID "));
+}
+
+int main(void) {
+    local_tables();
+    settings_before_a_statement();
+    defaults();
+    replacements();
+    writes();
+    puts("guard: ok");
+    return 0;
+}

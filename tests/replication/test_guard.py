@@ -1,0 +1,306 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""The guard for MariaDB in its strictest setting. A statement that can make the nodes differ works on all nodes, or is refused."""
+import subprocess
+from contextlib import contextmanager
+
+import pymysql
+import pytest
+
+from rig import check, until
+from rig.host import packaged
+from rig.observers import overview
+
+pytestmark = pytest.mark.servers(OPTS='carillon.local_tables=none', EXTRA='--log-bin-trust-function-creators')
+
+REFUSED = 'Carillon refuses this: '
+ROWS = 'create table t (id int primary key, n int); insert into t values (1, 1), (2, 2)'
+KEYLESS = 'create table t (id int, n int); insert into t values (1, 1), (1, 2)'
+APP = 'create or replace user app@localhost; grant all on shop.* to app@localhost'
+VIRTUAL = 'create table t (id int primary key, n int, at timestamp null, {})'
+ENGINES = ('create table m (id int) engine MEMORY; create table a (id int) engine Aria; create table i (id int) engine MyISAM; '
+           'create table t (id int primary key)')
+# The last statement of each is refused, with these words.
+REFUSALS = {
+    'random default': (f'{ROWS}; alter table t add u char(36) default uuid()', 'without its default'),
+    'default within a function': (f"{ROWS}; alter table t add column if not exists u text default concat('a', @@port)", 'its default'),
+    'default from a sequence': (f'{ROWS}; create sequence s increment 0; alter table t add u int default next value for s', 'its default'),
+    'default in a comment for MariaDB': (f'{ROWS}; alter table t /*M!100500 add u double default rand() */', 'its default'),
+    'table in latin1': ("create table `ä` (id int primary key); insert into `ä` values (1); set names latin1; "
+                        "execute immediate _latin1 x'" + 'alter table ä add u double default rand()'.encode('latin1').hex() + "'",
+                        'its default'),
+    'numbers without a key': (f'{KEYLESS}; alter table t add k serial', 'another order'),
+    'duplicates without a key': (f'{KEYLESS}; alter ignore table t add unique (id)', 'duplicates'),
+    'cascade into versions': (f'{ROWS}; create table c (p int references t (id) on delete cascade) with system versioning', 'RESTRICT'),
+    'versions for a cascade': (f'{ROWS}; create table c (p int references t (id) on update set null); alter table c add system versioning',
+                               'RESTRICT'),
+    'dropped routine': (f'{APP}; grant execute on procedure shop.missing to app@localhost', 'does not exist'),
+    'definer of a view': (f'{APP}; create definer = app@localhost view v as select 1; alter view v as select 2', 'Name them'),
+    'security of a view': ('create sql security invoker view v as select 1; alter view v as select 2', 'Name them'),
+    'schedule': ('set @at = now(); create event e on schedule at @at + interval 1 year do do 1', 'schedule'),
+    'new table under a lock': (f'{ROWS}; lock tables t write; create table u (id int primary key)', 'UNLOCK TABLES'),
+    'change under a read lock': (f'{ROWS}; lock tables t read; alter table t add c int', 'UNLOCK TABLES'),
+    'account under a lock': (f'{ROWS}; lock tables t write; create user bob', 'UNLOCK TABLES'),
+    'replacement': (f'{ROWS}; create or replace table t (primary key (n)) select 1 n union all select 1', 'DROP TABLE first'),
+    'partitions with rows': ('create table p (primary key (id)) partition by hash (id) partitions 2 select 1 id', 'then fill it'),
+    'tablespace': (f'{ROWS}; alter table t discard tablespace', 'wsrep_on=OFF'),
+    'memory': (f'{ENGINES}; insert ignore into m values (1)', 'shop.m'),
+    'view on aria': (f'{ENGINES}; create view v as select * from a; insert into v values (1)', 'shop.a'),
+    'trigger on myisam': (f'{ENGINES}; create trigger z after insert on t for each row insert into i values (1); insert into t values (1)',
+                          'shop.i'),
+    'lock on myisam': (f'{ENGINES}; lock tables i write', 'shop.i'),
+    'converted table': (f'{ROWS}; alter table t engine MyISAM; insert into t values (3, 3)', 'shop.t'),
+    'precision': (VIRTUAL.format('v decimal(20, 9) as (n / 3), key (v)') + '; set div_precision_increment = 0; '
+                  'insert into t (id) values (1)', 'div_precision_increment'),
+    'stored quotient': (VIRTUAL.format('v text as (n / 7) stored') + '; set div_precision_increment = 0; replace into t (id) values (1)',
+                        'div_precision_increment'),
+    'time zone': (VIRTUAL.format('v date as (date(at)), key (v)') + "; set time_zone = '+13:00'; insert into t (id) values (1)",
+                  'time_zone'),
+    'checksum': (f'{ROWS}; set binlog_format = STATEMENT; replace into t select 9, sum(n) from t', 'carillon check'),
+    'system table by a variable': ("set @user = 'app'; delete from mysql.db where user = @user", 'constants'),
+    'prepared replacement': (f"{ROWS}; create table u like t; execute immediate 'create or replace table u select * from t'", 'DROP TABLE'),
+    'system table in a transaction': (f"{ROWS}; begin; delete from t; delete from mysql.db where user = 'app'", 'autocommit=1'),
+    'system table with safe updates': ("set sql_safe_updates = 1; delete from mysql.db where drop_priv = 'Y'", 'sql_safe_updates'),
+    'system table by a procedure': ("create procedure p(u text) delete from mysql.db where user = u; call p('app')", 'stored programs'),
+}
+# All statements of each succeed, and the last one gives this answer on every node.
+WORKING = {
+    'routine': ("create procedure p() do 1; alter procedure p comment 'new'; select comment from mysql.proc where db = 'shop'", 'new'),
+    'default of an empty table': ('create table t (id int primary key); alter table t add u uuid default uuid(); select count(u) from t',
+                                  0),
+    'numbers that exist': (f'{KEYLESS}; alter table t add primary key (n), modify n int auto_increment; select max(n) from t', 2),
+    'time zone': (f"{ROWS}; set time_zone = '+13:00'; set statement lock_wait_timeout = 50 for alter table t add at timestamp default "
+                  "'2024-01-02 00:30:00'; select max(unix_timestamp(at)) from t", 1704108600),
+    'microseconds': (f'{ROWS}; set timestamp = 1700000000.25; alter table t add at timestamp(6) default now(6); '
+                     'select max(microsecond(at)) from t', 250000),
+    'default engine': ('set default_storage_engine = Aria; create table a (id int); '
+                       "select engine from information_schema.tables where table_schema = 'shop'", 'Aria'),
+    'enforced engine': ("set enforce_storage_engine = InnoDB, default_storage_engine = Aria, sql_mode = ''; create table a (id int); "
+                        "select engine from information_schema.tables where table_schema = 'shop'", 'InnoDB'),
+    'lax table': ('set innodb_strict_mode = 0; create table t (id int primary key) key_block_size = 3; select count(*) from t', 0),
+    'minimal rows': (f'{ROWS}; set binlog_row_image = MINIMAL; replace into t (id) values (1); select n from t where id = 1', None),
+    'statement format': (f'{ROWS}; set binlog_format = STATEMENT; update t set n = crc32(uuid()) div 4 limit 1; select count(*) from t', 2),
+    'view with its attributes': (f'{APP}; create definer = app@localhost view v as select 1 a; '
+                                 'alter definer = app@localhost view v as select 2 a; select a from v', 2),
+    'virtual column without an index': (VIRTUAL.format('v date as (date(at)), w int as (n + 1), key (w)') + "; set time_zone = '+13:00', "
+                                        'div_precision_increment = 0; insert into t (id, n) values (1, 1); select w from t', 2),
+    'change under a write lock': (f'{ROWS}; lock tables t write; alter table t add c int default 5; select max(c) from t', 5),
+    'index under a write lock': (f'{ROWS}; lock tables t write; create index if not exists i on t (n); drop index if exists i on t; '
+                                 'select max(n) from t', 2),
+    'new table with a check': ("set time_zone = '+01:00'; create table c (j json) select '1' j; select j from c", '1'),
+    'temporary table': (f'{ROWS}; create temporary table x engine MEMORY select 3 id, 3 n; insert into t select * from x; '
+                        'select max(n) from t', 3),
+    'lock for reading': (f'{ENGINES}; select * from i for update; check table i; select count(*) from i', 0),
+    'system table': (f"{APP}; update mysql.db set drop_priv = 'N' where user = 'app'; select drop_priv from mysql.db where user = 'app'",
+                     'N'),
+}
+BULK = 'set unique_checks = 0, foreign_key_checks = 0, autocommit = 0'
+# One statement of each fails, and the client commits all the same.
+FAILING = {
+    'after a fragment': 'create trigger z after insert on t for each row signal sqlstate "45000"; set wsrep_trx_fragment_size = 1; begin; '
+                        'insert into t select 1, 1',
+    'in bulk, after another write': f'{BULK}; insert into u values (1); insert into t select seq, nullif(seq, 2000) from seq_1_to_2000',
+    'in bulk, the second statement': f'{BULK}; insert into t select seq, 1 from seq_1_to_2000; '
+                                     'insert into t values (3000, 1), (3001, null)',
+    'in bulk, by a duplicate': f'{BULK}; insert into t values (1, 1), (2, 2), (1, 3)',
+    'in bulk, to a savepoint': f'{BULK}; select * from u; savepoint s; insert into t select seq, 1 from seq_1_to_2000; rollback to s; '
+                               'no statement',
+}
+
+
+def cases(table, default):
+    """The default tier runs those that `default` names."""
+    return [pytest.param(name, marks=() if name in default else pytest.mark.full) for name in table]
+
+
+@pytest.fixture
+def nodes(shared_cluster):
+    shared_cluster.sql(1, 'create database shop')
+    yield shared_cluster
+    shared_cluster.await_healthy()
+    shared_cluster.sql(1, 'drop database shop', 'drop user if exists app@localhost')
+
+
+@contextmanager
+def session(nodes, node=1, user='root'):
+    nodes.drained(node)
+    with pymysql.connect(unix_socket=nodes.socket(node), user=user, database='shop', autocommit=True, read_timeout=120) as connection:
+        def run(statements):
+            with connection.cursor() as cursor:
+                for statement in statements.split('; '):
+                    cursor.execute(statement)
+                return cursor.fetchall()
+        yield run
+
+
+def error_of(run, statement):
+    with pytest.raises(pymysql.MySQLError) as raised:
+        run(statement)
+    return raised.value.args
+
+
+def answers(nodes, query):
+    return [nodes.sql(node, 'set wsrep_sync_wait = 15', query, database='shop') for node in nodes.nodes]
+
+
+def require_equal(nodes):
+    report = check.run(nodes)
+    assert report['result'] == 'equal', report
+
+
+@contextmanager
+def option(nodes, name, value, before):
+    nodes.option(1, name, value)
+    try:
+        yield
+    finally:
+        nodes.option(1, name, before)
+
+
+def client(nodes, script, *command):
+    done = subprocess.run([*(command or ['mariadb', '--no-defaults']), '-uroot', '-S', nodes.socket(1)], input=script, capture_output=True,
+                          check=False, timeout=300)
+    assert done.returncode == 0 and b'ERROR' not in done.stderr, (done.stdout[-500:], done.stderr[-500:])
+    return done.stdout
+
+
+@pytest.mark.parametrize('name', cases(REFUSALS, ['random default', 'trigger on myisam']))
+def test_refusal_names_the_way_round(nodes, name):
+    statements, words = REFUSALS[name]
+    before, _, last = statements.rpartition('; ')
+    with session(nodes) as run:
+        run(before or 'do 0')
+        code, message = error_of(run, last)
+        assert code in (1180, 1235) and message.startswith(REFUSED) and words in message, message
+        assert run('select 1') == ((1,),)
+    tables = answers(nodes, 'show tables')
+    assert tables == tables[:1] * 3
+
+
+@pytest.mark.parametrize('name', cases(WORKING, ['routine', 'time zone']))
+def test_statement_works_on_all_nodes(nodes, name):
+    statements, expected = WORKING[name]
+    with session(nodes) as run:
+        run(statements)
+    assert answers(nodes, statements.rpartition('; ')[2]) == [((expected,),)] * 3
+
+
+@pytest.mark.parametrize('name', cases(FAILING, ['after a fragment']))
+def test_commit_keeps_no_undone_row(nodes, name):
+    before, _, last = FAILING[name].rpartition('; ')
+    with session(nodes) as run:
+        run(f'create table t (id int primary key, n int not null); create table u (id int primary key); {before}')
+        error_of(run, last)
+        try:
+            run('insert into u values (2); commit')
+        except pymysql.OperationalError as error:
+            assert error.args[0] == 1213
+    rows = answers(nodes, 'select (select count(*) from t), group_concat(id) from u')
+    assert rows == rows[:1] * 3
+
+
+@pytest.mark.full
+def test_errors_that_undo_no_sent_row_let_the_transaction_commit(nodes):
+    with session(nodes) as run:
+        run(f'{ROWS}; {BULK}, wsrep_trx_fragment_size = 1; insert ignore into t values (3, 3), (1, 1), (4, 4)')
+        assert error_of(run, 'insert into t values (1, 1)')[0] == 1062
+        run('commit')
+    assert answers(nodes, 'select count(*) from t') == [((4,),)] * 3
+
+
+@pytest.mark.parametrize('definition', ['view v as select 1', 'trigger z before insert on t for each row do 1',
+                                        'event e on schedule every 1 year do do 1'])
+def test_account_cannot_name_another_definer_even_without_strict_mode(nodes, definition):
+    nodes.sql(1, *f'{ROWS}; {APP}'.split('; '), database='shop')
+    with option(nodes, 'carillon.strict_mode', 'OFF', 'enforcing'), session(nodes, user='app') as run:
+        assert 'denied' in error_of(run, f'create definer = root@localhost {definition}')[1]
+        run(f'create {definition}')
+    definers = ' union '.join(f"select definer from information_schema.{table} where {column}_schema = 'shop'"
+                              for table, column in (('views', 'table'), ('triggers', 'trigger'), ('events', 'event')))
+    assert answers(nodes, definers) == [(('app@localhost',),)] * 3
+
+
+@pytest.mark.full
+def test_privilege_on_one_column_of_a_system_table_reaches_no_other_column(nodes):
+    nodes.sql(1, *APP.split('; '), 'grant select, update (alter_priv) on mysql.db to app@localhost')
+    with session(nodes, user='app') as run:
+        code, _ = error_of(run, "update mysql.db set grant_priv = 'Y' where user = 'app'")
+    assert code in (1143, 1235)  # MariaDB 11.8 looks at the columns before it locks the table
+    assert answers(nodes, "select grant_priv from mysql.db where user = 'app'") == [(('N',),)] * 3
+
+
+@pytest.mark.full
+def test_account_changes_itself(nodes):
+    nodes.sql(1, 'create user app@localhost', 'grant all on *.* to app@localhost')
+    with session(nodes, user='app') as run:
+        run('alter user current_user() with max_queries_per_hour 999')
+    assert answers(nodes, 'select user from mysql.user where max_questions = 999') == [(('app',),)] * 3
+
+
+@pytest.mark.full
+def test_new_table_has_the_collation_that_another_session_gave_its_database(nodes):
+    with session(nodes) as run:
+        nodes.sql(2, 'alter database shop collate utf8mb4_bin')
+        nodes.drained(1)
+        run('create table t (id int primary key)')
+    assert answers(nodes, "select table_collation from information_schema.tables where table_schema = 'shop'") == [(('utf8mb4_bin',),)] * 3
+
+
+@pytest.mark.full
+def test_permissive_mode_warns_and_off_is_silent(nodes):
+    with session(nodes) as run:
+        run(f'{ENGINES}; insert into t values (1)')
+        for mode, warnings in (('permissive', [1235]), ('off', [])):
+            with option(nodes, 'carillon.strict_mode', mode, 'enforcing'):
+                for statement in ('insert into m values (1)', f'alter table t add {mode} double default rand()'):
+                    assert [code for _, code, _ in run(f'{statement}; show warnings')] == warnings
+
+
+def test_local_tables_are_counted_and_status_warns_of_those_that_nobody_named(nodes):
+    def counters():
+        return [int(nodes.status(1, f'Carillon_guard_writes_{name}')) for name in ('to_local_tables', 'with_wsrep_off')]
+
+    def warnings():
+        return [each['advice'] for each in overview(nodes.http(1))['problems'] if 'local_tables' in each['text']]
+    local, off = counters()
+    with session(nodes) as run, option(nodes, 'carillon.local_tables', 'all', 'none'):
+        run(f'{ENGINES}; insert into m values (1)')
+        until(lambda: 'written shop.m, and' in ''.join(warnings()), 'status warns')
+        nodes.option(1, 'carillon.local_tables', 'other.*, `shop`.m*')
+        until(lambda: not warnings(), 'the warning is gone')
+        run('insert into m values (2)')
+        assert 'shop.i' in error_of(run, 'insert into i values (1)')[1]
+        run('set wsrep_on = off; insert into i values (1)')
+    assert counters() == [local + 2, off + 1]
+
+
+@pytest.mark.full
+def test_dump_of_all_databases_is_restored_on_all_nodes(nodes):
+    nodes.sql(1, *f'{ROWS}; {APP}; create procedure p() do 1; create view v as select * from t'.split('; '), database='shop')
+    dump = client(nodes, b'', 'mariadb-dump', '--no-defaults', '--single-transaction', '--all-databases', '--flush-privileges')
+    nodes.sql(1, 'drop database shop', 'drop user app@localhost')
+    client(nodes, dump)
+    assert answers(nodes, "select count(*), (select db from mysql.db where user = 'app'), @@wsrep_mode from v") == [((2, 'shop', ''),)] * 3
+    require_equal(nodes)
+
+
+@pytest.mark.full
+def test_time_zones_are_loaded_on_all_nodes(nodes):
+    zones = subprocess.run(['mariadb-tzinfo-to-sql', packaged('/usr/share/zoneinfo') + '/Pacific'], capture_output=True, check=True).stdout
+    client(nodes, b'use mysql;\n' + zones)
+    with session(nodes) as run:
+        run("set time_zone = 'Auckland'; create table t (id int primary key, at timestamp default '2024-01-02 00:30:00'); "
+            'insert into t (id) values (1)')
+    assert answers(nodes, 'select unix_timestamp(default(at)) from t') == [((1704108600,),)] * 3
+
+
+@pytest.mark.full
+def test_upgrade_and_secure_installation_leave_the_nodes_equal(nodes, tmp_path):
+    nodes.sql(1, "create user ''@localhost", "create user root@'10.%'")
+    client(nodes, b'', 'mariadb-upgrade', '--no-defaults', '--force')
+    (tmp_path / 'my.cnf').write_text(f'[client]\nsocket = {nodes.socket(1)}\n')
+    done = subprocess.run(['mariadb-secure-installation', f'--defaults-file={tmp_path}/my.cnf'], input='\nn\nn\ny\ny\ny\ny\n',
+                          capture_output=True, text=True, cwd=tmp_path, check=False, timeout=120)
+    assert 'All done' in done.stdout and 'ERROR' not in done.stdout + done.stderr, done
+    assert answers(nodes, "select count(*) from mysql.global_priv where user = '' or host = '10.%'") == [((0,),)] * 3
+    require_equal(nodes)
