@@ -28,7 +28,7 @@ SYSTEM_SCHEMAS = "('mysql', 'sys', 'information_schema', 'performance_schema')"
 # No statement can read or write a file, and no event writes while the judge compares. The other settings save processor time.
 MYSQL_SETTINGS = {'secure_file_priv': 'NULL', 'local_infile': 'OFF', 'event_scheduler': 'OFF', 'innodb_log_writer_threads': 'OFF',
                   'innodb_sync_spin_loops': 0, 'loose_innodb_redo_log_capacity': '32M', 'log_bin_trust_function_creators': 'ON'}
-MARIADB_OPTIONS = '--wsrep-mode=STRICT_REPLICATION,REQUIRED_PRIMARY_KEY --character-set-server=utf8mb4 --innodb-log-file-size=32M'
+MARIADB_OPTIONS = '--character-set-server=utf8mb4 --innodb-log-file-size=32M'
 ANSWER_SECONDS = 60
 # The tables of programs are small. With this threshold their DDL opens nevertheless, often just as it ends.
 PASS_AFTER_MS = 2
@@ -123,7 +123,8 @@ class Nodes:
         if self.kind == 'mysql':
             servers = running_group(PLACE / 'mysql', BASE, len(self.numbers), self.series, **self.settings)
         elif self.kind == 'mariadb':
-            servers = mariadb_nodes('carillon', len(self.numbers), f'carillon.ddl.pass_after=PT{self.pass_after_ms / 1000:.3f}S')
+            servers = mariadb_nodes('carillon', len(self.numbers),
+                                    f'carillon.local_tables=none;carillon.ddl.pass_after=PT{self.pass_after_ms / 1000:.3f}S')
         else:
             servers = mariadb_nodes('galera', len(self.numbers), '')
         self.cluster = self.running.enter_context(servers)

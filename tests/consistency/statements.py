@@ -1,25 +1,22 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""Templates of the statements that need no knowledge of a table's columns. `{t}` and `{u}` stand for tables; `choices` has the notation.
-
-Some templates are only for MySQL although MariaDB knows them, because they would find the server's own faults in `mariadb-faults` again.
-"""
+"""Templates of the statements that need no knowledge of a table's columns. `{t}` and `{u}` stand for tables; `choices` has the notation."""
 from consistency.tables import ID
 
 # These change what an expression gives, and may change within a transaction.
 SETTINGS_OF_EXPRESSIONS = (
-    *["mysql: SET time_zone = '<+13:00|-11:00|+05:30|SYSTEM>'"] * 4,
+    *["SET time_zone = '<+13:00|-11:00|+05:30|SYSTEM>'"] * 4,
     *["SET sql_mode = '<|ANSI|TRADITIONAL|NO_BACKSLASH_ESCAPES|NO_AUTO_VALUE_ON_ZERO|ALLOW_INVALID_DATES|PAD_CHAR_TO_FULL_LENGTH"
       "|NO_UNSIGNED_SUBTRACTION|REAL_AS_FLOAT,PIPES_AS_CONCAT>'"] * 3,
     "mysql: SET sql_mode = 'TIME_TRUNCATE_FRACTIONAL'",
-    "mysql: SET lc_time_names = '<de_DE|ja_JP>'",
-    'mysql: SET div_precision_increment = <0|9>',
-    'mysql: SET default_week_format = <1|3|6>',
+    "SET lc_time_names = '<de_DE|ja_JP>'",
+    'SET div_precision_increment = <0|9>',
+    'SET default_week_format = <1|3|6>',
 )
 SETTINGS = (
     *SETTINGS_OF_EXPRESSIONS,
     'SET NAMES <latin1|utf8mb3|binary|utf8mb4 COLLATE utf8mb4_bin>',
-    'mysql: SET collation_connection = <ucs2_general_ci|utf16_bin>',
+    'SET collation_connection = <ucs2_general_ci|utf16_bin>',
     'SET timestamp = <1000000000.5|1704155400|DEFAULT>',
     'SET auto_increment_increment = <1|7>, auto_increment_offset = <1|2>',
     f'SET insert_id = {ID}',
@@ -29,15 +26,19 @@ SETTINGS = (
     'SET innodb_strict_mode = <0|1>',
     'SET innodb_ft_enable_stopword = 0',
     'SET collation_server = <latin1_german1_ci|utf8mb4_bin>',
-    'mysql: SET default_storage_engine = <MyISAM|InnoDB|InnoDB>',
+    'SET default_storage_engine = <MyISAM|InnoDB|InnoDB>',
     'SET SESSION TRANSACTION ISOLATION LEVEL <READ UNCOMMITTED|READ COMMITTED|SERIALIZABLE>',
-    "mysql: SET binlog_row_image = '<MINIMAL|NOBLOB|FULL>'",
+    "SET binlog_row_image = '<MINIMAL|NOBLOB|FULL>'",
     'SET wsrep_sync_wait = 1',
     'SET max_sort_length = 64, group_concat_max_len = 4, sql_select_limit = 1',
     'mysql: SET default_collation_for_utf8mb4 = utf8mb4_general_ci',
     'mysql: SET <sql_require_primary_key|sql_generate_invisible_primary_key|old_alter_table|binlog_rows_query_log_events> = 1',
     "mysql: SET <binlog_format = 'STATEMENT'|binlog_row_value_options = 'PARTIAL_JSON'|binlog_row_metadata = 'FULL'>",
     'mysql: SET <sql_quote_show_create = 0|sql_buffer_result = 1>',
+    "mariadb: SET binlog_format = '<STATEMENT|MIXED|ROW>'",
+    'mariadb: SET <default_storage_engine = <Aria|MEMORY>|enforce_storage_engine = InnoDB|old_passwords = 1|old_mode = 0>',
+    'mariadb: SET <alter_algorithm = <INSTANT|NOCOPY|COPY>|system_versioning_alter_history = KEEP|check_constraint_checks = 0>',
+    'mariadb: SET <unique_checks = 0, foreign_key_checks = 0|innodb_compression_default = 1|sql_if_exists = 1>',
     'mysql9: SET enable_cascade_triggers = 1',
 )
 
@@ -52,18 +53,16 @@ DEFINITIONS = (
     f'CREATE {DEFINER}TRIGGER <sets|keeps> BEFORE <INSERT|UPDATE> ON {{t}} FOR EACH ROW SET NEW.n = <NEW.id|FLOOR(RAND() * 9)>',
     f'CREATE {DEFINER}TRIGGER <spreads|keeps> AFTER <INSERT|UPDATE> ON {{t}} FOR EACH ROW REPLACE INTO {{u}} (id, n) VALUES (NEW.id, 1)',
     'DROP TRIGGER IF EXISTS <sets|keeps|spreads>',
-    f'mysql: CREATE OR REPLACE {DEFINER}{VIEW}',
-    f'mariadb: CREATE OR REPLACE <|DEFINER = app@localhost >{VIEW}',
+    f'CREATE OR REPLACE {DEFINER}{VIEW}',
     '<DROP VIEW IF EXISTS v|ALTER VIEW v AS SELECT id, n FROM {t}|RENAME TABLE v TO w>',
     f'CREATE {DEFINER}PROCEDURE p(x INT) BEGIN DECLARE CONTINUE HANDLER FOR 1062 DO 0; <|START TRANSACTION; >'
     'INSERT INTO {t} (id, n) VALUES (x, 1); <DELETE FROM {u} WHERE id = x + 1|TRUNCATE TABLE {u}|ALTER TABLE {u} FORCE>;<| COMMIT;> END',
     f'CREATE {DEFINER}FUNCTION f(x INT) RETURNS INT DETERMINISTIC BEGIN UPDATE {{t}} SET n = x WHERE id = x; RETURN x; END',
-    "mysql: <DROP <PROCEDURE IF EXISTS p|FUNCTION IF EXISTS f>|ALTER <PROCEDURE p|FUNCTION f> COMMENT 'é'>",
-    'mariadb: DROP <PROCEDURE IF EXISTS p|FUNCTION IF EXISTS f>',
+    "<DROP <PROCEDURE IF EXISTS p|FUNCTION IF EXISTS f>|ALTER <PROCEDURE p|FUNCTION f> COMMENT 'é'>",
     "CREATE EVENT IF NOT EXISTS e ON SCHEDULE <AT '2037-01-01 00:00:00'|EVERY 1 DAY STARTS NOW() + INTERVAL 1 DAY> DO DELETE FROM {t}",
     '<DROP EVENT IF EXISTS e|ALTER EVENT e <DISABLE|ENABLE|RENAME TO other.e>>',
     'ALTER DATABASE other <CHARACTER SET latin1|COLLATE utf8mb4_bin>',
-    'mysql: ALTER DATABASE <|test ><CHARACTER SET latin1|COLLATE utf8mb4_bin>',
+    'ALTER DATABASE <|test ><CHARACTER SET latin1|COLLATE utf8mb4_bin>',
     '<CREATE DATABASE IF NOT EXISTS|DROP DATABASE IF EXISTS> third',
     'CREATE TABLE IF NOT EXISTS <third.copy|copy> <LIKE {t}|(PRIMARY KEY (id)) SELECT id, n, NOW() AS made FROM {t}|LIKE scratch>',
     'CREATE TEMPORARY TABLE IF NOT EXISTS scratch <LIKE {t}|(id INT PRIMARY KEY, n INT)<| ENGINE = MyISAM>|SELECT id, n FROM {t}>',
@@ -71,7 +70,12 @@ DEFINITIONS = (
     "PREPARE ddl FROM 'ALTER TABLE {t} <ADD INDEX (n)|COMMENT \"x\"|ADD extra INT|DROP extra>'; EXECUTE ddl",
     '/* a tool */ /*!50001 ALTER TABLE {t} <ADD extra INT FIRST|DROP extra> */',
     "mysql: CREATE TABLE IF NOT EXISTS `é` <|CHARSET = latin1 |COMMENT 'a\\\\b' >SELECT MAX(id) FROM {t} GROUP BY n ORDER BY MAX(id)",
-    "mysql: <PREPARE later FROM 'ALTER TABLE {t} ADD <since TIMESTAMP COMMENT \"é\"|CHECK (id != 99)>'|EXECUTE later|EXECUTE later>",
+    "<PREPARE later FROM 'ALTER TABLE {t} ADD <since TIMESTAMP COMMENT \"é\"|CHECK (id != 99)>'|EXECUTE later|EXECUTE later>",
+    'mariadb: CREATE OR REPLACE TABLE copy <(PRIMARY KEY (id)) SELECT id, n FROM {t}|(PRIMARY KEY (n)) SELECT n FROM {t}|LIKE {t}>',
+    'mariadb: SET STATEMENT <lock_wait_timeout = 50|time_zone = "+02:00"> FOR ALTER TABLE {t} ADD since '
+    "<TIMESTAMP DEFAULT '2024-01-02 00:30:00'|DATETIME(6) DEFAULT NOW(6)|CHAR(36) DEFAULT UUID()|INT DEFAULT @@port|TEXT CHARSET utf8>",
+    'mariadb: LOCK TABLES {t} <READ|WRITE>; <CREATE TABLE copy (id INT PRIMARY KEY)|ALTER TABLE <{t}|{u}> ADD extra INT|TRUNCATE TABLE {u}'
+    '|DROP TABLE IF EXISTS copy|CREATE USER bob|RENAME TABLE {t} TO copy|ANALYZE TABLE {t}>; UNLOCK TABLES',
     'mariadb: <CREATE SEQUENCE IF NOT EXISTS s NOCACHE INCREMENT BY 0|DROP SEQUENCE IF EXISTS s>',
     "mysql9: <CREATE LIBRARY <|IF NOT EXISTS >l LANGUAGE JAVASCRIPT AS <$$ export const a = \"it's\" $$|'é'>|DROP LIBRARY <|IF EXISTS >l"
     "|ALTER LIBRARY l COMMENT 'é'>",
@@ -104,12 +108,13 @@ ACCOUNTS = (
     "|COMMENT 'é'|FAILED_LOGIN_ATTEMPTS 3>",
     f"mysql: SET PASSWORD <FOR {USER} = 'three'|FOR {USER} TO RANDOM>",
     f"mysql: ALTER USER {USER} IDENTIFIED <BY ''|WITH sha256_password<| BY ''>>",
-    "mysql: <CREATE USER IF NOT EXISTS 'é'|GRANT SELECT ON `ö`.* TO 'é'|DROP USER IF EXISTS 'é'>",
+    "<CREATE USER IF NOT EXISTS 'é'|GRANT SELECT ON `ö`.* TO 'é'|DROP USER IF EXISTS 'é'>",
     f"mariadb: SET PASSWORD FOR {USER} = PASSWORD('three')",
+    'mariadb: <ALTER USER CURRENT_USER WITH MAX_USER_CONNECTIONS 50|GRANT SELECT ON other.* TO CURRENT_USER>',
+    "mariadb: <DELETE FROM mysql.db WHERE user = 'bob'|UPDATE mysql.db SET Insert_priv = 'Y' WHERE user = 'ann'>; FLUSH PRIVILEGES",
     f'DROP USER <|IF EXISTS >{USER}<|, missing>',
     f'RENAME USER {USER} TO <bob|cat>',
-    *[f'mysql: GRANT {PRIVILEGE} TO {GRANTEE}'] * 3,
-    *[f'mariadb: GRANT {PRIVILEGE.replace("ON PROCEDURE p", "ON test.*")} TO {GRANTEE}'] * 3,
+    *[f'GRANT {PRIVILEGE} TO {GRANTEE}'] * 3,
     f'REVOKE <{PRIVILEGE}|ALL PRIVILEGES, GRANT OPTION> FROM {USER}',
     'REVOKE <EXECUTE|ALTER ROUTINE> ON <PROCEDURE p|FUNCTION f> FROM app@localhost',
     '<CREATE ROLE IF NOT EXISTS|CREATE ROLE|DROP ROLE IF EXISTS> readers',

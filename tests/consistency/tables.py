@@ -30,11 +30,11 @@ def generated(source: str, *definitions: str) -> Column:
 
 
 COLUMNS = {
-    'n': Column(('<INT|BIGINT|TINYINT UNSIGNED><|| NOT NULL DEFAULT 0| DEFAULT 7>', 'mysql: INT DEFAULT (<FLOOR(RAND() * 100)|1 + 1>)'),
+    'n': Column(('<INT|BIGINT|TINYINT UNSIGNED><|| NOT NULL DEFAULT 0| DEFAULT 7>', 'INT DEFAULT (<FLOOR(RAND() * 100)|1 + 1>)'),
                 f'<{ID}|{ID}|{ID}|NULL|-1|300|FLOOR(RAND() * 100)|@@server_id|CONNECTION_ID() % 100|LAST_INSERT_ID() % 100>',
                 indexes=('<|UNIQUE >INDEX ({}<| DESC>)', 'mysql: <|UNIQUE >INDEX (({} % 5))')),
     'price': Column(('<DECIMAL(12, 6)|DOUBLE|FLOAT>',), '<1.5|0.1|-0e0|0|1 / 3|RAND()|NULL>'),
-    'name': Column((f'<VARCHAR(40)|VARCHAR(300)|CHAR(40)>{CHARSET}', 'VARBINARY(40)', "mysql: VARCHAR(40) DEFAULT (<UUID()|'é'>)"),
+    'name': Column((f'<VARCHAR(40)|VARCHAR(300)|CHAR(40)>{CHARSET}', 'VARBINARY(40)', "VARCHAR(40) DEFAULT (<UUID()|'é'>)"),
                    "<'a'|'A'|'a '|'á'|'ß'|'ss'|''|'b\\\\c'|'😀'|'ann'|'bob'|'cat'|UUID()|NULL|@@time_zone>",
                    indexes=('<|UNIQUE >INDEX ({}<||(2)>)', 'mysql: <|UNIQUE >INDEX ((LOWER({})))')),
     'body': Column((f'<TEXT|MEDIUMTEXT>{CHARSET}', 'BLOB'), "<'the quick fox'|'a lazy dog'|REPEAT('long ', 4000)|''|NULL|USER()>",
@@ -60,7 +60,7 @@ COLUMNS = {
                          source='embedding'),
 }
 KEYS = ('id INT PRIMARY KEY', 'id INT PRIMARY KEY', 'id INT AUTO_INCREMENT PRIMARY KEY', 'id INT AUTO_INCREMENT PRIMARY KEY',
-        'id <VARCHAR(10)|DECIMAL(5, 1)|BIGINT UNSIGNED> PRIMARY KEY', 'mysql: id INT< NOT NULL UNIQUE| UNIQUE>', 'mysql: id INT')
+        'id <VARCHAR(10)|DECIMAL(5, 1)|BIGINT UNSIGNED> PRIMARY KEY', 'id INT< NOT NULL UNIQUE| UNIQUE>', 'id INT')
 PARTITIONS = ('PARTITION BY <HASH|KEY> (id) PARTITIONS 2',
               'PARTITION BY RANGE (id) (PARTITION p0 VALUES LESS THAN (6), PARTITION p1 VALUES LESS THAN MAXVALUE)')
 ACTION = '<CASCADE|CASCADE|SET NULL|RESTRICT>'
@@ -150,8 +150,8 @@ class Tables:
             return f'ALTER TABLE {table.name} ' + choices.one(
                 'FORCE', 'CONVERT TO CHARACTER SET <latin1|utf8mb4>', f'DROP INDEX {column}', 'AUTO_INCREMENT = <1|20>',
                 'ENGINE = <InnoDB|MyISAM>',
-                'DROP PRIMARY KEY, ADD PRIMARY KEY (<id|id, n>)', 'mysql: DROP PRIMARY KEY', 'mysql: ADD PRIMARY KEY (id)', 'ORDER BY n',
-                'mysql: ADD serial INT AUTO_INCREMENT <UNIQUE|PRIMARY KEY>', 'MODIFY id INT<| AUTO_INCREMENT>', 'ALTER n SET DEFAULT 3',
+                'DROP PRIMARY KEY, ADD PRIMARY KEY (<id|id, n>)', 'DROP PRIMARY KEY', 'ADD PRIMARY KEY (id)', 'ORDER BY n',
+                'ADD serial INT AUTO_INCREMENT <UNIQUE|PRIMARY KEY>', 'MODIFY id INT<| AUTO_INCREMENT>', 'ALTER n SET DEFAULT 3',
                 f'DROP FOREIGN KEY {table.name.split(".")[-1]}_ibfk_1', *PARTITIONS, '<REMOVE PARTITIONING|TRUNCATE PARTITION p0>',
                 f'EXCHANGE PARTITION p0 WITH TABLE {self.any().name}', f'mysql: ALTER {column} SET <INVISIBLE|VISIBLE>')
         return choices.one(f'ALTER TABLE {table.name} {change}<||||, ALGORITHM = COPY>')
@@ -170,7 +170,7 @@ class Tables:
             copy = [f'CREATE TABLE fresh LIKE {source.name}']
         else:
             old.columns = source.written
-            options = choices.one('', 'ENGINE = InnoDB ', f'mysql: {PARTITIONS[0]} ')
+            options = choices.one('', 'ENGINE = InnoDB ', f'{PARTITIONS[0]} ')
             copy = [f'CREATE TABLE fresh (PRIMARY KEY (id)) {options}AS SELECT id, {", ".join(old.columns)} FROM {source.name}']
         return [*copy, f'RENAME TABLE {old.name} TO retired, fresh TO {old.name}', 'DROP TABLE IF EXISTS retired, fresh']
 

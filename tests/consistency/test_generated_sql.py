@@ -63,15 +63,25 @@ class TestMysql:
         assert campaign.run(nodes, program).finding.kind == 'nodes differ'
 
 
-@pytest.mark.long
-def test_seeded_programs_leave_mariadb_nodes_equal():
-    with Nodes('mariadb') as nodes:
+class TestMariadb:
+    @pytest.fixture(scope='class')
+    def nodes(self):
+        with Nodes('mariadb') as nodes:
+            yield nodes
+
+    @pytest.mark.full
+    @pytest.mark.parametrize('file', sorted(HERE.glob('mariadb-faults/*.txt')), ids=lambda file: file.stem)
+    def test_guard_prevents_the_fault_of_the_server(self, nodes, file):
+        require_no_finding(campaign.run(nodes, read(file)))
+
+    @pytest.mark.long
+    def test_seeded_programs_leave_the_nodes_equal(self, nodes):
         assert run_seeds(nodes, range(1, 21)).ddl['passed'] > 0
 
 
 @pytest.mark.long
 def test_known_faults_of_mariadb_need_no_carillon():
-    """A fault that MariaDB has mended fails this test. Then the grammar can have its statements again, and the manual loses its row."""
+    """A fault that MariaDB has mended fails this test. The guard may then lose a rule, once no supported release has the fault."""
     files = sorted(HERE.glob('mariadb-faults/*.txt'))
     with Nodes('galera') as nodes:
         assert files and [file.stem for file in files if not campaign.run(nodes, read(file)).finding] == []
