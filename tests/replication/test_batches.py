@@ -12,7 +12,9 @@ import pytest
 
 from rig import LogTail, until
 
-pytestmark = pytest.mark.servers(OPTS='gcs.fc_limit=100000;carillon.ring.stability=all', OPTS3='carillon.apply.batches=no')
+# The guard would refuse the table `versions`, which clusters from before the guard may have.
+pytestmark = pytest.mark.servers(OPTS='gcs.fc_limit=100000;carillon.ring.stability=all;carillon.strict_mode=permissive',
+                                 OPTS3='carillon.apply.batches=no')
 
 SCHEMA = (
     'create table item (id int primary key, n int not null default 0, name varchar(9) unique)',
