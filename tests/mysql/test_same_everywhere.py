@@ -1,6 +1,7 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """Appliers work as the origin did: statements whose effect depends on the session, or on what MySQL grants its own replicas."""
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 
 import pymysql
@@ -222,9 +223,10 @@ def test_uncommitted_duplicate_does_not_fail_another_nodes_unique_index(shared_m
           'insert into t with recursive n (i) as (select 1 union all select i + 1 from n where i < 100000) select i, i from n')
     group.drained(2)
     log = LogTail(group, 2)
-    with group.connect(2, database='d') as writer:
+    with group.connect(2, database='d') as writer, ThreadPoolExecutor() as pool:
         def has_failed_once():
-            group.sql(1, 'alter table d.t add unique index u (v)')
+            altered = pool.submit(group.sql, 1, 'alter table d.t add unique index u (v)')  # its OK waits for another node
+            until(lambda: altered.done() or group.sql(1, "show index from d.t where key_name = 'u'"), 'n1 has the index', 60, 0.005)
             while not group.sql(2, "show index from d.t where key_name = 'u'"):
                 with suppress(pymysql.OperationalError, pymysql.IntegrityError):  # it is in the applier's way, or too late
                     writer.ping(reconnect=True)
@@ -232,6 +234,7 @@ def test_uncommitted_duplicate_does_not_fail_another_nodes_unique_index(shared_m
                 with suppress(pymysql.OperationalError, pymysql.InterfaceError):
                     writer.rollback()
                 assert group.sql(2, "show status like 'wsrep_ready'")[0][1] == 'ON'
+            altered.result()
             group.sql(1, 'alter table d.t drop index u')
             group.drained(2)
             return log.lines('runs again with its table locked')

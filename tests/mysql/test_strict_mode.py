@@ -225,6 +225,22 @@ def test_odd_session_that_has_waited_for_a_new_division_leaves_no_table_open(sha
     group.require_equal('d')
 
 
+@pytest.mark.full
+def test_ddl_gets_its_ok_when_another_node_has_it_and_keeps_no_lock_until_then(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', *KEYED)
+    with ThreadPoolExecutor() as pool, group.connect(2) as second, group.connect(3) as third:
+        for backup in second, third:
+            run(backup, 'lock instance for backup')
+        altered = pool.submit(group.sql, 1, 'alter table d.t add n int')
+        until(lambda: group.sql(1, 'set lock_wait_timeout = 20', 'select * from d.t') == ((1, None),), 'n1 shows the new column')
+        assert not altered.done()
+        run(second, 'unlock instance')
+        altered.result(60)
+        assert group.sql(2, 'select * from d.t') == ((1, None),)
+    group.require_equal('d')
+
+
 # The server opens a table for these commands of the protocol, too, and no query begins.
 @pytest.mark.parametrize('command, text', [(COMMAND.COM_STMT_PREPARE, b'select q from thirds'), (COMMAND.COM_FIELD_LIST, b'thirds\0')])
 def test_odd_session_may_not_open_a_table_by_a_command(shared_mysql_group, command, text):

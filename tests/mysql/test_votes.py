@@ -10,6 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from rig import ROOT, mysql, until
+from rig.mysql_clients import error_of
 
 pytestmark = pytest.mark.full
 NO_HISTORY = '00000000-0000-0000-0000-000000000000'
@@ -91,11 +92,11 @@ def test_node_that_fails_alone_leaves_and_then_the_origin_of_what_fails_on_the_o
         assert "@1=4\n###   @2='lost'" in saved_sql(report)
 
 
-@pytest.mark.long
-def test_definition_that_fails_on_the_majority_is_skipped(group):
+def test_definition_that_fails_on_the_majority_gets_no_ok_and_is_skipped(group):
     for node in (2, 3):
         locally(group, node, 'alter table d.t add index twice (id)')
-    group.sql(1, 'alter table d.t add w int, add index twice (id)')
+    number, message = error_of(lambda: group.sql(1, 'alter table d.t add w int, add index twice (id)'))
+    assert number == 1180 and 'other nodes' in message
     await_departure(group, 1, 2, 3)
     group.sql(3, "insert into d.t values (4, 'new')")
     assert 'add w int' in saved_sql(losses(group, 2)[0])

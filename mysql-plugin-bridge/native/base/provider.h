@@ -87,6 +87,7 @@ struct provider {
     uint64_t votes_cast;
     int64_t skip_awaited;            // the seqno on which an applier has voted last
     _Atomic uint32_t is_skip_agreed; // of that seqno
+    struct success_wait *success_waits;
 
     _Atomic bool primary;
     _Atomic bool closing;

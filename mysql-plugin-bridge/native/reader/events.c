@@ -11,6 +11,7 @@
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/passing.h"
+#include "order/success_vote.h"
 #include "order/transfers.h"
 #include "order/votes.h"
 #include "session/calls.h"
@@ -253,5 +254,14 @@ bool on_skip_agreed(struct incoming *f) {
     }
     pthread_mutex_unlock(&p->vote_lock);
     unpark(&p->is_skip_agreed);
+    return true;
+}
+
+bool on_success_agreed(struct incoming *f) {
+    const int64_t seqno = (int64_t)frame_get_u64(&f->in);
+    if (!frame_read(&f->in)) {
+        return false;
+    }
+    success_vote_agreed(f->p, seqno);
     return true;
 }

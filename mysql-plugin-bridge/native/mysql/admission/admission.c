@@ -4,6 +4,7 @@
 #include "admission.h"
 
 #include "base/park.h"
+#include "confirmation.h"
 #include "extensions.h"
 #include "leased_names.h"
 #include "mysql/apply/blockers.h"
@@ -310,6 +311,7 @@ int admission_audit(THD *thread, int event_class, const void *event) {
         evaluation_statement_ends(thread, kind);
         opening_statement_ends(thread);
         turn_end(thread, query->command);
+        confirmation_await(thread, query, kind);
         return 0;
     }
     if (query->text && !admit(thread, query, kind)) {

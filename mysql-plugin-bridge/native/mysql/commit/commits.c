@@ -160,6 +160,9 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     if (status != WSREP_OK && status != WSREP_SIZE_EXCEEDED) {
         channels_interrupted(thread);
     }
+    if (status == WSREP_OK && commit->is_definition) {
+        *session_value(thread, SESSION_UNCONFIRMED_DDL) = (uint64_t)trx->seqno;
+    }
     return status == WSREP_OK;
 }
 

@@ -138,6 +138,7 @@ void *settings_variables[] = {
     &session_variables[SESSION_CATCHES_UP_TO],
     &session_variables[SESSION_SAW_EMPTY_TABLE_AT],
     &session_variables[SESSION_SUSPICIOUS_WARNINGS],
+    &session_variables[SESSION_UNCONFIRMED_DDL],
     &session_variables[SESSION_PREPARES_AS],
     &session_variables[SESSION_RUNS_PREPARED],
     &session_variables[SESSION_UNUSUAL_SETTINGS],

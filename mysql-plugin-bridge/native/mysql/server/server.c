@@ -168,6 +168,7 @@ bool server_bind(void *plugin) {
             return false;
         }
     }
+    symbol_bind(&server.close_tables, SYMBOL_CLOSE_MYSQL_TABLES);
     if (symbol_has_newest_name(SYMBOL_CHECK_ROUTINE_ACCESS)) {
         symbol_bind(&server.lacks_access_by_type, SYMBOL_CHECK_ROUTINE_ACCESS);
     } else {

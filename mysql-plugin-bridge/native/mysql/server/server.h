@@ -87,6 +87,7 @@ struct server {
     const void *(*default_engine)(THD *);
     const void *(*find_temporary)(THD *, const char *database, const char *table);
     void (*remove_open_table)(THD *, int how, const char *database, const char *table, bool has_cache_lock);
+    void (*close_tables)(THD *); // and releases the locks of the statement. It may be NULL
     const char *(*engine_name)(const void *engine);
     const void *(*engine_of_type)(THD *, int type);
     char *(*engine_data)(const THD *, const void *engine);

@@ -20,6 +20,7 @@ struct session_variable session_variables[SESSION_VALUES] = {
     [SESSION_CATCHES_UP_TO] = REMEMBERED("catches_up_to"),
     [SESSION_SAW_EMPTY_TABLE_AT] = REMEMBERED("saw_empty_table_at"),
     [SESSION_SUSPICIOUS_WARNINGS] = REMEMBERED("suspicious_warnings"),
+    [SESSION_UNCONFIRMED_DDL] = REMEMBERED("unconfirmed_ddl"),
     [SESSION_PREPARES_AS] = REMEMBERED("prepares_as"),
     [SESSION_RUNS_PREPARED] = REMEMBERED("runs_prepared"),
     [SESSION_UNUSUAL_SETTINGS] = REMEMBERED("unusual_settings"),

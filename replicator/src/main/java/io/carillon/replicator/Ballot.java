@@ -382,6 +382,9 @@ final class Ballot {
         }
         if (mine != null ? mine.matches(decision) : hash == decision) {
             node.saved.agreed(seqno);
+            if (mine != null && decision == Votes.SUCCESS && node.application != null) {
+                node.application.onSuccessAgreed(seqno);
+            }
         } else {
             lose(seqno, decision, hash, mine != null ? mine.error() : "the result of the donor of its data");
         }

@@ -77,6 +77,29 @@ class SkipVotingTest {
     }
 
     @Test
+    void anOriginThatAsksHearsOfItsSuccessWhenAMajorityHasApplied() {
+        final ToyServer c = cluster.joined("c");
+        final long seqno = writeThatFailsOn(b, c);
+        origin.replicator.vote(seqno, Votes.SUCCESS, "");
+        cluster.settle();
+        assertFalse(origin.events.contains("success agreed " + seqno), "no other server has applied it");
+        goOn(b);
+        assertTrue(origin.events.contains("success agreed " + seqno));
+        voteToSkip(seqno, c);
+        assertEquals(List.of(false, false, true), List.of(isInconsistent(origin), isInconsistent(b), isInconsistent(c)));
+    }
+
+    @Test
+    void anOriginThatAsksHearsOfNoSuccessIfTheMajoritySkips() {
+        final ToyServer c = cluster.joined("c");
+        final long seqno = writeThatFailsOn(b, c);
+        origin.replicator.vote(seqno, Votes.SUCCESS, "");
+        voteToSkip(seqno, b, c);
+        assertTrue(isInconsistent(origin));
+        assertFalse(origin.events.contains("success agreed " + seqno));
+    }
+
+    @Test
     void aVoteWhoseAnswerWasLostIsAnsweredAgain() {
         final ToyServer c = cluster.joined("c");
         final long seqno = writeThatFailsOn(b, c);

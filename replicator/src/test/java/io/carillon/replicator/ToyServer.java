@@ -424,6 +424,11 @@ public final class ToyServer implements ReplicatedApplication {
     }
 
     @Override
+    public void onSuccessAgreed(final long seqno) {
+        events.add("success agreed " + seqno);
+    }
+
+    @Override
     public void onInconsistent(final String reason) {
         events.add("inconsistent " + reason);
     }

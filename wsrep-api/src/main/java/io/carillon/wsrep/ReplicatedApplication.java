@@ -139,6 +139,11 @@ public interface ReplicatedApplication {
         // Only an application that votes for skipping waits for this.
     }
 
+    /** The group keeps the write set {@code seqno}, as this application has voted. No later failure of another member can undo that. */
+    default void onSuccessAgreed(final long seqno) {
+        // Only an application that votes for success waits for this.
+    }
+
     /** The node may not go on with its state (it lost a vote, or its history differs). */
     void onInconsistent(String reason);
 

@@ -82,7 +82,8 @@ public interface ReplicationEngine {
     /**
      * This node's result of applying {@code seqno}, for the group to vote on: 0, or a hash of the error. An application that has rolled
      * the write set back may say 1 instead, and repeat that until it gets {@link ReplicatedApplication#onSkipAgreed} or has to leave.
-     * An application that leaves whatever the group decides says -1, and has no vote from then on.
+     * An application that leaves whatever the group decides says -1, and has no vote from then on. An application that says 0 makes the
+     * other members vote, too, and repeats that until it gets {@link ReplicatedApplication#onSuccessAgreed} or has to leave.
      */
     void vote(long seqno, long hash, String error);
 

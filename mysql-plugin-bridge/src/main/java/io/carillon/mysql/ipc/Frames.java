@@ -79,6 +79,7 @@ public final class Frames {
     public static final int LONG_DDL = 68;
     public static final int DDL_IN_GROUP = 69;
     public static final int NOTICES = 70;
+    public static final int SUCCESS_AGREED = 71;
 
     /** HELLO flag: the server was asked for its request, and waits for a snapshot. */
     public static final int HELLO_AWAITS_SNAPSHOT = 1;
@@ -100,6 +101,8 @@ public final class Frames {
     public static final int WELCOME_TAKES_NOTICES = 128;
     /** WELCOME flag: the node encrypts its log. */
     public static final int WELCOME_ENCRYPTS_LOG = 256;
+    /** WELCOME flag: the sidecar answers a VOTE for success. */
+    public static final int WELCOME_TAKES_SUCCESS_VOTES = 512;
     /** SERVER flag: the provider knows RELEASED_WANTED. */
     public static final int SERVER_TAKES_WANTED = 1;
     /** SERVER flag: the provider knows OPTIONS_CHANGED. */

@@ -276,6 +276,11 @@ final class ProviderFeed implements ReplicatedApplication {
     }
 
     @Override
+    public void onSuccessAgreed(final long seqno) {
+        out.begin(Frames.SUCCESS_AGREED, 0, 0).i64(seqno).end();
+    }
+
+    @Override
     public void onInconsistent(final String reason) {
         fed += out.begin(Frames.INCONSISTENT, 0, 0).str(reason).end();
     }

@@ -1,0 +1,44 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "confirmation.h"
+
+#include "mysql/node/node.h"
+#include "mysql/server/settings.h"
+#include "order/success_vote.h"
+#include "sql/table_ddl.h"
+
+static bool gives_up(void) { return server.is_killed(server.current_thread()) || !node_is_ready(); }
+
+// The server would release the statement's locks only after the wait, which lasts as long as the other nodes need for an ALTER TABLE. A
+// statement with a query keeps them, since the server has yet to clean that query up, and needs its tables for that.
+static void release_tables(THD *thread, const struct audit_query *query, enum statement_kind kind) {
+    const struct statement statement = {query->text ? query->text : "", query->length, server_sql_mode(thread), server.version};
+    const bool has_no_query = kind == STATEMENT_TRIGGER || (kind == STATEMENT_TABLE && !table_ddl_read(&statement).creates);
+    if (has_no_query && server.close_tables && !server.has_transaction(thread)) {
+        server.close_tables(thread);
+    }
+}
+
+void confirmation_await(THD *thread, const struct audit_query *query, enum statement_kind kind) {
+    if (!kind_is_ddl(kind)) {
+        return;
+    }
+    uint64_t *unconfirmed = session_value(thread, SESSION_UNCONFIRMED_DDL);
+    const int64_t seqno = (int64_t)*unconfirmed;
+    *unconfirmed = 0;
+    if (seqno == 0 || query->status != 0 || server.is_replica_thread(thread)) {
+        return;
+    }
+    release_tables(thread, query, kind);
+    if (success_vote(node_provider(), seqno, gives_up)) {
+        return;
+    }
+    if (node_provider()->inconsistent) {
+        server_raise(ER_ERROR_DURING_COMMIT, "The other nodes have not confirmed this statement, and this node has lost a vote and leaves "
+                     "the cluster. Their error logs say what they could not apply. Check there whether the statement has taken effect");
+    } else {
+        server_raise(ER_ERROR_DURING_COMMIT, "This node has committed the statement, but the wait for the other nodes was interrupted. "
+                     "Check on another node whether the statement has taken effect");
+    }
+}
