@@ -225,6 +225,15 @@ def test_odd_session_that_has_waited_for_a_new_division_leaves_no_table_open(sha
     group.require_equal('d')
 
 
+def test_writes_without_the_binary_log_are_counted(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', *KEYED)
+    before = [int(group.status(node, 'wsrep_writes_with_sql_log_bin_off')) for node in group.nodes]
+    group.sql(1, 'insert into t values (2)', 'set sql_log_bin = 0', 'create temporary table own (id int)', 'insert into own values (1)',
+              'select * from t', 'update t set id = 3 where id = 2', 'create index i on t (id)', database='d')
+    assert [int(group.status(node, 'wsrep_writes_with_sql_log_bin_off')) - before[node - 1] for node in group.nodes] == [2, 0, 0]
+
+
 @pytest.mark.full
 def test_ddl_gets_its_ok_when_another_node_has_it_and_keeps_no_lock_until_then(shared_mysql_group):
     group = shared_mysql_group

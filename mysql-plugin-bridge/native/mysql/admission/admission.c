@@ -35,6 +35,8 @@
 // Appliers may be at a long statement, with which the session's next transaction has nothing to do.
 #define CATCH_UP_PATIENCE SECOND
 
+static _Atomic uint64_t unlogged_writes;
+
 static bool replicates(const THD *thread) { return !sql_is_own_thread() && server.binlog_format(thread) != BINLOG_OFF; }
 
 static bool takes_clients(void) {
@@ -106,6 +108,8 @@ int admission_write(struct observed *observed, int *refusals) {
     if (replicates(thread)) {
         *refusals += !may_write(thread, observed);
         evaluation_statement_writes(thread);
+    } else if (!sql_is_own_thread() && observed_caches(observed)->table_count > 0) { // temporary tables are not among them
+        unlogged_writes++;
     }
     return 0;
 }
@@ -261,6 +265,12 @@ static void judge_opening_again(THD *thread, const struct audit_query *query) {
     text_free(&converted);
 }
 
+// The server announces neither DDL nor the rows of a BINLOG statement as writes.
+static bool is_unlogged_change(THD *thread, const struct audit_query *query, enum statement_kind kind) {
+    return (kind_is_ddl(kind) || kind == STATEMENT_ROW_EVENTS) && !replicates(thread) && query->text &&
+           !statement_is_about(&(struct statement){query->text, query->length, server_sql_mode(thread), server.version}, "TEMPORARY ");
+}
+
 int admission_command(THD *thread, const struct audit_command *command) {
     if (!settings.is_on || sql_is_own_thread()) {
         return 0;
@@ -308,6 +318,9 @@ int admission_audit(THD *thread, int event_class, const void *event) {
         if (query->status == 0) {
             channels_follow(kind);
         }
+        if (query->status == 0 && is_unlogged_change(thread, query, kind)) {
+            unlogged_writes++;
+        }
         evaluation_statement_ends(thread, kind);
         opening_statement_ends(thread);
         turn_end(thread, query->command);
@@ -326,3 +339,4 @@ int admission_audit(THD *thread, int event_class, const void *event) {
 }
 
 void admission_release(THD *thread) { turn_end(thread, ANY_COMMAND); }
+uint64_t admission_unlogged_writes(void) { return unlogged_writes; }

@@ -19,5 +19,7 @@ int admission_parse(THD *thread, const struct audit_parse *parse);
 int admission_audit(THD *thread, int event_class, const void *event);
 // A session ends.
 void admission_release(THD *thread);
+// How many statements of sessions with sql_log_bin=0 have written rows or changed definitions.
+uint64_t admission_unlogged_writes(void);
 
 #endif

@@ -4,6 +4,7 @@
 #include "shown.h"
 
 #include "membership.h"
+#include "mysql/admission/admission.h"
 #include "mysql/apply/blockers.h"
 #include "mysql/replica/channels.h"
 #include "mysql/replica/role.h"
@@ -78,6 +79,7 @@ static void add_servers(struct listing *listing) {
     add_text(listing, "provider_vendor", "The Carillon authors");
     add_text(listing, "provider_version", PROVIDER_VERSION);
     add_text(listing, "ready", node_is_ready() ? "ON" : "OFF");
+    add_number(listing, "writes_with_sql_log_bin_off", (int64_t)admission_unlogged_writes());
     add_number(listing, "applier_thread_count", now.is_connected ? (int64_t)settings.appliers : 0);
 }
 
