@@ -116,6 +116,24 @@ PROGRAMS = {
         'select v from t order by id', [7, 9]),
     'own full-text ids': (('create table t (FTS_DOC_ID bigint unsigned auto_increment primary key, s text, fulltext (s))',
                            *["insert into t (s) values ('bell')"] * 60), "select count(*) from t where match (s) against ('bell')", [60]),
+    'copied members and defaults': (
+        ("create table s (id int primary key, e enum('👍', '?', '👎', 'it''s\\\\?') default '👎', u set('a', 'b', '👎') charset utf16, "
+         "b enum('?', x'ff') charset binary, f float default 1.2345678)", "insert into s (id, u, b) values (1, '👎', '?')",
+         'create view v as select id, e as renamed from s', 'create table of_view select * from v',
+         "create table t (own enum('🔔', '?') not null default '🔔', g float default -7.6543215) select * from s"),
+        "select concat_ws(' ', own, e, convert(u using utf8mb4), hex(b), renamed, default(f) + 0e0, default(g) + 0e0) from t, of_view",
+        ['🔔 👎 👎 3F 👎 1.234570026397705 -7.654321670532227']),
+    'generated key beside exact values': (
+        ('set sql_generate_invisible_primary_key = ON, show_create_table_verbosity = ON', "set sql_mode = 'ANSI,NO_BACKSLASH_ESCAPES'",
+         """create table "t(" (e enum('👍', '👎', '\\'), f float default 1.2345678) comment 'a\\b'""",
+         """insert into "t(" (e) values ('👎'), ('\\')"""),
+        "select concat_ws(' ', e, default(f) + 0e0) from `t(` order by my_row_id", ['👎 1.2345677614212036', '\\ 1.2345677614212036']),
+    'comment of a routine': (
+        ("set sql_mode = 'NO_BACKSLASH_ESCAPES'",
+         "create function f() returns enum('\\') comment 'first' deterministic comment 'a\\b\nc' return 1",
+         "create procedure p() comment '' create table t (id int) comment 'of the table'"),
+        "select concat(routine_comment, ifnull(dtd_identifier, '')) from information_schema.routines where routine_schema = 'd' order by 1",
+        ['', "a\\b\ncenum('\\\\')"]),
     'statistics of one server': (
         ('set sql_log_bin = 0', "insert into mysql.innodb_table_stats values ('d', 'x', now(), 1, 1, 1)", 'set sql_log_bin = 1',
          "delete from mysql.innodb_table_stats where database_name = 'd' and table_name = 'x'"),
@@ -166,11 +184,34 @@ def test_creator_of_a_routine_has_the_same_privileges_on_all_nodes(shared_mysql_
 
 def test_empty_password_does_not_expire_on_other_nodes(shared_mysql_group):
     group = shared_mysql_group
-    fresh(group, 'd', "create user a identified by 'x', b identified by 'x', c identified by 'x'",
-          "alter user a identified by '', b identified by 'y'", 'alter user c identified with caching_sha2_password')
-    query = "select concat(password_expired, length(authentication_string)) from mysql.user where user in ('a', 'b', 'c') order by user"
-    assert column_on_all(group, query) == [['N0', 'N70', 'Y0']] * 3
-    group.sql(1, 'drop user a, b, c')
+    fresh(group, 'd', "create user a identified by 'x', b identified by 'x', c identified by 'x', e identified by 'x'",
+          "alter user a identified by '', b identified by 'y'", 'alter user c identified with caching_sha2_password',
+          "alter user e identified with caching_sha2_password as ''")
+    query = "select concat(password_expired, length(authentication_string)) from mysql.user where length(user) = 1 order by user"
+    assert column_on_all(group, query) == [['N0', 'N70', 'Y0', 'N0']] * 3
+    group.sql(1, 'drop user a, b, c, e')
+
+
+@pytest.mark.parametrize('mode', ['', 'NO_BACKSLASH_ESCAPES'])
+def test_names_of_certificates_are_the_same_on_all_nodes(shared_mysql_group, mode):
+    group = shared_mysql_group
+    issuer, subject = "/O=Baker's Trust' account lock -- ", '/CN=Smith\\, Jöhn\\'
+    with group.connect(1) as connection:
+        run(connection, f"set sql_mode = '{mode}'")
+        warned = run(connection, f"create user cert require issuer {connection.escape(issuer)} and subject {connection.escape(subject)} "
+                     "password require current comment 'it''s'", 'show warnings')
+    assert 'without escapes' in warned[0][2]
+    query = "select concat(x509_issuer, x509_subject, account_locked) from mysql.user where user = 'cert'"
+    fresh(group, 'd')
+    assert column_on_all(group, query) == [[f'{issuer}{subject}N'.encode()]] * 3
+    group.sql(1, 'drop user cert')
+
+
+def test_grant_on_a_table_and_its_column_reaches_all_nodes(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', 'create table t (id int primary key)', 'create user both_ways', 'grant select, select (id) on t to both_ways')
+    assert column_on_all(group, "select column_priv from mysql.columns_priv where user = 'both_ways'") == [['Select']] * 3
+    group.sql(1, 'drop user both_ways')
 
 
 def test_account_that_expires_its_own_password_stops_no_applier(shared_mysql_group):

@@ -37,6 +37,8 @@ HAZARDS = {
     'cascade to an index on the hour': (
         'write to d.c,', *KEYED, 'create table c (id int primary key, at timestamp, index ((hour(at))), '
         'foreign key (id) references t (id) on delete cascade)', "set time_zone = '-11:00'", 'delete from t'),
+    'copy of members from two tables': ('before the SELECT', "create table a (e enum('👍'))", "create table b (f enum('👎'))",
+                                        'create table t select * from a, b'),
     'hour for rows without a key': ('time_zone', 'create table t (at timestamp)', "set time_zone = '-11:00'",
                                     'alter table t add h int as (hour(at)) stored'),
     'new index on the hour': ('time_zone', 'create table t (id int primary key, at timestamp, h int as (hour(at)))',

@@ -4,6 +4,7 @@
 #include "statement.h"
 
 #include <string.h>
+#include <strings.h>
 
 struct statement statement_without_settings(struct statement statement) {
     const struct statement whole = statement;
@@ -53,6 +54,19 @@ bool statement_assigns(const struct statement *statement, const char *variable) 
         }
         is_for_next_start = token_is(token_is(lexer.token, ". ") ? lexer.before : lexer.token, "PERSIST_ONLY ");
     }
+    return false;
+}
+
+bool statement_names_table(const struct statement *statement, const char *current, const char *database, const char *table) {
+    struct token qualifier = {.kind = TOKEN_END};
+    struct lexer lexer = lexer_begin(statement);
+    do {
+        if (token_is_name(lexer.token) && token_spells(lexer.token, table) &&
+            (token_is_name(qualifier) ? token_spells(qualifier, database) : !*current || strcasecmp(current, database) == 0)) {
+            return true;
+        }
+        qualifier = token_is(lexer.token, ". ") ? lexer.before : (struct token){.kind = TOKEN_END};
+    } while (lexer_advance(&lexer));
     return false;
 }
 

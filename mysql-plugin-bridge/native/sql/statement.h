@@ -17,6 +17,8 @@ bool statement_begins_with(const struct statement *statement, const char *words)
 bool statement_is_about(const struct statement *statement, const char *words);
 // Whether it is a SET that changes this system variable now. PERSIST_ONLY does not.
 bool statement_assigns(const struct statement *statement, const char *variable);
+// Whether any of its names may be that table. `current` is the database of the names that have none; if it is empty, any database is.
+bool statement_names_table(const struct statement *statement, const char *current, const char *database, const char *table);
 // RESET MASTER, and SET GLOBAL gtid_purged.
 bool statement_changes_gtids(const struct statement *statement);
 // An applier has no session of the client to ask for the statement's kind, and needs these two.

@@ -126,9 +126,10 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
     struct text names = {0};
     struct text fields = {0};
     struct text annotation = {0};
+    struct text corrected = {0};
     names_of_ddl(kind, statement, database, &names);
     ddl_session_annotate(server.current_thread(), changes->thread_id, kind, statement, query, &fields);
-    rewriting_annotate(server.current_thread(), kind, event, &fields);
+    rewriting_correct(server.current_thread(), kind, event, &fields, &corrected);
     upgrade_add_version(&fields);
     if (fields.length > 0) {
         annotation_add_event(&fields, &annotation);
@@ -143,8 +144,9 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
         if (annotation.length > 0) {
             add_data(changes, bytes_of_text(&annotation));
         }
-        add_data(changes, event);
+        add_data(changes, corrected.length > 0 ? bytes_of_text(&corrected) : event);
     }
+    text_free(&corrected);
     text_free(&names);
     text_free(&fields);
     text_free(&annotation);

@@ -9,7 +9,8 @@
 #include "mysql/statements/kinds.h"
 #include "write_set/binlog.h"
 
-// Adds the fields of an annotation, at the commit of that DDL. Where no field helps, `fields` has failed and the client has its error.
-void rewriting_annotate(THD *thread, enum statement_kind kind, struct bytes event, struct text *fields);
+// At the commit of that DDL. Adds the fields of an annotation, and an event that travels instead if the logged text needs a correction.
+// Where neither helps, `fields` has failed and the client has its error.
+void rewriting_correct(THD *thread, enum statement_kind kind, struct bytes event, struct text *fields, struct text *corrected_event);
 
 #endif

@@ -50,6 +50,8 @@ char *sql_value(struct sql *sql, const char *format, ...) __attribute__((format(
 void sql_act_as(struct sql *sql, const char *user, const char *host);
 // Sets the session's max_allowed_packet, which no statement can do. 0: the global value.
 void sql_limit_packets(struct sql *sql, uint64_t bytes);
+// Assignments for a session that is about to open a client's table. The global values may have changed since it began: see opening.h.
+#define SQL_OPENS_AS_CLIENTS "div_precision_increment = DEFAULT, lc_time_names = DEFAULT"
 // The sql_mode of these sessions.
 unsigned long long sql_own_mode(void);
 // Gives the variables by which statements are read the values of a new session again.
