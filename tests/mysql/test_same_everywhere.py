@@ -92,6 +92,7 @@ PROGRAMS = {
          'update t x join t y on x.id = y.n set x.n = y.id, y.n = x.id'), 'select count(*) from t', [6]),
     'functional index as a dump has it': (
         ("set sql_mode = 'NO_AUTO_VALUE_ON_ZERO'", 'create table t (n int(11), c varchar(9), index ((n % 5))) charset utf8mb3',
+         'create table warned (id int primary key, n int, key one (n), key two (n), key ((n % 5)), f float(7, 2), s text, fulltext (s))',
          'alter table t disable keys', "insert into t values (1, 'a'), (1, 'a'), (1, NULL), (1, '')", 'alter table t enable keys',
          "update t set c = NULL where c = 'a'"), 'select count(*) from t where c is null', [3]),
     'generated key and functional index': (
@@ -134,6 +135,17 @@ PROGRAMS = {
          "create procedure p() comment '' create table t (id int) comment 'of the table'"),
         "select concat(routine_comment, ifnull(dtd_identifier, '')) from information_schema.routines where routine_schema = 'd' order by 1",
         ['', "a\\b\ncenum('\\\\')"]),
+    'harmless writes in a time zone': (
+        ('create table visits (id int primary key, at timestamp, key ((date(at))))', 'create table t (id int primary key)',
+         'create table samples (id int primary key, timestamp bigint, hour bigint as (timestamp div 3600), key (hour), '
+         "d date, key ((date_format(d, '%Y-%m'))))",
+         'create table users (mail varchar(9) primary key, key ((lower(mail))))', 'insert into visits values (1, now())',
+         'create database if not exists other', 'create table other.visits (id int primary key)',
+         "set time_zone = '+02:00', lc_time_names = 'de_DE'", 'insert into t select count(*) from visits',
+         'update t join visits v using (id) set t.id = 2', 'delete t from t join visits using (id)',
+         'delete from t where id in (select id from visits)', 'insert into samples (id, timestamp) values (1, 1)',
+         'insert into other.visits values (1)', 'use other', 'update visits set id = 2', 'drop database other',
+         "set sql_mode = 'ALLOW_INVALID_DATES'", "insert into d.users values ('A')"), 'select id from t', [2]),
     'statistics of one server': (
         ('set sql_log_bin = 0', "insert into mysql.innodb_table_stats values ('d', 'x', now(), 1, 1, 1)", 'set sql_log_bin = 1',
          "delete from mysql.innodb_table_stats where database_name = 'd' and table_name = 'x'"),

@@ -13,6 +13,8 @@ HEAP = ('create table t (v int)', 'insert into t values (1)')
 KEYED = ('create table t (id int primary key)', 'insert into t values (1)')
 THIRDS = ('create table thirds (id int primary key, q double as (id / 3) stored)', 'set div_precision_increment = 12')
 FUNCTIONAL = ('create table t (n int, c varchar(9), index ((n % 5)))',)
+VISITS = ('create table visits (id int primary key, at timestamp, index ((hour(at))))', 'insert into visits values (1, now())')
+OWN_ZONE = "set time_zone = '-11:00'"
 LONG_KEY = 'create table t (id int primary key, c varchar(300), index ((lower(c))))'
 OWN_MYISAM = ('set sql_log_bin = 0', 'create table own (id int) engine = MyISAM', 'set sql_log_bin = 1')
 # The words of the message, and the statements; the last one is refused.
@@ -37,6 +39,13 @@ HAZARDS = {
     'cascade to an index on the hour': (
         'write to d.c,', *KEYED, 'create table c (id int primary key, at timestamp, index ((hour(at))), '
         'foreign key (id) references t (id) on delete cascade)', "set time_zone = '-11:00'", 'delete from t'),
+    'view on an index on the hour': ('write to d.visits,', *VISITS, 'create view v as select * from visits', OWN_ZONE,
+                                     'insert into v select 2, now()'),
+    'join with an index on the hour': ('write to d.visits,', *KEYED, *VISITS, OWN_ZONE,
+                                       'update t join visits as v using (id) set t.id = 2, v.at = null'),
+    'trigger to an index on the hour': ('write to d.visits,', *KEYED, *VISITS,
+                                        'create trigger z before delete on t for each row delete from visits', OWN_ZONE, 'use mysql',
+                                        'delete from d.t'),
     'copy of members from two tables': ('before the SELECT', "create table a (e enum('👍'))", "create table b (f enum('👎'))",
                                         'create table t select * from a, b'),
     'hour for rows without a key': ('time_zone', 'create table t (at timestamp)', "set time_zone = '-11:00'",
@@ -108,6 +117,9 @@ HAZARDS = {
     'NULL beside a functional index': ('Add a primary key', *FUNCTIONAL, 'insert into t values (1, NULL)', "update t set c = ''"),
     'empty string beside a functional index': ('Add a primary key', *FUNCTIONAL, "insert into t values (1, '')", 'delete from t'),
     'long functional key': ('STRICT_TRANS_TABLES', "set sql_mode = ''", f'{LONG_KEY} row_format = compact'),
+    'long functional key without counters': (
+        'STRICT_TRANS_TABLES', "update performance_schema.threads set instrumented = 'NO' where processlist_id = connection_id()",
+        "set sql_mode = ''", f'{LONG_KEY} row_format = compact'),
     'long functional key of a copy': ('STRICT_TRANS_TABLES', "set sql_mode = ''",
                                       f"{LONG_KEY} row_format = compact select 1 as id, 'a' as c"),
     'functional key that becomes too long': ('STRICT_TRANS_TABLES', LONG_KEY, "insert into t values (1, 'a')",

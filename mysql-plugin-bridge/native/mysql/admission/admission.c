@@ -30,8 +30,6 @@
 #include "write_set/mixed.h"
 #include "wsrep/api.h"
 
-#include <stdio.h>
-
 // Appliers may be at a long statement, with which the session's next transaction has nothing to do.
 #define CATCH_UP_PATIENCE SECOND
 
@@ -100,7 +98,7 @@ static bool may_write(THD *thread, const struct observed *observed) {
         server.roll_back_all(thread, 1);
         return false;
     }
-    return virtual_indexes_allow(thread, caches);
+    return virtual_indexes_allow(thread, observed);
 }
 
 int admission_write(struct observed *observed, int *refusals) {
@@ -114,14 +112,9 @@ int admission_write(struct observed *observed, int *refusals) {
     return 0;
 }
 
-static void on_database(void *name, const char *const *fields) { snprintf(name, NAME_BYTES, "%s", fields[0]); }
-
 // False: the client has its error.
 static bool find_database(const struct audit_query *query, char database[NAME_BYTES]) {
-    char id[24];
-    snprintf(id, sizeof id, "%lu", query->thread_id);
-    if (!node_is_ready() || !errand_select(on_database, database, "SELECT processlist_db FROM performance_schema.threads WHERE "
-                                           "processlist_id = CAST(? AS UNSIGNED)", (const char *[]){id})) {
+    if (!node_is_ready() || !names_current_database(query->thread_id, database)) {
         channels_interrupted(server.current_thread());
         error_not_ready();
         return false;
@@ -275,6 +268,7 @@ int admission_command(THD *thread, const struct audit_command *command) {
     if (!settings.is_on || sql_is_own_thread()) {
         return 0;
     }
+    *session_value(thread, SESSION_ID) = command->thread_id;
     prepared_command_begins(thread, command);
     return command->command == COMMAND_FIELD_LIST && !opening_allows(thread, NULL);
 }
@@ -303,6 +297,7 @@ int admission_audit(THD *thread, int event_class, const void *event) {
     }
     const struct audit_query *query = event;
     const enum statement_kind kind = kind_of_command(query->command);
+    *session_value(thread, SESSION_ID) = query->thread_id; // events of the scheduler and replica threads have no commands
     prepared_follow(thread, query, kind);
     if (kind == STATEMENT_MAINTENANCE) {
         backup_locks_expect();

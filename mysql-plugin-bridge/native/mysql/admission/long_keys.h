@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // Without a strict sql_mode the server shortens a key that is too long, and warns of that. If the key is an expression, each server that
-// later uses the table crashes. The new definition cannot be read before its commit, so the warning is the only sign.
+// later uses the table crashes. The new definition cannot be read before its commit, so that warning is the only sign.
 #ifndef CARILLON_MYSQL_LONG_KEYS_H
 #define CARILLON_MYSQL_LONG_KEYS_H
 

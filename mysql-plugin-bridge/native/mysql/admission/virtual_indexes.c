@@ -8,6 +8,8 @@
 #include "mysql/commit/evaluation.h"
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
+#include "mysql/statements/names.h"
+#include "sql/written_tables.h"
 #include "strict.h"
 
 #include <limits.h>
@@ -24,12 +26,14 @@ struct indexed {
 
 static const char CANDIDATES[] = "SELECT table_schema, table_name FROM information_schema.columns WHERE extra LIKE 'VIRTUAL GENERATED%' "
                                  "UNION SELECT table_schema, table_name FROM information_schema.statistics WHERE column_name IS NULL";
-static const char CASCADES[] =
+// Each row has what a statement may name, and a table that it then writes to.
+static const char CASCADES_AND_VIEWS[] =
     "SELECT unique_constraint_schema, referenced_table_name, constraint_schema, table_name FROM information_schema.referential_constraints "
-    "WHERE delete_rule IN ('CASCADE', 'SET NULL') OR update_rule IN ('CASCADE', 'SET NULL')";
+    "WHERE delete_rule IN ('CASCADE', 'SET NULL') OR update_rule IN ('CASCADE', 'SET NULL') "
+    "UNION ALL SELECT view_schema, view_name, table_schema, table_name FROM information_schema.view_table_usage";
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static struct text tables; // those with such an index, and those whose cascades reach one
+static struct text tables; // those with such an index, and the tables and views through which a write reaches one
 static bool is_known;
 static uint64_t as_of; // catalog_changes()
 
@@ -84,16 +88,30 @@ static bool read_tables(struct sql *sql, void *context) {
     }
     while (ok && has_grown && !tables.failed) {
         has_grown = false;
-        ok = sql_select(sql, on_cascade, &has_grown, "%s", CASCADES);
+        ok = sql_select(sql, on_cascade, &has_grown, "%s", CASCADES_AND_VIEWS);
     }
     return ok && !tables.failed;
 }
 
-// The server tells the names of the statement's tables, but neither their databases nor which of them it only reads.
-static bool allows(const struct evaluation *evaluation, const char *table) {
+// Under the lock. The server tells the names of all open tables, but neither their databases nor which of them it only reads.
+static bool has_suspect(const struct evaluation *evaluation, const struct observed_caches *caches) {
+    for (size_t i = 0; i < table_count(); i++) {
+        for (unsigned j = 0; j < caches->table_count; j++) {
+            if (strcasecmp(table_at(i)->table, caches->tables[j].name) == 0 &&
+                evaluation_unlike_server(evaluation, table_at(i)->variables)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+// Under the lock. An empty database stands for any.
+static bool allows(const struct evaluation *evaluation, const char *database, const char *table) {
     for (size_t i = 0; i < table_count(); i++) {
         const struct indexed *indexed = table_at(i);
-        const char *own = strcasecmp(indexed->table, table) == 0 ? evaluation_unlike_server(evaluation, indexed->variables) : NULL;
+        const bool is_meant = strcmp(indexed->table, table) == 0 && (!*database || strcmp(indexed->database, database) == 0);
+        const char *own = is_meant ? evaluation_unlike_server(evaluation, indexed->variables) : NULL;
         if (own) {
             return strict_allows("This statement may write to %s.%s, whose index has a virtual value that may depend on %s. Another value "
                                  "than the global one would damage the index. Set that value, or index a STORED column. Make dumps with "
@@ -103,7 +121,36 @@ static bool allows(const struct evaluation *evaluation, const char *table) {
     return true;
 }
 
-bool virtual_indexes_allow(THD *thread, const struct observed_caches *caches) {
+// Under the lock. Each statement of a trigger or function is judged by itself, with its own text and database.
+static bool allows_targets(THD *thread, const struct evaluation *evaluation, const struct observed *observed) {
+    char database[NAME_BYTES];
+    if (!names_current_database(observed->thread_id, database)) {
+        error_not_ready();
+        return false;
+    }
+    const struct server_text query = server.query(thread);
+    const struct bytes text = {(const uint8_t *)(query.at ? query.at : ""), query.length};
+    struct text converted = {0};
+    struct text targets = {0};
+    const struct statement statement = names_readable(text, server.client_charset(thread), server_sql_mode(thread), &converted);
+    const bool is_read = written_tables_add(&statement, database, &targets);
+    names_fold(&targets);
+    bool ok = true;
+    if (is_read && !targets.failed && !converted.failed) {
+        for (const char *its_database = NULL, *table = NULL; ok && names_next(&targets, &its_database, &table);) {
+            ok = allows(evaluation, its_database, table);
+        }
+    } else {
+        for (unsigned i = 0; ok && i < observed_caches(observed)->table_count; i++) {
+            ok = allows(evaluation, "", observed_caches(observed)->tables[i].name);
+        }
+    }
+    text_free(&converted);
+    text_free(&targets);
+    return ok;
+}
+
+bool virtual_indexes_allow(THD *thread, const struct observed *observed) {
     const struct evaluation evaluation = evaluation_of_session(thread);
     if (!evaluation_unlike_server(&evaluation, UINT_MAX)) {
         return true;
@@ -114,13 +161,10 @@ bool virtual_indexes_allow(THD *thread, const struct observed_caches *caches) {
         as_of = now;
         is_known = errand_run(read_tables, NULL);
     }
-    bool ok = is_known;
-    if (!ok) {
+    if (!is_known) {
         error_not_ready();
     }
-    for (unsigned i = 0; ok && i < caches->table_count; i++) {
-        ok = allows(&evaluation, caches->tables[i].name);
-    }
+    const bool ok = is_known && (!has_suspect(&evaluation, observed_caches(observed)) || allows_targets(thread, &evaluation, observed));
     pthread_mutex_unlock(&lock);
     return ok;
 }

@@ -9,6 +9,6 @@
 #include "mysql/server/server.h"
 
 // False: the client has its error.
-bool virtual_indexes_allow(THD *thread, const struct observed_caches *caches);
+bool virtual_indexes_allow(THD *thread, const struct observed *observed);
 
 #endif

@@ -13,17 +13,17 @@
 #include <string.h>
 #include <strings.h>
 
-// Any expression may depend on sql_mode.
-enum { ANY_EXPRESSION = 1U << VARIABLE_SQL_MODE };
+enum { ON_TIME_ZONE = 1U << VARIABLE_TIME_ZONE, ON_SQL_MODE = 1U << VARIABLE_SQL_MODE, ON_LOCALE = 1U << VARIABLE_LOCALE };
 
-// A type or a function, and the variable that it reads.
-static const struct {
-    const char *word;
-    enum server_variable variable;
-} READERS[] = {
-    {"timestamp", VARIABLE_TIME_ZONE}, {"from_unixtime", VARIABLE_TIME_ZONE},     {"date_format", VARIABLE_LOCALE},
-    {"time_format", VARIABLE_LOCALE},  {"aes_encrypt", VARIABLE_ENCRYPTION_MODE}, {"aes_decrypt", VARIABLE_ENCRYPTION_MODE},
-};
+// The modes in question change only dates, times and the padding of CHAR. These types and words, as the dictionary writes them, have to do
+// with none of that.
+#define TYPES_WITHOUT_MODES                                                                                                                \
+    "tinyint smallint mediumint int bigint decimal float double bit varchar binary varbinary tinytext text mediumtext longtext tinyblob "  \
+    "blob mediumblob longblob enum set json "
+#define WORDS_WITHOUT_MODES                                                                                                                \
+    "and or xor not is null in between like true false div case when then else end if ifnull nullif coalesce least greatest abs floor "    \
+    "ceiling round lower upper concat concat_ws left right substr substring_index trim ltrim rtrim replace reverse length char_length "    \
+    "md5 sha sha2 crc32 hex unhex json_extract json_unquote cast as signed unsigned char charset array collate "
 
 struct column_use {
     char name[NAME_BYTES];
@@ -42,16 +42,56 @@ static size_t column_count(const struct reading *reading) { return reading->colu
 
 static struct column_use *column_at(const struct reading *reading, size_t i) { return (struct column_use *)reading->columns.at + i; }
 
+// From the name of DATE_FORMAT or TIME_FORMAT on. Only names of days and months depend on the locale.
+static bool may_format_names(struct lexer lexer) {
+    struct lexer last_comma = lexer;
+    for (int depth = 0; lexer_advance(&lexer) && (depth += token_is(lexer.token, "( ") - token_is(lexer.token, ") ")) > 0;) {
+        last_comma = depth == 1 && token_is(lexer.token, ", ") ? lexer : last_comma;
+    }
+    while (lexer_advance(&last_comma) && token_is(last_comma.token, "_utf8mb4 _utf8mb3 _utf8 _latin1 _ascii ")) {
+    }
+    const struct token format = last_comma.token;
+    bool may = format.kind != TOKEN_QUOTED || token_is_name(format) || !token_is(lexer_peek(last_comma), ") ");
+    for (size_t i = 1; !may && i < format.length; i++) {
+        may = format.at[i - 1] == '%' && strchr("abMW\\", format.at[i]);
+    }
+    return may;
+}
+
+static unsigned variables_of_function(const struct lexer *lexer) {
+    const struct token name = token_unquoted(lexer->token);
+    if (token_is(name, "DATE_FORMAT TIME_FORMAT ")) {
+        return may_format_names(*lexer) ? ON_LOCALE : 0;
+    }
+    if (token_is(name, "AES_ENCRYPT AES_DECRYPT ")) {
+        return 1U << VARIABLE_ENCRYPTION_MODE;
+    }
+    return token_is(name, "FROM_UNIXTIME ") ? ON_TIME_ZONE : 0;
+}
+
+// TIMESTAMP is no reserved word. As a type it follows the name of a column, and as a literal a string follows it.
+static bool is_timestamp_type(const struct lexer *lexer) {
+    return token_is(lexer->token, "TIMESTAMP ") &&
+           ((lexer->before.kind != TOKEN_SIGN && !token_is(lexer->before, "ADD CHANGE COLUMN DROP ")) ||
+            lexer_peek(*lexer).kind == TOKEN_QUOTED);
+}
+
+static bool may_depend_on_modes(struct token word) {
+    return word.kind == TOKEN_WORD && *word.at != '_' && (*word.at < '0' || *word.at > '9') && !token_is(word, WORDS_WITHOUT_MODES) &&
+           strncmp(word.at, "utf8", strlen("utf8")) != 0;
+}
+
 static unsigned variables_of(const struct reading *reading, const struct statement *text) {
-    unsigned variables = ANY_EXPRESSION;
+    unsigned variables = 0;
     struct lexer lexer = lexer_begin(text);
     do {
-        for (size_t i = 0; i < sizeof READERS / sizeof *READERS; i++) {
-            variables |= token_spells(lexer.token, READERS[i].word) ? 1U << READERS[i].variable : 0;
-        }
-        const bool uses_value = token_is_name(lexer.token) && !token_is(lexer_peek(lexer), "IS "); // as in deleted_at IS NULL
-        for (size_t i = 0; uses_value && i < column_count(reading); i++) {
-            variables |= token_spells(lexer.token, column_at(reading, i)->name) ? column_at(reading, i)->variables : 0;
+        const struct token next = lexer_peek(lexer);
+        const bool is_function = token_is(next, "( ");
+        variables |= (may_depend_on_modes(lexer.token) ? ON_SQL_MODE : 0) | (is_timestamp_type(&lexer) ? ON_TIME_ZONE : 0) |
+                     (is_function ? variables_of_function(&lexer) : 0);
+        const unsigned possible = token_is(next, "IS ") ? ON_SQL_MODE : UINT_MAX; // as in deleted_at IS NULL
+        for (size_t i = 0; token_is_name(lexer.token) && !is_function && i < column_count(reading); i++) {
+            variables |= token_spells(lexer.token, column_at(reading, i)->name) ? column_at(reading, i)->variables & possible : 0;
         }
     } while (lexer_advance(&lexer));
     return variables;
@@ -78,9 +118,11 @@ static unsigned variables_of_text(const struct reading *reading, const char *esc
 // Fields: name, type, extra, expression, key.
 static void on_column(void *context, const char *const *fields) {
     struct reading *reading = context;
+    const struct token type = {TOKEN_WORD, fields[1], strlen(fields[1])};
     struct column_use column = {.is_stored = strncmp(fields[2], "STORED GENERATED", strlen("STORED GENERATED")) == 0,
                                 .is_in_identity = strcmp(fields[4], "PRI") == 0,
-                                .variables = ANY_EXPRESSION | (strcmp(fields[1], "timestamp") == 0 ? 1U << VARIABLE_TIME_ZONE : 0)};
+                                .variables = (token_is(type, TYPES_WITHOUT_MODES) ? 0 : ON_SQL_MODE) |
+                                             (token_is(type, "timestamp ") ? ON_TIME_ZONE : 0)};
     snprintf(column.name, sizeof column.name, "%s", fields[0]);
     column.expression = *fields[3] ? strdup(fields[3]) : NULL;
     reading->columns.failed |= *fields[3] && !column.expression;
@@ -98,6 +140,7 @@ static void follow_expressions(const struct reading *reading) {
         struct column_use *column = column_at(reading, i);
         if (column->expression) {
             column->variables |= variables_of_text(reading, column->expression);
+            found->has_expressions = true;
             found->of_all |= column->variables;
             found->of_identity |= column->is_stored && (column->is_in_identity || !found->has_identity) ? column->variables : 0;
         }
@@ -112,6 +155,7 @@ static void on_indexed(void *context, const char *const *fields) {
         const struct column_use *column = column_at(reading, i);
         variables |= column->expression && !column->is_stored && strcasecmp(column->name, fields[0]) == 0 ? column->variables : 0;
     }
+    reading->found->has_expressions |= !*fields[0];
     reading->found->of_indexes |= variables;
     reading->found->of_all |= variables;
 }

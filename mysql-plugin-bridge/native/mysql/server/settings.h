@@ -39,6 +39,9 @@ enum session_value {
     SESSION_CATCHES_UP_TO,
     SESSION_SAW_EMPTY_TABLE_AT, // not 0: its DDL is safe only if nobody has written to the table since that seqno
     SESSION_SUSPICIOUS_WARNINGS, // not 0: with so many warnings its DDL may have shortened a key
+    SESSION_EARLIER_CONDITIONS, // its errors and warnings before that DDL
+    SESSION_EARLIER_LONG_KEYS,  // those of them that were about a key that is too long
+    SESSION_ID,                 // as in the process list, from its first command or statement on
     SESSION_UNCONFIRMED_DDL,    // not 0: the seqno of the DDL that its running statement has committed
     SESSION_PREPARES_AS,        // its id while it prepares a statement, else 0
     SESSION_RUNS_PREPARED,

@@ -5,6 +5,7 @@
 
 #include "mysql/server/errand.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -31,6 +32,16 @@ struct statement names_readable(struct bytes text, const CHARSET *charset, uint6
         statement.length = converted->length;
     }
     return statement;
+}
+
+static void on_database(void *name, const char *const *fields) { snprintf(name, NAME_BYTES, "%s", fields[0]); }
+
+bool names_current_database(uint64_t thread_id, char database[NAME_BYTES]) {
+    char id[24];
+    snprintf(id, sizeof id, "%llu", (unsigned long long)thread_id);
+    *database = 0;
+    return errand_select(on_database, database, "SELECT processlist_db FROM performance_schema.threads WHERE processlist_id = "
+                         "CAST(? AS UNSIGNED)", (const char *[]){id});
 }
 
 void names_fold(struct text *names) {

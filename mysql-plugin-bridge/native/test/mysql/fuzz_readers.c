@@ -12,7 +12,10 @@
 #include "mysql/snapshot/snapshot.h"
 #include "mysql/statements/names.h"
 #include "mysql/statements/series.h"
+#include "sql/account_ddl.h"
+#include "sql/routine_ddl.h"
 #include "sql/table_ddl.h"
+#include "sql/written_tables.h"
 
 #include <signal.h>
 
@@ -203,11 +206,12 @@ static void fuzz_events(void) {
 }
 
 static void fuzz_statement(void) {
-    static const char *const verbs[] = {"CREATE TABLE ", "DROP TABLE ", "ALTER ", "CREATE DEFINER=", "DROP DATABASE ", "SET ", ""};
+    static const char *const verbs[] = {"CREATE TABLE ", "DROP TABLE ", "ALTER ", "CREATE DEFINER=", "DROP DATABASE ", "SET ", "",
+                                        "UPDATE ", "DELETE ", "GRANT ", "ALTER USER REQUIRE ISSUER ", "CREATE FUNCTION f() RETURNS ENUM"};
     static const char *const words[] = {"TABLE ", "EVENT ", "IF EXISTS ", "TO ", "ENGINE", "ENABLE ", "DO ", "LIKE ", "gtid_purged ",
-                                        "ADD ", "CHANGE ", "DEFAULT ", "AUTO_INCREMENT ", "ON ", "DROP ", "uuid",
+                                        "ADD ", "CHANGE ", "DEFAULT ", "AUTO_INCREMENT ", "ON ", "DROP ", "uuid", "SET ", "FROM ",
                                         "MyISAM", "a", "\351", "`", "``", "'", "\"", "\\", ".", ",", "(", ")", "=", "@", " ", "\n", "#",
-                                        "-- ", "--", "/*", "/*!", "/*!50100", "/*!9", "*/"};
+                                        "-- ", "--", "/*", "/*!", "/*!50100", "/*!9", "*/", "COMMENT "};
     struct text text = {0};
     text_format(&text, "%s", ONE_OF(verbs));
     for (size_t left = below(12); left > 0; left--) {
@@ -239,6 +243,10 @@ static void fuzz_statement(void) {
     CHECK(!series_find_difference(&statement, "d", (struct version_range){80033, 90704}, &found) || found.word.length > 0);
     statement_add_disabled_event(&statement, &text);
     CHECK(text.length >= statement.length);
+    written_tables_add(&statement, "d", &text);
+    account_ddl_add_with_escaped_names(&statement, &statement, &text);
+    account_ddl_add_with_column_privileges(&statement, &statement, &text);
+    routine_ddl_add_with_sent_strings(&statement, &statement, &text);
     text_free(&text);
     text_free(&converted);
     free((void *)input.at);

@@ -7,7 +7,9 @@
 #include "mysql/server/gtids.h"
 #include "mysql/snapshot/snapshot.h"
 #include "mysql/statements/names.h"
+#include "sql/account_ddl.h"
 #include "sql/table_ddl.h"
+#include "sql/written_tables.h"
 
 enum { ANSI_QUOTES = 1 << 2, NO_BACKSLASH_ESCAPES = 1 << 20 };
 
@@ -313,6 +315,60 @@ static void requests(void) {
     CHECK(!snapshot_read_request(of_mariadb, sizeof of_mariadb, &read) && !snapshot_read_request(with_quote, sizeof with_quote, &read));
 }
 
+static struct statement statement_in(const char *text) { return (struct statement){text, strlen(text), 0, server.version}; }
+
+static void written_tables(void) {
+    static const char *const cases[][2] = {
+        {"INSERT LOW_PRIORITY IGNORE INTO t SELECT * FROM u", "written"},
+        {"REPLACE `d`.`t` VALUES (1)", "written"},
+        {"INSERT u SELECT * FROM t", "read"},
+        {"INSERT INTO other.t VALUES (1)", "read"},
+        {"LOAD DATA INFILE 'TABLE u' REPLACE INTO TABLE t", "written"},
+        {"UPDATE u SET a = (SELECT a FROM t)", "read"},
+        {"UPDATE u, t SET a = 1", "written"},
+        {"UPDATE u JOIN t ON t.a = u.a SET u.a = IF(t.a, 1, 2), d.u.b = 1 WHERE t.a", "read"},
+        {"UPDATE u JOIN t AS x SET u.a = 1, x.a := 2", "written"},
+        {"UPDATE (u, d.t x) SET `x`.a = 2", "written"},
+        {"UPDATE u, t PARTITION (p) x SET x.a = 2", "written"},
+        {"WITH c AS (SELECT 1 FROM u) UPDATE IGNORE t, c SET t.a = 1", "written"},
+        {"DELETE QUICK FROM t AS x WHERE a", "written"},
+        {"DELETE FROM u WHERE a IN (SELECT a FROM t JOIN v USING (a))", "read"},
+        {"DELETE u FROM u JOIN t USING (a)", "read"},
+        {"DELETE u, x.* FROM u JOIN t x USING (a)", "written"},
+        {"DELETE FROM u USING u, t", "read"},
+        {"DELETE FROM u, d.t USING u, t", "written"},
+        {"CALL p()", "unknown"},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const struct statement statement = statement_in(cases[i][0]);
+        struct text names = {0};
+        const char *found = written_tables_add(&statement, "d", &names) ? "read" : "unknown";
+        for (const char *database = NULL, *table = NULL; names_next(&names, &database, &table);) {
+            found = strcmp(database, "d") == 0 && strcmp(table, "t") == 0 ? "written" : found;
+        }
+        expect(cases[i][0], found, cases[i][1]);
+        text_free(&names);
+    }
+}
+
+static void names_of_certificates(void) {
+    static const char *const cases[][3] = {
+        {"ALTER USER u REQUIRE CIPHER 'c' SUBJECT 's'", "ALTER USER 'u' REQUIRE SUBJECT 's' CIPHER 'c'", ""},
+        {"ALTER USER u REQUIRE ISSUER \"'\\n\\%\\0cut\" AND SUBJECT 'a\\\\' ACCOUNT LOCK",
+         "ALTER USER 'u' REQUIRE SUBJECT 'a\\' ISSUER ''\n\\%' ACCOUNT LOCK",
+         "ALTER USER 'u' REQUIRE SUBJECT 'a\\\\' ISSUER '''\n\\\\%' ACCOUNT LOCK"},
+        {"ALTER USER u REQUIRE ISSUER 'one'", "ALTER USER 'u' REQUIRE ISSUER 'another'", "not found"},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const struct statement sent = statement_in(cases[i][0]);
+        const struct statement logged = statement_in(cases[i][1]);
+        struct text text = {0};
+        const bool is_found = account_ddl_add_with_escaped_names(&logged, &sent, &text);
+        expect(cases[i][0], !is_found ? "not found" : text.length > 0 ? text.at : "", cases[i][2]);
+        text_free(&text);
+    }
+}
+
 int main(void) {
     fake_server_start();
     columns_of_all_types();
@@ -323,6 +379,8 @@ int main(void) {
     other_objects();
     ddl_on_tables();
     disabled_events();
+    written_tables();
+    names_of_certificates();
     gtids();
     addresses();
     requests();
