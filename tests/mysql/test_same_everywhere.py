@@ -146,6 +146,10 @@ PROGRAMS = {
          'delete from t where id in (select id from visits)', 'insert into samples (id, timestamp) values (1, 1)',
          'insert into other.visits values (1)', 'use other', 'update visits set id = 2', 'drop database other',
          "set sql_mode = 'ALLOW_INVALID_DATES'", "insert into d.users values ('A')"), 'select id from t', [2]),
+    'namesake of a table with a division': (
+        ('create database if not exists other', 'create table other.t (id int primary key, q double as (id / 3) stored)',
+         'create table t (id int primary key)', 'set div_precision_increment = 12', 'insert into t values (1)', 'update d.t set id = 2',
+         'drop database other'), 'select id from t', [2]),
     'statistics of one server': (
         ('set sql_log_bin = 0', "insert into mysql.innodb_table_stats values ('d', 'x', now(), 1, 1, 1)", 'set sql_log_bin = 1',
          "delete from mysql.innodb_table_stats where database_name = 'd' and table_name = 'x'"),

@@ -9,6 +9,7 @@ from pymysql.constants import COMMAND
 from rig import until
 from rig.mysql_clients import REFUSED, error_of, fresh, run
 
+INTERRUPTED = 1317
 HEAP = ('create table t (v int)', 'insert into t values (1)')
 KEYED = ('create table t (id int primary key)', 'insert into t values (1)')
 THIRDS = ('create table thirds (id int primary key, q double as (id / 3) stored)', 'set div_precision_increment = 12')
@@ -48,6 +49,7 @@ HAZARDS = {
                                         'delete from d.t'),
     'copy of members from two tables': ('before the SELECT', "create table a (e enum('👍'))", "create table b (f enum('👎'))",
                                         'create table t select * from a, b'),
+    'flush of a locked table': ('div_precision_increment', THIRDS[0], 'lock tables thirds write', THIRDS[1], 'flush tables'),
     'hour for rows without a key': ('time_zone', 'create table t (at timestamp)', "set time_zone = '-11:00'",
                                     'alter table t add h int as (hour(at)) stored'),
     'new index on the hour': ('time_zone', 'create table t (id int primary key, at timestamp, h int as (hour(at)))',
@@ -236,6 +238,48 @@ def test_odd_session_that_has_waited_for_a_new_division_leaves_no_table_open(sha
     for row in range(1, 33):  # the server has 16 caches of open tables, and a session's id chooses one
         group.sql(1, f'insert into d.t (id) values ({row})')
     assert group.value(1, 'select count(*) from d.t where id >= 0 and q <> round(id / 7, 4)') == 0
+    group.require_equal('d')
+
+
+def overtake(group, origin, odd, action):
+    """Gives the error of `action`, which session `odd` of n1 begins while DDL is about to give the name t to a table with a division."""
+    with ThreadPoolExecutor() as pool, group.connect(1, database='d') as reader:
+        def waiting():
+            return group.value(1, "select count(*) from performance_schema.metadata_locks where lock_status = 'PENDING'")
+        # The DDL waits for the reader, and the odd session behind the DDL. An applier disconnects the reader after a second.
+        run(reader, 'begin', 'select * from t')
+        altered = pool.submit(group.sql, origin, 'rename table d.t to d.old, d.new to d.t')
+        until(lambda: waiting() == 1 or altered.done(), 'the DDL waits', 30, 0.01)
+        failed = pool.submit(error_of, lambda: action(odd))
+        until(lambda: waiting() == 2 or altered.done(), 'the odd session waits', 30, 0.01)
+        error_of(reader.rollback)
+        altered.result()
+        return failed.result()
+
+
+def prepare_by_command(connection):
+    connection._execute_command(COMMAND.COM_STMT_PREPARE, b'select * from t')
+    connection._read_packet()
+
+
+def lock_and_write(connection):
+    run(connection, 'lock tables t write', 'set div_precision_increment = default', 'insert into t (id) values (100)')
+
+
+@pytest.mark.parametrize('origin, action, errors', [
+    (1, lambda odd: run(odd, "prepare s from 'select * from t'"), (INTERRUPTED,)), (2, prepare_by_command, (INTERRUPTED, REFUSED)),
+    (1, lock_and_write, (REFUSED,))], ids=['prepare', 'command', 'lock'])
+@pytest.mark.full
+def test_odd_session_that_ddl_overtakes_spoils_no_table(shared_mysql_group, origin, action, errors):
+    group = shared_mysql_group
+    fresh(group, 'd', 'create table t (id int primary key)', 'create table new (id int primary key, q decimal(9, 4) as (id / 7) stored)')
+    with group.connect(1, database='d') as odd:
+        run(odd, 'set div_precision_increment = 0')
+        assert overtake(group, origin, odd, action)[0] in errors
+        run(odd, 'unlock tables', 'set div_precision_increment = default', 'insert into t (id) values (101)')
+    for row in range(1, 33):  # the server has 16 caches of open tables, and a session's id chooses one
+        group.sql(1, f'insert into d.t (id) values ({row})')
+    assert group.value(1, 'select count(*) from d.t where q <> round(id / 7, 4)') == 0
     group.require_equal('d')
 
 

@@ -20,6 +20,7 @@
 #include "mysql/statements/names.h"
 #include "opening.h"
 #include "prepared.h"
+#include "preparers.h"
 #include "session/status.h"
 #include "sql/varying.h"
 #include "strict.h"
@@ -270,7 +271,7 @@ int admission_command(THD *thread, const struct audit_command *command) {
     }
     *session_value(thread, SESSION_ID) = command->thread_id;
     prepared_command_begins(thread, command);
-    return command->command == COMMAND_FIELD_LIST && !opening_allows(thread, NULL);
+    return command->command == COMMAND_FIELD_LIST && !opening_allows_preparing(thread, NULL);
 }
 
 // To prepare a statement, the server opens its tables.
@@ -281,12 +282,13 @@ int admission_parse(THD *thread, const struct audit_parse *parse) {
     }
     struct text converted = {0};
     const struct statement statement = names_readable(text, server.client_charset(thread), server_sql_mode(thread), &converted);
-    const bool ok = opening_allows(thread, &statement);
+    const bool ok = opening_allows_preparing(thread, &statement);
     text_free(&converted);
     return !ok;
 }
 
 int admission_audit(THD *thread, int event_class, const void *event) {
+    preparers_leave();
     if (!settings.is_on || sql_is_own_thread()) {
         return 0;
     }
@@ -307,7 +309,8 @@ int admission_audit(THD *thread, int event_class, const void *event) {
             replicates(thread)) {
             refuse_unlogged_rows();
         }
-        if (opening_was_overtaken(thread) && kind == STATEMENT_ROWS && query->status == 0 && query->text) {
+        const bool was_overtaken = opening_was_overtaken(thread);
+        if (was_overtaken && kind == STATEMENT_ROWS && query->status == 0 && query->text) {
             judge_opening_again(thread, query);
         }
         if (query->status == 0) {
@@ -317,7 +320,7 @@ int admission_audit(THD *thread, int event_class, const void *event) {
             unlogged_writes++;
         }
         evaluation_statement_ends(thread, kind);
-        opening_statement_ends(thread);
+        opening_statement_ends(thread, query, was_overtaken);
         turn_end(thread, query->command);
         confirmation_await(thread, query, kind);
         return 0;
@@ -333,5 +336,9 @@ int admission_audit(THD *thread, int event_class, const void *event) {
     return 0;
 }
 
-void admission_release(THD *thread) { turn_end(thread, ANY_COMMAND); }
+void admission_release(THD *thread) {
+    preparers_leave();
+    turn_end(thread, ANY_COMMAND);
+}
+
 uint64_t admission_unlogged_writes(void) { return unlogged_writes; }

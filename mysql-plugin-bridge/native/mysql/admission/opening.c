@@ -8,6 +8,8 @@
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
 #include "mysql/server/settings.h"
+#include "mysql/statements/names.h"
+#include "preparers.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
 #include "strict.h"
@@ -19,6 +21,8 @@
 #define ALL_BITS UINT64_MAX
 // The server's TDC_RT_MARK_FOR_REOPEN: it closes each open table when its user is done, and makes nobody wait.
 #define MARK_FOR_REOPEN 4
+// In SESSION_LOCKED_WITH, beside a bit for each hazard with which a LOCK TABLES that DDL has overtaken may have opened its tables.
+#define HAS_LOCKED_TABLES (1ULL << 63)
 
 static const struct hazard {
     enum server_variable variable;
@@ -54,11 +58,12 @@ static const char USERS[] =
     "UNION ALL SELECT routine_schema, routine_name, routine_definition FROM information_schema.routines WHERE routine_schema <> 'sys'";
 
 // MySQL 9.7 also opens the parents and the children of a table that is written.
+#define QUOTED(column) "CONCAT('`', REPLACE(" column ", '`', '``'), '`')"
 static const char RELATIVES[] =
-    "SELECT constraint_schema, table_name, CONCAT('`', REPLACE(referenced_table_name, '`', '``'), '`') "
+    "SELECT constraint_schema, table_name, CONCAT(" QUOTED("unique_constraint_schema") ", '.', " QUOTED("referenced_table_name") ") "
     "FROM information_schema.referential_constraints "
-    "UNION ALL SELECT unique_constraint_schema, referenced_table_name, CONCAT('`', REPLACE(table_name, '`', '``'), '`') "
-    "FROM information_schema.referential_constraints";
+    "UNION ALL SELECT unique_constraint_schema, referenced_table_name, CONCAT(" QUOTED("constraint_schema") ", '.', "
+    QUOTED("table_name") ") FROM information_schema.referential_constraints";
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct {
@@ -70,16 +75,6 @@ static struct {
 
 static void on_table(void *names, const char *const *fields) { names_add(names, fields[0], fields[1]); }
 
-static bool has_name(const struct statement *statement, const char *name) {
-    struct lexer lexer = lexer_begin(statement);
-    do {
-        if (token_is_name(lexer.token) && token_spells(lexer.token, name)) {
-            return true;
-        }
-    } while (lexer_advance(&lexer));
-    return false;
-}
-
 static void on_user(void *names, const char *const *fields) {
     const struct statement text = {fields[2], strlen(fields[2]), 0, server.version};
     bool uses = false;
@@ -87,7 +82,7 @@ static void on_user(void *names, const char *const *fields) {
         if (strcmp(database, fields[0]) == 0 && strcmp(name, fields[1]) == 0) {
             return;
         }
-        uses = uses || has_name(&text, name);
+        uses = uses || statement_names_table(&text, fields[0], database, name);
     }
     if (uses) {
         names_add(names, fields[0], fields[1]);
@@ -116,17 +111,33 @@ static bool look_up(size_t hazard) {
     return tables[hazard].is_known;
 }
 
-static bool allows_names(size_t hazard, const struct statement *statement) {
+// A name without a database need not be in the session's: a parent is in the database of its child, the table of a trigger in that of the
+// trigger, and SHOW may name the database afterwards.
+static bool uses(THD *thread, const struct statement *statement, const char *database, const char *name) {
+    char current[NAME_BYTES];
+    return statement_names_table(statement, "", database, name) &&
+           (statement_has(statement, "REFERENCES TRIGGER SHOW ") || !names_current_database(*session_value(thread, SESSION_ID), current) ||
+            statement_names_table(statement, current, database, name));
+}
+
+static bool allows_use(THD *thread, size_t hazard, const char *database, const char *name) {
+    if (*session_value(thread, SESSION_LOCKED_WITH) >> hazard & 1) {
+        return strict_allows("LOCK TABLES has waited for DDL, and may then have opened %s.%s with this session's own %s. Run UNLOCK "
+                             "TABLES, and lock the tables again with the global value", database, name, HAZARDS[hazard].setting);
+    }
+    return strict_allows("This session's or hint's %s is not the server's, so this node would compute the expressions that %s.%s has "
+                         "or uses otherwise than the other nodes. Use the global value, or %s", HAZARDS[hazard].setting, database, name,
+                         HAZARDS[hazard].way_round);
+}
+
+static bool allows_names(THD *thread, size_t hazard, const struct statement *statement) {
     pthread_mutex_lock(&lock);
     bool ok = look_up(hazard);
     if (!ok) {
         error_not_ready();
     }
     for (const char *database = NULL, *name = NULL; ok && names_next(&tables[hazard].names, &database, &name);) {
-        ok = (statement && !has_name(statement, name)) ||
-             strict_allows("This session's or hint's %s is not the server's, so this node would compute the expressions that %s.%s has "
-                           "or uses otherwise than the other nodes. Use the global value, or %s", HAZARDS[hazard].setting, database, name,
-                           HAZARDS[hazard].way_round);
+        ok = (statement && !uses(thread, statement, database, name)) || allows_use(thread, hazard, database, name);
     }
     pthread_mutex_unlock(&lock);
     return ok;
@@ -153,9 +164,10 @@ static bool changes_table(const struct statement *statement) {
     return statement_is_about(statement, statement_begins_with(statement, "ALTER ") ? "TABLE " : "INDEX UNIQUE ");
 }
 
-static bool allows(size_t hazard, const struct statement *statement) {
-    if (!statement) {
-        return allows_names(hazard, NULL);
+static bool allows(THD *thread, size_t hazard, const struct statement *statement) {
+    // FLUSH TABLES opens the session's locked tables anew.
+    if (!statement || (*session_value(thread, SESSION_LOCKED_WITH) && statement_begins_with(statement, "FLUSH "))) {
+        return allows_names(thread, hazard, NULL);
     }
     const struct table_ddl ddl = table_ddl_read(statement);
     if (ddl.selects && ddl.has_expressions) { // the new table stays open
@@ -166,7 +178,7 @@ static bool allows(size_t hazard, const struct statement *statement) {
         return strict_allows("This session's %s is not the server's, so the nodes could compute the table's new expressions differently. "
                              "Give the session the global value", HAZARDS[hazard].setting);
     }
-    return statement_begins_with(statement, "DROP ") || allows_names(hazard, statement);
+    return statement_begins_with(statement, "DROP UNLOCK ") || allows_names(thread, hazard, statement);
 }
 
 static bool differs(THD *thread, const struct hazard *hazard) {
@@ -192,7 +204,7 @@ static bool hints_at(struct bytes text, const struct hazard *hazard) {
 // A bit for each hazard.
 static unsigned unusual_settings(THD *thread, struct bytes text) {
     const bool has_hint = text.at && memmem(text.at, text.length, "/*+", 3);
-    unsigned found = 0;
+    unsigned found = (unsigned)(*session_value(thread, SESSION_LOCKED_WITH) & ~HAS_LOCKED_TABLES);
     for (size_t i = 0; i < HAZARD_COUNT; i++) {
         found |= (unsigned)(differs(thread, &HAZARDS[i]) || (has_hint && hints_at(text, &HAZARDS[i]))) << i;
     }
@@ -213,11 +225,35 @@ bool opening_allows(THD *thread, const struct statement *statement) {
         *noted |= unusual;
     }
     for (size_t i = 0; i < HAZARD_COUNT; i++) {
-        if (unusual >> i & 1 && !allows(i, statement)) {
+        if (unusual >> i & 1 && !allows(thread, i, statement)) {
             return false;
         }
     }
     return true;
+}
+
+bool opening_allows_preparing(THD *thread, const struct statement *statement) {
+    const struct bytes text = {statement ? (const uint8_t *)statement->text : NULL, statement ? statement->length : 0};
+    const unsigned unusual = unusual_settings(thread, text);
+    return (!unusual || preparers_enter(thread, unusual)) && opening_allows(thread, statement);
+}
+
+void opening_definition_commits(THD *thread) {
+    const enum statement_kind kind = kind_of_command(server.command_of(thread));
+    const struct server_text query = server.query(thread);
+    if ((kind != STATEMENT_TABLE && (!kind_has_body(kind) || kind == STATEMENT_EVENT)) || !query.at) {
+        return;
+    }
+    const struct statement statement = {query.at, query.length, server_sql_mode(thread), server.version};
+    // The other statements give a table, or the use of one, to a name that a session may be waiting for.
+    const bool keeps_names = changes_table(&statement) && !statement_has(&statement, "RENAME REFERENCES ");
+    unsigned concerned = 0;
+    for (size_t i = 0; i < HAZARD_COUNT && !statement_begins_with(&statement, "DROP TRUNCATE "); i++) {
+        concerned |= (unsigned)(!keeps_names || may_add_expression(&HAZARDS[i], &statement)) << i;
+    }
+    if (concerned) {
+        preparers_hold(concerned);
+    }
 }
 
 bool opening_was_overtaken(THD *thread) {
@@ -236,7 +272,13 @@ bool opening_was_overtaken(THD *thread) {
     return true;
 }
 
-void opening_statement_ends(THD *thread) {
+void opening_statement_ends(THD *thread, const struct audit_query *query, bool was_overtaken) {
+    if (command_locks_tables(query->command) && query->status == 0) {
+        const uint64_t opened_with = was_overtaken ? *session_value(thread, SESSION_UNUSUAL_SETTINGS) : 0;
+        *session_value(thread, SESSION_LOCKED_WITH) = HAS_LOCKED_TABLES | opened_with;
+    } else if (command_unlocks_tables(query->command) && query->status == 0) {
+        *session_value(thread, SESSION_LOCKED_WITH) = 0;
+    }
     if (*session_value(thread, SESSION_RUNNING_STATEMENTS) == 0) {
         *session_value(thread, SESSION_UNUSUAL_SETTINGS) = 0;
     }

@@ -15,11 +15,15 @@ bool opening_is_as_usual(THD *thread, struct bytes text);
 // False: the statement would open a table otherwise than other nodes do, and the client has its error. NULL stands for a command that may
 // open any table.
 bool opening_allows(THD *thread, const struct statement *statement);
+// The same before the server prepares the statement, or lists a table's columns. See preparers.h.
+bool opening_allows_preparing(THD *thread, const struct statement *statement);
+// Before each commit of a client or an applier. See preparers.h.
+void opening_definition_commits(THD *thread);
 // A statement may wait for DDL after it was allowed, and then open a table that it could not know. This makes the server open such tables
 // anew for the next session, so it belongs where the statement still has them. True: the statement has to be judged again.
 bool opening_was_overtaken(THD *thread);
 // After evaluation_statement_ends, which counts the statements that still run.
-void opening_statement_ends(THD *thread);
+void opening_statement_ends(THD *thread, const struct audit_query *query, bool was_overtaken);
 void opening_command_ends(THD *thread);
 
 #endif

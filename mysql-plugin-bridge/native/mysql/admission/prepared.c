@@ -69,7 +69,7 @@ bool prepared_parse_begins(THD *thread, struct server_text text) {
         statement->has_run = false;
         pthread_mutex_unlock(&lock);
     }
-    return thread_id != 0;
+    return thread_id != 0 || *session_value(thread, SESSION_RUNS_PREPARED);
 }
 
 bool prepared_allows(THD *thread, const struct audit_query *query, const struct statement *statement) {

@@ -13,7 +13,7 @@
 void prepared_command_begins(THD *thread, const struct audit_command *command);
 // The beginning and the end of each statement.
 void prepared_follow(THD *thread, const struct audit_query *query, enum statement_kind kind);
-// Before the server parses a text. Tells whether the server is going to prepare it.
+// Before the server parses a text. Tells whether the server is going to prepare it, perhaps once more after DDL.
 bool prepared_parse_begins(THD *thread, struct server_text text);
 // For DDL. False: the client has its error.
 bool prepared_allows(THD *thread, const struct audit_query *query, const struct statement *statement);

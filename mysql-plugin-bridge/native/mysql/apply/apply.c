@@ -4,6 +4,7 @@
 #include "apply.h"
 
 #include "base/park.h"
+#include "mysql/admission/preparers.h"
 #include "mysql/admission/turns.h"
 #include "mysql/commit/catalog.h"
 #include "mysql/node/node.h"
@@ -94,6 +95,7 @@ static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
         server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: error %u, %s", (long long)seqno, sql->error, sql->message);
         replay_undo(&worker->replayer, sql);
     }
+    preparers_leave();
     worker->replayer.skips_foreign_keys = false;
     applied_seqno = WSREP_SEQNO_UNDEFINED;
     worker->busy_since = 0;

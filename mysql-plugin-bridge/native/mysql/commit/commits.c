@@ -8,6 +8,7 @@
 #include "changes.h"
 #include "commit_list.h"
 #include "evaluation.h"
+#include "mysql/admission/opening.h"
 #include "mysql/admission/turns.h"
 #include "mysql/apply/apply.h"
 #include "mysql/apply/blockers.h"
@@ -180,6 +181,9 @@ static int before_own_commit(const struct observed *observed) {
 
 int commits_before(struct observed *observed) {
     server_learn_cache(server.current_thread(), observed);
+    if (!sql_is_own_thread() || applier_seqno() > 0) {
+        opening_definition_commits(server.current_thread());
+    }
     if (sql_is_own_thread()) {
         return before_own_commit(observed);
     }

@@ -92,3 +92,11 @@ enum statement_kind kind_of_command(int command) { return command >= 0 && comman
 const char *name_of_unknown_command(int command) {
     return command >= 0 && command < command_count && kinds[command] == STATEMENT_UNKNOWN ? server.command_names[command].at : NULL;
 }
+
+static bool is_named(int command, const char *name) {
+    return command >= 0 && command < command_count && strcmp(server.command_names[command].at, name) == 0;
+}
+
+bool command_locks_tables(int command) { return is_named(command, "lock_tables"); }
+
+bool command_unlocks_tables(int command) { return is_named(command, "unlock_tables") || is_named(command, "begin"); }
