@@ -283,6 +283,70 @@ def test_odd_session_that_ddl_overtakes_spoils_no_table(shared_mysql_group, orig
     group.require_equal('d')
 
 
+@pytest.mark.full
+def test_writes_that_depend_on_a_global_setting_are_refused_until_all_nodes_have_it(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', *KEYED, 'create table q (id int primary key, q double as (id / 3) stored)', 'insert into q (id) values (1)')
+
+    def write(node):
+        return error_of(lambda: group.sql(node, 'begin', 'delete from d.q', 'insert into d.q (id) values (2)', 'commit'))
+
+    def set_everywhere(value):
+        for node in group.nodes:
+            group.sql(node, f'set global div_precision_increment = {value}')
+        for node in group.nodes:
+            until(lambda node=node: write(node)[0] == 0, f'n{node} takes the write')
+
+    try:
+        group.sql(1, 'set global div_precision_increment = 12')
+        assert 'differ in their global div_precision_increment' in write(1)[1]
+        until(lambda: write(2)[0] == write(3)[0] == REFUSED, 'the other nodes have heard of it')
+        assert error_of(lambda: group.sql(2, 'alter table d.q force'))[0] == write(1)[0] == REFUSED
+        assert group.sql(2, 'insert into d.t values (2)', 'select count(*) > 0 from d.q') == ((1,),)
+        set_everywhere(12)
+        group.require_equal('d')
+        assert group.value(2, 'select q from d.q where id = 2') == pytest.approx(2 / 3, abs=1e-11)
+    finally:
+        set_everywhere('default')
+
+
+@pytest.mark.full
+def test_rows_from_before_a_change_of_a_global_setting_keep_their_values(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', 'create table q (id int primary key, q double as (id / 3) stored)')
+    group.drained(2)
+    try:
+        with group.connect(1) as backup:
+            run(backup, 'flush tables with read lock')
+            group.sql(2, 'insert into d.q (id) values (1)', 'insert into d.q (id) values (2)')
+            group.sql(1, 'set global div_precision_increment = 12')
+            until(lambda: error_of(lambda: group.sql(2, 'replace into d.q (id) values (4)'))[0] == REFUSED, 'n2 has heard of it')
+            for _ in range(16):  # the server has 16 caches of open tables, and a session's id chooses one
+                group.sql(1, 'select * from d.q')
+        group.require_equal('d')
+    finally:
+        group.sql(1, 'set global div_precision_increment = default')
+        for node in group.nodes:
+            until(lambda node=node: error_of(lambda: group.sql(node, 'replace into d.q (id) values (4)'))[0] == 0, f'n{node} takes writes')
+
+
+@pytest.mark.long
+def test_node_in_another_system_time_zone_makes_writes_name_their_zone(mysql_group, monkeypatch):
+    group = mysql_group
+    fresh(group, 'd', 'create table t (id int primary key auto_increment, at timestamp, day date as (date(at)) stored)')
+    group.stop(3)
+    monkeypatch.setenv('TZ', 'XYZ-13')
+    group.start(3)
+    insert = "insert into d.t (at) values ('2024-01-01 23:30:00')"
+    until(lambda: all('system time zone' in error_of(lambda node=node: group.sql(node, 'alter table d.t force'))[1] for node in (1, 3)),
+          'the nodes have heard of each other')
+    assert error_of(lambda: group.sql(3, insert))[0] == REFUSED
+    assert error_of(lambda: group.sql(1, "create table d.u (at timestamp primary key default '2024-01-01')"))[0] == REFUSED
+    group.sql(3, "set time_zone = '+02:00'", insert)
+    group.stop(3)
+    until(lambda: error_of(lambda: group.sql(1, insert))[0] == 0, 'n1 takes the write without n3')
+
+
 def test_writes_without_the_binary_log_are_counted(shared_mysql_group):
     group = shared_mysql_group
     fresh(group, 'd', *KEYED)

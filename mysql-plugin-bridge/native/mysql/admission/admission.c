@@ -301,6 +301,7 @@ int admission_audit(THD *thread, int event_class, const void *event) {
     const enum statement_kind kind = kind_of_command(query->command);
     *session_value(thread, SESSION_ID) = query->thread_id; // events of the scheduler and replica threads have no commands
     prepared_follow(thread, query, kind);
+    opening_follow_globals(thread, kind);
     if (kind == STATEMENT_MAINTENANCE) {
         backup_locks_expect();
     }

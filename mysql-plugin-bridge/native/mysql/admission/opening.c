@@ -3,7 +3,9 @@
 
 #include "opening.h"
 
+#include "mysql/apply/annotation.h"
 #include "mysql/commit/catalog.h"
+#include "mysql/node/common_settings.h"
 #include "mysql/node/node.h"
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
@@ -26,17 +28,20 @@
 
 static const struct hazard {
     enum server_variable variable;
+    enum common_setting common;
     uint64_t bits;
     const char *setting;
     const char *pattern; // of the expressions that depend on it, as the dictionary writes them
     const char *tokens;  // the same in a statement; NULL: strings with a backslash or quote
     const char *way_round;
 } HAZARDS[] = {
-    {VARIABLE_DIVISION_DIGITS, ALL_BITS, "div_precision_increment", " / ", "/ ", "CAST the dividend where more digits are needed"},
-    {VARIABLE_LOCALE, ALL_BITS, "lc_time_names", "(day|month)name[(]", "DAYNAME MONTHNAME ",
+    {VARIABLE_DIVISION_DIGITS, COMMON_DIVISION_DIGITS, ALL_BITS, "div_precision_increment", " / ", "/ ",
+     "CAST the dividend where more digits are needed"},
+    {VARIABLE_LOCALE, COMMON_LOCALE, ALL_BITS, "lc_time_names", "(day|month)name[(]", "DAYNAME MONTHNAME ",
      "use DATE_FORMAT in the table instead of DAYNAME and MONTHNAME"},
-    {VARIABLE_SQL_MODE, MODE_NO_UNSIGNED_SUBTRACTION, "sql_mode NO_UNSIGNED_SUBTRACTION", " - ", "- ", "CAST operands AS SIGNED"},
-    {VARIABLE_SQL_MODE, MODE_NO_BACKSLASH_ESCAPES, "sql_mode NO_BACKSLASH_ESCAPES", "\\\\\\\\", NULL,
+    {VARIABLE_SQL_MODE, COMMON_SUBTRACTION, MODE_NO_UNSIGNED_SUBTRACTION, "sql_mode NO_UNSIGNED_SUBTRACTION", " - ", "- ",
+     "CAST operands AS SIGNED"},
+    {VARIABLE_SQL_MODE, COMMON_BACKSLASHES, MODE_NO_BACKSLASH_ESCAPES, "sql_mode NO_BACKSLASH_ESCAPES", "\\\\\\\\", NULL,
      "write the table's expressions without backslashes and quotes in strings"},
 };
 
@@ -256,20 +261,103 @@ void opening_definition_commits(THD *thread) {
     }
 }
 
-bool opening_was_overtaken(THD *thread) {
-    const uint64_t unusual = *session_value(thread, SESSION_UNUSUAL_SETTINGS);
-    if (!unusual || *session_value(thread, SESSION_OPENS_SINCE) == catalog_changes()) {
-        return false;
-    }
+static void mark_for_reopening(THD *thread, uint64_t hazards) {
     pthread_mutex_lock(&lock);
     for (size_t i = 0; i < HAZARD_COUNT; i++) {
-        const bool is_known = unusual >> i & 1 && look_up(i);
+        const bool is_known = hazards >> i & 1 && look_up(i);
         for (const char *database = NULL, *name = NULL; is_known && names_next(&tables[i].names, &database, &name);) {
             server.remove_open_table(thread, MARK_FOR_REOPEN, database, name, false);
         }
     }
     pthread_mutex_unlock(&lock);
+}
+
+bool opening_was_overtaken(THD *thread) {
+    const uint64_t unusual = *session_value(thread, SESSION_UNUSUAL_SETTINGS);
+    if (!unusual || *session_value(thread, SESSION_OPENS_SINCE) == catalog_changes()) {
+        return false;
+    }
+    mark_for_reopening(thread, unusual);
     return true;
+}
+
+// A bit for each hazard whose global value has changed, until common_settings_changes() no longer has it.
+static _Atomic unsigned changing;
+
+static unsigned follow_set(void) {
+    static _Atomic bool has_looked;
+    static _Atomic uint64_t seen[HAZARD_COUNT];
+    unsigned changed = 0;
+    for (size_t i = 0; i < HAZARD_COUNT; i++) {
+        const uint64_t now = *(const uint64_t *)server.global_place(server.variables[HAZARDS[i].variable]) & HAZARDS[i].bits;
+        changed |= (unsigned)(seen[i] != now && atomic_exchange(&seen[i], now) != now) << i;
+    }
+    if (!has_looked) {
+        has_looked = true;
+        return 0;
+    }
+    return changed;
+}
+
+void opening_follow_globals(THD *thread, enum statement_kind kind) {
+    const unsigned concerned = (kind == STATEMENT_SET ? follow_set() : 0) | changing;
+    if (!concerned) {
+        return;
+    }
+    mark_for_reopening(thread, concerned);
+    pthread_mutex_lock(&lock);
+    const unsigned changes = common_settings_changes();
+    unsigned remaining = 0;
+    for (size_t i = 0; i < HAZARD_COUNT; i++) {
+        remaining |= (changes >> HAZARDS[i].common & 1) << i;
+    }
+    changing = remaining;
+    pthread_mutex_unlock(&lock);
+}
+
+// The server closes a table only for a thread that runs a statement.
+static void on_any_row(void *context, const char *const *fields) {
+    (void)fields;
+    const struct table_map *map = context;
+    server.remove_open_table(server.current_thread(), MARK_FOR_REOPEN, map->database, map->name, false);
+}
+
+void opening_follow_rows(struct bytes events) {
+    struct text fields = {0};
+    unsigned unlike = 0;
+    for (struct bytes rest = events, event; binlog_next(&rest, &event);) {
+        unlike |= annotation_read(event, &fields) ? common_settings_unlike_annotation(&fields) : 0;
+    }
+    text_free(&fields);
+    struct table_map map;
+    for (struct bytes event; unlike && binlog_next(&events, &event);) {
+        if (binlog_type(event) == BINLOG_TABLE_MAP && binlog_read_table_map(event, &map) &&
+            opening_settings_of_table(map.database, map.name, unlike)) {
+            (void)errand_select(on_any_row, &map, "SELECT 1", NULL); // it fails only when the server shuts down
+        }
+    }
+}
+
+unsigned opening_settings_of_table(const char *database, const char *table, unsigned candidates) {
+    unsigned found = 0;
+    pthread_mutex_lock(&lock);
+    for (size_t i = 0; i < HAZARD_COUNT; i++) {
+        const unsigned bit = candidates & 1U << HAZARDS[i].common;
+        found |= bit && !look_up(i) ? bit : 0;
+        for (const char *its_database = NULL, *name = NULL; bit && names_next(&tables[i].names, &its_database, &name);) {
+            found |= strcmp(its_database, database) == 0 && strcmp(name, table) == 0 ? bit : 0;
+        }
+    }
+    pthread_mutex_unlock(&lock);
+    return found;
+}
+
+unsigned opening_settings_of_ddl(const struct statement *statement) {
+    unsigned found = 0;
+    for (size_t i = 0; i < HAZARD_COUNT; i++) {
+        found |= (unsigned)may_add_expression(&HAZARDS[i], statement) << HAZARDS[i].common;
+    }
+    return found;
 }
 
 void opening_statement_ends(THD *thread, const struct audit_query *query, bool was_overtaken) {

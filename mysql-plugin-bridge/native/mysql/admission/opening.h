@@ -8,6 +8,7 @@
 
 #include "base/lexer.h"
 #include "mysql/server/server.h"
+#include "mysql/statements/kinds.h"
 #include "write_set/binlog.h"
 
 // Whether the session has the global values of all these variables, and no hint in the statement's `text` names one.
@@ -25,5 +26,16 @@ bool opening_was_overtaken(THD *thread);
 // After evaluation_statement_ends, which counts the statements that still run.
 void opening_statement_ends(THD *thread, const struct audit_query *query, bool was_overtaken);
 void opening_command_ends(THD *thread);
+
+// While a global value changes, write sets with the former value are still on their way. These two keep the appliers and the clients from
+// lending each other the tables that depend on that value.
+// For clients, before and after each statement.
+void opening_follow_globals(THD *thread, enum statement_kind kind);
+// For appliers, before and after each write set.
+void opening_follow_rows(struct bytes events);
+
+// These give bits of enum common_setting: those of `candidates` on which the table depends, and those of the expressions that DDL may add.
+unsigned opening_settings_of_table(const char *database, const char *table, unsigned candidates);
+unsigned opening_settings_of_ddl(const struct statement *statement);
 
 #endif

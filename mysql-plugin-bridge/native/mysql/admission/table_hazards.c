@@ -6,11 +6,13 @@
 #include "long_keys.h"
 #include "mysql/commit/dependence.h"
 #include "mysql/commit/evaluation.h"
+#include "mysql/node/common_settings.h"
 #include "mysql/node/node.h"
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/names.h"
+#include "opening.h"
 #include "sql/table_ddl.h"
 #include "strict.h"
 #include "upgrade.h"
@@ -182,7 +184,7 @@ static bool is_empty(struct sql *sql, void *context) {
     text_format(&table, ".");
     text_quote(&table, '`', facts->table);
     char *row = NULL;
-    if (!table.failed && sql_run(sql, "SET sql_mode = DEFAULT, lock_wait_timeout = 1")) {
+    if (!table.failed && sql_run(sql, "SET sql_mode = DEFAULT, lock_wait_timeout = 1, " SQL_OPENS_AS_CLIENTS)) {
         row = sql_value(sql, "SELECT 1 FROM %s LIMIT 1", table.at);
     }
     const bool is = row && !*row;
@@ -235,7 +237,8 @@ static bool inquire(struct sql *sql, void *context) {
 static bool allows_variables(THD *thread, const struct statement *statement, const struct table_ddl *ddl, const struct text *tables) {
     const struct evaluation evaluation = evaluation_of_session(thread);
     struct inquiry inquiry = {.statement = statement};
-    if (!evaluation_unlike_server(&evaluation, UINT_MAX) || !ddl->computes_rows) {
+    const unsigned differences = common_settings_differences();
+    if ((!evaluation_unlike_server(&evaluation, UINT_MAX) && !differences) || !ddl->computes_rows) {
         return true;
     }
     while (names_next(tables, &inquiry.database, &inquiry.table)) {
@@ -250,6 +253,14 @@ static bool allows_variables(THD *thread, const struct statement *statement, con
         const char *own = evaluation_unlike_server(&evaluation, variables);
         if (own && !strict_allows("The nodes may find the rows of %s.%s by an expression that depends on %s, so this statement needs the "
                                   "global value of that. Set it", inquiry.database, inquiry.table, own)) {
+            return false;
+        }
+        const bool uses_system_zone =
+            (found->of_all | found->of_checks | added) >> VARIABLE_TIME_ZONE & 1 && evaluation_has_system_zone(&evaluation);
+        const unsigned concerned = common_settings_of_variables(variables) | (unsigned)uses_system_zone << COMMON_SYSTEM_TIME_ZONE |
+                                   opening_settings_of_table(inquiry.database, inquiry.table, differences) |
+                                   (ddl->has_expressions ? opening_settings_of_ddl(statement) : 0);
+        if (!common_settings_allow(concerned, "an expression that this statement computes")) {
             return false;
         }
         if (!statement_begins_with(statement, "OPTIMIZE ")) {

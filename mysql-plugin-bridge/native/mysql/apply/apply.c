@@ -4,9 +4,11 @@
 #include "apply.h"
 
 #include "base/park.h"
+#include "mysql/admission/opening.h"
 #include "mysql/admission/preparers.h"
 #include "mysql/admission/turns.h"
 #include "mysql/commit/catalog.h"
+#include "mysql/node/common_settings.h"
 #include "mysql/node/node.h"
 #include "mysql/node/position.h"
 #include "mysql/replica/replica_threads.h"
@@ -132,19 +134,21 @@ wsrep_cb_status_t apply_write_set(void *applier, const wsrep_ws_handle_t *handle
                    "on all servers", (long long)meta->gtid.seqno);
         return WSREP_CB_FAILURE;
     }
-    if (turns_hear(events, &meta->stid.node) || role_hear(events, &meta->stid.node)) {
+    if (turns_hear(events, &meta->stid.node) || role_hear(events, &meta->stid.node) || common_settings_hear(events, &meta->stid.node)) {
         events.length = 0;
     } else if (events.length > 0 && flags & WSREP_FLAG_ISOLATION) {
         server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: it is a statement of MariaDB, from a time when the group had no "
                    "MySQL. Give this server the data anew, by carillon-copy", (long long)meta->gtid.seqno);
         return WSREP_CB_FAILURE;
     }
+    opening_follow_rows(events);
     char gtid[GTID_BYTES];
     const bool ok = source_gtid_take_event(&events, gtid) ? apply_of_source(applier, gtid, events, meta->gtid.seqno)
                                                           : apply(applier, events, meta->gtid.seqno);
     if (((struct worker *)applier)->replayer.has_defined) {
         catalog_forget();
     }
+    opening_follow_rows(events);
     return ok ? WSREP_CB_SUCCESS : WSREP_CB_FAILURE;
 }
 

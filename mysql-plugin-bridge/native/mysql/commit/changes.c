@@ -10,6 +10,7 @@
 #include "mysql/admission/turns.h"
 #include "mysql/admission/upgrade.h"
 #include "mysql/apply/annotation.h"
+#include "mysql/node/common_settings.h"
 #include "mysql/node/node.h"
 #include "mysql/node/position.h"
 #include "mysql/replica/role.h"
@@ -108,6 +109,13 @@ static bool add_rows(struct changes *changes, struct bytes event) {
     return true;
 }
 
+// The event names the time zone only if the statement has used it, as for the default of a TIMESTAMP, or to convert a column.
+static bool allows_time_zone(enum statement_kind kind, const struct statement *statement, const struct query *query) {
+    const bool has_times = kind == STATEMENT_TABLE || (kind == STATEMENT_EVENT && statement_has(statement, "AT STARTS ENDS "));
+    return !has_times || strcmp(query->time_zone, "SYSTEM") != 0 ||
+           common_settings_allow(1U << COMMON_SYSTEM_TIME_ZONE, "a time in this statement");
+}
+
 static void add_ddl(struct changes *changes, enum statement_kind kind, const struct statement *statement, const struct query *query,
                     struct bytes event) {
     const char *database = query->database;
@@ -119,7 +127,8 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
         refuse(changes, ER_NOT_SUPPORTED_YET, "The other nodes could not create a table whose columns are all INVISIBLE. Make one visible");
         return;
     }
-    if ((kind == STATEMENT_TABLE && !long_keys_allow(server.current_thread())) || !upgrade_allows_ddl(statement, database)) {
+    if ((kind == STATEMENT_TABLE && !long_keys_allow(server.current_thread())) || !upgrade_allows_ddl(statement, database) ||
+        !allows_time_zone(kind, statement, query)) {
         changes->error = ER_NOT_SUPPORTED_YET;
         return;
     }

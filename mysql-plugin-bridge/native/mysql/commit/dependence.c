@@ -160,6 +160,12 @@ static void on_indexed(void *context, const char *const *fields) {
     reading->found->of_all |= variables;
 }
 
+static void on_check(void *context, const char *const *fields) {
+    const struct reading *reading = context;
+    reading->found->has_checks = true;
+    reading->found->of_checks |= variables_of_text(reading, fields[0]);
+}
+
 bool dependence_read(struct sql *sql, const char *database, const char *table, const struct statement *ddl, struct dependence *found) {
     *found = (struct dependence){0};
     struct reading reading = {.found = found};
@@ -174,8 +180,10 @@ bool dependence_read(struct sql *sql, const char *database, const char *table, c
     follow_expressions(&reading);
     ok = ok && !reading.columns.failed &&
          sql_select(sql, on_indexed, &reading, "SELECT column_name, CONVERT(expression USING utf8mb4) FROM information_schema.statistics "
-                    "%s ORDER BY column_name", condition.at);
-    found->has_expressions = found->of_all != 0;
+                    "%s ORDER BY column_name", condition.at) &&
+         sql_select(sql, on_check, &reading, "SELECT CONVERT(check_clause USING utf8mb4) FROM information_schema.table_constraints JOIN "
+                    "information_schema.check_constraints USING (constraint_schema, constraint_name) %s AND constraint_type = 'CHECK'",
+                    condition.at);
     found->of_statement = ddl ? variables_of(&reading, ddl) : 0;
     for (size_t i = 0; i < column_count(&reading); i++) {
         free(column_at(&reading, i)->expression);

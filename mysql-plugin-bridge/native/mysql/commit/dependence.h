@@ -10,12 +10,14 @@
 
 struct dependence {
     bool has_expressions; // generated columns or functional indexes
+    bool has_checks;
     bool has_identity;
     unsigned of_all;
     // InnoDB computes an indexed virtual value anew to find the entry of a row, and misses one that was stored under other values.
     unsigned of_indexes;
     // An applier computes stored columns anew also for the old row, and looks for that by its identity, or else by all its columns.
     unsigned of_identity;
+    unsigned of_checks;
     unsigned of_statement; // of the expressions that the DDL may add
 };
 

@@ -212,10 +212,6 @@ static void read_keys(struct describing *d) {
     read_children(d);
 }
 
-static void on_check(void *context, const char *const *fields) {
-    ((struct describing *)context)->table->has_expressions |= *fields[0] != 0;
-}
-
 static void on_functional_key(void *context, const char *const *fields) {
     (void)fields;
     ((struct describing *)context)->table->has_functional_index = true;
@@ -230,8 +226,8 @@ static void read_expressions(struct describing *d) {
         select_by_table(d, table->database, table->name, on_functional_key, "SELECT 1 FROM information_schema.statistics",
                         "AND column_name IS NULL");
     }
-    select_by_table(d, table->database, table->name, on_check, "SELECT constraint_name FROM information_schema.table_constraints",
-                    "AND constraint_type = 'CHECK'");
+    table->has_expressions |= d->dependence.has_checks;
+    table->computes_by = d->dependence.of_all | d->dependence.of_checks;
     if (table->has_expressions && !d->failed) {
         d->failed = !dependence_add_changed_words(d->sql, table->database, table->name, &table->changed_words);
     }

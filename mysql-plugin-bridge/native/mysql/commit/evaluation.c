@@ -53,6 +53,11 @@ const char *evaluation_unlike_server(const struct evaluation *evaluation, unsign
     return NULL;
 }
 
+bool evaluation_has_system_zone(const struct evaluation *evaluation) {
+    const struct server_text *name = server_time_zone_name((const void *)(uintptr_t)evaluation->values[VARIABLE_TIME_ZONE]);
+    return token_is((struct token){TOKEN_WORD, name->at, name->length}, "SYSTEM ");
+}
+
 static struct evaluation latest(THD *thread) {
     struct evaluation kept;
     for (size_t i = 0; i < EVALUATION_VARIABLES; i++) {

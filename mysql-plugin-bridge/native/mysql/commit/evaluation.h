@@ -18,6 +18,7 @@ struct evaluation {
 struct evaluation evaluation_of_session(THD *thread);
 // The name of one of those variables, a bit for each, whose value is not the global one. NULL: there is none.
 const char *evaluation_unlike_server(const struct evaluation *evaluation, unsigned variables);
+bool evaluation_has_system_zone(const struct evaluation *evaluation);
 
 // Each statement of a client, also within stored programs.
 void evaluation_statement_begins(THD *thread, enum statement_kind kind, bool is_outermost);

@@ -4,11 +4,14 @@
 #include "guidance.h"
 
 #include "keyless.h"
+#include "mysql/admission/opening.h"
 #include "mysql/admission/strict.h"
 #include "mysql/admission/upgrade.h"
 #include "mysql/apply/annotation.h"
+#include "mysql/node/common_settings.h"
 #include "sql/statement.h"
 
+#include <stdio.h>
 #include <string.h>
 
 // Each server fills these tables of database mysql for itself, so a row that a client writes may be there already, or be missing.
@@ -102,6 +105,20 @@ static bool allows_in_mixed_group(const struct table *table, const struct evalua
                          "write to this table with the global time_zone", table->database, table->name);
 }
 
+// The annotation tells an applier the session's values, but neither how its server has opened the table, nor what SYSTEM stands for.
+static bool suits_other_nodes(const struct table *table, const struct evaluation *evaluation) {
+    const unsigned differences = common_settings_differences();
+    if (!differences) {
+        return true;
+    }
+    const bool uses_system_zone = table->computes_by >> VARIABLE_TIME_ZONE & 1 && evaluation_has_system_zone(evaluation);
+    char subject[2 * NAME_BYTES + 32];
+    snprintf(subject, sizeof subject, "an expression of %s.%s", table->database, table->name);
+    const unsigned concerned = common_settings_of_variables(table->finds_rows_by) | (unsigned)uses_system_zone << COMMON_SYSTEM_TIME_ZONE |
+                               opening_settings_of_table(table->database, table->name, differences);
+    return common_settings_allow(concerned, subject);
+}
+
 // An applier opens all tables of a statement for its first rows, and needs the values by then: see opening.h.
 static void annotate(struct guidance *guidance, const struct evaluation *evaluation, bool tolerates) {
     const bool is_news =
@@ -149,6 +166,9 @@ bool guidance_add_rows(struct guidance *guidance, const struct table *table, str
     if (own && !strict_allows("The other nodes find the rows of %s.%s by a generated column that may depend on %s, so all its writers need "
                               "the global value of that. Set it, or give the table a primary key of ordinary columns. Make dumps with "
                               "--skip-tz-utc", table->database, table->name, own)) {
+        return false;
+    }
+    if (table->has_expressions && !suits_other_nodes(table, &evaluation)) {
         return false;
     }
     if (keyless_may_be_mistaken(table, event) &&

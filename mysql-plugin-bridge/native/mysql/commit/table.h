@@ -55,6 +55,7 @@ struct table {
     bool has_expressions;     // generated columns, checks or functional indexes, which an applier computes anew
     bool has_functional_index;
     unsigned finds_rows_by;   // the variables of its identity and indexes: see dependence.h
+    unsigned computes_by;     // the variables of all its generated columns, indexes and checks
     bool has_document_ids;    // InnoDB takes a value of FTS_DOC_ID only if it is above all that were committed
     struct text cascaded;     // names, as in statement.h, of the tables that cascades from here may change
     struct text cascaded_parents; // those of them that have children

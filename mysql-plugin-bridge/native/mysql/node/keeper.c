@@ -5,6 +5,7 @@
 
 #include "addresses.h"
 #include "base/frames.h"
+#include "common_settings.h"
 #include "keyring.h"
 #include "membership.h"
 #include "mysql/apply/apply.h"
@@ -103,6 +104,7 @@ static void keep(struct sql *sql, void *context) {
     while (node_pause(SECOND)) {
         position_keep(sql);
         keyring_watch();
+        common_settings_keep();
     }
     if (joined) {
         provider_disconnect(node_wsrep());

@@ -3,6 +3,7 @@
 
 #include "membership.h"
 
+#include "common_settings.h"
 #include "mysql/admission/turns.h"
 #include "mysql/apply/apply.h"
 #include "mysql/replica/role.h"
@@ -56,6 +57,7 @@ wsrep_cb_status_t membership_view(void *context, void *applier, const wsrep_view
     }
     turns_forget();
     role_forget(view);
+    common_settings_view(view);
     if (is_primary) {
         struct sql *sql = applier_session(applier);
         if (!position_enter(sql, &view->state_id.uuid) || !apply_nothing(applier, view->state_id.seqno)) {

@@ -5,12 +5,9 @@
 
 #include "base/park.h"
 #include "base/uuid.h"
-#include "mysql/apply/annotation.h"
+#include "mysql/apply/announcement.h"
 #include "mysql/node/node.h"
-#include "order/trx.h"
 #include "session/identity.h"
-#include "wsrep/api.h"
-#include "wsrep/commit.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -46,25 +43,6 @@ struct role role_now(void) {
     return now;
 }
 
-// Its seqno; undefined if it was not ordered. It is applied alone, so all nodes hear the claims in one order.
-static int64_t send_claim(const struct text *fields) {
-    struct provider *p = node_provider();
-    struct trx *trx = trx_new(p, UINT64_MAX, false);
-    if (!trx) {
-        return WSREP_SEQNO_UNDEFINED;
-    }
-    struct text event = {0};
-    annotation_add_event(fields, &event);
-    wsrep_ws_handle_t handle = {.trx_id = trx->id, .opaque = trx};
-    if (!event.failed && ws_append_data(&trx->ws, p->spills, event.at, event.length)) {
-        provider_certify(node_wsrep(), 0, &handle, WSREP_FLAG_PA_UNSAFE | WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END, NULL);
-    }
-    text_free(&event);
-    const int64_t seqno = trx->seqno;
-    (seqno < 0 ? trx_release : provider_hand_over)(p, trx);
-    return seqno;
-}
-
 // Under the lock.
 static bool is_news(enum claim claim) {
     if (role.is_own) {
@@ -81,7 +59,7 @@ void role_claim(enum claim claim) {
         annotation_add(&fields, NODE, own_name);
     }
     pthread_mutex_unlock(&lock);
-    const int64_t seqno = fields.length > 0 ? send_claim(&fields) : WSREP_SEQNO_UNDEFINED;
+    const int64_t seqno = fields.length > 0 ? announcement_send(&fields) : WSREP_SEQNO_UNDEFINED;
     text_free(&fields);
     while (seqno > 0 && node_is_ready() &&
            monitor_wait(&node_provider()->apply, &(struct waiter){0}, seqno, now_ns() + MOMENT) != MONITOR_ENTERED) {
@@ -105,9 +83,7 @@ static void take_claim(enum claim claim, const char *node, const wsrep_uuid_t *o
 
 bool role_hear(struct bytes events, const wsrep_uuid_t *origin) {
     struct text fields = {0};
-    struct bytes event;
-    const bool is_annotation = binlog_next(&events, &event) && events.length == 0 && annotation_read(event, &fields);
-    const char *claim = is_annotation ? annotation_value(&fields, CLAIM) : NULL;
+    const char *claim = announcement_read(events, &fields) ? annotation_value(&fields, CLAIM) : NULL;
     const char *node = claim ? annotation_value(&fields, NODE) : NULL;
     const unsigned long number = node ? strtoul(claim, NULL, 10) : 0;
     if (node && number <= CLAIM_RUNNING) {
