@@ -3,6 +3,7 @@
 
 #include "write_rules.h"
 
+#include "base/suspects.h"
 #include "client_statement.h"
 #include "local_tables.h"
 #include "server.h"
@@ -129,6 +130,7 @@ static bool is_servers_own_write(const void *session, struct object_name table) 
 }
 
 static void count_write_with_wsrep_off(const struct provider *p, struct object_name table) {
+    suspects_add(SUSPICION_UNREPLICATED_WRITE, table.database, table.name);
     const uint64_t count = ++writes_with_wsrep_off;
     if (count <= ALWAYS_LOGGED || (count & (count - 1)) == 0) {
         provider_log(p, WSREP_LOG_INFO, "A session writes %s.%s with wsrep_on=OFF, so the nodes may differ there. That is write %llu of "

@@ -132,6 +132,7 @@ static void *health_main(void *argument) {
         const uint32_t seen = atomic_load(&health->wake);
         tell(p);
         notices_send(p, &health->notices);
+        notices_send_suspects(p);
         park(&health->wake, seen, now_ns() + HEALTH_PERIOD);
     }
     return NULL;

@@ -7,6 +7,8 @@
 #include "base/lease.h"
 #include "base/protections.h"
 #include "base/provider.h"
+#include "base/suspects.h"
+#include "base/symbols.h"
 #include "base/text.h"
 #include "guard/guard.h"
 #include "session.h"
@@ -44,4 +46,21 @@ void notices_send(struct provider *p, const struct notices *notices) {
     frame_out_free(&out);
     text_free(&protections);
     text_free(&table);
+}
+
+void notices_send_suspects(struct provider *p) {
+    const char *const *sql_socket = symbol_address(SYMBOL_MYSQLD_UNIX_PORT);
+    struct frame_out out;
+    frame_begin(&out, FRAME_SUSPECTS, 0);
+    frame_put_text(&out, sql_socket && *sql_socket ? *sql_socket : "");
+    const size_t length = suspects_put(&out);
+
+    struct session *s = p->session;
+    pthread_mutex_lock(&s->write_lock);
+    const int fd = atomic_load_explicit(&s->fd, memory_order_relaxed);
+    const bool is_sent = fd >= 0 && s->takes_suspects && frame_end(&out) &&
+                         send(fd, out.bytes, out.length, MSG_DONTWAIT | MSG_NOSIGNAL) > 0;
+    pthread_mutex_unlock(&s->write_lock);
+    suspects_remove(is_sent ? length : 0);
+    frame_out_free(&out);
 }

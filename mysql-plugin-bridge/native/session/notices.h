@@ -34,5 +34,7 @@ struct notices {
 
 // Tells the sidecar, unless its socket is full. The frame is repeated with every report of the server's health.
 void notices_send(struct provider *p, const struct notices *notices);
+// Tells the sidecar what the scrub needs: the socket at which the server takes SQL, and the new suspects.
+void notices_send_suspects(struct provider *p);
 
 #endif

@@ -29,6 +29,7 @@
 #include "reader/ahead.h"
 #include "reader/option_display.h"
 #include "reader/session_setup.h"
+#include "replacement.h"
 #include "session/allowlist.h"
 #include "session/calls.h"
 #include "session/ddl_report.h"
@@ -270,7 +271,8 @@ static void send_disconnect(struct provider *p, int64_t deadline) {
 
 wsrep_status_t provider_connect(wsrep_t *w, const char *name, const char *url, const char *donor, wsrep_bool_t bootstrap) {
     struct provider *p = provider_of(w);
-    keep_connect(p, name, url, donor);
+    char *chosen_donors = replacement_donors(p);
+    keep_connect(p, name, url, chosen_donors ? chosen_donors : donor);
     gtid_domain_settle();
     describe_again(p);
     if (atomic_load(&p->inconsistent)) {
@@ -292,7 +294,8 @@ wsrep_status_t provider_connect(wsrep_t *w, const char *name, const char *url, c
     frame_begin(&out, FRAME_CONNECT, 0);
     frame_put_text(&out, name);
     frame_put_text(&out, url);
-    frame_put_text(&out, donor);
+    frame_put_text(&out, chosen_donors ? chosen_donors : donor);
+    free(chosen_donors);
     frame_put_u8(&out, founds);
     frame_put(&out, id.data, sizeof id.data);
     struct call call = {0};

@@ -11,6 +11,7 @@
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/progress.h"
+#include "replacement.h"
 #include "run.h"
 #include "sst.h"
 #include "views.h"
@@ -72,6 +73,7 @@ static wsrep_status_t handle(struct provider *p, struct event *event, void *recv
         sst_donate(p, event, recv_ctx);
         return WSREP_OK;
     case EVENT_SYNCED:
+        replacement_end(p);
         if (p->args.synced_cb(p->args.app_ctx) != WSREP_CB_SUCCESS) {
             provider_log(p, WSREP_LOG_WARN, "The server did not accept that this node is synced");
         }

@@ -5,6 +5,7 @@
 #include "api.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "base/suspects.h"
 #include "commit.h"
 #include "ddl_waits.h"
 #include "guard/guard.h"
@@ -23,6 +24,7 @@
 #include "watch.h"
 #include "write_set/write_set.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 static bool collect(const struct provider *p, struct trx *trx, const wsrep_key_t *keys, size_t keys_num,
@@ -35,6 +37,25 @@ static bool collect(const struct provider *p, struct trx *trx, const wsrep_key_t
         ok = ws_append_data(&trx->ws, p->spills, action[i].ptr, action[i].len);
     }
     return ok;
+}
+
+static void copy_name(char name[NAME_BYTES], const wsrep_key_t *key, size_t part) {
+    const wsrep_buf_t text = part < key->key_parts_num && key->key_parts[part].ptr ? key->key_parts[part] : (wsrep_buf_t){"", 0};
+    snprintf(name, NAME_BYTES, "%.*s", (int)text.len, (const char *)text.ptr);
+}
+
+// The scrub compares what the statement names, once all nodes have run it.
+static void suspect(const wsrep_key_t *keys, size_t keys_num) {
+    for (size_t i = 0; i < keys_num; i++) {
+        char database[NAME_BYTES];
+        char table[NAME_BYTES];
+        copy_name(database, &keys[i], 0);
+        copy_name(table, &keys[i], 1);
+        suspects_add(SUSPICION_DDL, database, table);
+    }
+    if (keys_num == 0) {
+        suspects_add(SUSPICION_DDL, "mysql", "");
+    }
 }
 
 // Alone: everything before it is done, and everything behind it waits for its place in the commit order. False: it is to give way.
@@ -84,6 +105,7 @@ static wsrep_status_t start(struct provider *p, wsrep_conn_id_t connection, cons
         trx_release(p, trx);
         return status;
     }
+    suspect(keys, keys_num);
     watch_add(p, toi);
     if (!await_turn(p, toi)) {
         watch_take(p, connection);

@@ -4,6 +4,7 @@
 #include "admission.h"
 
 #include "base/park.h"
+#include "base/suspects.h"
 #include "confirmation.h"
 #include "extensions.h"
 #include "leased_names.h"
@@ -102,13 +103,21 @@ static bool may_write(THD *thread, const struct observed *observed) {
     return virtual_indexes_allow(thread, observed);
 }
 
+// The server tells the names of the statement's tables, but neither their databases nor which of them it only reads.
+static void note_unlogged_write(const struct observed_caches *caches) {
+    unlogged_writes++;
+    for (unsigned i = 0; i < caches->table_count; i++) {
+        suspects_add(SUSPICION_UNREPLICATED_WRITE, "", caches->tables[i].name);
+    }
+}
+
 int admission_write(struct observed *observed, int *refusals) {
     THD *thread = server.current_thread();
     if (replicates(thread)) {
         *refusals += !may_write(thread, observed);
         evaluation_statement_writes(thread);
     } else if (!sql_is_own_thread() && observed_caches(observed)->table_count > 0) { // temporary tables are not among them
-        unlogged_writes++;
+        note_unlogged_write(observed_caches(observed));
     }
     return 0;
 }

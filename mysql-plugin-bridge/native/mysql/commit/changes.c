@@ -3,6 +3,7 @@
 
 #include "changes.h"
 
+#include "base/suspects.h"
 #include "catalog.h"
 #include "ddl_session.h"
 #include "mysql/admission/leased_names.h"
@@ -116,6 +117,16 @@ static bool allows_time_zone(enum statement_kind kind, const struct statement *s
            common_settings_allow(1U << COMMON_SYSTEM_TIME_ZONE, "a time in this statement");
 }
 
+// The scrub compares what the statement names, once all nodes have run it.
+static void suspect(const struct text *names) {
+    for (const char *database = NULL, *table = NULL; names_next(names, &database, &table);) {
+        suspects_add(SUSPICION_DDL, database, table);
+    }
+    if (names->length == 0) {
+        suspects_add(SUSPICION_DDL, "mysql", "");
+    }
+}
+
 static void add_ddl(struct changes *changes, enum statement_kind kind, const struct statement *statement, const struct query *query,
                     struct bytes event) {
     const char *database = query->database;
@@ -149,6 +160,7 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
         changes->error = ER_ERROR_DURING_COMMIT;
     } else {
         keys_add_definition(&changes->keys, &names);
+        suspect(&names);
         changes->is_definition = true;
         if (annotation.length > 0) {
             add_data(changes, bytes_of_text(&annotation));

@@ -18,7 +18,8 @@
 enum { LINE_BYTES = 128 };
 
 bool client_address_parse(const char *line, struct client_address *address) {
-    *address = (struct client_address){.is_own = strcmp(line, "OWN") == 0};
+    const bool is_command = strcmp(line, "COMMAND") == 0;
+    *address = (struct client_address){.is_own = is_command || strcmp(line, "OWN") == 0, .is_command = is_command};
     char family = 0;
     char source[INET6_ADDRSTRLEN];
     if (address->is_own || sscanf(line, "PROXY TCP%c %45s ", &family, source) != 2 || (family != '4' && family != '6')) {

@@ -11,7 +11,8 @@
 #include <netinet/in.h>
 
 struct client_address {
-    bool is_own; // the rest is empty
+    bool is_own;     // the session is the endpoint's own or a command's, and has no address
+    bool is_command; // its driver knows no report of the account
     struct sockaddr_storage binary;
     char text[INET6_ADDRSTRLEN];
 };

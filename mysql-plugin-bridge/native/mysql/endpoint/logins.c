@@ -74,7 +74,7 @@ static int check(int plugin, struct login_channel *channel, struct login *login)
         return outcome;
     }
     progress.accepted = peer;
-    return report_account(plugin, channel, login) ? LOGIN_ACCEPTED : LOGIN_FAILED;
+    return (is_vouched && progress.address.is_command) || report_account(plugin, channel, login) ? LOGIN_ACCEPTED : LOGIN_FAILED;
 }
 
 static int check_caching_sha2(struct login_channel *channel, struct login *login) { return check(CACHING_SHA2, channel, login); }

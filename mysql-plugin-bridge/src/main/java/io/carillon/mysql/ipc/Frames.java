@@ -80,6 +80,7 @@ public final class Frames {
     public static final int DDL_IN_GROUP = 69;
     public static final int NOTICES = 70;
     public static final int SUCCESS_AGREED = 71;
+    public static final int SUSPECTS = 72;
 
     /** HELLO flag: the server was asked for its request, and waits for a snapshot. */
     public static final int HELLO_AWAITS_SNAPSHOT = 1;
@@ -103,6 +104,8 @@ public final class Frames {
     public static final int WELCOME_ENCRYPTS_LOG = 256;
     /** WELCOME flag: the sidecar answers a VOTE for success. */
     public static final int WELCOME_TAKES_SUCCESS_VOTES = 512;
+    /** WELCOME flag: the sidecar knows SUSPECTS. */
+    public static final int WELCOME_TAKES_SUSPECTS = 1024;
     /** SERVER flag: the provider knows RELEASED_WANTED. */
     public static final int SERVER_TAKES_WANTED = 1;
     /** SERVER flag: the provider knows OPTIONS_CHANGED. */

@@ -56,6 +56,7 @@ final class NodeCalls {
             case Frames.LOST -> onLost(frame);
             case Frames.HEALTH -> onHealth(frame);
             case Frames.NOTICES -> attachment.notices(ServerNotices.read(frame));
+            case Frames.SUSPECTS -> attachment.suspects(ServerSuspects.read(frame));
             default -> throw new FrameFormatException("a provider sends no frame of type " + type);
         }
     }

@@ -59,6 +59,10 @@ public interface SessionHost {
         default void notices(final ServerNotices notices) {
         }
 
+        /** Comes with each report of the server's health. */
+        default void suspects(final ServerSuspects suspects) {
+        }
+
         /** A frame has come, of whichever type. */
         default void spoke() {
         }

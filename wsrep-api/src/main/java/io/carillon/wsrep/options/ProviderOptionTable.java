@@ -216,6 +216,9 @@ final class ProviderOptionTable {
         add(fixed("carillon.ring.token_hold", DURATION, null));
         add(fixed("carillon.ring.transport", TRANSPORT, null));
         add(fixed("carillon.ring.window", INTEGER, null).within(1, 4096));
+        add(dynamic("carillon.scrub", BOOL, null));
+        add(dynamic("carillon.scrub.load", INTEGER, null).within(1, 100));
+        add(dynamic("carillon.scrub.period", DURATION, null));
         add(fixed("carillon.sidecar", TEXT, null));
         add(fixed("carillon.sidecar_grace", DURATION, null));
         add(dynamic("carillon.strict_mode", STRICTNESS, null));
