@@ -151,6 +151,24 @@ groups:
           summary: 'A protection of the provider is off at {{ $labels.instance }}'
           description: '"carillon status" names it, and says what can happen without it.'
 
+      - alert: CarillonNodesDiffer
+        expr: carillon_difference == 1
+        for: 0s
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The nodes differ in {{ $labels.name }} ({{ $labels.kind }})'
+          description: '"carillon repair" shows what a repair would replace, and asks before it changes anything.'
+
+      - alert: CarillonScrubOverdue
+        expr: carillon_scrub_overdue == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The scrub has not compared all data for two periods, says {{ $labels.instance }}'
+          description: '"carillon status" says why. "carillon check" compares the nodes now.'
+
       - alert: CarillonEndpointNotReady
         expr: carillon_endpoint_ready == 0 and carillon_endpoint_draining == 0
         for: 1m

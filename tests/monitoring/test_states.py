@@ -78,7 +78,8 @@ STATES = {
 OTHER_ALERTS = 'WritersHeldBack ManyConflicts CertificateExpires EndpointLosesSessions CommitsMayBeLost'
 # These need other servers or commands than this site has. The tests of those await the metrics.
 ALERTS_BY_METRIC = {'AlterInterrupted': 'carillon_alter_interrupted', 'ProtectionOff': 'carillon_protections_off',
-                    'ReplicaNotRunning': 'carillon_replica_state{state="stopped"}'}
+                    'ReplicaNotRunning': 'carillon_replica_state{state="stopped"}',
+                    'NodesDiffer': 'carillon_difference{name="shop.stock"}', 'ScrubOverdue': 'carillon_scrub_overdue'}
 
 
 @pytest.fixture(scope='module')

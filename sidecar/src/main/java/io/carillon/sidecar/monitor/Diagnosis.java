@@ -52,6 +52,7 @@ final class Diagnosis {
         }
         diagnosis.cluster();
         diagnosis.problems.addAll(NoticeDiagnosis.of(facts));
+        diagnosis.problems.addAll(ScrubDiagnosis.problems(facts));
         diagnosis.problems.sort(Comparator.comparing(Overview.Problem::level));
         return diagnosis.problems;
     }

@@ -9,6 +9,7 @@ import io.carillon.sidecar.admin.ConflictsStatus;
 import io.carillon.sidecar.admin.NodeNotices;
 import io.carillon.sidecar.admin.NodeSample;
 import io.carillon.sidecar.admin.ServerCondition;
+import io.carillon.sidecar.scrub.ScrubState;
 import io.carillon.wsrep.SessionGroup;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 record MemberReport(String version, ServerCondition server, String stoppedBecause, long lag, double lagSeconds,
     boolean slowsWriters, Disks disks, long certificateExpiryMs, List<LossReport> losses, String otherGroupsNode, List<Overview.Link> links,
     TransferWatch.Figures transfer, boolean hasEndpoint, List<SessionGroup> sessions, List<ConflictsStatus.Conflict> conflicts,
-    Map<String, String> settings, List<Curves.Point> curve, NodeNotices notices) {
+    Map<String, String> settings, List<Curves.Point> curve, NodeNotices notices, ScrubState scrub) {
     /** The file systems of its log and of its data. */
     record Disks(String logDirectory, long logFreeBytes, boolean isLogAlmostFull, long logReachSeconds, String dataDirectory,
         long dataFreeBytes, long dataTotalBytes) {

@@ -19,6 +19,7 @@ import io.carillon.sidecar.admin.NodeSample;
 import io.carillon.sidecar.admin.NodeStatus;
 import io.carillon.sidecar.admin.Report;
 import io.carillon.sidecar.admin.RequestRefusedException;
+import io.carillon.sidecar.scrub.ScrubState;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.SessionGroup;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +83,8 @@ public final class Monitor implements AutoCloseable {
     private final PeerReports peers = new PeerReports(new EngineLinks(), thread, curve -> (curve ? reportsWithCurve : reports).join());
     private volatile Supplier<@Nullable List<SessionGroup>> sessions = () -> null;
     private volatile Supplier<NodeNotices> notices = () -> NodeNotices.NONE;
+    private volatile Supplier<ScrubState> scrub = () -> ScrubState.NONE;
+    private volatile BiConsumer<MemberId, byte[]> scrubPayloads = (from, payload) -> { };
     private volatile String page = "";
     // On the monitor's thread:
     /** A question that the engine has not answered in time. No other is asked until it has, so that none pile up. */
@@ -118,6 +122,12 @@ public final class Monitor implements AutoCloseable {
     /** Sets who knows the notices of the node's server. An arbitrator has none. */
     public void notices(final Supplier<NodeNotices> source) {
         notices = source;
+    }
+
+    /** Sets who knows the state of the scrub, and who also gets the members' payloads, on the engine's thread. An arbitrator has none. */
+    public void scrub(final Supplier<ScrubState> source, final BiConsumer<MemberId, byte[]> listener) {
+        scrub = source;
+        scrubPayloads = listener;
     }
 
     /** Sets the address of the live page. */
@@ -239,7 +249,7 @@ public final class Monitor implements AutoCloseable {
             sample.otherGroupsNode(), MemberReport.linksOf(sample.ring()),
             transfers.figures(counts, curves, nowNs, System.currentTimeMillis()), groups != null, groups == null ? List.of() : groups,
             conflicts.subList(Math.max(0, conflicts.size() - OverviewBuilder.CONFLICTS_MAX), conflicts.size()), sample.settings(),
-            curves.last(withCurve ? Integer.MAX_VALUE : 1), notices.get());
+            curves.last(withCurve ? Integer.MAX_VALUE : 1), notices.get(), scrub.get());
     }
 
     private CompletableFuture<String> makeReport(final boolean withCurve) {
@@ -301,6 +311,7 @@ public final class Monitor implements AutoCloseable {
 
     /** On the engine's thread. Payloads are dropped while many wait. */
     private void onPayload(final MemberId from, final byte[] payload) {
+        scrubPayloads.accept(from, payload);
         if (payloads.tryAcquire()) {
             final long receivedMs = System.currentTimeMillis();
             thread.execute(() -> {

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.carillon.sidecar.admin.NodeNotices;
+import io.carillon.sidecar.scrub.ScrubState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -37,6 +38,9 @@ final class MonitorJson {
         }
         if (!report.has("notices")) { // an earlier release has none
             report.set("notices", MAPPER.valueToTree(NodeNotices.NONE));
+        }
+        if (!report.has("scrub")) {
+            report.set("scrub", MAPPER.valueToTree(ScrubState.NONE));
         }
         return MAPPER.treeToValue(report, MemberReport.class);
     }

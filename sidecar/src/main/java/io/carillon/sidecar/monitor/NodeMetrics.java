@@ -13,6 +13,8 @@ import io.carillon.sidecar.admin.HealthChecks;
 import io.carillon.sidecar.admin.NodeNotices;
 import io.carillon.sidecar.admin.NodeSample;
 import io.carillon.sidecar.admin.ServerCondition;
+import io.carillon.sidecar.scrub.ScrubRecord;
+import io.carillon.sidecar.scrub.ScrubState;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.NodeState;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -45,6 +47,7 @@ final class NodeMetrics {
         replication(sample, own);
         resources(sample, own);
         notices(own.notices());
+        scrub(own.scrub());
         links(sample.ring().links());
         return this;
     }
@@ -105,6 +108,16 @@ final class NodeMetrics {
         metrics.gauge("protections_off", "How many protections of the provider are off", notices.protectionsOff().size());
         metrics.gauges("protection_off", "1 for each protection of the provider that is off", "protection",
             notices.protectionsOff().keySet().stream().collect(Collectors.toMap(name -> name, name -> 1)));
+    }
+
+    private void scrub(final ScrubState scrub) {
+        final ScrubRecord record = scrub.record();
+        metrics.gauge("nodes_equal_timestamp_seconds", "When the nodes were last found equal, in seconds since 1970; 0 if they never were",
+            Math.max(0, record.equalMs()) / 1e3);
+        metrics.gauge("differences", "Tables, accounts and definitions in which the nodes differ", record.differences().size());
+        metrics.gauges("difference", "1 for each table, account or definition in which the nodes differ", record.differences().stream()
+            .collect(Collectors.toMap(known -> Labels.of("kind", known.kind(), "name", known.name()), known -> 1)));
+        metrics.flag("scrub_overdue", "Whether the scrub has not compared all data for two periods", scrub.isOverdue());
     }
 
     private void links(final List<RingReport.Link> links) {

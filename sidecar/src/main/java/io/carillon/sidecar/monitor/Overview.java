@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Overview(long timeMs, String cluster, String node, String page, String sentence, Level level, boolean takesWrites,
     int failuresSurvived, List<Problem> problems, List<Member> members, List<Link> links, List<Transfer> transfers,
-    List<ConflictsStatus.Conflict> conflicts, List<ConflictsStatus.Table> conflictTables, List<Sessions> sessions, List<Event> history) {
+    List<ConflictsStatus.Conflict> conflicts, List<ConflictsStatus.Table> conflictTables, List<Sessions> sessions, List<Event> history,
+    Scrub scrub) {
     /**
      * Something that needs the operator, or that the operator should know.
      *
@@ -84,9 +85,20 @@ public record Overview(long timeMs, String cluster, String node, String page, St
     public record Event(long timeMs, String kind, String text) {
     }
 
+    /**
+     * What comparing the nodes has shown.
+     *
+     * @param sentence when the nodes were last found equal, and what the scrub does; empty if no member knows.
+     * @param equalMs when the last comparison began that found {@code equalNodes} equal in everything.
+     * @param differences the names of the tables, accounts and definitions that are known to differ.
+     */
+    public record Scrub(String sentence, long equalMs, List<String> equalNodes, List<String> differences) {
+        static final Scrub NONE = new Scrub("", -1, List.of(), List.of());
+    }
+
     /** Of a node that can say no more than one problem. */
     static Overview only(final String page, final String sentence, final Problem problem) {
         return new Overview(System.currentTimeMillis(), "", "", page, sentence, Level.ERROR, false, 0, List.of(problem), List.of(),
-            List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+            List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), Scrub.NONE);
     }
 }

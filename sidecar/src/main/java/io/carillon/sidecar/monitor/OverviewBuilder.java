@@ -49,7 +49,8 @@ final class OverviewBuilder {
         return new Overview(facts.timeMs(), sample.ring().cluster(), sample.status().node(), page, facts.sentence(), level,
             facts.takesWrites(), facts.failuresSurvived(), problems, members(), links(),
             facts.members().stream().map(this::transfer).flatMap(Optional::stream).toList(), conflicts(),
-            conflicts == null ? List.of() : conflicts.tables().stream().limit(TABLES_MAX).toList(), sessions(), history);
+            conflicts == null ? List.of() : conflicts.tables().stream().limit(TABLES_MAX).toList(), sessions(), history,
+            ScrubDiagnosis.summary(facts));
     }
 
     private Level worst(final Predicate<Overview.Problem> counts) {

@@ -126,6 +126,11 @@ final class NodeHealth {
         return server != null && server.isReadOnly();
     }
 
+    /** Tells whether {@code carillon alter} holds a lease on the server. */
+    boolean isLeased() {
+        return server != null && server.isLeased();
+    }
+
     /** Tells whether endpoints must keep their clients away from the server, while its node is {@code state}. */
     boolean isUnusable(final NodeState state) {
         return rejectsQueries(state) || server != null && server.accepts() && !server.replicates();

@@ -9,6 +9,7 @@ import io.carillon.group.transport.LoopTimer;
 import io.carillon.mysql.ipc.Hello;
 import io.carillon.mysql.ipc.ServerHealth;
 import io.carillon.mysql.ipc.ServerNotices;
+import io.carillon.mysql.ipc.ServerSuspects;
 import io.carillon.mysql.ipc.SessionHost;
 import io.carillon.mysql.ipc.SessionRefusedException;
 import io.carillon.replicator.NodeSession;
@@ -63,6 +64,7 @@ final class NodeHost implements SessionHost {
     private final LoopTimer looks;
     private final LoopTimer ends;
     private final LoopTimer stamps;
+    private Consumer<ServerSuspects> suspects = said -> { };
     private Node node;
     private @Nullable DataStamp stamp;
     /** The end of the log when the stamp last advanced. */
@@ -100,6 +102,11 @@ final class NodeHost implements SessionHost {
     /** Whether clients may be sent to the server. */
     NodeHealth health() {
         return health;
+    }
+
+    /** Sets who hears what the scrub needs of the server. */
+    void onSuspects(final Consumer<ServerSuspects> listener) {
+        suspects = listener;
     }
 
     /** How far the node is, as other processes see it. */
@@ -311,6 +318,11 @@ final class NodeHost implements SessionHost {
         public void notices(final ServerNotices said) {
             health.noticed(said, said.lockHolder() != 0 && gate.hasSeat((int) said.lockHolder()));
             look();
+        }
+
+        @Override
+        public void suspects(final ServerSuspects said) {
+            suspects.accept(said);
         }
 
         @Override

@@ -65,6 +65,7 @@ public final class Sidecar implements SessionListener {
     private final ProviderServer server;
     private final AdminService service;
     private final Monitor monitor;
+    private final NodeScrub scrub;
     private final CompletableFuture<Integer> ended = new CompletableFuture<>();
     /** On the loop's thread. */
     private Thread adminStarter;
@@ -97,6 +98,9 @@ public final class Sidecar implements SessionListener {
         service = new AdminService(loop, () -> host.node() == null ? null : new NodeReport(host.node(), server.session()), successor);
         monitor = new Monitor(service, host.health()::checks);
         monitor.notices(host.health()::notices);
+        scrub = new NodeScrub(loop, host, config.directory(), monitor.timer());
+        host.onSuspects(scrub::onServer);
+        monitor.scrub(scrub::state, scrub::onPayload);
     }
 
     /** Runs until the end; the exit status. */
@@ -253,6 +257,7 @@ public final class Sidecar implements SessionListener {
                 admin.close();
             }
             monitor.close();
+            scrub.close();
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -344,7 +349,10 @@ public final class Sidecar implements SessionListener {
     private void startAdmin() {
         final HttpOptions options = HttpOptions.of(host.node().settings().options());
         final Replicator replicator = host.node().replicator();
-        loop.onPassEnd(() -> monitor.passEnds(replicator.view()));
+        loop.onPassEnd(() -> {
+            monitor.passEnds(replicator.view());
+            scrub.passEnds(replicator.view());
+        });
         final NodeFeed source = new NodeFeed(loop, replicator, host.health(), server);
         final SharedPositions positions = host.positions();
         adminStarter = new Thread(() -> {
@@ -359,10 +367,12 @@ public final class Sidecar implements SessionListener {
             }
             try {
                 Files.createDirectories(config.directory());
-                admin = AdminServer.start(AdminSocket.of(config.directory()), monitor.answering(new AdminRequests(service)), this::giveWay);
+                admin = AdminServer.start(AdminSocket.of(config.directory()),
+                    scrub.answering(monitor.answering(new AdminRequests(service))), this::giveWay);
             } catch (final IOException e) {
                 LOG.warn("No socket for 'carillon status': {}", e.getMessage());
             }
+            scrub.start();
         }, "carillon-admin-start");
         adminStarter.setDaemon(true);
         adminStarter.start();

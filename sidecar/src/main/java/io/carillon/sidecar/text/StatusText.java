@@ -114,6 +114,9 @@ public final class StatusText {
             + (reach < 60 ? "" : ", at least the last " + Units.seconds(reach))
             + (self.isMissingNode() ? "" : "; " + Units.bytes(self.path("diskFreeBytes").asLong()) + " free on its disk"));
         links();
+        if (!text(overview.path("scrub"), "sentence").isEmpty()) {
+            line("scrub", text(overview.path("scrub"), "sentence"));
+        }
         if (!text(overview, "page").isEmpty()) {
             line("page", text(overview, "page"));
         }

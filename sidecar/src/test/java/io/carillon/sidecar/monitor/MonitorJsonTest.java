@@ -6,6 +6,7 @@ package io.carillon.sidecar.monitor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.carillon.sidecar.admin.NodeNotices;
+import io.carillon.sidecar.scrub.ScrubState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -19,5 +20,6 @@ final class MonitorJsonTest {
             """.getBytes(StandardCharsets.UTF_8), 0);
         assertEquals(7, report.lag());
         assertEquals(NodeNotices.NONE, report.notices());
+        assertEquals(ScrubState.NONE, report.scrub());
     }
 }

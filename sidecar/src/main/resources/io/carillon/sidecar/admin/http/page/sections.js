@@ -119,6 +119,7 @@ const SECTIONS = {
   ddl: (overview, status) => (status.ddl || []).map(ddlSection),
   ring: overview => [drawRing(overview)],
   members: overview => [memberTable(overview)],
+  scrub: ({scrub}) => (scrub.sentence ? [hint(scrub.sentence)] : []),
   conflicts: conflictList,
   sessions: sessionList,
   history: ({history}) =>
