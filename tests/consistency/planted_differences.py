@@ -1,6 +1,7 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""Random databases, in which some tables and stored programs get one small difference on one node. The check must name exactly those.
+"""Random databases, in which some tables and stored programs get one small difference on one node. The check must name exactly those,
+and the repair must remove them.
 
 A row counts as changed if the server says so. A definition counts as changed because its two constants are stored differently.
 """
@@ -11,7 +12,7 @@ from typing import NamedTuple
 
 from pymysql.cursors import Cursor
 
-from rig import Cluster, check
+from rig import Cluster, check, repair
 
 DATABASE = 'planted'
 NAMES = ['t', 'Order', 'a b', 'a`b', "it's", 'größe', 'таблица', 'a.b', 'a\\b', 'a%_', 'a/b', 'a#p#b', 'why?', 'line\nbreak']
@@ -84,7 +85,9 @@ def quoted(name: str) -> str:
 class Garden:
     """One database. Every node runs every statement by itself, so tables of all engines get their rows."""
 
-    def __init__(self, cursors: dict[int, Cursor], seed: int, is_mariadb: bool) -> None:
+    def __init__(self, cursors: dict[int, Cursor], seed: int, is_mariadb: bool, only_rows: bool = False) -> None:
+        """With `only_rows`, all differences can be repaired without a snapshot."""
+        self.only_rows = only_rows
         self.cursors, self.random, self.is_mariadb = cursors, random.Random(seed), is_mariadb
         self.kinds = COMMON_KINDS + (MARIADB_KINDS if is_mariadb else MYSQL_KINDS)
         # The statements that made each object, and its difference.
@@ -100,13 +103,14 @@ class Garden:
         self.history.setdefault(name, []).append(f'on n{node}: {sql}')
         return self.cursors[node].execute(sql)
 
-    def grow(self, differences: int) -> None:
+    def grow(self, differences: int, odd_nodes: list[int]) -> None:
         """About one object in five stays equal, so that false alarms show."""
         self.everywhere('fired', 'create table fired (id int primary key)')
         while len(self.planted) < differences:
             name = f'{self.random.choice(NAMES)}{len(self.history)}'
-            node = self.random.choice(list(self.cursors)) if self.random.random() < 0.8 else 0
-            grow: Callable[[str, int], str | None] = self.random.choices([self.rows, self.definition, self.program], [6, 2, 2])[0]
+            node = self.random.choice(odd_nodes) if self.random.random() < 0.8 else 0
+            weights = [1, 0, 0] if self.only_rows else [6, 2, 2]
+            grow: Callable[[str, int], str | None] = self.random.choices([self.rows, self.definition, self.program], weights)[0]
             if kind := grow(name, node):
                 self.planted.add(Planted(kind, name, f'n{node}'))
 
@@ -121,7 +125,7 @@ class Garden:
         keys, table = self.keys(columns), quoted(name)
         is_nullable = [self.random.random() < 0.4 and f'c{number}' not in keys for number in range(len(columns))]
         listed = ', '.join(f'c{number} {kind.type} {"null" if is_nullable[number] else "not null"}' for number, kind in enumerate(columns))
-        engines = ['engine MyISAM', 'engine Aria'] if self.is_mariadb else []
+        engines = ['engine MyISAM', 'engine Aria'] if self.is_mariadb and not self.only_rows else []
         options = self.random.choice([*[''] * 6, 'row_format = redundant', 'row_format = compressed', *engines])
         can_be_parted = not options and ('tag' in keys or 'unique' not in keys and 'primary' not in keys) and 'geometry' not in listed
         if can_be_parted and self.random.random() < 0.2:
@@ -171,18 +175,35 @@ class Garden:
             self.on_node(each, name, 'create ' + template.replace('{}', odd if each == node else usual))
 
 
+def open_garden(stack: ExitStack, cluster: Cluster, seed: int, only_rows: bool = False) -> Garden:
+    is_mariadb = 'MariaDB' in cluster.sql(1, 'select version()')[0][0]
+    cursors = {node: stack.enter_context(closing(cluster.connect(node, charset='utf8mb4'))).cursor() for node in cluster.nodes}
+    for node, cursor in cursors.items():
+        cursor.execute(f"set sql_mode = 'ALLOW_INVALID_DATES', time_zone = '+00:00', {'wsrep_on' if is_mariadb else 'sql_log_bin'} = 0")
+        cursor.execute(f'create database {DATABASE} charset utf8mb4')
+        stack.callback(check.on_one_node, cluster, node, f'drop database {DATABASE}')
+        cursor.execute(f'use {DATABASE}')
+    return Garden(cursors, seed, is_mariadb, only_rows)
+
+
+def errors_of_repair(cluster: Cluster, seed: int, differences: int, restart: Callable[[int], None] | None = None) -> list[object]:
+    """Plants so many differences, and repairs them. They are of all kinds and on one node if that node can be restarted."""
+    with ExitStack() as stack:
+        garden = open_garden(stack, cluster, seed, only_rows=not restart)
+        garden.grow(differences, [3] if restart else list(cluster.nodes))
+        outcome = repair.run(cluster, 'repair', '--yes', restart=restart)
+        repair.saved(outcome)
+        report = check.run(cluster, '--database', DATABASE)
+        return [*[f'seed {seed}: {outcome.said}'] * (outcome.status != 0), *repair.differences_of_dumps(cluster, DATABASE),
+                *(f'seed {seed}: {each}: {garden.history.get(each["name"])}' for each in report['differences'])]
+
+
 def errors_of_check(cluster: Cluster, seed: int, differences: int) -> list[str]:
     """Plants so many differences, runs the check, and describes what it has missed or made up."""
-    is_mariadb = 'MariaDB' in cluster.sql(1, 'select version()')[0][0]
     with ExitStack() as stack:
-        cursors = {node: stack.enter_context(closing(cluster.connect(node, charset='utf8mb4'))).cursor() for node in cluster.nodes}
-        for cursor in cursors.values():
-            cursor.execute(f"set sql_mode = 'ALLOW_INVALID_DATES', time_zone = '+00:00', {'wsrep_on' if is_mariadb else 'sql_log_bin'} = 0")
-            cursor.execute(f'create database {DATABASE} charset utf8mb4')
-            stack.callback(cursor.execute, f'drop database {DATABASE}')
-            cursor.execute(f'use {DATABASE}')
-        garden = Garden(cursors, seed, is_mariadb)
-        garden.grow(differences)
+        garden = open_garden(stack, cluster, seed)
+        cursors = garden.cursors
+        garden.grow(differences, list(cursors))
         report = check.run(cluster, '--database', DATABASE, '--chunk-rows', str(garden.random.choice([1, 3, 7, 1000])))
         tables = [name for name, statements in garden.history.items() if any('create table' in each for each in statements)]
         stored = sum(max(cursor.execute(f'select 1 from {quoted(name)}') for cursor in cursors.values()) for name in tables)

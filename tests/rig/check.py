@@ -58,13 +58,14 @@ def on_one_node(cluster: Cluster, node: int, *statements: str, database: str | N
 
 
 class Writer(threading.Thread):
-    """A client that commits one transaction after the other. It counts commits and keeps the first error that is no conflict."""
+    """A client that commits one transaction after the other. It counts commits and broken connections, and keeps other errors."""
 
     def __init__(self, cluster: Cluster, node: int, database: str, transaction: Transaction, pause: float) -> None:
         super().__init__(daemon=True)
         self.cluster, self.node, self.database, self.transaction, self.pause = cluster, node, database, transaction, pause
         self.ends = threading.Event()
         self.commits = 0
+        self.broken = 0
         self.longest = 0.0
         self.error: pymysql.MySQLError | None = None
 
@@ -80,6 +81,7 @@ class Writer(threading.Thread):
                         self.commits += 1
                         self.longest = max(self.longest, time.monotonic() - began)
             except pymysql.MySQLError as error:
+                self.broken += error.args[0] in (2006, 2013)
                 if error.args[0] not in CONFLICTS:
                     self.error = error
                     return

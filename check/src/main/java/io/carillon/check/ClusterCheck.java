@@ -12,7 +12,9 @@ import io.carillon.check.rows.TableLedger;
 import io.carillon.check.rows.TableName;
 import io.carillon.check.snapshot.Steps.Abandoned;
 import io.carillon.sql.ResultRow;
+import io.carillon.wsrep.Suspect;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,14 +41,16 @@ public final class ClusterCheck {
     }
 
     private final TableCheck.Context context;
-    private final TableLedger ledger = new TableLedger();
+    private final TableLedger ledger;
     private final DefinitionCheck definitions;
     private final List<String> chosenDatabases;
     private final List<String> chosenTables;
 
     /** If no databases and no tables are chosen, everything is compared. A table is named {@code DATABASE.TABLE}. */
-    public ClusterCheck(final TableCheck.Context context, final List<String> chosenDatabases, final List<String> chosenTables) {
+    public ClusterCheck(final TableCheck.Context context, final TableLedger ledger, final List<String> chosenDatabases,
+        final List<String> chosenTables) {
         this.context = context;
+        this.ledger = ledger;
         this.definitions = new DefinitionCheck(context.nodes(), context.snapshot(), context.steps(), context.findings());
         this.chosenDatabases = chosenDatabases;
         this.chosenTables = chosenTables;
@@ -54,15 +58,10 @@ public final class ClusterCheck {
 
     public void run() throws Abandoned, InterruptedException {
         if (isEverything()) {
-            definitions.compare(DefinitionKind.ACCOUNT, null);
-            definitions.compare(DefinitionKind.TABLESPACE, null);
+            compareSystem();
         }
         final Set<String> databases = listDatabases();
-        for (final String database : databases) {
-            for (final DefinitionKind kind : isWhole(database) ? OF_DATABASE : List.<DefinitionKind>of()) {
-                definitions.compare(kind, database);
-            }
-        }
+        compareDefinitions(databases.stream().filter(this::isWhole).toList());
         final Listing tables = listTables();
         chosenDatabases.stream().filter(chosen -> !databases.contains(chosen)).forEach(
             chosen -> context.findings().unchecked("database " + chosen, "no node has it, or it is one of the server's own"));
@@ -70,6 +69,41 @@ public final class ClusterCheck {
             .forEach(chosen -> context.findings().unchecked("table " + chosen, "no node has it. A table is named DATABASE.TABLE"));
         compare(tables);
         compareWhatHasMoved();
+    }
+
+    /** Compares only the {@code suspects}. One that no node has any more counts as equal. */
+    public void run(final Collection<Suspect> suspects) throws Abandoned, InterruptedException {
+        context.snapshot().expire();
+        final Set<String> databases = listDatabases();
+        if (suspects.contains(Suspect.SYSTEM)) {
+            compareSystem();
+            compareDefinitions(databases);
+        } else {
+            compareDefinitions(databases.stream()
+                .filter(database -> suspects.stream().anyMatch(each -> !each.withRows() && each.covers(database))).toList());
+        }
+        for (final String database : databases) {
+            final List<Suspect> inDatabase = suspects.stream().filter(suspect -> suspect.covers(database)).toList();
+            for (final String table : inDatabase.isEmpty() ? Set.<String>of() : listTables(database).keySet()) {
+                final List<Suspect> meant = inDatabase.stream().filter(suspect -> suspect.covers(database, table)).toList();
+                if (!meant.isEmpty()) {
+                    new TableCheck(context, ledger, new TableName(database, table), meant.stream().anyMatch(Suspect::withRows)).run();
+                }
+            }
+        }
+    }
+
+    private void compareSystem() throws Abandoned, InterruptedException {
+        definitions.compare(DefinitionKind.ACCOUNT, null);
+        definitions.compare(DefinitionKind.TABLESPACE, null);
+    }
+
+    private void compareDefinitions(final Collection<String> databases) throws Abandoned, InterruptedException {
+        for (final String database : databases) {
+            for (final DefinitionKind kind : OF_DATABASE) {
+                definitions.compare(kind, database);
+            }
+        }
     }
 
     /**
@@ -100,7 +134,7 @@ public final class ClusterCheck {
         open.values().forEach(context.progress()::expect);
         for (final Map.Entry<TableName, Long> table : open.entrySet()) {
             context.progress().beginTable(table.getKey().toString(), table.getValue());
-            new TableCheck(context, ledger, table.getKey()).run();
+            new TableCheck(context, ledger, table.getKey(), true).run();
         }
     }
 

@@ -19,6 +19,7 @@ import io.carillon.cli.node.StatusCommand;
 import io.carillon.cli.sql.AlterCommand;
 import io.carillon.cli.sql.ClusterCheckCommand;
 import io.carillon.cli.sql.DoctorCommand;
+import io.carillon.cli.sql.RepairCommand;
 import io.carillon.endpoint.cli.EndpointCommand;
 import io.carillon.sidecar.cli.AddressCommand;
 import io.carillon.sidecar.cli.ArbitratorCommand;
@@ -50,6 +51,7 @@ record CommandGroup(String title, List<Entry> entries) {
             new Entry(DrainCommand.class, "Moves the clients of endpoints away from a server."),
             new Entry(RestartCommand.class, "Replaces a standalone sidecar while its server runs."))),
         new CommandGroup("Backup and recovery", List.of(
+            new Entry(RepairCommand.class, "Makes nodes that differ equal again."),
             new Entry(BootstrapCommand.class, "Makes the connected nodes primary when others never return."),
             new Entry(DecryptCommand.class, "Prints an encrypted file of saved write sets as a binary log."),
             new Entry(ConfirmLossCommand.class, "Removes a node's reports of lost commits."),

@@ -4,6 +4,7 @@
 package io.carillon.cli;
 
 import io.carillon.cli.demo.DemoNodeCommand;
+import io.carillon.cli.sql.ScrubWorkerCommand;
 import io.carillon.service.cli.RootCommand;
 import io.carillon.sidecar.admin.Version;
 import java.util.List;
@@ -17,6 +18,7 @@ final class CommandTree {
         "A command works on the only node of this machine, or else on a node of",
         "./quickstart. To choose a node, name its state directory with --dir.",
         "Commands that need SQL log in as ~/.my.cnf says, or else with your login name.",
+        "On a node, check and repair need no account.",
         "To choose an account, use --defaults-file, or --user and --ask-password.",
         "", "Examples:",
         "  $ carillon status",
@@ -27,7 +29,8 @@ final class CommandTree {
 
     static CommandLine whole() {
         final CommandLine root = RootCommand.with(Version.text(),
-            Stream.concat(entries().map(CommandGroup.Entry::commandLine), Stream.of(new CommandLine(DemoNodeCommand.class))).toList());
+            Stream.concat(entries().map(CommandGroup.Entry::commandLine),
+                Stream.of(new CommandLine(DemoNodeCommand.class), new CommandLine(ScrubWorkerCommand.class))).toList());
         root.getCommandSpec().usageMessage().commandListHeading("").footer(FOOTER);
         root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> groupedList());
         return root;

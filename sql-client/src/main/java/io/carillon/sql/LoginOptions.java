@@ -60,6 +60,11 @@ public final class LoginOptions {
         return addresses.stream().map(address -> ServerAddress.parse(address, port)).toList();
     }
 
+    /** Whether the command line or the option file says as whom the command logs in. */
+    public boolean namesAccount() {
+        return file != null || user != null || asksPassword || fromFile().containsKey("user") || fromFile().containsKey("password");
+    }
+
     public SqlAccount account(final Duration timeout) {
         final Map<String, String> options = fromFile();
         final ClientTls tls = tls();

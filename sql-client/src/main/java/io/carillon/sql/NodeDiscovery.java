@@ -3,6 +3,7 @@
 
 package io.carillon.sql;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -52,6 +53,28 @@ public final class NodeDiscovery {
         listener.found(nodes.all());
         requireDistinctMembers(nodes.all());
         nodes.forEach(NodeDiscovery::requirePrivileges);
+        return nodes;
+    }
+
+    /** Connects to the {@code members}, which are names by ids, through a sidecar's socket for tunnels. Fails unless all answer. */
+    public Nodes connectThrough(final Path tunnels, final Map<String, String> members) throws StepFailure, InterruptedException {
+        final Nodes nodes = new Nodes(members.entrySet().stream().sorted(Map.Entry.comparingByValue()).map(member ->
+            new Server(new ServerAddress(tunnels.toString(), 0, member.getKey()), member.getValue(), account)).toList());
+        try {
+            nodes.forEach(Server::reset);
+            nodes.makeNamesDistinct();
+            requireDistinctMembers(nodes.all());
+            nodes.forEach(node -> {
+                if (node.isMariaDb()) { // the plugin for MySQL gives such a session all privileges
+                    requirePrivileges(node);
+                }
+            });
+            missingNodes(nodes.all().getFirst()).ifPresent(listener::note);
+        } catch (final StepFailure failure) {
+            nodes.close();
+            throw failure;
+        }
+        listener.found(nodes.all());
         return nodes;
     }
 
@@ -125,7 +148,7 @@ public final class NodeDiscovery {
     }
 
     /** An arbitrator has no address. */
-    private static List<String> addressesInView(final Server node) throws StepFailure {
+    public static List<String> addressesInView(final Server node) throws StepFailure {
         return Arrays.stream(node.status().getOrDefault("wsrep_incoming_addresses", "").split(","))
             .filter(each -> !each.isBlank()).toList();
     }

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The nodes on which a command works. Each runs its part of a step in a thread of its own. */
-public final class Nodes {
+public final class Nodes implements AutoCloseable {
     private static final long WATCH_PERIOD_MS = 500;
 
     /** One node's part of a step. */
@@ -47,9 +47,19 @@ public final class Nodes {
         return nodes.stream().collect(Collectors.groupingBy(Server::series, LinkedHashMap::new, Collectors.toList())).values();
     }
 
+    public boolean areOfOneSeries() {
+        return bySeries().size() <= 1;
+    }
+
     public void remove(final Server node) {
         nodes.remove(node);
         node.disconnect();
+    }
+
+    @Override
+    public void close() {
+        all().forEach(this::remove);
+        threads.shutdown();
     }
 
     /** Resets all nodes, removes those that are unusable, and returns why each of these is. */

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a statement and reads its result. Results with different bytes never become equal text. */
 final class ResultRows {
@@ -43,6 +44,22 @@ final class ResultRows {
                 }
             }
             return rows;
+        }
+    }
+
+    static void stream(final Connection connection, final String sql, final Server.RowReader reader) throws SQLException, StepFailure {
+        try (Statement statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            statement.setFetchSize(1);
+            final ResultSet result = statement.executeQuery(sql);
+            final int columns = result.getMetaData().getColumnCount();
+            while (result.next()) {
+                final List<byte @Nullable []> values = new ArrayList<>();
+                for (int i = 1; i <= columns; i++) {
+                    values.add(result.getBytes(i));
+                }
+                reader.take(values);
+            }
         }
     }
 

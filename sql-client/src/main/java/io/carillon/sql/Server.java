@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One server and a command's session on it. One thread at a time runs queries; {@link #watch} is called beside that thread. */
@@ -30,6 +32,11 @@ public final class Server {
     private static final String MYSQL_SETTINGS = "lock_wait_timeout = 1, max_execution_time = 0 "
         + "/*!80030 , show_gipk_in_create_table_and_information_schema = ON */";
 
+    /** Takes the rows of {@link #forEachRow}. */
+    public interface RowReader {
+        void take(List<byte @Nullable []> values) throws StepFailure;
+    }
+
     private final ServerAddress address;
     private final SqlAccount account;
     private final Map<String, String> defaultCollations = new HashMap<>();
@@ -38,13 +45,20 @@ public final class Server {
     private String history = "";
     private String identity = "";
     private long sessionId;
+    /** Whether the server has a variable for each option of the provider, as MariaDB 11 has; null before the first request. */
+    private @Nullable Boolean hasVariableForRequests;
     private volatile @Nullable Connection session;
     private volatile boolean isSilent;
 
     public Server(final ServerAddress address, final SqlAccount account) {
+        this(address, address.toString(), account);
+    }
+
+    /** {@code name} stands in messages until the server has said its own. */
+    Server(final ServerAddress address, final String name, final SqlAccount account) {
         this.address = address;
         this.account = account;
-        this.name = address.toString();
+        this.name = name;
     }
 
     public ServerAddress address() {
@@ -226,17 +240,46 @@ public final class Server {
         }
     }
 
+    /** Reads a result of any size. Each row is its values as the server has sent them, with null for NULL. */
+    public void forEachRow(final String sql, final RowReader reader) throws StepFailure {
+        final Connection connection = session;
+        if (connection == null) {
+            throw new StepFailure(Kind.DISTURBED, this, "the connection is lost");
+        }
+        try {
+            ResultRows.stream(connection, sql, reader);
+        } catch (final SQLException failure) {
+            throw new StepFailure(this, failure);
+        }
+    }
+
+    /** The value of one of Carillon's options; empty if the option is not listed, and so has its default. */
+    public Optional<String> providerOption(final String option) throws StepFailure {
+        final String options = query("SELECT @@wsrep_provider_options AS options").getFirst().text("options");
+        return Pattern.compile("(?:^|(?<!\\\\);)\\s*" + Pattern.quote(option) + "\\s*=((?:\\\\;|[^;])*+)").matcher(options).results()
+            .map(found -> found.group(1).replace("\\;", ";").strip()).reduce((earlier, later) -> later);
+    }
+
+    /** Sends a request to the provider (docs/internals/check.md). It must have no quote, backslash or semicolon. */
+    public void tellProvider(final String request) throws StepFailure {
+        if (hasVariableForRequests == null) {
+            hasVariableForRequests = !query("SHOW GLOBAL VARIABLES LIKE 'wsrep_provider_carillon_hold'").isEmpty();
+        }
+        run(hasVariableForRequests ? "SET GLOBAL wsrep_provider_carillon_hold = '" + request + "'"
+            : "SET GLOBAL wsrep_provider_options = 'carillon.hold=" + request + "'");
+    }
+
     /**
-     * Looks after a slow query through a second session. It kills the query if DDL waits for {@code table}, because the clients of the
-     * table would queue behind that DDL. If the server does not answer, the query's connection is closed.
+     * Looks after a slow query through a second session. It kills the query if DDL or a backup's FLUSH waits for {@code table}, because
+     * the clients of the table would queue behind that statement. If the server does not answer, the query's connection is closed.
      */
     void watch(final @Nullable String table) {
         try (Connection second = account.connect(address)) {
             second.setNetworkTimeout(Runnable::run, (int) account.timeout().toMillis());
             ResultRows.of(second, "SET SESSION wsrep_sync_wait = 0");
             if (table != null && !ResultRows.of(second, "SELECT id FROM information_schema.processlist WHERE id <> " + sessionId
-                + " AND state = 'Waiting for table metadata lock' AND (INSTR(info, " + literal(table) + ") OR info LIKE 'DROP%')")
-                .isEmpty()) {
+                + " AND (state = 'Waiting for table flush' OR state = 'Waiting for table metadata lock' AND (INSTR(info, " + literal(table)
+                + ") OR info LIKE 'DROP%'))").isEmpty()) {
                 ResultRows.of(second, "KILL QUERY " + sessionId);
             }
         } catch (final SQLException failure) {

@@ -12,11 +12,16 @@ import java.util.regex.Pattern;
  *
  * @param host name or address, in brackets if it is IPv6; or the path of a Unix socket.
  * @param port 0 for a Unix socket.
+ * @param member the id of the member to whose server a sidecar's socket is to lead; empty if the address is the server's own.
  */
-public record ServerAddress(String host, int port) {
+public record ServerAddress(String host, int port, String member) {
     /** Nothing else may pass: the host becomes a part of the driver's URL, and other servers name it. */
     private static final Pattern TCP = Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+])(?::(\\d{1,5}))?");
     private static final int HIGHEST_PORT = 65_535;
+
+    public ServerAddress(final String host, final int port) {
+        this(host, port, "");
+    }
 
     /** Reads {@code HOST[:PORT]} or a path. Throws {@link IllegalArgumentException} if the text is neither. */
     public static ServerAddress parse(final String text, final int defaultPort) {
@@ -39,8 +44,12 @@ public record ServerAddress(String host, int port) {
         return port == 0;
     }
 
+    public boolean isTunnel() {
+        return !member.isEmpty();
+    }
+
     @Override
     public String toString() {
-        return isSocket() ? host : host + ':' + port;
+        return isTunnel() ? "member " + member : isSocket() ? host : host + ':' + port;
     }
 }

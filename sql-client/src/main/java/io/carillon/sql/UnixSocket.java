@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /** A Unix socket whose reads and writes have a timeout, and which another thread can close. It offers what the JDBC driver uses. */
@@ -24,11 +25,14 @@ final class UnixSocket extends Socket {
     private static final int LONGEST_SELECT_MS = 100;
 
     private final String path;
+    private final String member;
     private final SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
     private volatile int timeoutMs;
 
-    UnixSocket(final String path) throws IOException {
+    /** {@code member} is as in {@link ServerAddress}. */
+    UnixSocket(final String path, final String member) throws IOException {
         this.path = path;
+        this.member = member;
     }
 
     /** Never waits: the kernel accepts the connection, or refuses it because the server's backlog is full. */
@@ -36,6 +40,9 @@ final class UnixSocket extends Socket {
     public void connect(final SocketAddress unused, final int timeout) throws IOException {
         channel.configureBlocking(false);
         channel.connect(UnixDomainSocketAddress.of(path));
+        if (!member.isEmpty()) {
+            getOutputStream().write((member + '\n').getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     @Override

@@ -4,11 +4,13 @@
 package io.carillon.check.report;
 
 import io.carillon.sql.Server;
+import io.carillon.wsrep.Suspect;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,17 @@ public record Difference(String kind, @Nullable String database, String name, @N
         values.forEach((node, value) -> names.computeIfAbsent(value, any -> new ArrayList<>()).add(node.name()));
         return names.entrySet().stream().map(each -> describe.apply(each.getValue(), each.getKey()))
             .sorted(Comparator.comparingInt(group -> -group.nodes().size())).toList();
+    }
+
+    /** With its database, if it has one. */
+    public String fullName() {
+        return database == null ? name : database + '.' + name;
+    }
+
+    /** What must be compared to see whether the difference is still there. */
+    public Suspect suspect() {
+        return kind.equals("rows") || kind.equals("table") ? new Suspect(Objects.requireNonNull(database), name, kind.equals("rows"))
+            : Suspect.SYSTEM;
     }
 
     /** The nodes that differ from the majority; none if no group has more than half of the nodes. */

@@ -12,11 +12,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** What a check has compared and found so far. Only the main thread uses it. */
 public final class Findings implements NodeDiscovery.Listener {
     /** Further differences are only counted, so that memory does not grow with the damage. */
     private static final int MOST_DIFFERENCES = 1000;
+
+    /** Why the rows of a table are not compared, whose definitions differ. */
+    public static final String OTHER_COLUMNS = "the nodes have different columns or engines";
 
     /** The outcome of the whole check. */
     public enum Result {
@@ -37,6 +41,8 @@ public final class Findings implements NodeDiscovery.Listener {
     record Unchecked(String what, String reason) {
     }
 
+    private final int mostDifferences;
+    private final Consumer<Difference> listener;
     final List<Server> nodes = new ArrayList<>();
     final Set<Difference> differences = new LinkedHashSet<>();
     final Set<Unchecked> unchecked = new LinkedHashSet<>();
@@ -50,17 +56,39 @@ public final class Findings implements NodeDiscovery.Listener {
     long longestPauseMs;
     private final long beganNs = System.nanoTime();
 
+    public Findings() {
+        this(MOST_DIFFERENCES, difference -> { });
+    }
+
+    /** {@code listener} hears of every difference at once, also of those that are only counted. */
+    public Findings(final int mostDifferences, final Consumer<Difference> listener) {
+        this.mostDifferences = mostDifferences;
+        this.listener = listener;
+    }
+
     @Override
     public void found(final List<Server> all) {
         nodes.addAll(all);
     }
 
-    public void add(final Difference difference) {
-        if (differences.size() < MOST_DIFFERENCES) {
+    /** Returns false if the difference is only counted. */
+    public boolean add(final Difference difference) {
+        listener.accept(difference);
+        final boolean hasRoom = differences.size() < mostDifferences;
+        if (hasRoom) {
             differences.add(difference);
         } else {
             differencesOmitted++;
         }
+        return hasRoom;
+    }
+
+    public List<Difference> differences() {
+        return List.copyOf(differences);
+    }
+
+    public boolean hasOmittedDifferences() {
+        return differencesOmitted > 0;
     }
 
     /** Makes the check incomplete. */
@@ -73,10 +101,20 @@ public final class Findings implements NodeDiscovery.Listener {
         return unchecked.stream().map(each -> each.what() + ": " + each.reason()).toList();
     }
 
+    /** The same without the rows of tables whose definitions are reported as different. */
+    public List<String> reasonsOfFailures() {
+        return unchecked.stream().filter(each -> !each.reason().equals(OTHER_COLUMNS)).map(each -> each.what() + ": " + each.reason())
+            .toList();
+    }
+
     /** Says what is left out on purpose. */
     @Override
     public void note(final String text) {
         notes.add(text);
+    }
+
+    public List<String> notes() {
+        return List.copyOf(notes);
     }
 
     public void countDefinitions(final long count) {
@@ -109,7 +147,7 @@ public final class Findings implements NodeDiscovery.Listener {
     }
 
     public Result result() {
-        return !differences.isEmpty() ? Result.DIFFERENT : unchecked.isEmpty() ? Result.EQUAL : Result.INCOMPLETE;
+        return !differences.isEmpty() || differencesOmitted > 0 ? Result.DIFFERENT : unchecked.isEmpty() ? Result.EQUAL : Result.INCOMPLETE;
     }
 
     double seconds() {

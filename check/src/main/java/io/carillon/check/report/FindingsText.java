@@ -43,8 +43,7 @@ public final class FindingsText {
 
     private static void describe(final Difference difference, final List<String> lines) {
         lines.add("DIFFERENT " + difference.kind() + (difference.where() == null ? " " : " of ")
-            + (difference.database() == null ? "" : difference.database() + ".") + difference.name()
-            + (difference.where() == null ? "" : " WHERE " + difference.where()));
+            + difference.fullName() + (difference.where() == null ? "" : " WHERE " + difference.where()));
         for (final Difference.Group group : difference.groups()) {
             final String nodes = "    " + String.join(", ", group.nodes())
                 + (difference.minority().containsAll(group.nodes()) ? " (minority): " : ": ");
@@ -72,12 +71,12 @@ public final class FindingsText {
         return definition.lines().map(line -> line.strip().replaceFirst(",$", "")).toList();
     }
 
-    private static String count(final long number, final String noun) {
+    public static String count(final long number, final String noun) {
         return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
     }
 
     /** Names come from the database's users, and must not steer the operator's terminal. */
-    static String printable(final String text) {
+    public static String printable(final String text) {
         return CONTROL_CHARACTER.matcher(text).replaceAll(found -> String.format("\\\\x%02x", (int) found.group().charAt(0)));
     }
 }

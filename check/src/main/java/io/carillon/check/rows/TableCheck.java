@@ -41,7 +41,6 @@ public final class TableCheck {
     private static final int FASTEST_GROWTH = 4;
     private static final int SPLITS_PER_TABLE = 500;
     private static final int MOST_RESTARTS = 3;
-    private static final String INNODB = "InnoDB";
     /** Counting more rows in one query would break the limit on the load. */
     private static final long MOST_COUNTED_ROWS = 2_000_000;
     /** These engines keep their rows in other tables or on other servers, or keep none. */
@@ -52,8 +51,10 @@ public final class TableCheck {
      * What all tables of a check share.
      *
      * @param chunkRows 0: as many as take a tenth of a second.
+     * @param localTables whose rows are left out.
      */
-    public record Context(Nodes nodes, CommonSnapshot snapshot, Steps steps, Findings findings, ProgressBar progress, long chunkRows) {
+    public record Context(Nodes nodes, CommonSnapshot snapshot, Steps steps, Findings findings, ProgressBar progress, long chunkRows,
+        LocalTables localTables) {
     }
 
     /**
@@ -74,6 +75,7 @@ public final class TableCheck {
     private final Findings findings;
     private final TableLedger ledger;
     private final TableName table;
+    private final boolean withRows;
     private final Set<TableLedger.Entry> met = ConcurrentHashMap.newKeySet();
     /** What the chunks so far had on each node, and the seqnos of their snapshots. */
     private final Map<Server, Long> rowsByNode = new HashMap<>();
@@ -92,7 +94,8 @@ public final class TableCheck {
     /** The latest range that differs. It is reported when the next one does not continue it. */
     private @Nullable Compared unreported;
 
-    public TableCheck(final Context context, final TableLedger ledger, final TableName table) {
+    public TableCheck(final Context context, final TableLedger ledger, final TableName table, final boolean withRows) {
+        this.withRows = withRows;
         this.context = context;
         this.nodes = context.nodes();
         this.snapshot = context.snapshot();
@@ -102,6 +105,7 @@ public final class TableCheck {
     }
 
     public void run() throws Steps.Abandoned, InterruptedException {
+        ledger.takePosition(table, nodes.all()).ifPresent(this::resume);
         try {
             while (!isDone) {
                 if (!context.steps().run("table " + table, this::compareChunk)) {
@@ -110,12 +114,24 @@ public final class TableCheck {
                 }
             }
             ledger.addCompared(met); // a table that was renamed away leaves another identity behind, and a dropped one does not
+        } catch (final Steps.Abandoned abandoned) {
+            if (layout != null && !after.isEmpty()) {
+                ledger.keepPosition(new TableLedger.Position(layout, after, Set.copyOf(met)));
+            }
+            throw abandoned;
         } finally {
             if (exists) {
                 findings.countTable(table.quoted(), rowsByNode.values().stream().max(Long::compare).orElse(0L), isDone);
             }
             report();
         }
+    }
+
+    private void resume(final TableLedger.Position position) {
+        use(position.layout());
+        after = position.after();
+        met.addAll(position.met());
+        seqnos.add(-1L); // the earlier chunks' rows are not counted
     }
 
     private void compareChunk() throws StepFailure, InterruptedException {
@@ -138,6 +154,9 @@ public final class TableCheck {
         adaptChunkRows(System.nanoTime() - beganNs);
         final long seqno = snapshot.seqno();
         final boolean lacksRows = range.through().isEmpty() && !range.after().isEmpty() && lacksRows(used, chunk);
+        if (!chunk.differs()) {
+            report(); // the rest of the table may take hours
+        }
         if (!chunk.differs() || confirm(used, chunk)) {
             chunk.digests().forEach((node, digest) -> rowsByNode.merge(node, digest.rows(), Long::sum));
             seqnos.add(seqno);
@@ -216,7 +235,7 @@ public final class TableCheck {
     /** The node's session must have the table's metadata lock. */
     private Found describe(final Server node, final Optional<TableDefinition> definition) throws StepFailure {
         met.addAll(ledger.identify(node, List.of(table)));
-        final boolean hasRows = definition.isPresent()
+        final boolean hasRows = withRows && definition.isPresent() && !context.localTables().has(table, definition.get().engine())
             && !ENGINES_WITHOUT_ROWS.contains(definition.get().engine().toUpperCase(Locale.ROOT));
         return new Found(definition, hasRows ? Optional.of(TableLayout.read(node, table, definition.get())) : Optional.empty());
     }
@@ -241,7 +260,7 @@ public final class TableCheck {
             .forEach(groups -> findings.add(new Difference("table", table.database(), table.name(), null, groups)));
         found.forEach((node, each) -> each.definition().ifPresent(definition -> noteWhatIsLeftOut(node, definition)));
         if (hasRows && isAlike) {
-            hasSnapshots = engines.stream().allMatch(INNODB::equals);
+            hasSnapshots = engines.stream().allMatch(TableDefinition.INNODB::equals);
             use(trustsKey && Set.copyOf(layouts).size() == 1 ? layouts.getFirst() : layouts.getFirst().asOneChunk());
             return true;
         }
@@ -251,11 +270,12 @@ public final class TableCheck {
             ledger.addReported(table);
         }
         if (!isAlike && !engines.contains("")) {
-            findings.unchecked("rows of " + table, "the nodes have different columns or engines");
+            findings.unchecked("rows of " + table, Findings.OTHER_COLUMNS);
         } else if (!exists) {
             findings.note("The table " + table + " was listed, but no node had it when its turn came.");
-        } else if (isAlike && !TableDefinition.SEQUENCE.equals(engines.getFirst())) {
-            findings.note("The rows of " + table + " are not compared: its engine is " + engines.getFirst() + ".");
+        } else if (withRows && isAlike && !TableDefinition.SEQUENCE.equals(engines.getFirst())) {
+            findings.note("The rows of " + table + " are not compared: " + (context.localTables().has(table, engines.getFirst())
+                ? "carillon.local_tables lets it stay local." : "its engine is " + engines.getFirst() + "."));
         }
         return true;
     }
@@ -310,8 +330,11 @@ public final class TableCheck {
 
     private void report() {
         if (unreported != null && layout != null) {
-            findings.add(new Difference("rows", table.database(), table.name(), layout.key().readableCondition(unreported.range()),
-                unreported.groups()));
+            final Difference difference = new Difference("rows", table.database(), table.name(),
+                layout.key().readableCondition(unreported.range()), unreported.groups());
+            if (findings.add(difference)) {
+                ledger.addRows(difference, new DifferingRows(layout, unreported.range(), unreported.fullest().getValue().rows()));
+            }
         }
         unreported = null;
     }

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
  */
 public record TableDefinition(String text, String engine) {
     static final String SEQUENCE = "SEQUENCE";
+    static final String INNODB = "InnoDB";
 
     /** Unknown database, unknown table. */
     private static final Set<Integer> MISSING = Set.of(1049, 1146);

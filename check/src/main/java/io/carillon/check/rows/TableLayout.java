@@ -121,10 +121,14 @@ record TableLayout(TableName table, List<TableColumn> columns, ChunkKey key) {
 
     /** The server hashes the rows, so they do not cross the network. */
     Digest digest(final Server node, final ChunkKey.Range range) throws StepFailure {
+        return digest(node, key.condition(range));
+    }
+
+    Digest digest(final Server node, final String condition) throws StepFailure {
         final String row = columns.stream().map(column -> ", " + column.encoded()).collect(Collectors.joining("", "CONCAT(_binary''", ")"));
         final ResultRow result = node.query("SELECT COUNT(*) AS found, IFNULL(SUM(IFNULL(CAST(CONV(LEFT(SHA2(" + row
             + ", 256), 16), 16, 10) AS UNSIGNED), " + UNHASHED + ")), 0) AS total FROM " + table.quoted() + key.hint() + " WHERE "
-            + key.condition(range)).getFirst();
+            + condition).getFirst();
         final BigDecimal sum = new BigDecimal(result.text("total"));
         if (sum.compareTo(UNHASHED) >= 0) {
             throw new StepFailure(StepFailure.Kind.REJECTED, node, "the server cannot hash a row. Raise its max_allowed_packet");

@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
 /** A transaction on each node, all of which see the data of the same seqno. It is renewed often, so that InnoDB can purge. */
 public final class CommonSnapshot {
     private static final Duration LIFETIME = Duration.ofSeconds(5);
-    /** While clients write, the next hold waits nine times as long as the last one took, so holds take a tenth of the time at most. */
-    private static final int REST_PER_PAUSE = 9;
+    /** While clients write, holds take at most this share of the time, and no more than the check's queries may. */
+    private static final int HELD_PERCENT_MAX = 10;
 
     private final Nodes nodes;
     private final Findings findings;
     private final HeldMeeting held;
+    private final Duration maxPause;
+    private final Pace pace;
     private Meeting meeting;
     private boolean isOpen;
     private boolean keepsLocks;
@@ -28,8 +30,11 @@ public final class CommonSnapshot {
     private long seqno = -1;
     private long lastHeldSeqno = -1;
     private long nextHoldNs = System.nanoTime();
+    private long sleptNs;
 
-    public CommonSnapshot(final Nodes nodes, final Duration maxPause, final Findings findings) {
+    public CommonSnapshot(final Nodes nodes, final Duration maxPause, final Pace pace, final Findings findings) {
+        this.maxPause = maxPause;
+        this.pace = pace;
         this.nodes = nodes;
         this.findings = findings;
         this.held = new HeldMeeting(nodes, maxPause, findings);
@@ -51,7 +56,10 @@ public final class CommonSnapshot {
      */
     public <T> Map<Server, T> renew(final Nodes.Read<T> atSeqno) throws StepFailure, InterruptedException {
         close();
-        Thread.sleep(Duration.ofNanos(nextHoldNs - System.nanoTime()));
+        final Duration untilHold = Duration.ofNanos(Math.max(0, nextHoldNs - System.nanoTime()));
+        prepareRest(untilHold);
+        Thread.sleep(untilHold);
+        sleptNs += untilHold.toNanos();
         nodes.forEach(node -> {
             node.reset();
             node.catchUp(); // so that commits need not wait for a node that is far behind
@@ -83,7 +91,7 @@ public final class CommonSnapshot {
                 + "write, upgrade Carillon on all nodes, and grant the account SUPER (MariaDB) or SYSTEM_VARIABLES_ADMIN (MySQL)");
             return meeting.read(read);
         } finally {
-            nextHoldNs = System.nanoTime() + (hasDelayedCommits ? REST_PER_PAUSE * held.lastPause().toNanos() : 0);
+            nextHoldNs = System.nanoTime() + (hasDelayedCommits ? pace.restAfter(held.lastPause(), HELD_PERCENT_MAX).toNanos() : 0);
         }
     }
 
@@ -99,13 +107,43 @@ public final class CommonSnapshot {
         });
     }
 
+    /** Rests for the work of the last step. */
+    void rest() throws Steps.Abandoned, StepFailure, InterruptedException {
+        prepareRest(pace.owed());
+        pace.rest();
+    }
+
+    /** Gives up what would not last that long. A server ends a session that is idle for 10 s, and writes a warning into its log. */
+    public void prepareRest(final Duration time) throws StepFailure, InterruptedException {
+        if (!outlasts(time)) {
+            close();
+        }
+        if (time.compareTo(LIFETIME) >= 0) {
+            nodes.all().forEach(Server::disconnect);
+        }
+    }
+
+    /** A clock that stands still while a step waits for its turn to hold the commits. */
+    long workNs() {
+        return System.nanoTime() - sleptNs;
+    }
+
+    /** The longest that a commit waits for a snapshot. */
+    public Duration maxPause() {
+        return maxPause;
+    }
+
+    Pace pace() {
+        return pace;
+    }
+
     /** The seqno of the latest snapshot. */
     public long seqno() {
         return seqno;
     }
 
     /** Whether the snapshot is open, and will still be young after {@code time}. */
-    boolean outlasts(final Duration time) {
+    private boolean outlasts(final Duration time) {
         return isOpen && System.nanoTime() + time.toNanos() - openedNs < LIFETIME.toNanos();
     }
 

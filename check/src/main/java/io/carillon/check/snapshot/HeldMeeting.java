@@ -46,8 +46,6 @@ final class HeldMeeting implements Meeting {
     private final Nodes nodes;
     private final Duration maxPause;
     private final Findings findings;
-    /** Whether the node has a variable for each option of the provider, as MariaDB 11 has in place of wsrep_provider_options. */
-    private final Map<Server, Boolean> hasOwnVariable = new ConcurrentHashMap<>();
     private long lastPauseNs;
 
     HeldMeeting(final Nodes nodes, final Duration maxPause, final Findings findings) {
@@ -63,9 +61,6 @@ final class HeldMeeting implements Meeting {
 
     @Override
     public <T> Readings<T> read(final Nodes.Read<T> read) throws StepFailure, InterruptedException {
-        if (hasOwnVariable.isEmpty()) {
-            hasOwnVariable.putAll(nodes.read(node -> !node.query("SHOW GLOBAL VARIABLES LIKE 'wsrep_provider_carillon_hold'").isEmpty()));
-        }
         final long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         final Set<Server> holding = ConcurrentHashMap.newKeySet();
         final long beganNs = System.nanoTime();
@@ -97,7 +92,7 @@ final class HeldMeeting implements Meeting {
 
     /** Returns the seqno at which the node will stop. */
     private long begin(final Server node, final long id, final Set<Server> holding) throws StepFailure {
-        request(node, "begin " + id + " " + maxPause.toMillis());
+        node.tellProvider("begin " + id + " " + maxPause.toMillis());
         holding.add(node);
         final Map<String, String> status = node.status();
         if (status.containsKey("wsrep_open_ddl")) {
@@ -111,7 +106,7 @@ final class HeldMeeting implements Meeting {
     }
 
     private void moveTo(final Server node, final long id, final long seqno) throws StepFailure {
-        request(node, "move " + id + " " + seqno);
+        node.tellProvider("move " + id + " " + seqno);
         final long beganNs = System.nanoTime();
         for (Map<String, String> status = node.status(); Meeting.lastCommitted(status) < seqno; status = node.status()) {
             require(node, status, new Hold(id, "held", seqno));
@@ -122,9 +117,9 @@ final class HeldMeeting implements Meeting {
         }
     }
 
-    private void end(final Server node, final long id, final Set<Server> holding) throws StepFailure {
+    private static void end(final Server node, final long id, final Set<Server> holding) throws StepFailure {
         if (holding.remove(node)) {
-            request(node, "end " + id);
+            node.tellProvider("end " + id);
         }
     }
 
@@ -133,10 +128,5 @@ final class HeldMeeting implements Meeting {
             throw new StepFailure(Kind.NO_COMMON_SEQNO, node, "the node did not reach the others' seqno and read there within "
                 + maxPause.toMillis() + " ms. Raise --max-pause, or run the check under less load");
         }
-    }
-
-    private void request(final Server node, final String request) throws StepFailure {
-        node.run(hasOwnVariable.getOrDefault(node, false) ? "SET GLOBAL wsrep_provider_carillon_hold = '" + request + "'"
-            : "SET GLOBAL wsrep_provider_options = 'carillon.hold=" + request + "'");
     }
 }

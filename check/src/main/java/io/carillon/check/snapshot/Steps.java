@@ -11,12 +11,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Runs the check's steps one after the other: retries what was disturbed, records what cannot be done, and limits the load. */
+/** Runs the check's steps one after the other: retries what was disturbed, records what cannot be done, and keeps the pace. */
 public final class Steps {
     private static final int TRIES_IF_REJECTED = 3;
     private static final long FIRST_BACKOFF_MS = 10;
     private static final long LONGEST_BACKOFF_MS = 500;
-    private static final int ALL_OF_THE_TIME = 100;
 
     /** Work that can be repeated from its beginning. */
     public interface Step {
@@ -34,15 +33,12 @@ public final class Steps {
     private final CommonSnapshot snapshot;
     private final Findings findings;
     private final Duration timeout;
-    private final int maxLoadPercent;
 
-    public Steps(final Nodes nodes, final CommonSnapshot snapshot, final Findings findings, final Duration timeout,
-        final int maxLoadPercent) {
+    public Steps(final Nodes nodes, final CommonSnapshot snapshot, final Findings findings, final Duration timeout) {
         this.nodes = nodes;
         this.snapshot = snapshot;
         this.findings = findings;
         this.timeout = timeout;
-        this.maxLoadPercent = maxLoadPercent;
     }
 
     /** Runs {@code step} with an open snapshot. Returns false if it was given up; the findings then list {@code what} as unchecked. */
@@ -52,10 +48,9 @@ public final class Steps {
         long backoffMs = FIRST_BACKOFF_MS;
         for (boolean hasFailed = false;; hasFailed = true) {
             try {
+                snapshot.rest();
                 snapshot.keepFresh();
-                final long beganNs = System.nanoTime();
-                step.run();
-                rest(Duration.ofNanos(System.nanoTime() - beganNs));
+                runPaced(step);
                 return true;
             } catch (final StepFailure failure) {
                 firstFailureNs = hasFailed ? firstFailureNs : System.nanoTime();
@@ -69,6 +64,16 @@ public final class Steps {
             // At random, so that two checks do not keep taking each other's holds.
             Thread.sleep(ThreadLocalRandom.current().nextLong(backoffMs / 2, backoffMs));
             backoffMs = Math.min(2 * backoffMs, LONGEST_BACKOFF_MS);
+        }
+    }
+
+    /** A step that fails has loaded the servers, too. */
+    private void runPaced(final Step step) throws StepFailure, InterruptedException {
+        final long beganNs = snapshot.workNs();
+        try {
+            step.run();
+        } finally {
+            snapshot.pace().worked(Duration.ofNanos(snapshot.workNs() - beganNs));
         }
     }
 
@@ -104,13 +109,5 @@ public final class Steps {
         if (nodes.all().size() < 2) {
             throw new Abandoned("fewer than two nodes are left");
         }
-    }
-
-    private void rest(final Duration work) throws StepFailure, InterruptedException {
-        final Duration rest = work.multipliedBy(ALL_OF_THE_TIME - maxLoadPercent).dividedBy(maxLoadPercent);
-        if (!snapshot.outlasts(rest)) {
-            snapshot.close();
-        }
-        Thread.sleep(rest);
     }
 }

@@ -4,16 +4,23 @@
 package io.carillon.cli.sql;
 
 import io.carillon.check.ClusterCheck;
+import io.carillon.check.report.Difference;
 import io.carillon.check.report.Findings;
 import io.carillon.check.report.FindingsJson;
 import io.carillon.check.report.FindingsText;
 import io.carillon.check.report.ProgressBar;
+import io.carillon.check.rows.LocalTables;
 import io.carillon.check.rows.TableCheck;
+import io.carillon.check.rows.TableLedger;
 import io.carillon.check.snapshot.CommonSnapshot;
+import io.carillon.check.snapshot.Pace;
 import io.carillon.check.snapshot.Steps;
+import io.carillon.sidecar.scrub.ScrubNews;
 import io.carillon.sql.LoginOptions;
 import io.carillon.sql.Nodes;
+import io.carillon.sql.Server;
 import io.carillon.sql.StepFailure;
+import io.carillon.wsrep.Suspect;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,12 +40,13 @@ import picocli.CommandLine.Parameters;
         "0:The nodes are equal.", "1:The nodes differ.", "2:The command line is wrong.",
         "3:No difference was found, but not everything could be compared."},
     footer = {"", "Examples:",
+        "  $ carillon check",
         "  $ carillon check --defaults-file /etc/carillon/check.cnf",
         "  $ carillon check --user admin --ask-password --table shop.stock n1 n2 n3"})
 @SuppressWarnings({"FieldCanBeFinal", "UnusedVariable"}) // picocli sets the options, and reads the one for help
 public final class ClusterCheckCommand implements Callable<Integer> {
-    private static final int LONGEST_PAUSE_MS = 10_000;
-    private static final int LONGEST_TIMEOUT_S = 86_400;
+    static final int LONGEST_PAUSE_MS = 10_000;
+    static final int LONGEST_TIMEOUT_S = 86_400;
 
     @Parameters(paramLabel = "NODE", description = "HOST[:PORT], or the path of a server's socket. Two or more: exactly these are "
         + "compared. One: all members that this server knows. Default: the server of --dir, of the option file, or of this machine.")
@@ -80,6 +88,8 @@ public final class ClusterCheckCommand implements Callable<Integer> {
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
 
+    private @Nullable SidecarLink sidecar;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         final ClusterOptions.Connector servers;
@@ -88,14 +98,16 @@ public final class ClusterCheckCommand implements Callable<Integer> {
             requireWithin("--max-pause", maxPauseMs, LONGEST_PAUSE_MS);
             requireWithin("--timeout", timeoutS, LONGEST_TIMEOUT_S);
             requireWithin("--chunk-rows", chunkRows == null ? 1 : chunkRows, Integer.MAX_VALUE);
-            servers = cluster.connector(addresses, Duration.ofSeconds(timeoutS));
+            servers = cluster.connectorWithoutAccount(addresses, Duration.ofSeconds(timeoutS), used -> sidecar = used);
         } catch (final IllegalArgumentException wrong) {
             throw new CommandLine.ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
         }
         final Findings findings = new Findings();
         final ProgressBar bar = new ProgressBar(System.err, progress != null ? progress : LoginOptions.terminal().isPresent());
-        try {
-            check(servers.connect(findings), findings, bar);
+        try (Nodes nodes = servers.connect(findings)) {
+            final long beganMs = System.currentTimeMillis();
+            check(nodes, findings, bar);
+            tellScrub(nodes, findings, beganMs);
         } catch (final StepFailure | Steps.Abandoned failure) {
             findings.unchecked("the cluster", String.valueOf(failure.getMessage()));
         }
@@ -105,17 +117,30 @@ public final class ClusterCheckCommand implements Callable<Integer> {
     }
 
     private void check(final Nodes nodes, final Findings findings, final ProgressBar bar) throws Steps.Abandoned, InterruptedException {
-        if (nodes.bySeries().size() > 1) {
+        if (!nodes.areOfOneSeries()) {
             findings.note("The servers are of different series. Tables, columns and rows are compared among all nodes; other "
                 + "definitions and accounts only among the nodes of one series.");
         }
-        final CommonSnapshot snapshot = new CommonSnapshot(nodes, Duration.ofMillis(maxPauseMs), findings);
-        final Steps steps = new Steps(nodes, snapshot, findings, Duration.ofSeconds(timeoutS), maxLoad);
+        final CommonSnapshot snapshot = new CommonSnapshot(nodes, Duration.ofMillis(maxPauseMs), new Pace(maxLoad), findings);
+        final Steps steps = new Steps(nodes, snapshot, findings, Duration.ofSeconds(timeoutS));
+        new ClusterCheck(new TableCheck.Context(nodes, snapshot, steps, findings, bar, chunkRows == null ? 0 : chunkRows, LocalTables.NONE),
+            new TableLedger(), databases, tables).run();
+    }
+
+    /** The scrub confirms a difference itself, since it leaves out the tables that may stay local. */
+    private void tellScrub(final Nodes nodes, final Findings findings, final long beganMs) {
+        if (sidecar == null) {
+            return;
+        }
         try {
-            new ClusterCheck(new TableCheck.Context(nodes, snapshot, steps, findings, bar, chunkRows == null ? 0 : chunkRows), databases,
-                tables).run();
-        } finally {
-            nodes.all().forEach(nodes::remove);
+            if (findings.result() == Findings.Result.EQUAL && databases.isEmpty() && tables.isEmpty() && nodes.areOfOneSeries()) {
+                sidecar.tell(new ScrubNews.Round(nodes.all().stream().map(Server::name).toList(), beganMs, true, ""));
+            }
+            for (final Suspect suspect : findings.differences().stream().map(Difference::suspect).distinct().toList()) {
+                sidecar.tell(new ScrubNews.Suspected(suspect));
+            }
+        } catch (final IOException failure) {
+            findings.note("Status does not show this result: " + failure.getMessage() + ".");
         }
     }
 

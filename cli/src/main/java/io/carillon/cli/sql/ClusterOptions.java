@@ -6,6 +6,7 @@ package io.carillon.cli.sql;
 import io.carillon.cli.node.NodeAddress;
 import io.carillon.service.process.Quickstart;
 import io.carillon.service.process.StateDirectories;
+import io.carillon.sidecar.tunnel.Tunnels;
 import io.carillon.sql.ChosenServers;
 import io.carillon.sql.LoginOptions;
 import io.carillon.sql.NodeDiscovery;
@@ -18,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
 /** Which cluster a command works on by SQL, and as whom. */
@@ -48,6 +51,48 @@ final class ClusterOptions {
         return listener -> new NodeDiscovery(account, listener).connect(choose(addresses));
     }
 
+    /**
+     * The same, but through the node's sidecar if no account and no server is named, and if that reaches all servers.
+     *
+     * @param used hears of the sidecar each time that the connector has gone through it.
+     */
+    Connector connectorWithoutAccount(final List<String> named, final Duration timeout, final Consumer<SidecarLink> used) {
+        final Connector direct = connector(named, timeout);
+        if (login.namesAccount() || !login.servers(named).isEmpty()) {
+            return direct;
+        }
+        return listener -> {
+            final SidecarLink sidecar = sidecar();
+            try {
+                if (sidecar != null) {
+                    final Nodes nodes = sidecar.connect(timeout, listener);
+                    used.accept(sidecar);
+                    return nodes;
+                }
+            } catch (final StepFailure failure) {
+                listener.note("The command logs in as " + System.getProperty("user.name") + ", since the sidecar does not reach all "
+                    + "servers: " + failure.getMessage() + ".");
+            }
+            return direct.connect(listener);
+        };
+    }
+
+    /** Null if there is none with tunnels that this user may use. A login with an account then says what is missing. */
+    private @Nullable SidecarLink sidecar() {
+        try {
+            final Path socket = node.socket(StateDirectories.PACKAGED);
+            return isUnaskedTrial(socket) || !Files.isWritable(socket.resolveSibling(Tunnels.NAME)) ? null : new SidecarLink(socket);
+        } catch (final IOException noNode) {
+            return null;
+        }
+    }
+
+    /** A script that checks this machine's own server must not get the verdict on a cluster that somebody is trying out beside it. */
+    private boolean isUnaskedTrial(final Path socket) {
+        return !node.isGiven() && System.getenv("QUICKSTART_DIR") == null && Quickstart.runs(socket.resolveSibling(""))
+            && Files.exists(Path.of(LoginOptions.USUAL_SOCKET));
+    }
+
     private ChosenServers choose(final List<ServerAddress> addresses) throws StepFailure {
         try {
             return node.isGiven() || addresses.isEmpty() ? onThisMachine() : NodeServer.named(addresses);
@@ -61,11 +106,7 @@ final class ClusterOptions {
         final Path usual = Path.of(LoginOptions.USUAL_SOCKET);
         try {
             final Path socket = node.socket(StateDirectories.PACKAGED);
-            // A script that checks this machine's own server must not get the verdict on a cluster that somebody is trying out beside it.
-            final boolean isUnaskedTrial = !node.isGiven() && System.getenv("QUICKSTART_DIR") == null
-                && Quickstart.runs(socket.resolveSibling(""));
-            return isUnaskedTrial && Files.exists(usual) ? new ChosenServers(List.of(ServerAddress.ofSocket(usual)))
-                : new NodeServer(socket).servers();
+            return isUnaskedTrial(socket) ? new ChosenServers(List.of(ServerAddress.ofSocket(usual))) : new NodeServer(socket).servers();
         } catch (final IOException noNode) {
             // A server of Galera has no sidecar, and a user who may not ask the sidecar may still have an account.
             final List<Path> sockets = node.isGiven() ? List.of()
