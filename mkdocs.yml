@@ -47,6 +47,8 @@ nav:
       - After failures: recover.md
       - Schema changes: schema-changes.md
       - Consistency check: check.md
+      - The scrub: scrub.md
+      - Repair: repair.md
       - The guard for MariaDB: guard.md
       - Upgrading: upgrade.md
       - Troubleshooting: troubleshooting.md
@@ -78,6 +80,8 @@ nav:
       - Long DDL: internals/long-ddl.md
       - Rolling schema changes: internals/alter.md
       - Check: internals/check.md
+      - Scrub: internals/scrub.md
+      - Repairing: internals/repair.md
       - Guard: internals/guard.md
       - Endpoint: internals/endpoint.md
       - Plugin for MySQL: internals/mysql.md
