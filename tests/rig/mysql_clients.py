@@ -32,6 +32,12 @@ def error_of(action: Callable[[], object]) -> tuple[int, str]:
     return 0, ''
 
 
+def numbers(count: int) -> str:
+    """The beginning of a query, up to its columns, whose table s has the numbers n from 1 to `count`."""
+    return (f'with recursive s (n) as (select 1 union all select n + 1 from s where n < {count}) '
+            f'select /*+ set_var(cte_max_recursion_depth = {count}) */')
+
+
 def fresh(group: Group, database: str, *statements: str) -> None:
     """Makes the database anew, with the statements in it, and waits until all nodes have that."""
     group.sql(group.nodes[0], f'drop database if exists {database}', f'create database {database}', f'use {database}', *statements)

@@ -49,8 +49,7 @@ const char *annotation_value(const struct text *fields, const char *name) {
 }
 
 // A text is written in hexadecimal digits, since the session may have any sql_mode and character set by now.
-static void add_assignment(struct text *statement, const char *name, const char *value) {
-    text_format(statement, "%s %s = ", statement->length ? "," : "SET", name);
+void annotation_add_literal(struct text *statement, const char *value) {
     if (*value && !value[strspn(value, "0123456789")]) {
         text_format(statement, "%s", value);
         return;
@@ -58,15 +57,28 @@ static void add_assignment(struct text *statement, const char *name, const char 
     text_hexadecimal(statement, value);
 }
 
-bool annotation_imitate(const struct text *fields, struct sql *sql) {
+static void add_assignment(struct text *statement, const char *name, const char *value) {
+    text_format(statement, "%s %s = ", statement->length ? "," : "SET", name);
+    annotation_add_literal(statement, value);
+}
+
+static bool assign_all(const struct text *fields, struct sql *sql, const char *left_out) {
     struct text statement = {.failed = fields->failed};
     for (size_t i = 0; i < sizeof VARIABLES / sizeof *VARIABLES; i++) {
         const char *value = annotation_value(fields, VARIABLES[i]);
-        if (value) {
+        if (value && strcmp(VARIABLES[i], left_out) != 0) {
             add_assignment(&statement, VARIABLES[i], value);
         }
     }
-    bool ok = (statement.length == 0 && !statement.failed) || sql_run_built(sql, &statement);
+    const bool ok = (statement.length == 0 && !statement.failed) || sql_run_built(sql, &statement);
+    text_free(&statement);
+    return ok;
+}
+
+bool annotation_imitate(const struct text *fields, struct sql *sql) {
+    bool ok = assign_all(fields, sql, "") ||
+              (sql->error == ER_UNKNOWN_TIME_ZONE && annotation_value(fields, "any_time_zone") && assign_all(fields, sql, "time_zone"));
+    struct text statement = {0};
     const char *stopwords = annotation_value(fields, STOPWORD_TABLE);
     if (ok && stopwords && *stopwords) {
         add_assignment(&statement, STOPWORD_TABLE, stopwords);

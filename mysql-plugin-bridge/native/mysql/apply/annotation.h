@@ -22,5 +22,7 @@ const char *annotation_value(const struct text *fields, const char *name);
 bool annotation_imitate(const struct text *fields, struct sql *sql);
 // Gives all of those variables the values of an applier's new session again.
 bool annotation_forget(struct sql *sql);
+// Adds a value of a field to a statement that assigns it.
+void annotation_add_literal(struct text *statement, const char *value);
 
 #endif

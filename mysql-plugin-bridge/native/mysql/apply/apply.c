@@ -4,6 +4,7 @@
 #include "apply.h"
 
 #include "base/park.h"
+#include "globals.h"
 #include "mysql/admission/opening.h"
 #include "mysql/admission/preparers.h"
 #include "mysql/admission/turns.h"
@@ -25,6 +26,7 @@
 struct worker {
     struct sql_thread thread;
     struct replayer replayer;
+    struct text lifted; // see globals.h
     _Atomic int64_t busy_since; // 0: it is not
 };
 
@@ -77,6 +79,21 @@ static bool is_left_for_next_start(int64_t seqno) {
     return true;
 }
 
+// Returns false if another try would fail alike, and leaves the error then.
+static bool prepare_next_try(struct worker *worker, struct sql *sql, int64_t seqno, bool *is_said) {
+    struct replayer *replayer = &worker->replayer;
+    const unsigned error = sql->error;
+    const bool is_limited = globals_have_limit(error, &worker->lifted);
+    if (!is_limited && !tries_without_foreign_keys(replayer, sql, seqno) && !awaits_another_try(sql, seqno, is_said)) {
+        return false;
+    }
+    replay_undo(replayer, sql);
+    if (is_limited) { // so no other applier lifts a limit meanwhile
+        monitor_wait(&node_provider()->commit, &(struct waiter){0}, seqno - 1, PARK_FOREVER);
+    }
+    return !is_limited || globals_lift_limit(sql, error, &worker->lifted);
+}
+
 static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
     struct sql *sql = &worker->thread.sql;
     worker->busy_since = now_ns();
@@ -88,16 +105,16 @@ static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
         if (ok) {
             sql_close(sql); // with its locks
         }
-        if (ok || !(tries_without_foreign_keys(&worker->replayer, sql, seqno) || awaits_another_try(sql, seqno, &is_said))) {
+        if (ok || !prepare_next_try(worker, sql, seqno, &is_said)) {
             break;
         }
-        replay_undo(&worker->replayer, sql);
     }
     if (!ok) {
         server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: error %u, %s", (long long)seqno, sql->error, sql->message);
         replay_undo(&worker->replayer, sql);
     }
     preparers_leave();
+    globals_restore(sql, &worker->lifted);
     worker->replayer.skips_foreign_keys = false;
     applied_seqno = WSREP_SEQNO_UNDEFINED;
     worker->busy_since = 0;

@@ -30,15 +30,21 @@ static void add_setting(struct text *statement, const char *name, long long valu
     }
 }
 
-// The database comes first: that may fail, and after gtid_next a failure would use up the GTID. Then the rest of the origin's session.
-bool definition_imitate_session(struct sql *sql, const struct query *query) {
-    if (!sql_run(sql, "SET gtid_next = AUTOMATIC")) {
-        return false;
+// It goes into the binary log, where replicas filter by it. So it is the origin's also if that had none, or one that does not exist: CREATE
+// DATABASE names the new one.
+static bool imitate_database(struct sql *sql, const char *name) {
+    if (!*name) {
+        return sql_set_database(sql, name);
     }
     struct text use = {0};
     text_format(&use, "USE ");
-    text_quote(&use, '`', *query->database ? query->database : "mysql");
-    if (!run_and_free(sql, &use) && sql->error != ER_BAD_DB_ERROR) { // as for CREATE DATABASE, which names the new one
+    text_quote(&use, '`', name);
+    return run_and_free(sql, &use) || (sql->error == ER_BAD_DB_ERROR && sql_set_database(sql, name));
+}
+
+// The database comes first: that may fail, and after gtid_next a failure would use up the GTID. Then the rest of the origin's session.
+bool definition_imitate_session(struct sql *sql, const struct query *query) {
+    if (!sql_run(sql, "SET gtid_next = AUTOMATIC") || !imitate_database(sql, query->database)) {
         return false;
     }
     struct text set = {0};
@@ -115,20 +121,21 @@ static bool may_have_met_writers(const struct statement *statement) {
                                                       : statement_is_about(statement, "INDEX UNIQUE ");
 }
 
-static void add_lock(const struct query *query, struct text *lock) {
+// Adds a statement about the table that the DDL alters.
+static void add_about_table(const struct query *query, const char *before, const char *behind, struct text *to) {
     struct text converted = {0};
     struct text tables = {0};
     const struct statement statement = names_readable(query->text, server.charset(query->client_charset, 0), query->sql_mode, &converted);
     statement_add_tables(&statement, query->database, &tables);
     const char *database = NULL;
     const char *table = NULL;
-    lock->failed |= converted.failed || !names_next(&tables, &database, &table);
-    if (!lock->failed) {
-        text_format(lock, "LOCK TABLES ");
-        text_quote(lock, '`', database);
-        text_format(lock, ".");
-        text_quote(lock, '`', table);
-        text_format(lock, " WRITE");
+    to->failed |= converted.failed || !names_next(&tables, &database, &table);
+    if (!to->failed) {
+        text_format(to, "%s ", before);
+        text_quote(to, '`', database);
+        text_format(to, ".");
+        text_quote(to, '`', table);
+        text_format(to, " %s", behind);
     }
     text_free(&converted);
     text_free(&tables);
@@ -139,9 +146,21 @@ static bool run_without_writers(struct sql *sql, const struct query *query, cons
     server_log(WSREP_LOG_INFO, "The DDL of write set %lld runs again with its table locked, after error %u: %s", (long long)seqno,
                sql->error, sql->message);
     struct text lock = {0};
-    add_lock(query, &lock);
+    add_about_table(query, "LOCK TABLES", "WRITE", &lock);
     return run_and_free(sql, &lock) && run_once(sql, query, annotation, seqno) && sql_run(sql, "SET gtid_next = AUTOMATIC") &&
            sql_run(sql, "UNLOCK TABLES");
+}
+
+// InnoDB counts the instant changes of a table since its last rebuild, and OPTIMIZE LOCAL may have rebuilt it on the origin alone. After a
+// failure replay_undo turns the binary log on.
+static bool run_after_rebuild(struct sql *sql, const struct query *query, const struct text *annotation, int64_t seqno) {
+    server_log(WSREP_LOG_INFO, "The DDL of write set %lld runs again after a rebuild of its table, after error %u: %s", (long long)seqno,
+               sql->error, sql->message);
+    struct text rebuild = {0};
+    add_about_table(query, "ALTER TABLE", "FORCE, LOCK = SHARED", &rebuild);
+    const bool is_rebuilt = sql_run(sql, "SET sql_log_bin = 0") && sql_run_built(sql, &rebuild) && sql_run(sql, "SET sql_log_bin = 1");
+    text_free(&rebuild);
+    return is_rebuilt && run_once(sql, query, annotation, seqno);
 }
 
 // Rows that a client has written to the grant tables count only from a server's next start or FLUSH PRIVILEGES on.
@@ -175,6 +194,9 @@ bool definition_run(struct sql *sql, const struct query *query, const struct tex
     }
     if (has_committed(sql, seqno)) {
         return true;
+    }
+    if (sql->error == ER_INNODB_MAX_ROW_VERSION || sql->error == ER_INNODB_INSTANT_ADD_MAX_FIELDS) {
+        return run_after_rebuild(sql, query, annotation, seqno);
     }
     const struct statement statement = definition_statement(query);
     if (statement_begins_with(&statement, "GRANT REVOKE SET ") || statement_is_about(&statement, "USER ROLE ")) {

@@ -5,10 +5,13 @@
 
 #include "annotation.h"
 #include "definition.h"
+#include "globals.h"
 #include "mysql/node/position.h"
+#include "mysql/server/error_hook.h"
 #include "other_series.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
+#include "statement_text.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -32,12 +35,28 @@ static bool run_piece(struct replayer *replayer, struct sql *sql) {
     text_add(&replayer->statement, "'", 1);
     replayer->statement.failed |= replayer->piece.failed || replayer->maps.failed;
     text_clear(&replayer->piece);
-    return run_statement(replayer, sql);
+    // Where the piece has no text, the server would log that of the BINLOG statement.
+    THD *thread = server.session_info->thread(sql->session);
+    *(bool *)server.session_place(server.variables[VARIABLE_LOGS_STATEMENT_TEXTS], thread) = replayer->piece_has_text;
+    replayer->piece_has_text = false;
+    error_hook_watch_skips(replayer->tolerates);
+    const bool ok = run_statement(replayer, sql);
+    return error_hook_has_skipped_nothing(sql) && ok;
+}
+
+// A new session has the global values, and some of those would fail rows, or log them otherwise than their origin.
+static bool prepare_session(struct sql *sql) {
+    return sql_run(sql, "SET binlog_format = ROW, binlog_row_image = FULL, binlog_row_value_options = '', "
+                        "binlog_transaction_compression = 0, max_points_in_geometry = 1048576, character_set_filesystem = binary") &&
+           sql_lift_limits(sql);
 }
 
 static bool tell_format(struct replayer *replayer, struct sql *sql) {
     if (sql->session && replayer->told_session == sql->id) {
         return true;
+    }
+    if (!prepare_session(sql)) {
+        return false;
     }
     binlog_add_format(&replayer->piece);
     const bool ok = run_piece(replayer, sql);
@@ -72,6 +91,10 @@ static bool add_rows(struct replayer *replayer, struct sql *sql, struct bytes ev
         return false;
     }
     if (piece->length == 0) {
+        replayer->piece_has_text = replayer->next_text.length > 0;
+        piece->failed |= replayer->next_text.failed;
+        text_add(piece, replayer->next_text.at, replayer->next_text.length);
+        text_clear(&replayer->next_text);
         text_add(piece, replayer->maps.at, replayer->maps.length);
     }
     replayer->last_rows = piece->length;
@@ -89,6 +112,8 @@ static bool add_rows(struct replayer *replayer, struct sql *sql, struct bytes ev
 }
 
 static bool imitate_annotation(struct replayer *replayer, struct sql *sql) {
+    const char *mode = annotation_value(&replayer->annotation, "rbr_exec_mode");
+    replayer->tolerates = mode ? strcmp(mode, "IDEMPOTENT") == 0 : replayer->tolerates;
     replayer->is_annotated = true;
     return annotation_imitate(&replayer->annotation, sql);
 }
@@ -111,6 +136,9 @@ static bool tell_of_generated_keys(struct sql *sql, struct bytes events) {
     return true;
 }
 
+// As on a replica, the global variable decides.
+static bool logs_statement_texts(void) { return *(const bool *)server.global_place(server.variables[VARIABLE_LOGS_STATEMENT_TEXTS]); }
+
 static bool run_rows(struct replayer *replayer, struct sql *sql, struct bytes events, int64_t seqno) {
     bool ok = true;
     for (struct bytes event; ok && binlog_next(&events, &event);) {
@@ -121,6 +149,8 @@ static bool run_rows(struct replayer *replayer, struct sql *sql, struct bytes ev
             }
         } else if (binlog_is_rows(event) || binlog_is_rows_v1(event)) {
             ok = add_rows(replayer, sql, event);
+        } else if (logs_statement_texts() && statement_text_unpack(event, &replayer->next_text)) {
+            ok = end_piece(replayer, sql);
         } else if (annotation_read(event, &replayer->annotation)) {
             ok = end_piece(replayer, sql) && other_series_may_compute(sql, &replayer->annotation, seqno) &&
                  imitate_annotation(replayer, sql);
@@ -156,8 +186,11 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
     if (!other_series_may_run(sql, &query, &replayer->annotation, seqno)) {
         return false;
     }
+    const struct statement statement = definition_statement(&query);
     replayer->has_defined = true;
-    if (!definition_imitate_session(sql, &query) || !imitate_annotation(replayer, sql)) {
+    replayer->runs_ddl = !statement_is_maintenance(&statement);
+    if (!globals_imitate(sql, &replayer->annotation, &replayer->globals) || !definition_imitate_session(sql, &query) ||
+        !imitate_annotation(replayer, sql)) {
         return false;
     }
     if (!definition_run(sql, &query, &replayer->annotation, seqno)) {
@@ -167,16 +200,19 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
         replay_undo(replayer, sql);
         return replay(replayer, sql, (struct bytes){0}, seqno);
     }
-    const struct statement statement = definition_statement(&query);
     const bool is_open = statement_is_about(&statement, "TABLE ") && table_ddl_read(&statement).opens_transaction;
     return run_rows(replayer, sql, rows, seqno) && (!is_open || sql_run(sql, "COMMIT")) && sql_run(sql, "SET gtid_next = AUTOMATIC") &&
            (!is_open || definition_drop_implied_defaults(sql, &query, &replayer->annotation)) &&
-           sql_reset(sql) && forget_annotation(replayer, sql) && definition_grant_to_creator(sql, &replayer->annotation);
+           sql_reset(sql) && sql_set_database(sql, "") && forget_annotation(replayer, sql) &&
+           definition_grant_to_creator(sql, &replayer->annotation);
 }
 
 bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int64_t seqno) {
     replayer->has_defined = false;
+    replayer->runs_ddl = false;
     replayer->has_logged_cascades = false;
+    replayer->tolerates = false;
+    text_clear(&replayer->next_text);
     if (!tell_format(replayer, sql) || !tell_of_generated_keys(sql, events)) {
         return false;
     }
@@ -188,7 +224,15 @@ bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int
         annotation_read(first, &replayer->annotation);
     }
     if (has_event && binlog_type(first) == BINLOG_QUERY) {
-        return run_query(replayer, sql, first, rest, seqno);
+        const bool ok = run_query(replayer, sql, first, rest, seqno);
+        if (ok) {
+            globals_restore(sql, &replayer->globals);
+        }
+        return ok;
+    }
+    // Rows leave their time in the session. Without rows that old time would go into the log, and replicas would report a lag.
+    if (!has_event && !sql_run(sql, "SET timestamp = DEFAULT")) {
+        return false;
     }
     return position_take(sql, seqno) && sql_run_text(sql, "BEGIN", 5) && run_rows(replayer, sql, events, seqno) &&
            forget_annotation(replayer, sql) && sql_run_text(sql, "COMMIT", 6);
@@ -200,14 +244,17 @@ void replay_undo(struct replayer *replayer, struct sql *sql) {
     text_clear(&replayer->statement);
     if (sql->session && !(sql_run(sql, "ROLLBACK") && sql_run(sql, "SET gtid_next = AUTOMATIC") && sql_run(sql, "SET sql_log_bin = 1") &&
                           (!replayer->has_defined || sql_run(sql, "UNLOCK TABLES")) && sql_reset(sql) &&
-                          forget_annotation(replayer, sql))) {
+                          sql_set_database(sql, "") && forget_annotation(replayer, sql))) {
         sql_close(sql); // which rolls back, too; the next statement opens another
     }
+    globals_restore(sql, &replayer->globals);
 }
 
 void replay_free(struct replayer *replayer) {
     text_free(&replayer->maps);
     text_free(&replayer->piece);
     text_free(&replayer->annotation);
+    text_free(&replayer->next_text);
+    text_free(&replayer->globals);
     text_free(&replayer->statement);
 }

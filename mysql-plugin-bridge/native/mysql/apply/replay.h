@@ -11,6 +11,7 @@
 struct replayer {
     uint32_t told_session; // the one that has the description of the format
     bool has_defined;      // the latest write set had a statement
+    _Atomic bool runs_ddl; // and that is no maintenance
     bool has_logged_cascades; // its origin has logged whatever its foreign keys have changed
     bool skips_foreign_keys;  // the caller wants such rows applied without checks of foreign keys
     struct text maps;      // of the origin's statement whose rows come
@@ -19,6 +20,10 @@ struct replayer {
     size_t rows_end;
     struct text annotation; // the fields of the latest one
     bool is_annotated;      // the session has variables of an annotation
+    bool tolerates;         // rows may be missing, or be there already
+    bool piece_has_text;    // it begins with the text of the origin's statement
+    struct text next_text;  // the event with the text of the statement whose rows come
+    struct text globals;    // see globals.h
     struct text statement;
 };
 

@@ -11,6 +11,7 @@
 #include "mysql/admission/turns.h"
 #include "mysql/admission/upgrade.h"
 #include "mysql/apply/annotation.h"
+#include "mysql/apply/statement_text.h"
 #include "mysql/node/common_settings.h"
 #include "mysql/node/node.h"
 #include "mysql/node/position.h"
@@ -89,6 +90,7 @@ static bool add_table(struct changes *changes, struct bytes event) {
     } else {
         keys_add_table(&changes->keys, table);
         changes->guidance.has_expressions |= table->has_expressions;
+        changes->guidance.needs_time_zone |= table->needs_time_zone;
     }
     return true;
 }
@@ -173,6 +175,30 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
     text_free(&annotation);
 }
 
+// It has happened, so it goes also where the server cannot tell the variables any more.
+static void add_maintenance(struct changes *changes, const struct statement *statement, struct bytes event) {
+    struct text fields = {0};
+    struct text annotation = {0};
+    if (statement_begins_with(statement, "OPTIMIZE ") && ddl_session_add_table_globals(&fields)) {
+        annotation_add_event(&fields, &annotation);
+    }
+    if (annotation.length > 0 && !annotation.failed) {
+        add_data(changes, bytes_of_text(&annotation));
+    }
+    changes->keys.is_serial = true;
+    add_data(changes, event);
+    text_free(&fields);
+    text_free(&annotation);
+}
+
+static void add_statement_text(struct changes *changes, struct bytes event) {
+    struct text annotation = {0};
+    statement_text_pack(event, &annotation);
+    changes->keys.failed |= annotation.failed;
+    add_data(changes, bytes_of_text(&annotation));
+    text_free(&annotation);
+}
+
 // The session's command is that of the event only for DDL and maintenance: the commit of other events may be the implicit one of a later
 // statement.
 //
@@ -188,14 +214,14 @@ static void add_statement(struct changes *changes, const struct statement *state
     // The server marks most DDL as such. The exception that matters is CREATE TABLE ... SELECT, whose rows follow.
     const bool reads_as_ddl = statement_begins_with(statement, "CREATE ALTER DROP RENAME TRUNCATE GRANT REVOKE ") &&
                               !statement_is_about(statement, "TEMPORARY ");
+    changes->is_maintenance = statement_is_maintenance(statement);
     if (is_transactional && name_of_unknown_command(command)) {
         refuse(changes, ER_NOT_SUPPORTED_YET, UNKNOWN_COMMAND_REFUSAL, name_of_unknown_command(command));
     } else if (is_transactional ? is_definition || reads_as_ddl : kind == STATEMENT_UNKNOWN) {
         add_ddl(changes, kind, statement, query, event);
-    } else if (statement_is_maintenance(statement)) {
+    } else if (changes->is_maintenance) {
         if (!changes->keys.is_mixed) { // else it stays on this server
-            changes->keys.is_serial = true;
-            add_data(changes, event);
+            add_maintenance(changes, statement, event);
         }
     } else if (is_transactional && statement_begins_with(statement, "ROLLBACK ")) {
         refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not replicate ROLLBACK TO SAVEPOINT behind a write to a table that is not "
@@ -234,6 +260,8 @@ static void add_event(struct changes *changes, struct bytes event, bool is_trans
         } else {
             is_readable = add_rows(changes, event);
         }
+    } else if (type == BINLOG_ROWS_QUERY && is_transactional && !changes->keys.is_mixed) {
+        add_statement_text(changes, event);
     } else if (type == BINLOG_PARTIAL_UPDATE) {
         refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not replicate parts of JSON values: SET binlog_row_value_options = ''");
     } else if (type == BINLOG_COMPRESSED) {

@@ -18,6 +18,7 @@ struct changes {
     struct text tables;      // struct table *, which the write set has rows of
     uint64_t described_at;   // catalog_changes() before the first of them was taken
     bool is_definition;
+    bool is_maintenance;
     bool has_source_gtid;
     bool must_be_empty;
     enum server_error error; // not 0: the transaction is refused

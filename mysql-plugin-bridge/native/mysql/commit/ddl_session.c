@@ -5,6 +5,7 @@
 
 #include "evaluation.h"
 #include "mysql/apply/annotation.h"
+#include "mysql/apply/globals.h"
 #include "mysql/server/errand.h"
 #include "mysql/statements/names.h"
 #include "sql/table_ddl.h"
@@ -28,6 +29,19 @@ static bool add_variables(uint32_t thread_id, const char *also, struct text *fie
                          "'group_concat_max_len', 'innodb_ft_enable_stopword', 'innodb_ft_user_stopword_table', "
                          "'sql_quote_show_create', 'sql_buffer_result', 'max_allowed_packet', ?)", (const char *[]){id, also});
 }
+
+static void on_table_globals(void *fields, const char *const *row) {
+    annotation_add(fields, GLOBALS_PREFIX "innodb_default_row_format", row[0]);
+    annotation_add(fields, GLOBALS_PREFIX "innodb_file_per_table", row[1]);
+    annotation_add(fields, GLOBALS_PREFIX "innodb_ft_server_stopword_table", row[2]);
+}
+
+bool ddl_session_add_table_globals(struct text *fields) {
+    return errand_select(on_table_globals, fields,
+                         "SELECT @@innodb_default_row_format, @@innodb_file_per_table, @@innodb_ft_server_stopword_table", NULL);
+}
+
+static const void *global(enum server_variable variable) { return server.global_place(server.variables[variable]); }
 
 // The event names the time zone only if the statement has used it so far, and the rows of CREATE TABLE ... SELECT are computed later.
 static void add_time_zone(THD *thread, const struct statement *statement, struct text *fields) {
@@ -119,12 +133,19 @@ void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind k
              add_variables(thread_id, "collation_database", fields);
     } else if (kind == STATEMENT_ACCOUNT) {
         // No errand here: the statement holds the lock of the privileges' cache, for which an errand before it may be waiting.
-        if (*(const bool *)server.global_place(server.variables[VARIABLE_PARTIAL_REVOKES])) {
+        if (*(const bool *)global(VARIABLE_PARTIAL_REVOKES)) {
             annotation_add(fields, "partial_revokes", "ON");
         }
+        annotation_add_number(fields, GLOBALS_PREFIX "password_history", *(const uint32_t *)global(VARIABLE_PASSWORD_HISTORY));
+        annotation_add_number(fields, GLOBALS_PREFIX "password_reuse_interval", *(const uint32_t *)global(VARIABLE_PASSWORD_REUSE_DAYS));
+    } else if ((kind == STATEMENT_ROUTINE || kind == STATEMENT_DATABASE) && statement_begins_with(statement, "DROP ")) {
+        annotation_add_number(fields, GLOBALS_PREFIX "automatic_sp_privileges", *(const bool *)global(VARIABLE_GRANTS_TO_CREATORS));
     } else if (statement_begins_with(statement, "CREATE ALTER TRUNCATE ") && kind != STATEMENT_DATABASE && kind != STATEMENT_TRIGGER) {
         ok = add_variables(thread_id, "", fields);
         add_time_zone(thread, statement, fields);
+    }
+    if (kind == STATEMENT_TABLE && !statement_begins_with(statement, "RENAME ")) {
+        ok = ok && ddl_session_add_table_globals(fields);
     }
     fields->failed |= !ok;
 }

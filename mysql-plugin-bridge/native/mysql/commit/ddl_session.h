@@ -13,5 +13,7 @@
 // Adds the fields of an annotation, at the commit of that DDL. `fields` has failed if the server gives no answer.
 void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind kind, const struct statement *statement,
                           const struct query *query, struct text *fields);
+// Adds the global variables by which InnoDB builds a table. False: the server shuts down.
+bool ddl_session_add_table_globals(struct text *fields);
 
 #endif

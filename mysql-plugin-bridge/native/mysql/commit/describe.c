@@ -221,6 +221,7 @@ static void read_expressions(struct describing *d) {
     struct table *table = d->table;
     d->failed = d->failed || !dependence_read(d->sql, table->database, table->name, NULL, &d->dependence);
     table->has_expressions = d->dependence.has_expressions;
+    table->needs_time_zone = d->dependence.of_all >> VARIABLE_TIME_ZONE & 1;
     table->finds_rows_by = d->dependence.of_indexes | d->dependence.of_identity;
     if (table->has_expressions) {
         select_by_table(d, table->database, table->name, on_functional_key, "SELECT 1 FROM information_schema.statistics",

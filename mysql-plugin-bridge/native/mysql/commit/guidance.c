@@ -121,14 +121,19 @@ static bool suits_other_nodes(const struct table *table, const struct evaluation
 
 // An applier opens all tables of a statement for its first rows, and needs the values by then: see opening.h.
 static void annotate(struct guidance *guidance, const struct evaluation *evaluation, bool tolerates) {
-    const bool is_news =
-        guidance->has_expressions && (!guidance->has_evaluation || memcmp(evaluation, &guidance->evaluation, sizeof *evaluation) != 0);
+    const bool is_news = guidance->has_expressions &&
+                         (!guidance->has_evaluation || memcmp(evaluation, &guidance->evaluation, sizeof *evaluation) != 0 ||
+                          guidance->needs_time_zone != guidance->has_required_time_zone);
     if (!is_news && tolerates == guidance->tolerates) {
         return;
     }
     struct text fields = {0};
     if (is_news) {
         evaluation_annotate(evaluation, &fields);
+        if (!guidance->needs_time_zone) {
+            annotation_add(&fields, "any_time_zone", "ON");
+        }
+        guidance->has_required_time_zone = guidance->needs_time_zone;
         guidance->evaluation = *evaluation;
         guidance->has_evaluation = true;
     }

@@ -13,7 +13,9 @@
 struct guidance {
     bool is_mixed;        // MariaDB's appliers take no annotation
     bool has_expressions; // a table has them whose map has come
-    bool has_evaluation;  // these three are what the annotations have said so far
+    bool needs_time_zone; // one of those may store values that depend on it
+    bool has_evaluation;  // these four are what the annotations have said so far
+    bool has_required_time_zone;
     bool tolerates;
     struct evaluation evaluation;
     const struct table *computed; // the latest one whose changed words an annotation has named

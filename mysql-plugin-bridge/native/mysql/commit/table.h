@@ -54,6 +54,7 @@ struct table {
     bool is_opaque;           // its rows do not show all that must be unique
     bool has_expressions;     // generated columns, checks or functional indexes, which an applier computes anew
     bool has_functional_index;
+    bool needs_time_zone;     // a generated column or functional index may depend on it
     unsigned finds_rows_by;   // the variables of its identity and indexes: see dependence.h
     unsigned computes_by;     // the variables of all its generated columns, indexes and checks
     bool has_document_ids;    // InnoDB takes a value of FTS_DOC_ID only if it is above all that were committed

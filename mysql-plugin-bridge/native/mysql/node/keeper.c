@@ -13,6 +13,7 @@
 #include "mysql/replica/channels.h"
 #include "mysql/replica/role.h"
 #include "mysql/server/errand.h"
+#include "mysql/server/error_hook.h"
 #include "mysql/server/observer_locks.h"
 #include "mysql/server/settings.h"
 #include "mysql/snapshot/snapshot.h"
@@ -96,6 +97,7 @@ static void keep(struct sql *sql, void *context) {
     if (!addresses_settle(sql) || !start_provider(sql)) {
         return;
     }
+    error_hook_install();
     const bool helped = errands_start() && blockers_start() && channels_start();
     const bool joined = helped && join();
     if (!helped || (joined && !appliers_start())) {
@@ -115,6 +117,7 @@ static void keep(struct sql *sql, void *context) {
     donor_stop();
     blockers_stop();
     errands_stop();
+    error_hook_remove();
 }
 
 bool keeper_start(void) { return sql_thread_start(&keeper, keep, NULL); }

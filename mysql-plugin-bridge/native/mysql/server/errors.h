@@ -7,9 +7,9 @@
 
 #include "server.h"
 
-static inline void error_conflict(void) {
-    server_raise(ER_LOCK_DEADLOCK, "Deadlock found when trying to get lock; try restarting transaction");
-}
+#define ERROR_CONFLICT_TEXT "Deadlock found when trying to get lock; try restarting transaction"
+
+static inline void error_conflict(void) { server_raise(ER_LOCK_DEADLOCK, ERROR_CONFLICT_TEXT); }
 
 static inline void error_not_ready(void) { server_raise(ER_UNKNOWN_COM_ERROR, "WSREP has not yet prepared node for application use"); }
 

@@ -82,6 +82,13 @@ static const struct {
     {SYMBOL_SYSTEM_ZONE_NAME, &server.system_zone_name},
     {SYMBOL_SYS_VAR_VALUE_PTR, &server.computed_value},
     {SYMBOL_CACHE_VTABLE, &server.cache_functions},
+    {SYMBOL_BINLOG_SETUP_TRX_DATA, &server.open_caches},
+    {SYMBOL_THD_GET_THREAD_ID, &server.thread_id},
+    {SYMBOL_THD_SET_DB, &server.set_database},
+    {SYMBOL_ERROR_HANDLER_HOOK, &server.error_handler},
+    {SYMBOL_IGNORED_ERROR_CODE, &server.is_skipped_error},
+    {SYMBOL_THD_TO_TRX, &server.innodb_transaction},
+    {SYMBOL_LOCK_TRX_RELEASE_READ_LOCKS, &server.release_read_locks},
 };
 
 static const char *const variable_names[SERVER_VARIABLES] = {
@@ -98,6 +105,14 @@ static const char *const variable_names[SERVER_VARIABLES] = {
     [VARIABLE_EXPLICIT_TIMESTAMPS] = "explicit_defaults_for_timestamp",
     [VARIABLE_VERBOSE_DEFINITIONS] = "show_create_table_verbosity",
     [VARIABLE_SKIPS_REPLICA_START] = "skip_replica_start",
+    [VARIABLE_LOGS_STATEMENT_TEXTS] = "binlog_rows_query_log_events",
+    [VARIABLE_GRANTS_TO_CREATORS] = "automatic_sp_privileges",
+    [VARIABLE_PASSWORD_HISTORY] = "password_history",
+    [VARIABLE_PASSWORD_REUSE_DAYS] = "password_reuse_interval",
+    [VARIABLE_CONNECTION_LIMIT] = "max_connections",
+    [VARIABLE_CACHE_LIMIT] = "max_binlog_cache_size",
+    [VARIABLE_STATEMENT_CACHE_LIMIT] = "max_binlog_stmt_cache_size",
+    [VARIABLE_PARSER_LIMIT] = "parser_max_mem_size",
     [VARIABLE_ERROR_COUNT] = "error_count",
     [VARIABLE_WARNING_COUNT] = "warning_count",
     [VARIABLE_INSERT_ID] = "insert_id",

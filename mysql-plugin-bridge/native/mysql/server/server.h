@@ -32,12 +32,22 @@ enum server_variable {
     VARIABLE_EXPLICIT_TIMESTAMPS,
     VARIABLE_VERBOSE_DEFINITIONS,
     VARIABLE_SKIPS_REPLICA_START,
+    VARIABLE_LOGS_STATEMENT_TEXTS,
+    VARIABLE_GRANTS_TO_CREATORS,
+    VARIABLE_PASSWORD_HISTORY, // these take 32 bits
+    VARIABLE_PASSWORD_REUSE_DAYS,
+    VARIABLE_CONNECTION_LIMIT, // these take 64 bits
+    VARIABLE_CACHE_LIMIT,
+    VARIABLE_STATEMENT_CACHE_LIMIT,
+    VARIABLE_PARSER_LIMIT,
     VARIABLE_ERROR_COUNT, // these are computed
     VARIABLE_WARNING_COUNT,
     VARIABLE_INSERT_ID,
     VARIABLE_GTID_NEXT,
     SERVER_VARIABLES
 };
+
+typedef void error_handler(unsigned error, const char *message, int flags);
 
 struct server {
     void *plugin;
@@ -67,6 +77,8 @@ struct server {
     void (*shut_down)(void);
     void (*raise)(unsigned error, const char *format, int flags, ...);
     void (*warn)(THD *, int severity, unsigned error, const char *message);
+    error_handler *_Atomic *error_handler;
+    int (*is_skipped_error)(int error); // by replica_skip_errors
     void (*skip_grants)(void *context, const char *user, const char *host);
 
     const unsigned *connection_instrument;
@@ -75,6 +87,10 @@ struct server {
     void (*end_instrumented)(void);
 
     THD *(*current_thread)(void);
+    unsigned long (*thread_id)(const THD *);
+    bool (*set_database)(THD *, const struct server_text *name); // true: memory ran out
+    void **(*innodb_transaction)(THD *);
+    void (*release_read_locks)(void *prepared_transaction, bool only_gaps);
     bool (*has_transaction)(THD *); // an engine has taken part
     int (*is_killed)(const THD *);
     int (*is_replica_thread)(const THD *);
@@ -106,6 +122,7 @@ struct server {
     void *system_zone_name;
     size_t zone_name_slot; // among the virtual functions of any time zone
 
+    int (*open_caches)(THD *); // of the binary log, with the limits of that moment; not 0: it has failed
     void *const *cache_functions; // the virtual functions of the class that the next three belong to
     unsigned long long (*cache_length)(const void *storage);
     bool (*cache_begin)(void *storage, unsigned char **at, unsigned long long *length);

@@ -13,7 +13,10 @@
 // More than the server's own threads have: its checks of the stack's depth count on that.
 enum { STACK_BYTES = 8 << 20 };
 
+#define NO_LIMIT ((uint64_t)1 << 62)
+
 static _Thread_local bool is_own_thread;
+static pthread_mutex_t limits_lock = PTHREAD_MUTEX_INITIALIZER;
 
 struct result {
     struct sql *sql;
@@ -142,16 +145,59 @@ bool sql_reset(struct sql *sql) {
         "SET NAMES utf8mb4, sql_mode = %llu, timestamp = DEFAULT, autocommit = 1, completion_type = NO_CHAIN, "
         "transaction_isolation = 1, transaction_read_only = 0, max_execution_time = 0, sql_select_limit = 1 << 62, "
         "sql_big_selects = 1, lock_wait_timeout = 31536000, innodb_lock_wait_timeout = 31536000, innodb_strict_mode = 0, "
-        "foreign_key_checks = 1, unique_checks = 1, default_storage_engine = InnoDB, immediate_server_version = DEFAULT"
+        "foreign_key_checks = 1, unique_checks = 1, default_storage_engine = InnoDB, immediate_server_version = DEFAULT, "
+        "sql_require_primary_key = 0, sql_safe_updates = 0"
         "/*!80030 , sql_generate_invisible_primary_key = 0, show_gipk_in_create_table_and_information_schema = 1 */"
         "/*!80400 , restrict_fk_on_non_standard_key = 0 */", sql_own_mode());
     sql_act_as(sql, NULL, NULL);
     return !sql->session || execute(sql, settings, (size_t)length, NULL, NULL);
 }
 
+// The server reads such a limit only at one moment, and knows no exception. A client that comes in the same moment passes, too.
+static uint64_t lift_limit(enum server_variable variable) {
+    return atomic_exchange((_Atomic uint64_t *)server.global_place(server.variables[variable]), NO_LIMIT);
+}
+
+// Unless SET GLOBAL has come between.
+static void restore_limit(enum server_variable variable, uint64_t limit) {
+    atomic_compare_exchange_strong((_Atomic uint64_t *)server.global_place(server.variables[variable]), &(uint64_t){NO_LIMIT}, limit);
+}
+
+bool sql_lift_limits(struct sql *sql) {
+    THD *thread = server.session_info->thread(sql->session);
+    *(uint64_t *)server.session_place(server.variables[VARIABLE_PARSER_LIMIT], thread) = NO_LIMIT;
+    pthread_mutex_lock(&limits_lock);
+    const uint64_t of_transactions = lift_limit(VARIABLE_CACHE_LIMIT);
+    const uint64_t of_statements = lift_limit(VARIABLE_STATEMENT_CACHE_LIMIT);
+    const bool ok = !server.open_caches(thread);
+    restore_limit(VARIABLE_STATEMENT_CACHE_LIMIT, of_statements);
+    restore_limit(VARIABLE_CACHE_LIMIT, of_transactions);
+    pthread_mutex_unlock(&limits_lock);
+    if (!ok) {
+        fail(sql, ER_UNKNOWN_ERROR, "memory ran out");
+    }
+    return ok;
+}
+
+bool sql_set_database(struct sql *sql, const char *name) {
+    const struct server_text text = {*name ? name : NULL, strlen(name)};
+    const bool ok = !sql->session || !server.set_database(server.session_info->thread(sql->session), &text);
+    if (!ok) {
+        fail(sql, ER_UNKNOWN_ERROR, "memory ran out");
+    }
+    return ok;
+}
+
 static bool open_session(struct sql *sql) {
     fail(sql, ER_SESSION_WAS_KILLED, "the server gives the plugin no session");
     sql->session = server.session->open(fail, sql);
+    if (!sql->session && sql->error == ER_CON_COUNT_ERROR) { // the clients that have the places may be waiting for this session
+        pthread_mutex_lock(&limits_lock);
+        const uint64_t limit = lift_limit(VARIABLE_CONNECTION_LIMIT);
+        sql->session = server.session->open(fail, sql);
+        restore_limit(VARIABLE_CONNECTION_LIMIT, limit);
+        pthread_mutex_unlock(&limits_lock);
+    }
     if (!sql->session) {
         return false;
     }

@@ -52,6 +52,10 @@ void sql_act_as(struct sql *sql, const char *user, const char *host);
 void sql_limit_packets(struct sql *sql, uint64_t bytes);
 // Assignments for a session that is about to open a client's table. The global values may have changed since it began: see opening.h.
 #define SQL_OPENS_AS_CLIENTS "div_precision_increment = DEFAULT, lc_time_names = DEFAULT"
+// Frees an open session from parser_max_mem_size and the limits of the binary log's caches. It must not have written yet.
+bool sql_lift_limits(struct sql *sql);
+// Sets the default database without a look whether it exists, which no statement can do. Empty: the session has none.
+bool sql_set_database(struct sql *sql, const char *name);
 // The sql_mode of these sessions.
 unsigned long long sql_own_mode(void);
 // Gives the variables by which statements are read the values of a new session again.

@@ -201,6 +201,7 @@ static void thread_init(THD *thread) {
     memcpy(thread->variables, globals, sizeof globals);
     thread->observed.thread_id = ++last_thread_id;
     thread->observed.flags = OBSERVED_WHOLE;
+    thread->innodb_transaction = thread;
     thread->transaction.functions = thread->statement.functions = &cache_functions[2];
     thread->caches = (struct observed_caches){.transaction = (char *)&thread->transaction, .statement = (char *)&thread->statement};
 }
@@ -280,13 +281,15 @@ static void skip_grants(void *context, const char *user, const char *host) {
     snprintf(thread_of(context)->message, sizeof thread_of(context)->message, "%s@%s", user, host);
 }
 
-// "format", "map TABLE", "rows" or, where they end a statement, "rows.".
+// "format", "text", "map TABLE", "rows" or, where they end a statement, "rows.".
 static void name_event(struct bytes event, struct text *words) {
     struct table_map map;
     if (binlog_type(event) == BINLOG_TABLE_MAP) {
         text_format(words, " map %s", binlog_read_table_map(event, &map) ? map.name : "?");
     } else if (binlog_is_rows(event)) {
         text_format(words, event.at[ROWS_FLAGS_OFFSET] & ROWS_END_STATEMENT ? " rows." : " rows");
+    } else if (binlog_type(event) == BINLOG_ROWS_QUERY) {
+        text_format(words, " text");
     } else {
         CHECK(binlog_type(event) == BINLOG_FORMAT);
         text_format(words, " format");
@@ -461,7 +464,23 @@ static int is_replica_thread(const THD *thread) {
     return false;
 }
 
+static bool has_transaction(THD *thread) { return thread->transaction.functions != NULL; }
+static void **innodb_transaction(THD *thread) { return &thread->innodb_transaction; }
+static void release_read_locks(void *transaction, bool only_gaps) { thread_of(transaction)->has_released_read_locks = !only_gaps; }
+static int open_caches(THD *thread) { return thread->transaction.functions == NULL; }
+
+static bool set_database(THD *thread, const struct server_text *name) {
+    struct text statement = {0};
+    struct text rows = {0};
+    text_format(&statement, "database is %s", name->at ? name->at : "none");
+    follow_script(statement.at, &rows);
+    text_free(&statement);
+    text_free(&rows);
+    return thread->is_killed;
+}
+
 void fake_server_start(void) {
+    static error_handler *_Atomic handler;
     static const unsigned instrument = 1;
     static const unsigned port = 3306;
     static const struct outcome_service outcome = {set_outcome};
@@ -479,7 +498,9 @@ void fake_server_start(void) {
                              .global_place = global_place, .engine_of_type = engine_of_type, .engine_data = engine_data, .warn = warn,
                              .lacks_routine_access = lacks_routine_access, .command_flags = command_flags, .query = query_of,
                              .client_charset = client_charset, .is_replica_thread = is_replica_thread, .uuid = SERVER_UUID,
-                             .cache_functions = cache_functions};
+                             .cache_functions = cache_functions, .has_transaction = has_transaction, .error_handler = &handler,
+                             .innodb_transaction = innodb_transaction, .release_read_locks = release_read_locks, .open_caches = open_caches,
+                             .set_database = set_database};
     for (size_t i = 0; i < COUNT(COMMANDS); i++) {
         command_names[i] = (struct server_text){COMMANDS[i][0], i + 1 < COUNT(COMMANDS) ? strlen(COMMANDS[i][0]) : 0};
     }

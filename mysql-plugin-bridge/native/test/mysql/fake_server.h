@@ -46,6 +46,8 @@ struct server_thread {
     bool lacks_routine_access;
     uint64_t variables[SERVER_VARIABLES];
     uint64_t values[SESSION_VALUES];
+    void *innodb_transaction;
+    _Atomic bool has_released_read_locks;
     _Atomic bool is_killed;
     _Atomic int asked_if_killed;
 };

@@ -6,6 +6,7 @@
 
 #include "mysql/apply/annotation.h"
 #include "mysql/apply/replay.h"
+#include "mysql/apply/statement_text.h"
 #include "mysql/node/position.h"
 #include "mysql/node/voucher.h"
 #include "mysql/replica/source_gtid.h"
@@ -14,7 +15,9 @@
 #define TAKES "SET gtid_next = '" HISTORY ":9'; "
 #define AUTOMATIC "SET gtid_next = AUTOMATIC; "
 #define RESET "SET NAMES utf8mb4*; "
-#define UNDO "ROLLBACK; " AUTOMATIC "SET sql_log_bin = 1; " RESET
+#define NO_DATABASE "database is none; "
+#define FORMAT "SET binlog_format = ROW*; BINLOG format; "
+#define UNDO "ROLLBACK; " AUTOMATIC "SET sql_log_bin = 1; " RESET NO_DATABASE
 #define FORGET "SET innodb_ft_user_stopword_table = DEFAULT, time_zone = DEFAULT, sql_mode = 0*; "
 
 static char directory[SCRATCH_LENGTH];
@@ -162,7 +165,7 @@ static bool replays(void) {
 }
 
 static void rows(void) {
-    CHECK(replays() && ran("BINLOG format; " TAKES "BEGIN; COMMIT; "));
+    CHECK(replays() && ran(FORMAT "SET timestamp = DEFAULT; " TAKES "BEGIN; COMMIT; "));
     add_change(&events, "+t 1|a");
     add_map(&events, "parent");
     add_map(&events, "child");
@@ -219,7 +222,7 @@ static void failures(void) {
     script_error("BINLOG*", ER_SESSION_WAS_KILLED);
     CHECK(!replays() && sql.error == ER_SESSION_WAS_KILLED && !sql.session);
     add_change(&events, "+heap 1|1");
-    CHECK(replays() && ran(RESET "BINLOG format; " TAKES "BEGIN; BINLOG map heap rows.; COMMIT; "));
+    CHECK(replays() && ran(RESET FORMAT TAKES "BEGIN; BINLOG map heap rows.; COMMIT; "));
 }
 
 static void definitions(void) {
@@ -234,7 +237,7 @@ static void definitions(void) {
     CHECK(replays() && ran("*" TAKES "*CREATE TABLE `copy` * START TRANSACTION; BINLOG map copy rows.; COMMIT; " AUTOMATIC RESET));
     add_change(&events, "CREATE DATABASE d");
     script_error("USE*", ER_BAD_DB_ERROR);
-    CHECK(replays() && ran("*USE `d`; SET timestamp*; " TAKES "CREATE DATABASE d; " AUTOMATIC RESET));
+    CHECK(replays() && ran("*USE `d`; database is d; SET timestamp*; " TAKES "CREATE DATABASE d; " AUTOMATIC RESET NO_DATABASE "*"));
     add_change(&events, "ALTER EVENT e ENABLE");
     CHECK(replays() && ran("*" TAKES "ALTER EVENT e  DISABLE ON SLAVE ; *"));
     add_change(&events, "CREATE FUNCTION f");
@@ -276,6 +279,41 @@ static void annotations(void) {
                            "SET GLOBAL validate_password.policy = MEDIUM, GLOBAL validate_password.length = 8; *"));
 }
 
+static void origins_globals(void) {
+    const char *const compact[] = {"global.innodb_default_row_format", "compact", "global.innodb_file_per_table", "1",
+                                   "global.read_only", "1", NULL};
+    script_rows("SELECT @@global.innodb_default_row_format", "dynamic");
+    script_rows("SELECT @@global.innodb_file_per_table", "1");
+    annotate(compact);
+    add_change(&events, "CREATE TABLE n (id INT)");
+    // The script keeps its answer, as if somebody had set the variable meanwhile.
+    CHECK(replays() && ran("SELECT @@global.innodb_default_row_format; SET GLOBAL innodb_default_row_format = _utf8mb4 X'636f6d70616374'; "
+                           "SELECT @@global.innodb_file_per_table; " AUTOMATIC "*CREATE TABLE n*; "
+                           "SELECT @@global.innodb_default_row_format; "));
+}
+
+static void add_text(void) {
+    struct text event = {0};
+    binlog_add_header(&event, BINLOG_ROWS_QUERY, 2);
+    text_add(&event, "\1x", 2);
+    const size_t begins = events.length;
+    statement_text_pack(bytes_of(&event), &events);
+    CHECK(binlog_is_remark((struct bytes){(const uint8_t *)events.at + begins, events.length - begins})); // for older appliers
+    text_free(&event);
+}
+
+static void statement_texts(void) {
+    bool *logs_texts = server.variables[VARIABLE_LOGS_STATEMENT_TEXTS];
+    for (int is_on = 1; is_on >= 0; is_on--) {
+        *logs_texts = is_on;
+        add_change(&events, "+t 1|a");
+        add_text();
+        add_change(&events, "+t 2|a");
+        CHECK(replays() && ran(is_on ? TAKES "BEGIN; BINLOG map t rows.; BINLOG text map t rows.; COMMIT; "
+                                     : TAKES "BEGIN; BINLOG map t rows. map t rows.; COMMIT; "));
+    }
+}
+
 int main(void) {
     fake_server_start();
     scratch_directory(directory);
@@ -292,6 +330,8 @@ int main(void) {
     failures();
     definitions();
     annotations();
+    origins_globals();
+    statement_texts();
     replay_free(&replayer);
     sql_close(&sql);
     directory_empty(directory);

@@ -195,7 +195,7 @@ static void sessions_of_rows(void) {
     write_in_zone(&events, false, "+computed 3|a");
     events.length = savepoint;
     write_in_zone(&events, false, "+computed 4|a");
-    CHECK(data_is("time_zone=SYSTEM *=0 rows. time_zone=+13:00 *=0 rows. "));
+    CHECK(data_is("time_zone=SYSTEM *=0 any_time_zone=ON rows. time_zone=+13:00 *=0 any_time_zone=ON rows. "));
 
     text_clear(&events);
     begin_statement(&events, true, true);
@@ -352,7 +352,8 @@ static void statements_without_rows(void) {
     ran(NULL);
     const long annotation = EVENT_HEADER + sizeof "\0session" + sizeof "server_version" + sizeof "80033";
     CHECK(outcome(0, "") == annotation + (event_at(events, 4).at - event_at(events, 1).at));
-    CHECK(ran("SELECT variable_name, variable_value FROM performance_schema.variables_by_thread *'); ")); // the dictionary lacks the table
+    // The dictionary lacks the table.
+    CHECK(ran("SELECT variable_name, variable_value FROM performance_schema.variables_by_thread *'); SELECT @@innodb_default_row*; "));
 }
 
 static void descriptions_are_kept(void) {
