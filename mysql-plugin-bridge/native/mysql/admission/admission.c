@@ -177,6 +177,12 @@ static bool may_have_temporary_table(THD *thread, const struct statement *statem
     return may;
 }
 
+// The server commits histograms as DDL, so without a turn the statement and other nodes' DDL would fail each other.
+static bool changes_histograms(const struct statement *statement) {
+    return statement_has_pair(statement, "UPDATE DROP ", "HISTOGRAM ") &&
+           !statement_has_pair(statement, "ANALYZE ", "LOCAL NO_WRITE_TO_BINLOG ");
+}
+
 static bool admit_text(THD *thread, const struct audit_query *query, enum statement_kind kind, const struct statement *statement) {
     if ((kind == STATEMENT_SET || kind == STATEMENT_RESET) && statement_changes_gtids(statement)) {
         server_raise(ER_NOT_SUPPORTED_YET, "The GTIDs are this node's position in its cluster, and stay as they are. Make dumps with "
@@ -203,6 +209,9 @@ static bool admit_text(THD *thread, const struct audit_query *query, enum statem
     if (kind == STATEMENT_MAINTENANCE && statement_begins_with(statement, "OPTIMIZE ") && replicates(thread)) {
         char database[NAME_BYTES] = "";
         return find_database(query, database) && table_hazards_allow(thread, statement, database);
+    }
+    if (kind == STATEMENT_MAINTENANCE && changes_histograms(statement) && replicates(thread)) {
+        return admit_ddl(thread, query, kind, statement);
     }
     if (!kind_is_ddl(kind) || !replicates(thread)) {
         return true;
