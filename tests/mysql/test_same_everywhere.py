@@ -9,7 +9,7 @@ import pytest
 from pymysql.constants import CLIENT
 
 from rig import LogTail, until
-from rig.mysql_clients import DEADLOCK, error_of, fresh, run
+from rig.mysql_clients import DEADLOCK, error_of, fresh, numbers, run
 
 DAYS = 'create table t (id int primary key, at timestamp, day date as (date(at)) stored)'
 MIDNIGHT = "'2024-01-02 00:30:00'"
@@ -313,6 +313,16 @@ def test_expressions_have_the_packet_limit_of_their_origin(shared_mysql_group, l
         assert column_on_all(group, 'select altered from t') == [[length]] * 3
     finally:
         group.sql(1, 'set global max_allowed_packet = default')
+
+
+def test_no_node_shows_a_small_commit_before_an_earlier_large_one(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', 'create table items (n int primary key)', 'create table complete (id int primary key)')
+    group.sql(1, f'insert into d.items {numbers(10000)} n from s')
+    group.sql(2, 'insert into d.complete values (1)')
+    for node in 2, 3:
+        until(lambda at=node: group.sql(at, 'select id from d.complete'), 'the small commit shows')
+        assert group.value(node, 'select count(*) from d.items') == 10000
 
 
 def test_password_policy_of_one_node_does_not_stop_its_applier(shared_mysql_group):

@@ -208,7 +208,7 @@ static bool ring_grow(struct monitor *monitor, int64_t seqno) {
     return true;
 }
 
-void monitor_leave_all(struct monitor *monitor, int64_t first, int64_t last) {
+static void leave(struct monitor *monitor, int64_t first, int64_t last) {
     pthread_mutex_lock(&monitor->lock);
     int64_t reached = atomic_load_explicit(&monitor->reached, memory_order_relaxed);
     if (last <= reached) {
@@ -243,15 +243,36 @@ void monitor_leave_all(struct monitor *monitor, int64_t first, int64_t last) {
     wake_and_unlock(monitor);
 }
 
+void monitor_leave_all(struct monitor *monitor, int64_t first, int64_t last) {
+    struct monitor *precursor = monitor->precursor;
+    leave(monitor, first, last);
+    for (int64_t seqno = first; precursor && seqno <= last; seqno++) {
+        leave(precursor, seqno, seqno);
+    }
+}
+
 void monitor_leave(struct monitor *monitor, int64_t seqno) { monitor_leave_all(monitor, seqno, seqno); }
 
-void monitor_reset(struct monitor *monitor, int64_t seqno) {
+static void reset(struct monitor *monitor, int64_t seqno) {
     pthread_mutex_lock(&monitor->lock);
     memset(monitor->left, 0, monitor->size);
     monitor->left_max = -1;
     atomic_store_explicit(&monitor->entered_max, seqno, memory_order_relaxed);
     atomic_store_explicit(&monitor->reached, seqno, memory_order_release);
     wake_and_unlock(monitor);
+}
+
+void monitor_reset(struct monitor *monitor, int64_t seqno) {
+    struct monitor *precursor = monitor->precursor;
+    if (precursor) {
+        reset(precursor, seqno);
+    }
+    reset(monitor, seqno);
+}
+
+void monitor_set_precursor(struct monitor *monitor, struct monitor *precursor) {
+    reset(precursor, monitor_reached(monitor));
+    monitor->precursor = precursor;
 }
 
 void monitor_limit(struct monitor *monitor, int64_t limit) {

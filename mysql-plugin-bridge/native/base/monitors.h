@@ -38,6 +38,7 @@ struct monitor {
     _Atomic uint64_t entered_early; // before what precedes them had left
     _Atomic uint64_t window_sum;    // over the entries: from what was reached to the highest that had entered
     _Atomic int64_t entered_max;
+    struct monitor *_Atomic precursor; // NULL, or see monitor_set_precursor
 };
 
 enum monitor_result { MONITOR_ENTERED, MONITOR_INTERRUPTED, MONITOR_TIMEOUT };
@@ -66,6 +67,8 @@ void monitor_leave(struct monitor *monitor, int64_t seqno);
 void monitor_leave_all(struct monitor *monitor, int64_t first, int64_t last);
 // Starts again at `seqno`: whatever left out of order is forgotten, and who waited for less goes on.
 void monitor_reset(struct monitor *monitor, int64_t seqno);
+// From now on a seqno leaves `precursor` at the latest when it leaves `monitor`, and a reset holds for both. Nobody may use them meanwhile.
+void monitor_set_precursor(struct monitor *monitor, struct monitor *precursor);
 // Lets nobody in whose need is `limit` or more; INT64_MAX opens it.
 void monitor_limit(struct monitor *monitor, int64_t limit);
 

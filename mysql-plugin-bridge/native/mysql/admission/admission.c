@@ -45,7 +45,7 @@ static bool takes_clients(void) {
 }
 
 // Behind a conflict the session would lose to the same winner again. Behind a commit this is what slows a server's clients down to its
-// appliers' pace, as the commit order does with MariaDB; here they hold no locks.
+// appliers' pace where commits do not keep the order; here they hold no locks.
 static void catch_up(THD *thread) {
     uint64_t *seqno = session_value(thread, SESSION_CATCHES_UP_TO);
     if (*seqno) {

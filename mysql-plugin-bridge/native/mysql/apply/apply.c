@@ -9,6 +9,7 @@
 #include "mysql/admission/preparers.h"
 #include "mysql/admission/turns.h"
 #include "mysql/commit/catalog.h"
+#include "mysql/commit/commit_order.h"
 #include "mysql/node/common_settings.h"
 #include "mysql/node/node.h"
 #include "mysql/node/position.h"
@@ -27,6 +28,7 @@ struct worker {
     struct sql_thread thread;
     struct replayer replayer;
     struct text lifted; // see globals.h
+    _Atomic int64_t seqno;
     _Atomic int64_t busy_since; // 0: it is not
 };
 
@@ -79,6 +81,9 @@ static bool is_left_for_next_start(int64_t seqno) {
     return true;
 }
 
+// The node leaves, and this write set comes again after the one that it lacks.
+static bool follows_a_hole(int64_t seqno) { return node_provider()->lost < seqno; }
+
 // Returns false if another try would fail alike, and leaves the error then.
 static bool prepare_next_try(struct worker *worker, struct sql *sql, int64_t seqno, bool *is_said) {
     struct replayer *replayer = &worker->replayer;
@@ -88,6 +93,7 @@ static bool prepare_next_try(struct worker *worker, struct sql *sql, int64_t seq
         return false;
     }
     replay_undo(replayer, sql);
+    commit_order_await(seqno); // or it would take the same locks again before the write set that needs them
     if (is_limited) { // so no other applier lifts a limit meanwhile
         monitor_wait(&node_provider()->commit, &(struct waiter){0}, seqno - 1, PARK_FOREVER);
     }
@@ -96,14 +102,18 @@ static bool prepare_next_try(struct worker *worker, struct sql *sql, int64_t seq
 
 static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
     struct sql *sql = &worker->thread.sql;
+    if (events.length == 0) {
+        commit_order_await(seqno); // it has nothing to do meanwhile, and within its commit it would hold up a backup's lock
+    }
+    worker->seqno = applied_seqno = seqno;
     worker->busy_since = now_ns();
-    applied_seqno = seqno;
     bool is_said = false;
     bool ok;
     while (!(ok = replay(&worker->replayer, sql, events, seqno))) {
-        ok = is_left_for_next_start(seqno);
+        ok = is_left_for_next_start(seqno) || follows_a_hole(seqno);
         if (ok) {
             sql_close(sql); // with its locks
+            replay_undo(&worker->replayer, sql);
         }
         if (ok || !prepare_next_try(worker, sql, seqno, &is_said)) {
             break;
@@ -171,7 +181,7 @@ wsrep_cb_status_t apply_write_set(void *applier, const wsrep_ws_handle_t *handle
 
 static void work(struct sql *sql, void *context) {
     struct worker *worker = context;
-    sql_run(sql, "DO 0"); // takes its place among max_connections while there is one; a write set that finds none says so
+    sql_run(sql, "DO 0"); // a write set that finds no session says so
     provider_recv(node_wsrep(), worker);
     replay_free(&worker->replayer);
 }
@@ -191,14 +201,25 @@ void appliers_join(void) {
     }
 }
 
-bool appliers_add_slow(int64_t before, struct text *ids) {
+size_t appliers_at_work(struct applier_state *states) {
+    size_t count = 0;
+    for (size_t i = 0; i < settings.appliers; i++) {
+        const struct worker *worker = &workers[i];
+        states[count] = (struct applier_state){worker->thread.sql.id, worker->seqno, worker->busy_since, worker->replayer.runs_ddl};
+        count += states[count].busy_since != 0;
+    }
+    return count;
+}
+
+bool appliers_are_slow(void) {
+    const int64_t before = now_ns() - APPLIER_IS_SLOW;
     for (size_t i = 0; i < settings.appliers; i++) {
         const int64_t since = workers[i].busy_since;
         if (since && since < before) {
-            text_format(ids, "%s%u", ids->length ? "," : "", workers[i].thread.sql.id);
+            return true;
         }
     }
-    return ids->length > 0 && !ids->failed;
+    return false;
 }
 
 bool appliers_include(uint32_t session_id) {

@@ -8,11 +8,22 @@
 #include "base/provider.h"
 #include "mysql/server/sql.h"
 
+#define APPLIER_IS_SLOW (40 * MS)
+
+struct applier_state {
+    uint32_t id; // of its session
+    int64_t seqno;
+    int64_t busy_since;
+    bool runs_ddl;
+};
+
 bool appliers_start(void);
 // Once the provider has disconnected.
 void appliers_join(void);
-// Adds the session ids, with commas between them, of the appliers that have been at one write set since `before`. Tells whether any has.
-bool appliers_add_slow(int64_t before, struct text *ids);
+// Fills in the appliers that have a write set, and returns their number. There is room for APPLIERS_MAX.
+size_t appliers_at_work(struct applier_state *states);
+// Whether one has been at its write set for APPLIER_IS_SLOW.
+bool appliers_are_slow(void);
 bool appliers_include(uint32_t session_id);
 
 wsrep_cb_status_t apply_write_set(void *applier, const wsrep_ws_handle_t *handle, uint32_t flags, const wsrep_buf_t *data,

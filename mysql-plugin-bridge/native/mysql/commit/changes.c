@@ -370,6 +370,16 @@ bool changes_are_held(const struct changes *changes) {
     return held;
 }
 
+bool changes_have_parent(const struct changes *changes) {
+    bool has = false;
+    for (size_t i = 0; i < table_count(changes); i++) {
+        for (size_t j = 0; j < table_at(changes, i)->key_count; j++) {
+            has |= table_at(changes, i)->keys[j].role == KEY_REFERENCED;
+        }
+    }
+    return has;
+}
+
 bool changes_are_outdated(const struct changes *changes) {
     return changes->keys.is_serial && table_count(changes) > 0 && changes->described_at != catalog_changes();
 }

@@ -29,6 +29,8 @@ struct changes {
 void changes_collect(struct changes *changes, const struct observed *observed);
 // Whether another node has a turn for one of the tables, or of their parents or children.
 bool changes_are_held(const struct changes *changes);
+// Whether foreign keys refer to one of the tables.
+bool changes_have_parent(const struct changes *changes);
 // Whether its keys may lack a table that a cascade has come to reach since.
 bool changes_are_outdated(const struct changes *changes);
 void changes_free(struct changes *changes);

@@ -7,6 +7,7 @@
 #include "catalog.h"
 #include "changes.h"
 #include "commit_list.h"
+#include "commit_order.h"
 #include "evaluation.h"
 #include "mysql/admission/opening.h"
 #include "mysql/admission/turns.h"
@@ -17,12 +18,13 @@
 #include "mysql/node/position.h"
 #include "mysql/replica/channels.h"
 #include "mysql/replica/replica_threads.h"
+#include "mysql/server/commit_tickets.h"
 #include "mysql/server/errand.h"
 #include "mysql/server/errors.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/kinds.h"
-#include "order/hold.h"
 #include "order/trx.h"
+#include "session/session.h"
 #include "wsrep/api.h"
 #include "wsrep/commit.h"
 
@@ -34,38 +36,30 @@ enum { SEQNOS_LEFT_MAX = 256 };
 
 static _Atomic uint64_t last_trx_id;
 
-// Without snapshot isolation a verdict waits for nobody. With it a commit waits for its place, unless one before it needs its locks.
-static void await_order(int64_t seqno, uint32_t thread_id) {
-    struct monitor *order = &node_provider()->commit;
-    while (settings.snapshot_isolation && monitor_wait(order, &(struct waiter){0}, seqno - 1, now_ns() + MOMENT) != MONITOR_ENTERED &&
-           !blockers_must_yield(thread_id) && !node_provider()->inconsistent) {
-    }
-}
-
-// A commit beyond a hold waits with its locks, so it breaks the hold if an earlier write set needs one of them.
-static void await_hold(int64_t seqno, uint32_t thread_id) {
-    struct hold *hold = node_provider()->hold;
-    for (int64_t limit; seqno > (limit = hold_limit(hold));) {
-        if (blockers_must_yield(thread_id)) {
-            hold_break(hold, seqno);
-        }
-        hold_await_change(hold, limit, now_ns() + MOMENT);
-    }
+// The commit would wait for all write sets that the node has received. Before it is sent, the client can still be interrupted, or give way,
+// whereas with its verdict it could only overtake. So it waits here while one of them takes long, or if one may need its locks without a
+// conflict, as a new child needs its parent. Returns the seqno to wait for.
+static int64_t backlog_before(const struct changes *changes) {
+    const bool waits = settings_keep_order() && !changes->is_definition && !changes->is_maintenance &&
+                       (appliers_are_slow() || changes_have_parent(changes));
+    return waits ? atomic_load(&node_provider()->session->received) : WSREP_SEQNO_UNDEFINED;
 }
 
 // Tells whether the write set may go, and notes how far the server is at that moment: a turn that comes later makes it fail.
 static bool await_turns(struct trx *trx, const struct changes *changes, THD *thread, uint32_t thread_id) {
-    for (;;) {
+    for (const int64_t backlog = backlog_before(changes);;) {
         trx->seen_at_most = monitor_reached(&node_provider()->apply);
         if (!node_is_ready()) {
             error_not_ready();
             return false;
         }
-        if (blockers_must_yield(thread_id) || changes_are_outdated(changes)) {
+        const bool is_behind = commit_order_reached() < backlog;
+        if ((is_behind ? blockers_hold_up_earlier(thread_id, INT64_MAX, 0) : !changes->is_maintenance && blockers_must_yield(thread_id)) ||
+            changes_are_outdated(changes)) {
             error_conflict();
             return false;
         }
-        if (position_source() != 0 && !changes_are_held(changes)) {
+        if (!is_behind && position_source() != 0 && !changes_are_held(changes)) {
             return true;
         }
         if (replica_must_yield(thread)) {
@@ -76,7 +70,11 @@ static bool await_turns(struct trx *trx, const struct changes *changes, THD *thr
             server_raise(ER_QUERY_INTERRUPTED, "Query execution was interrupted");
             return false;
         }
-        turns_await();
+        if (is_behind) {
+            commit_order_wait_briefly(backlog);
+        } else {
+            turns_await();
+        }
     }
 }
 
@@ -148,7 +146,7 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     if (commit->is_definition) {
         isolate(trx, (int64_t)*session_value(thread, SESSION_SAW_EMPTY_TABLE_AT));
         *session_value(thread, SESSION_SAW_EMPTY_TABLE_AT) = 0;
-    } else if (changes.keys.is_ordered || has_snapshot(thread)) {
+    } else if (changes.keys.is_ordered || (has_snapshot(thread) && !changes.is_maintenance)) {
         isolate(trx, (int64_t)*session_value(thread, SESSION_BEGAN_AT));
     }
     commits_enlist(commit);
@@ -174,9 +172,24 @@ static int roll_back(const struct observed *observed) {
 static int before_own_commit(const struct observed *observed) {
     if (observed_gtid(observed)->kind != GTID_AUTOMATIC) {
         position_learn_source(observed_gtid(observed)->source);
-        await_order(applier_seqno(), observed->thread_id);
+    }
+    if (!commit_order_enter_as_applier(server.current_thread(), observed->thread_id, applier_seqno())) {
+        error_conflict();
+        return roll_back(observed);
     }
     return 0;
+}
+
+// The server applies the write set after its next start, in its place.
+static int leave_for_next_start(const struct observed *observed) {
+    struct commit *commit = commits_take(observed->thread_id);
+    if (commit->has_source_gtid) {
+        position_source_ends();
+    }
+    provider_committed(node_provider(), commit->trx);
+    free(commit);
+    explain(WSREP_WARNING, observed->thread_id);
+    return roll_back(observed);
 }
 
 int commits_before(struct observed *observed) {
@@ -206,10 +219,13 @@ int commits_before(struct observed *observed) {
     *commit = (struct commit){.thread_id = observed->thread_id, .trx = trx};
     if (certify(commit, observed)) {
         *session_value(server.current_thread(), SESSION_CATCHES_UP_TO) = (uint64_t)trx->seqno;
-        await_order(trx->seqno, observed->thread_id);
-        await_hold(trx->seqno, observed->thread_id);
         if (commit->has_source_gtid) {
             await_earlier_seqnos(trx->seqno);
+        }
+        if (!commit_order_enter_as_client(server.current_thread(), observed->thread_id, trx->seqno, commit->is_definition)) {
+            return leave_for_next_start(observed);
+        }
+        if (commit->has_source_gtid) {
             return server.outcome->set((struct transaction_outcome){.thread_id = observed->thread_id});
         }
         return server.outcome->set((struct transaction_outcome){
@@ -248,6 +264,9 @@ int commits_after(struct observed *observed) {
 }
 
 int commits_rolled_back(struct observed *observed) {
+    if (sql_is_own_thread()) {
+        commit_tickets_return(server.current_thread());
+    }
     if (observed->flags & OBSERVED_WHOLE) {
         evaluation_transaction_ends(server.current_thread());
     }

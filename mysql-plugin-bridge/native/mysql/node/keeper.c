@@ -9,7 +9,8 @@
 #include "keyring.h"
 #include "membership.h"
 #include "mysql/apply/apply.h"
-#include "mysql/apply/blockers.h"
+#include "mysql/apply/lock_watch.h"
+#include "mysql/commit/commit_order.h"
 #include "mysql/replica/channels.h"
 #include "mysql/replica/role.h"
 #include "mysql/server/errand.h"
@@ -97,8 +98,12 @@ static void keep(struct sql *sql, void *context) {
     if (!addresses_settle(sql) || !start_provider(sql)) {
         return;
     }
+    if (!commit_order_start(node_provider(), sql)) {
+        node_fail("memory ran out");
+        return;
+    }
     error_hook_install();
-    const bool helped = errands_start() && blockers_start() && channels_start();
+    const bool helped = errands_start() && lock_watch_start() && channels_start();
     const bool joined = helped && join();
     if (!helped || (joined && !appliers_start())) {
         node_fail("it lacks a thread");
@@ -115,7 +120,7 @@ static void keep(struct sql *sql, void *context) {
     channels_join();
     joiner_stop();
     donor_stop();
-    blockers_stop();
+    lock_watch_stop();
     errands_stop();
     error_hook_remove();
 }
@@ -126,4 +131,5 @@ void keeper_join(void) {
     sql_thread_join(&keeper);
     node_set_provider(NULL);
     provider_free(node_wsrep());
+    commit_order_free();
 }

@@ -6,6 +6,7 @@
 #include "membership.h"
 #include "mysql/admission/admission.h"
 #include "mysql/apply/blockers.h"
+#include "mysql/commit/commit_order.h"
 #include "mysql/replica/channels.h"
 #include "mysql/replica/role.h"
 #include "mysql/server/closed_connections.h"
@@ -74,6 +75,7 @@ static void add_servers(struct listing *listing) {
     char closed[CLOSED_CONNECTIONS_TEXT_BYTES];
     closed_connections_list(closed);
     add_text(listing, "local_closed_connections", closed);
+    add_number(listing, "local_commits_out_of_order", (int64_t)commit_order_overtakes());
     add_number(listing, "local_index", now.index);
     add_text(listing, "provider_name", "Carillon");
     add_text(listing, "provider_vendor", "The Carillon authors");

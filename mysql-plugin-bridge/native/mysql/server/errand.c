@@ -19,7 +19,7 @@ static bool succeeded;
 
 static void serve(struct sql *sql, void *context) {
     (void)context;
-    sql_run(sql, "DO 0"); // takes its place among max_connections while there is one; an errand that finds none says so
+    sql_run(sql, "DO 0"); // an errand that finds no session says so
     pthread_mutex_lock(&lock);
     while (is_open || wanted) {
         if (wanted) {
@@ -55,6 +55,8 @@ void errands_stop(void) {
     set_open(false);
     sql_thread_join(&runner);
 }
+
+uint32_t errands_session(void) { return runner.sql.id; }
 
 bool errand_run(errand *work, void *context) {
     pthread_mutex_lock(&one_at_a_time);

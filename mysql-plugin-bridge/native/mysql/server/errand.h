@@ -11,6 +11,8 @@ typedef bool errand(struct sql *, void *context);
 
 bool errands_start(void);
 void errands_stop(void);
+// As in the process list.
+uint32_t errands_session(void);
 // Waits for the result. False, too, where the thread does not run.
 bool errand_run(errand *work, void *context);
 // Each ? in the query stands for the next of `values`, as a string. `row` runs on the errand's thread.

@@ -26,11 +26,15 @@ struct settings {
     bool new_cluster;
     bool auto_increment_control;
     bool snapshot_isolation;
+    bool preserve_commit_order;
     bool desync;
     bool donor_rejects_queries;
 };
 
 extern struct settings settings;
+
+// Whether commits keep the group's order, on which snapshots rest.
+static inline bool settings_keep_order(void) { return settings.preserve_commit_order || settings.snapshot_isolation; }
 
 // Of a client's session: wsrep_sync_wait, and what the plugin remembers from one hook to another.
 enum session_value {

@@ -11,6 +11,8 @@
 #include "mysql/commit/commits.h"
 #include "write_set/write_set.h"
 
+#include <sys/wait.h>
+
 enum { CLIENTS = 4, ROUNDS = 40, COMMAND = 3 };
 
 struct client {
@@ -113,7 +115,34 @@ static void commits_and_refusals(void) {
     CHECK(commit("INSERT INTO t VALUES (2, 'a')") == -ER_NOT_SUPPORTED_YET && ordered() == 102);
 }
 
-// The applier may be waiting for a lock of that very client.
+static void commits_keep_the_order(void) {
+    script_hold("BINLOG map*");
+    const int64_t earlier = other_node_writes("+t 7|a");
+    AWAIT(statements_held() == 1);
+    struct client client;
+    begin(&client, "+t 8|a", prepare);
+    AWAIT(client.thread.has_released_read_locks || client.thread.asked_if_killed > 1); // it waits with its verdict, or before that
+    CHECK(!client.has_returned && applied() == earlier - 1);
+    script_hold(NULL);
+    AWAIT(client.has_returned);
+    CHECK(executed_by(earlier) && finish(&client) == earlier + 1);
+
+    script_hold("BINLOG map t*");
+    const int64_t first = other_node_writes("+t 9|a");
+    AWAIT(statements_held() == 1);
+    struct text independent = {0};
+    add_change(&independent, "+parent 9|9");
+    const int64_t second =
+        fake_write_set(&sidecar, first - 1, WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END, true, 1, independent.at, independent.length);
+    text_free(&independent);
+    const uint64_t waits = node_provider()->commit.precursor->waits;
+    AWAIT(node_provider()->commit.precursor->waits > waits + 1);
+    CHECK(!executed_by(second) && applied() == first - 1);
+    script_hold(NULL);
+    AWAIT(applied() == second);
+}
+
+// Without the order. The applier may be waiting for a lock of that very client.
 static void verdict_waits_for_nobody(void) {
     script_hold("BINLOG map*");
     const int64_t earlier = other_node_writes("+t 2|a");
@@ -226,12 +255,13 @@ static void skip_a_seqno(void) {
     pthread_mutex_unlock(&sidecar.lock);
 }
 
-int main(void) {
+static void run_node(bool keeps_order) {
     fake_server_start();
+    settings.preserve_commit_order = keeps_order;
     schema_script();
     cluster_start(&sidecar);
     commits_and_refusals();
-    verdict_waits_for_nobody();
+    (keeps_order ? commits_keep_the_order : verdict_waits_for_nobody)();
     appliers_try_again();
     writers_wait_for_a_turn();
     skip_a_seqno();
@@ -243,6 +273,17 @@ int main(void) {
     }
     cluster_stop(&sidecar);
     CHECK(!executed_by(last + 1));
+}
+
+// The plugin starts once in a process.
+int main(void) {
+    const pid_t child = fork();
+    run_node(child == 0);
+    if (child == 0) {
+        return 0;
+    }
+    int status = -1;
+    CHECK(waitpid(child, &status, 0) == child && status == 0);
     puts("threads: ok");
     return 0;
 }
