@@ -8,6 +8,7 @@
 #include "commit.h"
 #include "guard/guard.h"
 #include "mariadb/binlog_cache.h"
+#include "mariadb/parallel_replica.h"
 #include "order/shield.h"
 #include "order/trx.h"
 #include "pause.h"
@@ -45,7 +46,7 @@ static wsrep_status_t ordered_result(struct provider *p, struct trx *trx, const 
         trx->state = end ? TRX_MUST_REPLAY : TRX_FAILED;
     }
     pthread_mutex_unlock(&trx->lock);
-    if (trx->ticketed) {
+    if (sequence) {
         pass_ticket(p, trx, sequence, !negative && !aborted);
     }
     if (negative) {
@@ -89,6 +90,7 @@ static wsrep_status_t submit(struct provider *p, wsrep_conn_id_t connection, wsr
         meta->stid.trx = trx->id;
         meta->stid.conn = connection;
     }
+    const bool is_in_order = !(flags & WSREP_FLAG_TRX_END) || parallel_replica_await_prior_commits();
     pthread_mutex_lock(&trx->lock);
     const bool aborted = trx->must_abort;
     trx->connection_id = connection;
@@ -98,10 +100,13 @@ static wsrep_status_t submit(struct provider *p, wsrep_conn_id_t connection, wsr
     }
     trx->ticketed = sequence != NULL;
     trx->wakes_once = may_wake_once(p, flags, trx->ticketed);
-    trx->state = aborted ? TRX_ABORTING : TRX_REPLICATING;
+    trx->state = aborted || !is_in_order ? TRX_ABORTING : TRX_REPLICATING;
     pthread_mutex_unlock(&trx->lock);
     if (aborted) {
         return WSREP_TRX_FAIL;
+    }
+    if (!is_in_order) {
+        return WSREP_WARNING; // the worker rolls back and retries. After a failed certification it would stop the replica
     }
     debug_sync(&p->debug_sync, DEBUG_SYNC_BEFORE_REPLICATE);
     const wsrep_status_t status = certify_send(p, trx, trx->flags);

@@ -1,0 +1,14 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// A node that replicates from another server with slave_parallel_threads.
+#ifndef CARILLON_PARALLEL_REPLICA_H
+#define CARILLON_PARALLEL_REPLICA_H
+
+#include <stdbool.h>
+
+// The calling thread is about to send a commit. If it is a worker of a parallel replica, waits until the source's earlier transactions
+// have committed. False: the transaction must not commit, and the worker has the error.
+bool parallel_replica_await_prior_commits(void);
+
+#endif

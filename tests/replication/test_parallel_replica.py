@@ -1,0 +1,39 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""A node without a binary log replicates from another server with several workers, which must take their seqnos in the source's order."""
+import pytest
+
+from rig import check
+from rig.plain_server import PlainServer
+
+pytestmark = [pytest.mark.full, pytest.mark.servers(NODES='2')]
+
+ROWS = 300
+
+
+def write_own_row(choices):
+    return [f'replace into own values ({choices.randrange(100)}, {choices.randrange(100)})']
+
+
+def test_parallel_replica_catches_up(cluster, place):
+    """Some of the source's transactions change one row, so that optimistic workers must also roll back and retry."""
+    with PlainServer(f'{place}/source', '--log-bin=binlog', '--binlog-format=ROW', '--server-id=99', '--gtid-domain-id=9') as source:
+        source.sql('set sql_log_bin = 0', "create user replica@'127.0.0.1'", "grant replication slave on *.* to replica@'127.0.0.1'")
+        source.sql('create database shop', 'create table shop.counter (id int primary key, n int)',
+                   'insert into shop.counter values (1, 0)')
+        cluster.sql(1, 'create database home', 'create table home.own (id int primary key, n int)', 'set global slave_parallel_threads = 4',
+                    f"change master to master_host = '127.0.0.1', master_port = {source.port}, master_user = 'replica', master_ssl = 0, "
+                    'master_use_gtid = slave_pos')
+        for mode in ('conservative', 'optimistic', 'aggressive'):
+            source.sql(f'create table shop.{mode} (id int primary key)',
+                       *(f'insert into shop.{mode} values ({row})' if row % 3 else 'update shop.counter set n = n + 1'
+                         for row in range(ROWS)))
+            position = source.sql('select @@gtid_binlog_pos')[0][0]
+            with check.writing(cluster, 'home', write_own_row):
+                cluster.sql(1, f'set global slave_parallel_mode = {mode}', 'start slave')
+                assert cluster.sql(1, f"select master_gtid_wait('{position}', 60)") == ((0,),), mode
+                cluster.sql(1, 'stop slave')
+            checksums = f'checksum table shop.counter, shop.{mode}'
+            for node in cluster.nodes:
+                cluster.drained(node)
+                assert cluster.sql(node, checksums) == source.sql(checksums), mode
