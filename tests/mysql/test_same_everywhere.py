@@ -358,6 +358,19 @@ def test_full_text_ids_are_committed_in_their_order(shared_mysql_group):
     assert column_on_all(group, 'select s from t') == [['second']] * 3
 
 
+@pytest.mark.full
+@pytest.mark.parametrize('statement', ['alter table c add {}', 'create table late (id int primary key, {})'])
+def test_delete_before_a_new_foreign_key_cannot_commit_after_it(shared_mysql_group, statement):
+    group = shared_mysql_group
+    fresh(group, 'd', *FAMILY, 'create table c (id int primary key)', 'insert into c values (1)')
+    with group.connect(2, database='d') as early:
+        run(early, 'begin', 'delete from p where id = 1')
+        group.sql(1, 'use d', 'set foreign_key_checks = 0', statement.format('foreign key (id) references p (id) on delete cascade'))
+        group.drained(2)
+        assert error_of(lambda: run(early, 'commit'))[0] != 0
+    assert column_on_all(group, 'select id from p join c using (id)') == [[1]] * 3
+
+
 def test_dump_of_all_databases_loads(shared_mysql_group):
     group = shared_mysql_group
     fresh(group, 'd', 'create table t (id int primary key)', 'insert into t values (1)', 'create user app', 'grant select on d.* to app')

@@ -90,6 +90,26 @@ def test_delete_during_a_new_foreign_key_cannot_commit_after_it(shared_cluster, 
 
 
 @pytest.mark.full
+@pytest.mark.parametrize('table', ('`störe-1`', pytest.param('region', marks=pytest.mark.long)))
+def test_delete_before_a_new_foreign_key_cannot_commit_after_it(shared_cluster, table):
+    """Without checks the statement locks no row of the parent. The other nodes would cascade the delete, and its own node has not."""
+    create(shared_cluster)
+    shared_cluster.sql(2, 'delete from shop.label')
+    key = f'foreign key (id) references `störe-1` (id) {CASCADE}'
+    for row, (origin, *statements) in enumerate((
+            (1, f'alter table price add {key}'), (2, f'alter table brand add {key}'),
+            (1, f'create or replace table late (id int primary key, {key})', 'insert into late values (3)')), 1):
+        with shared_cluster.connect(2, database='shop') as client, shared_cluster.connect(2, database='shop') as bystander:
+            assert error_of(client, 'begin', f'delete from {table} where id = {row}') == 0
+            assert error_of(bystander, 'begin', f'insert into sale values ({row})') == 0
+            shared_cluster.sql(origin, 'set foreign_key_checks = 0', *statements, database='shop')
+            shared_cluster.drained(2)
+            assert error_of(client, 'commit') == DEADLOCK, statements
+            assert error_of(bystander, f'delete from {table} where id = {row}', 'commit') == 0
+    shop.require_clean(shared_cluster)
+
+
+@pytest.mark.full
 @pytest.mark.parametrize('node, table', ((1, '`störe-1`'), (2, '`störe-1`'), (2, 'region')))
 def test_delete_cascades_although_the_child_is_being_replaced(shared_cluster, node, table):
     """InnoDB forgets the child's keys for a moment. The client finds that moment as the first one without the child's lock."""

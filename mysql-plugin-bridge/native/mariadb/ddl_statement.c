@@ -4,6 +4,7 @@
 #include "ddl_statement.h"
 
 #include "query_event.h"
+#include "sql/statement.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -96,10 +97,11 @@ void ddl_statement_read(struct ddl_statement *statement, struct bytes events) {
     struct lexer lexer = lexer_begin(&statement->text);
     keep_words(statement, &lexer);
     statement->alters_table = found.count == 1 && alters_table(&lexer);
+    statement->may_add_foreign_key = (statement->alters_table || statement_has_pair(&statement->text, "CREATE REPLACE ", "TABLE ")) &&
+                                     ddl_statement_mentions(statement, "REFERENCES");
     if (!statement->alters_table) {
         return;
     }
-    statement->may_add_foreign_key = ddl_statement_mentions(statement, "REFERENCES");
     if (memmem(found.whole.text, found.whole.length, "/*M!", strlen("/*M!"))) {
         statement->obstacle = "the statement has an executable comment of the form /*M!";
     } else if (hides_signs(found.query.client_charset) && !is_ascii(found.whole.text, found.whole.length)) {
@@ -120,7 +122,7 @@ bool ddl_statement_may_change(const struct ddl_statement *statement, const char 
     struct lexer lexer = lexer_begin(&statement->text);
     while (!takes(&lexer, "TABLE TABLES ON ") && lexer_advance(&lexer)) {
     }
-    while (takes(&lexer, "IF EXISTS ")) {
+    while (takes(&lexer, "IF NOT EXISTS ")) {
     }
     do {
         const bool is_database = token_is(lexer_peek(lexer), ". ");

@@ -13,7 +13,7 @@ struct ddl_statement {
     struct statement text;     // points into the write set
     char words[STATEMENT_MAX]; // its beginning, for the log
     bool alters_table;         // ALTER TABLE, CREATE INDEX, DROP INDEX or OPTIMIZE TABLE
-    bool may_add_foreign_key;
+    bool may_add_foreign_key;  // also by CREATE TABLE
     const char *obstacle;      // why nothing may pass it, as a clause behind "because"; NULL: write sets of other tables may
 };
 

@@ -13,7 +13,7 @@
 #define STILL_RUNS INT64_MAX
 
 // The server reports a row right after it has changed it. DDL that ends between the two must still be known then.
-enum { WATCHES_KEPT = 16, CHILDREN_MAX = 4, FILE_NAME_BYTES = 512 };
+enum { WATCHES_KEPT = 16, CHILDREN_MAX = 4, FILE_NAME_BYTES = 512, TABLE_SLOTS = 16384 };
 
 struct spelled_table {
     char database[NAME_BYTES];
@@ -32,12 +32,18 @@ struct watch {
     struct table_set named;
     struct table_set exempt;
     struct children children;
+    bool may_add_foreign_key;
 };
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct watch watches[WATCHES_KEPT];
 static size_t latest;
 static _Atomic int64_t watched_until; // of the latest watch. Each changed row reads it without the lock
+
+// Statements that may add a foreign key are numbered as they end. A table's slot has the number of the latest one that has named it.
+// A transaction can outlast any number of them, so tables share slots, and none is forgotten.
+static _Atomic uint64_t additions;
+static _Atomic uint64_t latest_addition_of[TABLE_SLOTS];
 
 static uint64_t bit_of(uint64_t hash) { return UINT64_C(1) << (hash % 64); }
 
@@ -60,7 +66,8 @@ static uint64_t hash_in_innodb(const struct spelled_table *table) {
 }
 
 void parent_writes_watch(const struct ddl_statement *statement, struct bytes names) {
-    if (!statement->alters_table || !server_thread() || protection_is_off(PROTECTION_PARENT_WRITES)) {
+    if (!(statement->alters_table || statement->may_add_foreign_key) || !server_thread() ||
+        protection_is_off(PROTECTION_PARENT_WRITES)) {
         return;
     }
     struct table_set named = {0};
@@ -86,6 +93,7 @@ void parent_writes_watch(const struct ddl_statement *statement, struct bytes nam
     table_set_free(&watch->exempt);
     watch->named = named;
     watch->children = children;
+    watch->may_add_foreign_key = statement->may_add_foreign_key;
     watch->named_bits = bits_of(&named);
     watch->until = STILL_RUNS;
     watched_until = STILL_RUNS;
@@ -102,9 +110,19 @@ void parent_writes_exempt(struct table_set *tables) {
     table_set_free(tables);
 }
 
+static void count_addition(const struct table_set *tables) {
+    for (size_t i = 0; i < (tables->failed ? TABLE_SLOTS : tables->count); i++) {
+        latest_addition_of[tables->failed ? i : tables->hashes[i] % TABLE_SLOTS] = additions + 1;
+    }
+    additions++;
+}
+
 void parent_writes_end_watch(void) {
     pthread_mutex_lock(&lock);
     if (watched_until == STILL_RUNS) {
+        if (watches[latest].may_add_foreign_key) {
+            count_addition(&watches[latest].named);
+        }
         const _Atomic int64_t *next_query_id = symbol_address(SYMBOL_GLOBAL_QUERY_ID);
         watches[latest].until = *next_query_id;
         watched_until = watches[latest].until;
@@ -145,4 +163,15 @@ bool parent_write_may_have_missed_key(struct table_name table) {
         has_missed = has_missed_key_of(&watches[i], query_id, hash);
     }
     return has_missed;
+}
+
+bool parent_writes_precede_new_key(struct bytes names, uint64_t *known_additions) {
+    const uint64_t known = *known_additions;
+    *known_additions = additions;
+    for (struct table_name name; known != *known_additions && names_next_table(&names, &name);) {
+        if (latest_addition_of[table_hash(name) % TABLE_SLOTS] > known) {
+            return true;
+        }
+    }
+    return false;
 }

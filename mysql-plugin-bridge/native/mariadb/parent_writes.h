@@ -17,5 +17,8 @@ void parent_writes_exempt(struct table_set *tables);
 void parent_writes_end_watch(void);
 // The calling thread has just changed a row of `table`.
 bool parent_write_may_have_missed_key(struct table_name table);
+// Whether any of a transaction's `names` may have become a parent since the last call for that transaction. Call it before each new key,
+// and when the transaction is sent. `known_additions` is the transaction's; it may have any value while there are no names.
+bool parent_writes_precede_new_key(struct bytes names, uint64_t *known_additions);
 
 #endif

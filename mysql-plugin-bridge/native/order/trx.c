@@ -8,6 +8,7 @@
 
 #include "base/provider.h"
 #include "feed.h"
+#include "mariadb/parent_writes.h"
 #include "session/identity.h"
 #include "write_set/mixed.h"
 
@@ -113,6 +114,12 @@ struct trx *trx_new(struct provider *p, uint64_t id, bool listed) {
     }
     pthread_mutex_unlock(&shard->lock);
     return trx;
+}
+
+bool trx_misses_foreign_key(struct trx *trx) {
+    const struct bytes names = {trx->ws.names.at, trx->ws.names.length};
+    trx->has_missed_foreign_key |= parent_writes_precede_new_key(names, &trx->known_additions);
+    return trx->has_missed_foreign_key;
 }
 
 bool trx_must_abort(struct trx *trx) {

@@ -50,6 +50,7 @@ struct trx {
     bool is_unshielded;     // no lock keeps it from overwriting what it has not seen of this server's own
     bool has_mixed_keys;    // the group was mixed when it began to get keys
     bool has_missed_foreign_key; // perhaps, so it must not commit (parent_writes.h)
+    uint64_t known_additions;    // of foreign keys (parent_writes.h)
     bool fills_in_bulk;          // InnoDB fills an empty table without undo records for its rows
     uint64_t fragment_query_id;  // statements with lower ids began before its latest fragment
     uint64_t ticket;
@@ -92,6 +93,8 @@ struct trx *trx_new(struct provider *p, uint64_t id, bool listed);
 // As it was before its first write set, but for its number and keys.
 void trx_begin_again(struct trx *trx);
 bool trx_must_abort(struct trx *trx);
+// Looks whether a table of the transaction has become a parent meanwhile. Returns has_missed_foreign_key.
+bool trx_misses_foreign_key(struct trx *trx);
 void trx_release(struct provider *p, struct trx *trx);
 struct trx *trx_of(struct provider *p, const wsrep_ws_handle_t *handle);
 // For another thread than its owner: the transaction of that number, which is not released until trx_unpin. NULL: there is none.

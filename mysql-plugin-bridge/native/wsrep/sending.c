@@ -142,6 +142,10 @@ static bool may_be_gathered(struct provider *p, uint32_t flags, uint32_t fragmen
            atomic_load_explicit(&p->trxs->count, memory_order_relaxed) > 1;
 }
 
+static bool fails_for_foreign_key(struct trx *trx, uint32_t flags) {
+    return !(flags & (WSREP_FLAG_ROLLBACK | WSREP_FLAG_ISOLATION)) && trx_misses_foreign_key(trx);
+}
+
 static enum send_result send_certify(struct provider *p, struct trx *trx, uint32_t flags, uint32_t fragments) {
     uint8_t head[CERTIFY_HEAD];
     struct iovec iov[5] = {{.iov_base = head, .iov_len = sizeof head}};
@@ -152,6 +156,9 @@ static enum send_result send_certify(struct provider *p, struct trx *trx, uint32
         length += ws_sections_length(&trx->ws);
     }
     int64_t last_seen = passing_last_seen(p->passing, (struct bytes){trx->ws.names.at, trx->ws.names.length}, monitor_reached(&p->apply));
+    if (fails_for_foreign_key(trx, flags)) {
+        return SEND_DOWN; // the DDL has ended since certify_send asked, so certification would take it as seen
+    }
     if (last_seen > trx->seen_at_most) {
         last_seen = trx->seen_at_most;
     }
@@ -311,7 +318,7 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
         if (status != WSREP_OK) {
             return status;
         }
-        if (trx->has_missed_foreign_key && !(flags & WSREP_FLAG_ROLLBACK)) {
+        if (fails_for_foreign_key(trx, flags)) {
             return WSREP_TRX_FAIL; // only after the wait for the DDL, so that a retry can succeed
         }
         if (!atomic_load(&p->primary) || !session_await(p)) {
