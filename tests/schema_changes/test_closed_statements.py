@@ -54,6 +54,30 @@ def test_replica_changes_between_nodes_with_gtid_mode(cluster, lone_server):
     assert lone_server.sql('checksum table shop.item, shop.sale') == cluster.sql(1, 'checksum table shop.item, shop.sale')
 
 
+def order_in_binary_log(cluster, node):
+    """The Xids of transactions, which are their seqnos, and the DDL between them."""
+    cluster.drained(node)
+    events = cluster.sql(node, f"show binlog events in '{cluster.sql(node, 'show master status')[0][0]}'")
+    return [event[-1] for event in events if event[2] == 'Xid' or event[2] == 'Query' and 'item' in event[-1]]
+
+
+@pytest.mark.servers(EXTRA='--log-bin=binlog --log-slave-updates')
+def test_binary_logs_have_the_statement_at_one_place_unless_passing_is_chosen(cluster):
+    shop.create(cluster)
+    for node in cluster.nodes:
+        cluster.sql(node, 'flush no_write_to_binlog binary logs')
+    with Sales(cluster) as sales:
+        sales.go_on()
+        run_closed(cluster, shop.COLUMN, 'log_slave_updates is on', list(cluster.nodes))
+        sales.go_on()
+    first, *others = (order_in_binary_log(cluster, node) for node in cluster.nodes)
+    assert any('colour' in event for event in first[1:-1]) and others == [first] * 2
+    for node in cluster.nodes:
+        cluster.option(node, 'carillon.ddl.pass_with_binlog', 'yes')
+    with Sales(cluster) as sales, shop.open_ddl(cluster, shop.INDEX):
+        sales.go_on()
+
+
 def test_member_of_the_release_keeps_statements_closed_until_it_is_upgraded(cluster):
     release = versions.build(os.environ.get('VERSIONS', '/var/tmp/carillon-tests/versions'), RELEASE)
     with_release = Cluster(f'{release}/lib/libcarillon.so', **{**cluster.settings, 'PROVIDER': f'{release}/lib/libcarillon.so'})

@@ -91,7 +91,7 @@ def test_kill_before_and_after_the_commit(cluster):
 
 
 @pytest.mark.long
-@pytest.mark.servers(**DURABLE, EXTRA=BINARY_LOG)
+@pytest.mark.servers(**{**DURABLE, 'OPTS': f'{DURABLE["OPTS"]};carillon.ddl.pass_with_binlog=yes'}, EXTRA=BINARY_LOG)
 def test_kill_with_a_binary_log(cluster):
     for victims in VICTIMS.values():
         crash_at_each_point(cluster, victims)

@@ -207,6 +207,7 @@ void options_keep(struct options *options, const char *text, size_t length) {
     atomic_store(&options->takes_runs, options_bool(copy, "carillon.apply.runs", true));
     atomic_store(&options->batches, options_bool(copy, "carillon.apply.batches", true));
     atomic_store(&options->ddl_passing, options_bool(copy, "carillon.ddl.passing", true));
+    atomic_store(&options->ddl_pass_with_binlog, options_bool(copy, "carillon.ddl.pass_with_binlog", false));
     atomic_store(&options->ddl_pass_after, duration_option(copy, "carillon.ddl.pass_after", DDL_PASS_AFTER));
     atomic_store(&options->max_ws_size, size_option(copy, "repl.max_ws_size", INT32_MAX));
     atomic_store(&options->strictness, strictness_option(copy));

@@ -31,6 +31,7 @@ struct options {
     _Atomic bool takes_runs;
     _Atomic bool batches;
     _Atomic bool ddl_passing;
+    _Atomic bool ddl_pass_with_binlog;
     _Atomic int64_t ddl_pass_after;
     _Atomic enum strictness strictness;
     char *local_tables; // under the lock; NULL: the default

@@ -5,7 +5,9 @@
 #ifndef CARILLON_DDL_SETTINGS_H
 #define CARILLON_DDL_SETTINGS_H
 
+#include <stdbool.h>
+
 // Such a setting, as a clause behind "because"; NULL: there is none.
-const char *ddl_settings_obstacle(void);
+const char *ddl_settings_obstacle(bool passes_with_binlog);
 
 #endif

@@ -93,7 +93,7 @@ static const char *give_place_back(struct provider *p, struct table_set *tied) {
 // Returns NULL, or why the statement stays closed. That may stand in `reason`.
 static const char *try_to_open(struct provider *p, struct table_set *tied, char reason[OBSTACLE_MAX]) {
     struct long_ddl *ddl = p->long_ddl;
-    const char *obstacle = ddl_settings_obstacle();
+    const char *obstacle = ddl_settings_obstacle(p->options.ddl_pass_with_binlog);
     obstacle = obstacle ? obstacle : ddl_tables_find_tied(p->args.data_dir, ddl->record.names, &ddl->statement, tied);
     if (obstacle || !runs_until(ddl, 0)) {
         return obstacle ? obstacle : IS_NEEDLESS;

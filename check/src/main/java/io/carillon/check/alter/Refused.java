@@ -12,6 +12,6 @@ public final class Refused extends Exception {
     /** The statement is not safe while some nodes have run it and others have not. */
     static Refused incompatible(final String reason) {
         return new Refused(reason + ".\nRun it as an ordinary statement instead. That stops the writers of this table while it runs; with "
-            + "MariaDB, writers of other tables go on after 200 ms. See docs/schema-changes.md");
+            + "MariaDB, writers of other tables usually go on after 200 ms. See docs/schema-changes.md");
     }
 }

@@ -186,6 +186,7 @@ final class ProviderOptionTable {
         add(dynamic("carillon.available_when_donor", BOOL, null));
         add(dynamic("carillon.available_when_readonly", BOOL, null));
         add(dynamic("carillon.ddl.pass_after", DURATION, null));
+        add(dynamic("carillon.ddl.pass_with_binlog", BOOL, null));
         add(dynamic("carillon.ddl.passing", BOOL, null));
         add(fixed("carillon.dir", TEXT, null));
         add(fixed("carillon.expect", INTEGER, null).within(0, 255));

@@ -35,6 +35,7 @@ public final class ProviderOptions {
         Map.entry("carillon.available_when_donor", "no"),
         Map.entry("carillon.available_when_readonly", "no"),
         Map.entry("carillon.ddl.pass_after", "PT0.2S"),
+        Map.entry("carillon.ddl.pass_with_binlog", "no"),
         Map.entry("carillon.ddl.passing", "yes"),
         Map.entry("carillon.fate_timeout", "PT10S"),
         Map.entry("carillon.gather", "yes"),
