@@ -31,11 +31,17 @@ TABLES = ('region', '`störe-1`', 'shelf', 'label', 'price', 'log', 'maker', 'br
 # `maker` cascades into a table with triggers, so its appliers may lock any table.
 HELD_BY = {'label': {'region', '`störe-1`', 'shelf', 'label', 'maker'}, 'price': {'price', 'maker'},
            'region': {'region', '`störe-1`', 'shelf', 'maker'}}
+# `sign` is another child of the parent of `label`, and a trigger of `visit` could write to `label`.
+NEIGHBOURS = (
+    f'create table sign (id int primary key, n int, shelf int, foreign key (shelf) references shelf (id) {CASCADE})',
+    'create table visit (id int primary key)',
+    'create trigger rarely after insert on visit for each row if new.id < 0 then insert into label (id) values (new.id); end if',
+)
 
 
-def create(cluster):
+def create(cluster, *more):
     shop.create(cluster, 10)
-    cluster.sql(1, *SCHEMA, database='shop')
+    cluster.sql(1, *SCHEMA, *more, database='shop')
     for node in cluster.nodes:
         cluster.drained(node)
 
@@ -52,6 +58,22 @@ def test_only_writers_of_tied_tables_are_held_back(shared_cluster):
             waiting = {table for table, writer in writers.items() if writer.is_alive()}
         assert [writer.result() for writer in writers.values()] == [0] * len(TABLES), changed
         assert waiting == held, changed
+
+
+@pytest.mark.full
+def test_write_that_names_a_tied_table_is_held_back(shared_cluster):
+    create(shared_cluster, *NEIGHBOURS, 'insert into sign values (1, 0, 1), (2, 0, 2)')
+    with_trigger = 'insert into visit values (1)'
+    held = {'insert into sign values (3, 0, 3)', 'update sign set shelf = 4 where id = 1', with_trigger}
+    passing = {'insert into sign values (4, 0, null)', 'insert into sale values (1)'}
+    with shop.open_ddl(shared_cluster, 'alter table label force'):
+        writers = {statement: Client(shared_cluster, 2, statement) for statement in held | passing}
+        until(lambda: sum(one.is_alive() for one in writers.values()) == len(shop.clients_in(shared_cluster, 2, HELD)),
+              'each writer is held back or has committed')
+        waiting = {statement for statement, writer in writers.items() if writer.is_alive()}
+    assert writers.pop(with_trigger).result() in (0, DEADLOCK)  # it has the table's metadata lock, which the statement needs
+    assert [writer.result() for writer in writers.values()] == [0] * len(writers)
+    assert waiting == held
 
 
 @pytest.mark.long
@@ -136,7 +158,11 @@ def change_a_row(choices):
         *(f'update {table} set id = -id where id in ({row}, -{row})' for table in ('region', 'maker')),
         *(f'delete from {table} where id = {row}' for table in ('region', 'maker', 'brand')),
         *(f'update {table} set n = n + 1 where id = {row // 2}' for table in ('label', 'price')),
-        f'insert into log values ({row})', f'delete from log where n = {row}'))]
+        f'insert into log values ({row})', f'delete from log where n = {row}',
+        # While a copy replaces the parent, InnoDB may find no parent row.
+        *(f'insert ignore into sign values ({row % 50}, 0, {shelf})' for shelf in (row // 2, 'null')),
+        f'update sign set n = n + 1 where id = {row % 50}', f'delete from sign where id = {row % 50}',
+        f'replace into visit values ({row})'))]
 
 
 @pytest.mark.long
@@ -144,7 +170,7 @@ def change_a_row(choices):
 def test_statements_on_each_table_under_load(shared_cluster, holds_back):
     """A node that does not pass holds nobody back at first, so the other nodes' appliers get what they must not apply yet."""
     cluster = shared_cluster
-    create(cluster)
+    create(cluster, *NEIGHBOURS)
     logs = [LogTail(cluster, node) for node in cluster.nodes]
     for node in cluster.nodes:
         cluster.option(node, 'carillon.ddl.pass_after', 'PT0.002S')
