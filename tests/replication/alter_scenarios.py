@@ -74,12 +74,12 @@ def require_guarded(nodes, node, statement='ALTER TABLE shop.t ADD c INT'):
 
 
 class Inserter(threading.Thread):
-    """Inserts rows into shop.t and updates them, and keeps what was acknowledged, all errors, and the longest transaction."""
+    """Inserts rows into a table and updates them, and keeps what was acknowledged, all errors, and the longest transaction."""
     keys = itertools.count(10_000_000)
 
-    def __init__(self, connection):
+    def __init__(self, connection, table):
         super().__init__(daemon=True)
-        self.connection, self.ends = connection, threading.Event()
+        self.connection, self.table, self.ends = connection, table, threading.Event()
         self.acknowledged, self.errors, self.longest = [], [], 0.0
 
     def run(self):
@@ -87,8 +87,8 @@ class Inserter(threading.Thread):
             while not self.ends.wait(0.01):
                 key, began = next(self.keys), time.monotonic()
                 try:
-                    for statement in ('begin', f'insert into shop.t values ({key}, 0, 0)', f'update shop.t set b = 1 where id = {key}',
-                                      'commit'):
+                    for statement in ('begin', f'insert into {self.table} values ({key}, 1, 0)',
+                                      f'update {self.table} set b = 1 where id = {key}', 'commit'):
                         cursor.execute(statement)
                     self.acknowledged.append(key)
                 except pymysql.MySQLError as error:
@@ -97,9 +97,9 @@ class Inserter(threading.Thread):
 
 
 @contextmanager
-def inserting(nodes, connections):
+def inserting(nodes, connections, table='shop.t'):
     """One Inserter for each connection. Afterwards every node must have each acknowledged row."""
-    inserters = [Inserter(connection) for connection in connections]
+    inserters = [Inserter(connection, table) for connection in connections]
     for inserter in inserters:
         inserter.start()
     try:
@@ -112,9 +112,28 @@ def inserting(nodes, connections):
             inserter.join()
     for node in nodes.nodes:
         nodes.drained(node)
-        present = {key for (key,) in nodes.sql(node, 'select id from shop.t where id >= 10000000 and b = 1')}
+        present = {key for (key,) in nodes.sql(node, f'select id from {table} where id >= 10000000 and b = 1')}
         assert present == {key for inserter in inserters for key in inserter.acknowledged}
     print('longest transactions:', [f'{each.longest:.2f} s of {len(each.acknowledged)}, {len(each.errors)} errors' for each in inserters])
+
+
+def create_child(nodes):
+    nodes.sql(1, 'create table shop.child (id int primary key, a int, b int, foreign key (a) references shop.t (id))')
+    for node in nodes.nodes:
+        nodes.drained(node)
+
+
+@contextmanager
+def global_setting(nodes, chosen, name, value):
+    for node in chosen:
+        nodes.drained(node)
+        nodes.sql(node, f'set global {name} = {value}')
+    try:
+        yield
+    finally:
+        for node in chosen:
+            nodes.drained(node)
+            nodes.sql(node, f'set global {name} = default')
 
 
 def create_shop(nodes, rows):

@@ -3,10 +3,13 @@
 """`carillon alter` on MariaDB nodes that write a binary log, without endpoints."""
 import os
 import shutil
+from concurrent.futures import ThreadPoolExecutor
 
+import pymysql
 import pytest
 
-from replication.alter_scenarios import ADD, AlterScenarios, blocked, create_shop, indexed_nodes, inserting, is_altering, require_clean
+from replication.alter_scenarios import (ADD, AlterScenarios, blocked, create_child, create_shop, indexed_nodes, inserting, is_altering,
+                                         require_clean)
 from rig import Cluster, alter, disk, until, versions
 
 RELEASED = '591c0ef1'
@@ -97,8 +100,41 @@ class TestAlter(AlterScenarios):
             with alter.running(nodes, ADD) as run:
                 until(lambda: is_altering(nodes, 2), 'the statement waits on n2', 60)
                 cursor.execute('commit')
-                assert 'repeating' not in run.finish()
+                assert 'retrying' not in run.finish()
         assert nodes.sql(2, 'select id from shop.t force index (by_b) where b = -1') == ((1,),)
+
+    @pytest.mark.long
+    @pytest.mark.parametrize('reads_parent', [False, True])
+    def test_an_open_transaction_on_a_child_is_rolled_back(self, nodes, reads_parent):
+        """One that reads the parent waits for the statement, which needs the child to commit."""
+        create_child(nodes)
+        with nodes.connect(2) as connection, connection.cursor() as cursor, alter.running(nodes, ADD) as run:
+            cursor.execute('begin')
+            cursor.execute('insert into shop.child values (1, 1, 1)')
+            with blocked(nodes, 2):
+                until(lambda: is_altering(nodes, 2), 'the statement waits on n2', 60)
+            if not reads_parent:
+                run.await_line('n2: changed')
+            with pytest.raises(pymysql.MySQLError, match='1213'):
+                cursor.execute('select count(*) from shop.t' if reads_parent else 'commit')
+            assert 'retrying' not in run.finish()
+        assert nodes.sql(2, 'select * from shop.child') == ()
+
+    @pytest.mark.long
+    def test_a_commit_gives_way_if_a_reader_of_the_table_waits_for_its_row(self, nodes):
+        nodes.sql(2, 'create table shop.counter (id int primary key, n int)', 'insert into shop.counter values (1, 0)')
+        count = 'update shop.counter set n = n + 1'
+        with nodes.connect(2) as first, nodes.connect(2) as second, ThreadPoolExecutor() as pool:
+            for connection, statement in ((first, count), (second, 'do (select 1 from shop.t limit 1)')):
+                connection.query('begin')
+                connection.query(statement)
+            waiting = pool.submit(lambda: (second.query(count), second.rollback()))
+            with alter.running(nodes, ADD) as run:
+                until(lambda: is_altering(nodes, 2), 'the statement waits on n2', 60)
+                first.commit()
+                assert 'retrying' not in run.finish()
+            waiting.result()
+        assert nodes.sql(2, 'select n from shop.counter') == ((1,),)
 
     @pytest.mark.long
     def test_the_index_of_a_foreign_key_keeps_its_number(self, nodes):

@@ -355,6 +355,16 @@ static bool act(void *thread, uint64_t connection, int purpose) {
 
 bool server_abort_holder(void *thread, uint64_t connection) { return act(thread, connection, SEARCH_ABORT); }
 
+void server_abort_transaction(void *thread, uint64_t connection) {
+    void *victim = known() ? server.find((long long)connection, false) : NULL;
+    if (victim) {
+        server.lock_data(victim);
+        server.abort(thread, victim, 1);
+        server.unlock_data(victim);
+        server.unlock_kill(victim); // which the search took
+    }
+}
+
 void server_end_holder(void *thread, uint64_t connection) { act(thread, connection, SEARCH_END); }
 
 void server_release_locks(uint64_t connection) {

@@ -9,6 +9,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "leave.h"
+#include "mariadb/innodb_locks.h"
 #include "mariadb/server_locks.h"
 #include "order/feed.h"
 #include "order/passing.h"
@@ -21,6 +22,9 @@
 #define SAID_AFTER (3 * SECOND)
 #define IDLE_PATIENCE (60 * SECOND) // with who keeps a lock and does nothing. On a desynced node it may be a backup that copies files
 #define TOLD_PATIENCE (1 * SECOND)  // with who was made to give way, and keeps it
+#define INNODB_PERIOD (250 * MS)    // between two questions for InnoDB's locks
+
+enum { INNODB_HOLDERS_MAX = 128 };
 
 struct blocked {
     struct lockup *lockup;
@@ -185,16 +189,43 @@ static void look_at(void *thread, void *argument) {
     }
 }
 
-// DDL of the method RSU aborts nobody. It would wait for the metadata locks of commits that themselves wait for the end of its pause. These
-// give back their locks, and are replayed after the pause.
-static void clear_way_of_pauser(struct provider *p) {
+static enum trx_state transaction_behind_pause(struct provider *p, uint64_t connection) {
+    return transaction_behind(p, connection, monitor_reached(&p->apply));
+}
+
+// To commit, the statement needs InnoDB's locks on the children of its table. A writer of a child has no metadata lock on the table, and
+// may by now wait for one. So it is aborted in any state, as by replicated DDL; otherwise all the statement's work would be lost.
+static void clear_innodb_locks(struct provider *p, const struct lock_holder *holders, int count) {
     void *pauser = p->watch->pauser;
-    struct lock_holder holders[LOCK_HOLDERS_MAX];
-    const int count = server_lock_holders(pauser, holders, LOCK_HOLDERS_MAX);
-    for (int i = 0; i < count; i++) {
-        if (transaction_behind(p, holders[i].connection, monitor_reached(&p->apply)) == TRX_CERTIFIED) {
-            server_abort_holder(pauser, holders[i].connection);
+    uint64_t blockers[INNODB_HOLDERS_MAX];
+    for (int left = innodb_lock_holders(server_connection(pauser), blockers, INNODB_HOLDERS_MAX); left-- > 0;) {
+        if (transaction_behind_pause(p, blockers[left]) != TRX_FAILED) {
+            server_abort_transaction(pauser, blockers[left]);
         }
+    }
+    for (int i = 0; i < count; i++) { // one that has a metadata lock may wait for a row of a commit
+        for (int left = holders[i].idle ? 0 : innodb_lock_holders(holders[i].connection, blockers, INNODB_HOLDERS_MAX); left-- > 0;) {
+            if (transaction_behind_pause(p, blockers[left]) == TRX_CERTIFIED) {
+                server_abort_transaction(pauser, blockers[left]);
+            }
+        }
+    }
+}
+
+// DDL of the method RSU aborts nobody. It would wait for the locks of commits that themselves wait for the end of its pause. These give
+// back their locks, and are replayed after the pause.
+static void clear_way_of_pauser(struct provider *p) {
+    struct watch *watch = p->watch;
+    struct lock_holder holders[LOCK_HOLDERS_MAX];
+    const int count = server_lock_holders(watch->pauser, holders, LOCK_HOLDERS_MAX);
+    for (int i = 0; i < count; i++) {
+        if (transaction_behind_pause(p, holders[i].connection) == TRX_CERTIFIED) {
+            server_abort_holder(watch->pauser, holders[i].connection);
+        }
+    }
+    if (watch->pauser && now_ns() - watch->innodb_asked_at >= INNODB_PERIOD) {
+        clear_innodb_locks(p, holders, count);
+        watch->innodb_asked_at = now_ns();
     }
 }
 

@@ -61,6 +61,7 @@ struct watch {
     struct toi *tois;
     struct lockup lockup;
     void *pauser; // the server's thread that runs the DDL of `carillon alter` during its pause, or NULL
+    int64_t innodb_asked_at; // for the locks that keep the pauser waiting
     struct lockup lockup_of_ddl; // of the statement that write sets pass
 };
 

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 final class ClusterNode {
     /** Begins each ALTER TABLE, so that a later command finds one that has outlived its client. */
     private static final String MARK = "/* carillon alter */ ";
-    /** Sessions are idle while another node is changed. While DDL waits for a metadata lock, the table's clients queue behind it. */
-    private static final String PATIENCE = "SET SESSION wait_timeout = 2000000, lock_wait_timeout = 5";
+    /** Sessions are idle while another node is changed. While DDL waits for a lock, the table's clients queue behind it. */
+    private static final String PATIENCE = "SET SESSION wait_timeout = 2000000, lock_wait_timeout = 5, innodb_lock_wait_timeout = 5";
     /** Without a strict mode the server would ignore a row format, or accept one that some rows do not fit, and only warn. */
     private static final String STRICT = "SET SESSION sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION,ALLOW_INVALID_DATES', "
         + "innodb_strict_mode = ON, time_zone = DEFAULT";
