@@ -16,6 +16,8 @@ from rig.observers import await_problem, get
 
 ADD = 'ALTER TABLE shop.t ADD INDEX by_b (b)'
 GUARDED = 'carillon alter has not finished its change of shop.t'
+TEXTS = ', '.join(f't{number} text' for number in range(12))
+HINTED = 'CREATE VIEW shop.hinted AS SELECT a FROM shop.t FORCE INDEX (by_b)'
 # A table beside shop.t, the statement, and a part of the reason.
 REFUSALS = [
     (None, 'ALTER TABLE t ADD COLUMN last INT', 'a column cannot change'),
@@ -198,7 +200,9 @@ class AlterScenarios:
                 first.await_line('n2: changing')
                 for node, statement in enumerate(('TRUNCATE shop.t', 'DROP TABLE shop.t', 'RENAME TABLE shop.t TO shop.u'), 1):
                     require_guarded(nodes, node, statement)
-                nodes.sql(3, 'create table shop.other (id int primary key)')
+                require_guarded(nodes, 1, HINTED)
+                nodes.sql(3, 'create table shop.other (id int primary key)',
+                          'create view shop.plain as select a from shop.t', 'create view shop.v as select id from shop.other use key ()')
                 assert 'another carillon alter is running, for shop.t' in alter.run(nodes, 'OPTIMIZE TABLE shop.other', status=REFUSED)
             first.finish()
         assert indexed_nodes(nodes) == [1, 2, 3]

@@ -116,8 +116,13 @@ void lease_add_interrupted_table(struct lease *lease, struct text *name) {
     }
 }
 
+bool lease_guards(struct lease *lease, uint64_t connection, struct lease_terms *terms) {
+    *terms = terms_of(lease);
+    const bool guards = terms->flags & LEASE_UNFINISHED || (terms->flags & LEASE_GUARDS && now_ns() < terms->deadline);
+    return guards && !lease_is_held_by(lease, connection);
+}
+
 bool lease_refuses(struct lease *lease, uint64_t connection, const char *database, const char *table) {
-    const struct lease_terms terms = terms_of(lease);
-    const bool guards = terms.flags & LEASE_UNFINISHED || (terms.flags & LEASE_GUARDS && now_ns() < terms.deadline);
-    return guards && strcmp(database, terms.database) == 0 && strcmp(table, terms.table) == 0 && !lease_is_held_by(lease, connection);
+    struct lease_terms terms;
+    return lease_guards(lease, connection, &terms) && strcmp(database, terms.database) == 0 && strcmp(table, terms.table) == 0;
 }

@@ -57,6 +57,8 @@ bool lease_is_held(struct lease *lease, int flags);
 bool lease_is_held_by(struct lease *lease, uint64_t connection);
 // Adds "DATABASE.TABLE" if a command has ended without finishing its change of that table.
 void lease_add_interrupted_table(struct lease *lease, struct text *name);
+// Whether DDL of `connection` is to be refused on any table, which is then the one in `terms`.
+bool lease_guards(struct lease *lease, uint64_t connection, struct lease_terms *terms);
 // Whether DDL of `connection` on that table is to be refused.
 bool lease_refuses(struct lease *lease, uint64_t connection, const char *database, const char *table);
 

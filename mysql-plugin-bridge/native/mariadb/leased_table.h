@@ -7,8 +7,9 @@
 
 #include "base/lease.h"
 #include "base/wsrep_abi.h"
+#include "write_set/binlog.h"
 
-// Whether a statement with these keys may be replicated. If not, the calling client has its error.
-bool leased_table_admits(struct lease *lease, wsrep_conn_id_t connection, const wsrep_key_t *keys, size_t count);
+// Whether a statement with these keys and events may be replicated. If not, the calling client has its error.
+bool leased_table_admits(struct lease *lease, wsrep_conn_id_t connection, const wsrep_key_t *keys, size_t count, struct bytes events);
 
 #endif

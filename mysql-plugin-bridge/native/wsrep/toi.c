@@ -96,7 +96,8 @@ static wsrep_status_t start(struct provider *p, wsrep_conn_id_t connection, cons
     toi->connection_id = connection;
     toi->trx = trx;
     wsrep_status_t status = ddl_hold_back(p, trx, trx->flags); // first, since a lease may begin meanwhile
-    if (status == WSREP_OK && !has_plugin() && !leased_table_admits(p->lease, connection, keys, keys_num)) {
+    const struct bytes events = count == 1 ? (struct bytes){action->ptr, action->len} : (struct bytes){0};
+    if (status == WSREP_OK && !has_plugin() && !leased_table_admits(p->lease, connection, keys, keys_num, events)) {
         status = WSREP_SIZE_EXCEEDED; // the server takes that for final, and leaves the client the reason
     }
     status = status == WSREP_OK ? certify_send(p, trx, trx->flags) : status;

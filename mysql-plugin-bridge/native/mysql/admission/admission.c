@@ -148,7 +148,7 @@ static bool admit_ddl(THD *thread, const struct audit_query *query, enum stateme
     *session_value(thread, SESSION_SAW_EMPTY_TABLE_AT) = 0;
     struct text names = {0};
     names_of_ddl(kind, statement, database, &names);
-    if (!leased_names_allow(&names)) {
+    if (!leased_names_allow(statement, &names)) {
         text_free(&names);
         return false;
     }

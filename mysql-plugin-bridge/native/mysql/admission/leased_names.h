@@ -5,9 +5,9 @@
 #ifndef CARILLON_MYSQL_LEASED_NAMES_H
 #define CARILLON_MYSQL_LEASED_NAMES_H
 
-#include "base/text.h"
+#include "base/lexer.h"
 
 // Whether DDL on `names`, as in statement.h, may be replicated. If not, the calling client has its error.
-bool leased_names_allow(const struct text *names);
+bool leased_names_allow(const struct statement *statement, const struct text *names);
 
 #endif

@@ -158,7 +158,7 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
     }
     if (names.failed || fields.failed || annotation.failed) {
         refuse(changes, ER_ERROR_DURING_COMMIT, "Cannot find what the statement touches: the server shuts down, or memory ran out");
-    } else if (!leased_names_allow(&names)) { // the lease may have begun while the statement ran
+    } else if (!leased_names_allow(statement, &names)) { // the lease may have begun while the statement ran
         changes->error = ER_ERROR_DURING_COMMIT;
     } else {
         keys_add_definition(&changes->keys, &names);
