@@ -14,6 +14,8 @@ pytestmark = pytest.mark.long  # three more MySQL servers take most of a minute 
 class TestAlter(AlterScenarios):
     steps = (('changing', 1), ('catching up', 1), ('done', 1), ('changing', 3), ('done', 3))
     administrator = 'system_variables_admin'
+    writer_despite_read_only = 'CONNECTION_ADMIN'
+    rebuilds_for_index_with_comment = True
 
     @pytest.fixture
     def nodes(self, shared_mysql_group):

@@ -36,6 +36,8 @@ REFUSALS = [
     ('wide (id int primary key, a varchar(700), b varchar(700))', 'CREATE INDEX i ON wide (a, b)', 'too long'),
     ('child (id int primary key, a int, b int, foreign key (a) references t (id))', 'CREATE INDEX i ON child (a, b)', 'foreign key'),
     (None, 'CREATE INDEX i ON t (id, b)', 'foreign key'),
+    (f'page (id int primary key, {TEXTS})', 'ALTER TABLE page ROW_FORMAT=COMPACT', 'too large'),
+    (None, 'ALTER TABLE page ' + ', '.join(f'ADD KEY k{each} (t{each}(768))' for each in range(6)), 'indexed columns can have more'),
 ]
 
 
@@ -161,6 +163,9 @@ class AlterScenarios:
     steps = ()
     # The privileges to set the variables that the command needs.
     administrator = ''
+    # The privilege that the command needs on a node with read_only.
+    writer_despite_read_only = ''
+    rebuilds_for_index_with_comment = False
 
     def resume_without_n2(self, nodes):
         """Finishes the change while n2 is down, starts n2, and does what that node then needs."""
@@ -207,6 +212,40 @@ class AlterScenarios:
             first.finish()
         assert indexed_nodes(nodes) == [1, 2, 3]
 
+    @pytest.mark.full
+    def test_a_parent_changes_while_clients_of_all_nodes_write_to_its_child(self, nodes):
+        create_child(nodes)
+        with inserting(nodes, map(nodes.connect, nodes.nodes), 'shop.child') as inserters:
+            said = alter.run(nodes, f'{ADD}, FORCE')
+        assert 'Lock wait timeout' not in said and indexed_nodes(nodes) == [1, 2, 3]
+        assert {error[0] for inserter in inserters for error in inserter.errors} <= {1213}
+
+    @pytest.mark.long
+    def test_a_row_format_that_the_definition_does_not_show_is_considered(self, nodes):
+        with global_setting(nodes, nodes.nodes, 'innodb_default_row_format', 'compact'):
+            nodes.sql(1, 'set innodb_strict_mode = off', f'create table shop.page (id int primary key, n int, {TEXTS})',
+                      'create table shop.narrow (id int primary key, name varchar(255))')
+        for statement in ('OPTIMIZE TABLE shop.page', 'ALTER TABLE shop.page ROW_FORMAT=DYNAMIC'):
+            assert 'too large for COMPACT' in alter.run(nodes, statement, status=REFUSED)
+        assert '767 bytes' in alter.run(nodes, 'CREATE INDEX i ON shop.narrow (name)', status=REFUSED)
+        with global_setting(nodes, [3], 'innodb_default_row_format', 'redundant'):
+            assert 'innodb_default_row_format differs' in alter.run(nodes, 'OPTIMIZE TABLE shop.narrow', status=REFUSED)
+        with_comment = "ALTER TABLE shop.page ADD INDEX i (n), COMMENT 'indexed'"
+        if self.rebuilds_for_index_with_comment:
+            assert 'too large for COMPACT' in alter.run(nodes, with_comment, status=REFUSED)
+            alter.run(nodes, 'ALTER TABLE shop.page ADD INDEX i (n)')
+            alter.run(nodes, "ALTER TABLE shop.page COMMENT 'indexed'")
+        else:
+            alter.run(nodes, with_comment)
+        alter.run(nodes, 'OPTIMIZE TABLE shop.narrow')
+        formats = "select row_format from information_schema.tables where table_name in ('narrow', 'page') order by table_name"
+        assert {nodes.sql(node, formats) for node in nodes.nodes} == {(('Dynamic',), ('Compact',))}
+
+    @pytest.mark.long
+    def test_an_index_stays_while_a_view_names_it(self, nodes):
+        nodes.sql(1, ADD, HINTED)
+        assert 'the view shop.hinted names the index by_b' in alter.run(nodes, 'DROP INDEX by_b ON shop.t', status=REFUSED)
+
     @pytest.mark.long
     def test_a_dry_run_changes_and_replicates_nothing(self, nodes):
         before = [nodes.status(node, 'wsrep_replicated') for node in nodes.nodes]
@@ -228,7 +267,13 @@ class AlterScenarios:
                   f'{self.administrator} on *.* to changer@localhost')
         for node in nodes.nodes:
             nodes.drained(node)
-        assert 'shop.t is changed on n1, n2, n3.' in alter.run(nodes, '--user', 'changer', ADD)
+        with global_setting(nodes, [3], 'read_only', 'on'):
+            refusal = alter.run(nodes, '--user', 'changer', ADD, status=REFUSED)
+            assert 'n3' in refusal and self.writer_despite_read_only in refusal and indexed_nodes(nodes) == []
+            nodes.sql(1, f'grant {self.writer_despite_read_only} on *.* to changer@localhost')
+            for node in nodes.nodes:
+                nodes.drained(node)
+            assert 'shop.t is changed on n1, n2, n3.' in alter.run(nodes, '--user', 'changer', ADD)
 
     @pytest.mark.long
     def test_a_table_that_differs_otherwise_stops_the_command(self, nodes):

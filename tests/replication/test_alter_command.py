@@ -20,6 +20,7 @@ pytestmark = pytest.mark.servers(EXTRA='--log-bin=binlog --log-slave-updates')
 class TestAlter(AlterScenarios):
     steps = (('draining', 1), ('changing', 1), ('catching up', 1), ('done', 1), ('changing', 3), ('done', 3), ('Replicating', 1))
     administrator = 'super, binlog admin'
+    writer_despite_read_only = 'READ_ONLY ADMIN'
 
     @pytest.fixture
     def nodes(self, shared_cluster):

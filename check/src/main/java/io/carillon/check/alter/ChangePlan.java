@@ -4,14 +4,18 @@
 package io.carillon.check.alter;
 
 import io.carillon.check.alter.TableChange.Drop;
+import io.carillon.check.rows.TableName;
 import io.carillon.sql.StepFailure;
 import io.carillon.sql.StepFailure.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * The definition that each node has, and the one that all shall have. The nodes are the only record of an earlier run: whichever
@@ -25,23 +29,53 @@ final class ChangePlan {
     ChangePlan(final List<ClusterNode> nodes, final TableChange change) throws Refused, StepFailure {
         this.change = change;
         final ClusterNode first = nodes.getFirst();
-        final Map<TableShape, TableShape> targets = new HashMap<>();
-        for (final ClusterNode node : nodes) {
+        final Map<ClusterNode, TableShape> targets = new HashMap<>();
+        final Map<ClusterNode, TableStorage> storages = new LinkedHashMap<>();
+        for (final ClusterNode node : nodes) { // each has its own settings, such as read_only
             final TableShape shape = node.shape(change.table());
+            final TableStorage storage = TableStorage.read(node.server(), change.table(), shape);
             shapes.put(node, shape);
-            if (!targets.containsKey(shape)) {
-                targets.put(shape, TrialCopy.predict(node, change, shape));
-            }
+            storages.put(node, storage);
+            targets.put(node, TrialCopy.predict(node, change, shape, storage));
         }
-        target = Objects.requireNonNull(targets.get(shapeOf(first)));
+        target = Objects.requireNonNull(targets.get(first));
+        final boolean rewritesRows = change.rewritesRows(first.server().isMariaDb());
         final Compatibility compatibility = new Compatibility(first.referencedColumns(change.table()), first.server().isMariaDb());
         for (final ClusterNode node : nodes) {
-            final TableShape own = Objects.requireNonNull(targets.get(shapeOf(node)));
+            final TableShape own = Objects.requireNonNull(targets.get(node));
             if (!own.equals(target)) {
                 throw new Refused(change.table() + " differs between " + first.name() + " and " + node.name() + " in more than this "
                     + "change: " + own.differenceFrom(target) + ". Make the nodes equal first; carillon check shows their definitions");
             }
-            compatibility.require(shapeOf(node), target, change.rebuilds() || change.changesRowFormat());
+            compatibility.require(shapeOf(node), target, rewritesRows);
+        }
+        requireSameRowsFit(storages, rewritesRows);
+        requireNoViewWithHint(first);
+    }
+
+    private void requireSameRowsFit(final Map<ClusterNode, TableStorage> storages, final boolean rewritesRows) throws Refused {
+        final Set<RowFormat> formats = new LinkedHashSet<>();
+        if (rewritesRows) {
+            storages.values().forEach(storage -> formats.add(storage.formatAfterRebuild(target)));
+            if (formats.size() > 1) {
+                throw new Refused("the nodes would rebuild " + change.table() + " in different row formats, since "
+                    + "innodb_default_row_format differs between them. Make that setting equal, or name a ROW_FORMAT");
+            }
+            storages.values().forEach(storage -> formats.addAll(storage.formats()));
+        }
+        for (final Map.Entry<ClusterNode, TableStorage> each : storages.entrySet()) {
+            each.getValue().sizes().requireSameRowsFit(shapeOf(each.getKey()), target, formats);
+        }
+    }
+
+    /** Such a view works only on the nodes that have the index, and so does DDL that makes another view from it. */
+    private void requireNoViewWithHint(final ClusterNode node) throws Refused, StepFailure {
+        for (final String index : change.indexNames()) {
+            final Optional<TableName> view = node.viewWithHint(change.table(), index);
+            if (view.isPresent()) {
+                throw new Refused("the view " + view.get() + " names the index " + index + " in a hint, so it would work only on some "
+                    + "nodes. Remove the hint first");
+            }
         }
     }
 

@@ -3,6 +3,7 @@
 
 package io.carillon.check.alter;
 
+import static io.carillon.sql.Quoting.identifier;
 import static io.carillon.sql.Quoting.literal;
 
 import io.carillon.check.rows.TableDefinition;
@@ -14,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A node as the command asks it, through one session that changes nothing. Only the main thread uses it. */
@@ -105,6 +107,14 @@ final class ClusterNode {
         return server.query("SELECT referenced_column_name AS name FROM information_schema.key_column_usage WHERE ordinal_position = 1 AND "
             + "referenced_table_schema = " + literal(table.database()) + " AND referenced_table_name = " + literal(table.name())).stream()
             .map(row -> row.text("name")).collect(Collectors.toSet());
+    }
+
+    /** A view that may have an index hint for this index of {@code table}. The server prints names and hints in one way. */
+    Optional<TableName> viewWithHint(final TableName table, final String index) throws StepFailure {
+        final Pattern hint = Pattern.compile("(?iu)\\b(FORCE|USE|IGNORE) INDEX[A-Z ]*\\([^)]*" + Pattern.quote(identifier(index)));
+        return server.query("SELECT table_schema AS base, table_name AS name, view_definition AS text FROM information_schema.views")
+            .stream().filter(row -> row.text("text").contains(table.quoted()) && hint.matcher(row.text("text")).find())
+            .map(row -> new TableName(row.text("base"), row.text("name"))).findFirst();
     }
 
     boolean foldsNames() throws StepFailure {

@@ -151,6 +151,9 @@ final class LeasedCluster implements AutoCloseable {
             }
             lease(node).requireHeld();
             if (System.nanoTime() - beganNs > timeout.toNanos()) {
+                if (!node.isSynced()) {
+                    throw new StepFailure(Kind.DISTURBED, node.server(), "the sidecar does not answer, and the node is " + node.state());
+                }
                 throw new StepFailure(Kind.DISTURBED, node.server(), "the sidecar does not know of the lease. It may be of an earlier "
                     + "version: run carillon restart there");
             }

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +64,7 @@ public final class StatementReader {
             throw new Refused("the statement changes nothing");
         }
         final Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-        for (final String name : Stream.concat(drops.stream().map(Drop::name), additions.stream().map(Addition::name)).toList()) {
+        for (final String name : change.indexNames()) {
             if (!names.add(name)) {
                 throw new Refused("the statement names the index " + name + " twice. To replace an index, give the new one another name: "
                     + "the names tell which nodes have been changed");

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * What the user's statement asks for. The servers get statements that are made of these parts, never the user's text.
@@ -41,6 +42,11 @@ public record TableChange(TableName table, List<Drop> drops, List<Addition> addi
             additions, options, rebuilds);
     }
 
+    /** Of the indexes to drop and to add. */
+    List<String> indexNames() {
+        return Stream.concat(drops.stream().map(Drop::name), additions.stream().map(Addition::name)).toList();
+    }
+
     boolean changesIndexes() {
         return !drops.isEmpty() || !additions.isEmpty();
     }
@@ -52,6 +58,11 @@ public record TableChange(TableName table, List<Drop> drops, List<Addition> addi
     /** A server rebuilds the table whenever a statement names its row format, so that has no form which spares changed nodes. */
     boolean changesRowFormat() {
         return options.keySet().stream().anyMatch(option -> !option.equals(COMMENT));
+    }
+
+    /** MySQL rebuilds a table for any table option that comes together with a change of indexes, even for a comment. */
+    boolean rewritesRows(final boolean isMariaDb) {
+        return rebuilds || changesRowFormat() || (!isMariaDb && changesIndexes() && !options.isEmpty());
     }
 
     /** The clauses of ALTER TABLE that a table of that shape still needs; empty if there are none. */

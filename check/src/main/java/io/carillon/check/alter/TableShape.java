@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -28,8 +29,13 @@ record TableShape(List<Index> indexes, Map<String, String> options, List<String>
     /** Stands for an expression among the columns of an index; no column has this name. */
     static final String EXPRESSION = "";
 
-    /** An index, whose {@code kind} is the first word of its {@code text}: PRIMARY, UNIQUE, KEY, FULLTEXT, SPATIAL or VECTOR. */
-    record Index(String kind, String name, List<String> columns, String text) {
+    /**
+     * An index.
+     *
+     * @param kind the first word of its {@code text}: PRIMARY, UNIQUE, KEY, FULLTEXT, SPATIAL or VECTOR.
+     * @param prefixes the number of characters, for each column of which the index has only the beginning.
+     */
+    record Index(String kind, String name, List<String> columns, Map<String, Integer> prefixes, String text) {
         boolean isPlain() {
             return kind.equals("KEY");
         }
@@ -69,19 +75,25 @@ record TableShape(List<Index> indexes, Map<String, String> options, List<String>
         if (first.is("PRIMARY", "UNIQUE", "KEY", "FULLTEXT", "SPATIAL", "VECTOR")) {
             sql.skips("KEY");
             final String name = first.is("PRIMARY") ? first.text() : sql.name();
-            indexes.add(new Index(first.text(), name, columns(sql), SqlToken.join(item)));
+            final List<List<SqlToken>> parts = sql.list();
+            indexes.add(new Index(first.text(), name, columns(parts), prefixes(parts), SqlToken.join(item)));
             return;
         }
         rest.add(SqlToken.join(item));
         if (first.is("CONSTRAINT") && sql.next().isName() && sql.skips("FOREIGN", "KEY")) {
-            foreignKeyColumns.add(columns(sql).getFirst());
+            foreignKeyColumns.add(columns(sql.list()).getFirst());
         } else if (item.stream().anyMatch(token -> token.is("VIRTUAL"))) {
             virtualColumns.add(first.name());
         }
     }
 
-    private static List<String> columns(final SqlCursor sql) throws Refused {
-        return sql.list().stream().map(part -> part.getFirst().isName() ? part.getFirst().name() : EXPRESSION).toList();
+    private static List<String> columns(final List<List<SqlToken>> parts) {
+        return parts.stream().map(part -> part.getFirst().isName() ? part.getFirst().name() : EXPRESSION).toList();
+    }
+
+    private static Map<String, Integer> prefixes(final List<List<SqlToken>> parts) {
+        return parts.stream().filter(part -> part.getFirst().isName() && part.size() > 2 && part.get(1).is("("))
+            .collect(Collectors.toMap(part -> part.getFirst().name(), part -> Integer.parseInt(part.get(2).text())));
     }
 
     Optional<Index> index(final String name) {

@@ -18,6 +18,7 @@ import io.carillon.sql.StepFailure;
  */
 final class TrialCopy implements AutoCloseable {
     private static final int COMMAND_DENIED = 1142;
+    private static final int READ_ONLY = 1290;
     private static final String NAME = "_carillon_alter_trial";
 
     private final Server session;
@@ -29,9 +30,15 @@ final class TrialCopy implements AutoCloseable {
     }
 
     /** The shape that the change gives the node's table, whose shape is {@code before}. */
-    static TableShape predict(final ClusterNode node, final TableChange change, final TableShape before) throws Refused, StepFailure {
+    static TableShape predict(final ClusterNode node, final TableChange change, final TableShape before, final TableStorage storage)
+        throws Refused, StepFailure {
         try (TrialCopy trial = new TrialCopy(node, change.table().database())) {
-            return trial.shapeAfter(change, before);
+            final TableShape after = trial.shapeAfter(change, before);
+            final boolean keepsFormat = !change.rewritesRows(node.server().isMariaDb());
+            if (keepsFormat && !change.additions().isEmpty() && storage.formats().stream().anyMatch(RowFormat::keepsPrefixes)) {
+                trial.requireShortKeys();
+            }
+            return after;
         }
     }
 
@@ -63,6 +70,12 @@ final class TrialCopy implements AutoCloseable {
         return before.changedLike(after);
     }
 
+    /** The copy may have today's default format, which allows longer keys than the table's. Its rows are not to be judged. */
+    private void requireShortKeys() throws Refused, StepFailure {
+        session.run("SET SESSION innodb_strict_mode = OFF");
+        alter("ROW_FORMAT=COMPACT");
+    }
+
     /** An index of that name counts as the work of an earlier run only if it is what the statement would make. */
     private void requireSameIndex(final TableShape before, final Addition addition) throws Refused, StepFailure {
         final String present = before.index(addition.name()).orElseThrow().text();
@@ -84,9 +97,17 @@ final class TrialCopy implements AutoCloseable {
             if (failure.kind() != StepFailure.Kind.REJECTED) {
                 throw failure;
             }
-            throw new Refused("the statement fails on an empty copy of the table on " + failure.getMessage()
-                + (failure.errorCode() == COMMAND_DENIED ? ". Grant the account CREATE, ALTER, DROP and INSERT on that database" : ""));
+            throw new Refused("the statement fails on an empty copy of the table on " + failure.getMessage() + remedy(failure));
         }
+    }
+
+    private String remedy(final StepFailure failure) {
+        return switch (failure.errorCode()) {
+            case COMMAND_DENIED -> ". Grant the account CREATE, ALTER, DROP and INSERT on that database";
+            case READ_ONLY -> session.isMariaDb() ? ". Grant the account READ_ONLY ADMIN, or turn read_only off on that node"
+                : ". Turn super_read_only off on that node; with read_only the account needs CONNECTION_ADMIN";
+            default -> "";
+        };
     }
 
     @Override
