@@ -15,6 +15,7 @@ pytestmark = pytest.mark.servers(OPTS='carillon.local_tables=none', EXTRA='--log
 
 REFUSED = 'Carillon refuses this: '
 ROWS = 'create table t (id int primary key, n int); insert into t values (1, 1), (2, 2)'
+CHILD = '(id int primary key, foreign key (id) references t (id) on delete cascade)'
 KEYLESS = 'create table t (id int, n int); insert into t values (1, 1), (1, 2)'
 APP = 'create or replace user app@localhost; grant all on shop.* to app@localhost'
 VIRTUAL = 'create table t (id int primary key, n int, at timestamp null, {})'
@@ -43,6 +44,7 @@ REFUSALS = {
     'account under a lock': (f'{ROWS}; lock tables t write; create user bob', 'UNLOCK TABLES'),
     'replacement': (f'{ROWS}; create or replace table t (primary key (n)) select 1 n union all select 1', 'DROP TABLE first'),
     'partitions with rows': ('create table p (primary key (id)) partition by hash (id) partitions 2 select 1 id', 'then fill it'),
+    'unchecked child with rows': (f'{ROWS}; set foreign_key_checks = 0; create table c {CHILD} select 1 id', 'foreign_key_checks=1'),
     'tablespace': (f'{ROWS}; alter table t discard tablespace', 'wsrep_on=OFF'),
     'memory': (f'{ENGINES}; insert ignore into m values (1)', 'shop.m'),
     'view on aria': (f'{ENGINES}; create view v as select * from a; insert into v values (1)', 'shop.a'),
@@ -88,6 +90,8 @@ WORKING = {
     'index under a write lock': (f'{ROWS}; lock tables t write; create index if not exists i on t (n); drop index if exists i on t; '
                                  'select max(n) from t', 2),
     'new table with a check': ("set time_zone = '+01:00'; create table c (j json) select '1' j; select j from c", '1'),
+    'child with rows': (f'{ROWS}; create table c {CHILD} select 1 id; select id from c', 1),
+    'unchecked child': (f'{ROWS}; set foreign_key_checks = 0; create table c {CHILD}; insert into c values (9); select id from c', 9),
     'temporary table': (f'{ROWS}; create temporary table x engine MEMORY select 3 id, 3 n; insert into t select * from x; '
                         'select max(n) from t', 3),
     'lock for reading': (f'{ENGINES}; select * from i for update; check table i; select count(*) from i', 0),

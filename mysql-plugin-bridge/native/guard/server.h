@@ -14,6 +14,7 @@
 
 // Bits of a session's options.
 enum { OPTION_SAFE_UPDATES = 1 << 16, OPTIONS_OF_TRANSACTION = 3 << 19, OPTION_TABLE_LOCK = 1 << 21, OPTIONS_WITHOUT_KEY_CHECKS = 3 << 26 };
+enum { OPTION_NO_FOREIGN_KEY_CHECKS = 1 << 26 };
 enum { SCOPE_SESSION = 1, SCOPE_GLOBAL = 2, KILL_QUERY = 4, VALUE_BYTES = 256 };
 
 struct server_string {

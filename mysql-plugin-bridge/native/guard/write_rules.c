@@ -57,6 +57,13 @@ static bool creates_plain_table(void *session) {
     return mariadb_runs(session, "create_table ") && !table_ddl_read(&statement).has_expressions;
 }
 
+// Its write set names no parent, and has no key of a parent's row either. So it conflicts with no delete there, which misses the cascade.
+static bool creates_unchecked_child(void *session) {
+    const struct statement statement = mariadb_statement(session);
+    return mariadb_runs(session, "create_table ") && mariadb.options(session, OPTION_NO_FOREIGN_KEY_CHECKS) &&
+           statement_has(&statement, "REFERENCES ");
+}
+
 static const char *setting_of_index(void *session, struct object_name table) {
     if (has_own_value(variables.precision, session) && table_facts_dependence(table) & DEPENDS_ON_PRECISION) {
         return "div_precision_increment";
@@ -117,6 +124,9 @@ static void write_innodb(struct provider *p, void *session, struct object_name t
     } else if (is_partitioned && mariadb_runs(session, "create_table ")) {
         strict_allows_write(p, session, "the server does not replicate CREATE TABLE ... SELECT with partitions. Create the table first, "
                             "and then fill it");
+    } else if (creates_unchecked_child(session)) {
+        strict_allows_write(p, session, "a write to the parent could miss the new foreign key on one node. Set foreign_key_checks=1, or "
+                            "create the table first, and then fill it");
     } else if (!client_statement_is_in_row_format(session) && mariadb_runs(session, WRITES "load ")) {
         strict_allows_write(p, session, "as text this write could change other rows on other nodes. Set binlog_format=ROW. To compare the "
                             "nodes, use carillon check");
