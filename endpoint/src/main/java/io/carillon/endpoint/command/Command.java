@@ -4,12 +4,21 @@
 package io.carillon.endpoint.command;
 
 import io.carillon.endpoint.protocol.BinaryValues;
+import io.carillon.endpoint.protocol.BoundValues;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;
+import io.carillon.endpoint.protocol.MalformedPacketException;
+import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.QueryAttributes;
 import io.carillon.endpoint.protocol.SessionChanges;
 import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlTraits;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
@@ -26,7 +35,7 @@ public final class Command {
         | SqlTraits.MULTIPLE | SqlTraits.XA | SqlTraits.TEXT_PREPARE;
 
     public final int type;
-    /** With its header, as the client sent it; null: longer than what is kept. */
+    /** With its header, as the client sent it, but without {@link #attributes}; null: it is not kept. */
     public final byte @Nullable [] packet;
     /** {@link SqlTraits} of its text. */
     public final long traits;
@@ -34,6 +43,8 @@ public final class Command {
     public final long scanned;
     /** Of a command of the endpoint's own: told when it is answered. Null: the client's. */
     public final @Nullable Consumer<Command> internal;
+    /** Of a COM_QUERY: the list of {@link QueryAttributes} before its text; null: the client sends no such list. */
+    public byte @Nullable [] attributes;
     /** Seqno certified beside the server before it got this. */
     public long sentAfter = -1;
     /** A server said that it did nothing of it. */
@@ -49,7 +60,9 @@ public final class Command {
     public boolean lacksValues;
     /** The prepared statement that it names, and the types that hold for its values. */
     public @Nullable PreparedStatement statement;
-    byte @Nullable [] types;
+    public byte @Nullable [] types;
+    /** Where the parts of its values are in {@link #packet}. */
+    public @Nullable BoundValues values;
     /** It names what a command before it prepares, which has no answer yet. */
     boolean namesNext;
     /** The error of an internal command. Of the client's: why its server lacks the statement that it names. */
@@ -123,7 +136,9 @@ public final class Command {
     public Command replay(final @Nullable Consumer<Command> answered) {
         final Command next = new Command(type, packet, scanned, answered);
         next.statement = statement;
+        next.attributes = attributes;
         next.types = types;
+        next.values = values;
         next.rowCountBefore = rowCountBefore;
         next.keyBefore = keyBefore;
         return next;
@@ -133,10 +148,25 @@ public final class Command {
     public Command withoutHistory() {
         final Command copy = new Command(type, packet, scanned, null);
         copy.types = types;
+        copy.values = values;
         copy.lacksValues = lacksValues;
         copy.affectedRows = affectedRows;
         copy.insertId = key();
         return copy;
+    }
+
+    /** The command as the client sent it; null where it is not kept. */
+    public @Nullable ByteBuf asSent(final ByteBufAllocator allocator) {
+        if (packet == null) {
+            return null;
+        }
+        return attributes == null ? allocator.buffer(packet.length).writeBytes(packet)
+            : QueryAttributes.query(attributes, Arrays.copyOfRange(packet, Packets.HEADER_LENGTH + 1, packet.length));
+    }
+
+    /** The bytes that are kept of it. */
+    int length() {
+        return (packet == null ? 0 : packet.length) + (attributes == null ? 0 : attributes.length);
     }
 
     /** The key that the answer told the client, in its OK or in its rows; 0 where it told none. */
@@ -166,7 +196,28 @@ public final class Command {
         if (type == CommandType.STMT_BULK_EXECUTE || packet == null || lacksValues) {
             return null;
         }
-        return its == null ? List.of() : PreparedStatement.values(packet, its);
+        if (its == null || values == null) {
+            return List.of();
+        }
+        final ByteBuf in = Unpooled.wrappedBuffer(packet).skipBytes(values.valuesAt());
+        final List<String> all = new ArrayList<>(its.length / 2);
+        try {
+            for (int nth = 0; nth < its.length / 2; nth++) {
+                if (!values.isNull(in, nth)) {
+                    all.add(BinaryValues.read(in, its[2 * nth] & 0xFF));
+                }
+            }
+        } catch (final IndexOutOfBoundsException | MalformedPacketException e) {
+            return null;
+        }
+        return all;
+    }
+
+    /** The value of its first parameter if that is a text; else null. */
+    public @Nullable String firstText() {
+        final List<String> all = parameters();
+        return all == null || packet == null || types == null || values == null || values.isNull(Unpooled.wrappedBuffer(packet), 0)
+            || !BinaryValues.isText(types[0] & 0xFF) ? null : all.getFirst();
     }
 
     /** Tells whether a second run goes on where an answer broke off: it only reads, and what the client has are rows. */

@@ -3,14 +3,11 @@
 
 package io.carillon.endpoint.command;
 
-import io.carillon.endpoint.protocol.BinaryValues;
+import io.carillon.endpoint.protocol.BoundValues;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;
-import io.carillon.endpoint.protocol.MalformedPacketException;
 import io.carillon.endpoint.protocol.Packets;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> the client's event loop.
  */
 public final class PreparedStatement {
-    /** Behind the header: type and number of the statement, flags, count. */
-    private static final int EXECUTE_VALUES = Packets.HEADER_LENGTH + 10;
     private static final int WRONG_ARGUMENTS = 1210;
 
     private static final class Handle {
@@ -106,36 +101,16 @@ public final class PreparedStatement {
             .writeByte(0).writeByte(CommandType.STMT_CLOSE).writeIntLE(serverNumber);
     }
 
-    /** The types that hold for a new command of the client's, whether it has them or not; null: it has no values, or never said. */
-    byte @Nullable [] keepTypes(final ByteBuf command) {
-        if (command.getUnsignedByte(command.readerIndex() + Packets.HEADER_LENGTH) != CommandType.STMT_EXECUTE || parameters == 0
-            || command.readableBytes() <= typesAt()) {
-            return null;
+    /** Gives a new {@code command} of the client's the types that hold for its values, whether its {@code bytes} have them or not. */
+    void keepTypes(final Command command, final ByteBuf bytes, final boolean hasNames) {
+        final BoundValues values = command.type == CommandType.STMT_EXECUTE && parameters > 0
+            ? BoundValues.ofExecution(bytes, parameters, hasNames) : null;
+        if (values != null) {
+            final byte[] given = values.types();
+            types = given == null ? types : values.count() == parameters ? given : Arrays.copyOf(given, 2 * parameters);
+            command.values = values;
+            command.types = types;
         }
-        final int at = command.readerIndex() + typesAt();
-        if (command.getByte(at) != 0) {
-            types = ByteBufUtil.getBytes(command, at + 1, Math.min(2 * parameters, command.writerIndex() - at - 1));
-        }
-        return types;
-    }
-
-    /** The values in {@code execution} that are not NULL, which have {@code types}; null where the packet does not have them all. */
-    static @Nullable List<String> values(final byte[] execution, final byte[] types) {
-        final ByteBuf in = Unpooled.wrappedBuffer(execution);
-        final int count = types.length / 2;
-        final List<String> values = new ArrayList<>(count);
-        try {
-            in.skipBytes(EXECUTE_VALUES + (count + 7) / 8);
-            in.skipBytes(in.readByte() == 0 ? 0 : types.length);
-            for (int nth = 0; nth < count; nth++) {
-                if (!BinaryValues.isNull(in, EXECUTE_VALUES, nth)) {
-                    values.add(BinaryValues.read(in, types[2 * nth] & 0xFF));
-                }
-            }
-        } catch (final IndexOutOfBoundsException | MalformedPacketException e) {
-            return null;
-        }
-        return values;
     }
 
     /** Stands for the same statement with another text, which {@code server} has just been told to prepare. */
@@ -143,10 +118,6 @@ public final class PreparedStatement {
         final PreparedStatement variant = new PreparedStatement(prepare, schema, settings, number, parameters);
         variant.prepared(server, CommandType.LAST_PREPARED);
         return variant;
-    }
-
-    private int typesAt() {
-        return EXECUTE_VALUES + (parameters + 7) / 8;
     }
 
     /**
@@ -164,23 +135,22 @@ public final class PreparedStatement {
             return bytes;
         }
         final byte[] its = command.types;
-        if (handle == null || its == null) {
+        final BoundValues values = command.values;
+        if (handle == null || its == null || values == null) {
             return bytes;
         }
-        final int at = bytes.readerIndex() + typesAt();
-        if (bytes.getByte(at) != 0 || Arrays.equals(its, handle.types)) {
+        if (values.types() != null || Arrays.equals(its, handle.types)) {
             handle.types = its;
             return bytes;
         }
-        final int length = Packets.payloadLength(bytes, bytes.readerIndex()) + its.length;
-        if (length >= Packets.PAYLOAD_MAX) {
-            command.refusal = new ErrorPacket(WRONG_ARGUMENTS, "HY000", "The server has changed: bind the values of 16 MiB and more again");
+        final boolean hasAttributes = values.count() > parameters; // no server remembers their types
+        if (hasAttributes || Packets.payloadLength(bytes, bytes.readerIndex()) + values.lengthOfTypes() >= Packets.PAYLOAD_MAX) {
+            command.refusal = new ErrorPacket(WRONG_ARGUMENTS, "HY000",
+                "The server has changed: bind the " + (hasAttributes ? "query attributes" : "values of 16 MiB and more") + " again");
             return bytes.setIntLE(numberAt, PreparedStatements.NO_NUMBER);
         }
         handle.types = its;
-        final ByteBuf whole = bytes.alloc().buffer(bytes.readableBytes() + its.length);
-        whole.writeBytes(bytes, bytes.readerIndex(), typesAt()).writeByte(1).writeBytes(its)
-            .writeBytes(bytes, at + 1, bytes.writerIndex() - at - 1).setMediumLE(0, length);
+        final ByteBuf whole = values.withTypes(bytes, its);
         bytes.release();
         return whole;
     }

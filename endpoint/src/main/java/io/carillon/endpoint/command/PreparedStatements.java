@@ -69,7 +69,7 @@ public final class PreparedStatements {
                 command.namesNext = false;
                 command.statement = statement;
                 if (command.packet != null) {
-                    command.types = statement.keepTypes(Unpooled.wrappedBuffer(command.packet));
+                    statement.keepTypes(command, Unpooled.wrappedBuffer(command.packet), server.takesAttributes);
                 }
             }
         }
@@ -105,7 +105,7 @@ public final class PreparedStatements {
             command.lacksValues = command.namesNext && isNextPinned;
         } else {
             command.statement = statement;
-            command.types = statement.keepTypes(bytes);
+            statement.keepTypes(command, bytes, present.takesAttributes);
             command.lacksValues = pinned.contains(statement);
             if (isValue || command.type == CommandType.STMT_RESET) {
                 pin(statement, isValue);

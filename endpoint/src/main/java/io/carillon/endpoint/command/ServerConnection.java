@@ -10,6 +10,7 @@ import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.MalformedPacketException;
 import io.carillon.endpoint.protocol.OkPacket;
 import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.QueryAttributes;
 import io.carillon.endpoint.protocol.ReplyReader;
 import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.SessionChanges;
@@ -87,6 +88,8 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
     public boolean mapsSystemUsers;
     /** The server has the variable {@code transaction_isolation}, and warns of its older name. */
     public boolean hasTransactionIsolation;
+    /** The login has asked for {@link QueryAttributes}, so the server expects their list in each statement. */
+    public boolean takesAttributes;
     /** Of a spare connection: its session's schema when it was last used. */
     public @Nullable String schema;
     private final ArrayDeque<Command> open = new ArrayDeque<>();
@@ -255,13 +258,13 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
 
     /** Sends a statement of the endpoint's own; {@code answered} hears how it went. */
     public void query(final String text, final Consumer<Command> answered) {
-        final byte[] statement = text.getBytes(StandardCharsets.UTF_8);
-        final ByteBuf out = link().channel().alloc().buffer(Packets.HEADER_LENGTH + 1 + statement.length);
-        final int start = Packets.begin(out, 0);
-        out.writeByte(CommandType.QUERY).writeBytes(statement);
-        Packets.end(out, start);
-        send(new Command(CommandType.QUERY, null, 0, answered), out);
+        sendText(new Command(CommandType.QUERY, null, 0, answered), text);
         link().flush();
+    }
+
+    /** Sends {@code text}, without query attributes. Its answer counts as the answer to {@code command}. */
+    public void sendText(final Command command, final String text) {
+        send(command, QueryAttributes.query(takesAttributes ? QueryAttributes.none() : null, text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** The same for one whose answer tells {@code reports} of the session's variables. */

@@ -49,18 +49,17 @@ public final class TransactionJournal {
             return;
         }
         final String its = obstacleBehindOthers(command);
-        final byte[] packet = command.packet;
-        if (its != null || packet == null) {
-            forbid(its == null ? "a statement of more than 1 MiB" : its);
+        if (its != null) {
+            forbid(its);
         } else if (isSetting(command)) {
             return; // the session has it when a replay begins, and SET x = @@x + 1 must not run twice
-        } else if (length + packet.length > LENGTH_MAX) {
+        } else if (length + command.length() > LENGTH_MAX) {
             forbid("more than 1 MiB of statements");
-        } else if (!budget.take(packet.length)) {
+        } else if (!budget.take(command.length())) {
             forbid("all open transactions together are too large");
         } else {
             commands.add(command);
-            length += packet.length;
+            length += command.length();
         }
     }
 

@@ -205,6 +205,11 @@ public final class ServerLogin implements ServerConnection.Login {
             to.end("it is a server of MySQL whose node does not say so: upgrade Carillon there");
             return;
         }
+        to.takesAttributes = (login.capabilities() & Capability.QUERY_ATTRIBUTES) != 0;
+        if (to.takesAttributes && (greeting.capabilities() & Capability.QUERY_ATTRIBUTES) == 0) {
+            to.end("it takes no query attributes, which another server has offered to the client");
+            return;
+        }
         to.mapsSystemUsers = to.kind == ServerKind.MARIADB && LoginGate.mapsSystemUsers(greeting);
         to.hasTransactionIsolation = to.kind == ServerKind.MYSQL || greeting.isAtLeast(11, 1);
         final int tls = transport == Transport.TLS ? greeting.capabilities() & Capability.SSL : 0;

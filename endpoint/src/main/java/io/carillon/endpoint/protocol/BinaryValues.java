@@ -17,6 +17,10 @@ public final class BinaryValues {
     private static final int LONGLONG = 8;
     private static final int INT24 = 9;
     private static final int YEAR = 13;
+    private static final int VARCHAR = 15;
+    private static final int BOOL = 244;
+    /** This type and all above it are sent as texts. */
+    private static final int TINY_BLOB = 249;
 
     private BinaryValues() {
     }
@@ -33,6 +37,25 @@ public final class BinaryValues {
             case NULL -> "";
             default -> new String(Packets.readBytes(in), StandardCharsets.ISO_8859_1);
         };
+    }
+
+    /** Skips a value that is not NULL. False: clients and MySQL do not agree on the length of that type. */
+    static boolean skip(final ByteBuf in, final int type) {
+        if (type == NULL || type == INT24 || type == YEAR || type == BOOL) {
+            return false;
+        }
+        in.skipBytes(switch (type) {
+            case TINY -> Byte.BYTES;
+            case SHORT -> Short.BYTES;
+            case LONG, FLOAT -> Integer.BYTES;
+            case LONGLONG, DOUBLE -> Long.BYTES;
+            default -> Packets.length(in);
+        });
+        return true;
+    }
+
+    public static boolean isText(final int type) {
+        return type == VARCHAR || type >= TINY_BLOB;
     }
 
     /** Tells whether bit {@code index} is set in the bitmap of NULLs that begins at {@code bitmap}. */

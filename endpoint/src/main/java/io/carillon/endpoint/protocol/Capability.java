@@ -23,6 +23,8 @@ public final class Capability {
     public static final int EXPIRED_PASSWORDS = 1 << 22;
     public static final int SESSION_TRACK = 1 << 23;
     public static final int DEPRECATE_EOF = 1 << 24;
+    /** Only MySQL has it: see {@link QueryAttributes}. */
+    public static final int QUERY_ATTRIBUTES = 1 << 27;
     /** MariaDB's extended bits. */
     private static final int EXTENDED_PROGRESS = 1;
     private static final int EXTENDED_BULK_OPERATIONS = 1 << 2;
@@ -30,9 +32,9 @@ public final class Capability {
 
     /**
      * What clients are offered, where their first server has it too: the bits that the endpoint can follow and that every supported server
-     * has, since a session may move to any of them. These are all bits up to {@link #DEPRECATE_EOF}.
+     * of that kind has, since a session may move to any of them.
      */
-    public static final int OFFERED = (DEPRECATE_EOF << 1) - 1;
+    public static final int OFFERED = (DEPRECATE_EOF << 1) - 1 | QUERY_ATTRIBUTES;
     public static final int EXTENDED_OFFERED = EXTENDED_PROGRESS | EXTENDED_BULK_OPERATIONS | EXTENDED_METADATA;
     /** The bits that no server gets from a client's login: unknown bits, and compression, which ends at the endpoint. */
     public static final int NOT_PASSED_ON = ~OFFERED | COMPRESS;

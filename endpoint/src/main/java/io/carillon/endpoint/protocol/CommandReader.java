@@ -29,7 +29,7 @@ public final class CommandReader {
     /** Longer commands are not kept, so never repeated. */
     public static final int WHOLE_MAX = 1 << 20;
     /** The first piece of a long command shows what kind of statement it is, or has the types of an execution's 65,535 values. */
-    private static final int HEAD_LENGTH = 140 << 10;
+    private static final int HEAD_LENGTH = 208 << 10;
 
     private final Commands commands;
     private final ByteBufAllocator allocator;

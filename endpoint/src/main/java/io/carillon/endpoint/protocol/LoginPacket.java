@@ -73,9 +73,12 @@ public record LoginPacket(int capabilities, int packetMax, int charset, int exte
         return new LoginPacket(schema, packetMax, charset, extendedCapabilities, user, newProof, newDatabase, newPlugin, attributes);
     }
 
-    /** The same without the capabilities that a server would grant, but whose packets the endpoint could not follow. */
-    public LoginPacket forServer() {
-        return new LoginPacket(capabilities & ~Capability.NOT_PASSED_ON, packetMax, charset,
+    /**
+     * The same without the capabilities that a server would grant, but whose packets the endpoint could not follow. Some clients claim
+     * query attributes to any server, and send them only if they were {@code offered}.
+     */
+    public LoginPacket forServer(final int offered) {
+        return new LoginPacket(capabilities & ~Capability.NOT_PASSED_ON & (offered | ~Capability.QUERY_ATTRIBUTES), packetMax, charset,
             extendedCapabilities & Capability.EXTENDED_OFFERED, user, proof, database, plugin, attributes);
     }
 

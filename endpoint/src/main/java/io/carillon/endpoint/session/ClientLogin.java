@@ -81,6 +81,8 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
     private final PasswordExchange exchange = new PasswordExchange();
     /** The number of the connection that the client was told. */
     private int announced;
+    /** The capabilities that the client was told. */
+    private int offered;
     private int clientSequence;
     private int serverSequence;
     private boolean compresses;
@@ -199,11 +201,10 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         isGreeted = true;
         firstScramble = greeting.scramble();
         announced = greeting.connection();
-        final ByteBuf offered = channel.alloc().buffer(in.readableBytes()).writeBytes(in);
-        final int capabilities = greeting.capabilities() & Capability.OFFERED & ~Capability.SSL | Capability.COMPRESS;
-        Greeting.offer(offered, tls == null ? capabilities : capabilities | Capability.SSL,
-            greeting.extendedCapabilities() & Capability.EXTENDED_OFFERED);
-        channel.writeAndFlush(offered);
+        final ByteBuf out = channel.alloc().buffer(in.readableBytes()).writeBytes(in);
+        offered = greeting.capabilities() & Capability.OFFERED & ~Capability.SSL | Capability.COMPRESS | (tls == null ? 0 : Capability.SSL);
+        Greeting.offer(out, offered, greeting.extendedCapabilities() & Capability.EXTENDED_OFFERED);
+        channel.writeAndFlush(out);
         limit(TimeUnit.SECONDS.toMillis(PATIENCE_S), "No login within " + PATIENCE_S + " seconds");
         ask(from);
     }
@@ -431,7 +432,7 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
         isBefore41 = LoginPacket.isBefore41(in);
         final LoginPacket sent = isBefore41 ? LoginPacket.readBefore41(in) : LoginPacket.read(in);
         compresses = (sent.capabilities() & Capability.COMPRESS) != 0;
-        final LoginPacket first = sent.forServer();
+        final LoginPacket first = sent.forServer(offered);
         if (LoginGate.namesEndpoint(first, sessions.settings().systemUser())) {
             refuse(LoginGate.denied(first.userName(), ""));
             return;

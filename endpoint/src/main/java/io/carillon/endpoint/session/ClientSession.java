@@ -33,6 +33,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -246,9 +247,9 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         intake.proceed();
     }
 
-    /** The session goes on as if the client sent {@code packet} only now: its server has refused it, and has done nothing. */
-    void sendAgain(final byte[] packet) {
-        intake.putBack(channel.alloc().buffer(packet.length).writeBytes(packet));
+    /** The session goes on as if the client sent {@code command} only now: its server has refused it, and has done nothing. */
+    void sendAgain(final Command command) {
+        intake.putBack(Objects.requireNonNull(command.asSent(channel.alloc())));
         resume();
     }
 

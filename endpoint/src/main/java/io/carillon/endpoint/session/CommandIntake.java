@@ -6,17 +6,20 @@ package io.carillon.endpoint.session;
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.PreparedStatement;
 import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.CommandReader;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.MalformedPacketException;
 import io.carillon.endpoint.protocol.OkPacket;
 import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.QueryAttributes;
 import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.sql.SqlScanner;
 import io.carillon.endpoint.sql.SqlTraits;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -231,13 +234,17 @@ final class CommandIntake implements CommandReader.Commands {
 
     private Command describe(final int type, final ByteBuf bytes, final boolean isLast, final @Nullable PreparedStatement statement,
         final @Nullable ServerConnection present) {
-        final byte[] packet = isLast ? new byte[bytes.readableBytes()] : null;
-        if (packet != null) {
-            bytes.getBytes(bytes.readerIndex(), packet);
+        final boolean hasAttributes = type == CommandType.QUERY
+            && (session.credentials().login.capabilities() & Capability.QUERY_ATTRIBUTES) != 0;
+        final byte[] attributes = hasAttributes ? QueryAttributes.read(bytes) : null;
+        if (hasAttributes && attributes == null) {
+            return new Command(type, null, SqlScanner.ofBeginning(0), null); // its text may be anything
         }
+        final byte[] packet = !isLast ? null : attributes == null ? ByteBufUtil.getBytes(bytes)
+            : QueryAttributes.without(attributes, bytes);
         long traits = 0;
         if (type == CommandType.QUERY || type == CommandType.STMT_PREPARE) {
-            final int text = Packets.HEADER_LENGTH + 1;
+            final int text = Packets.HEADER_LENGTH + 1 + (attributes == null ? 0 : attributes.length);
             traits = SqlScanner.scan(bytes, bytes.readerIndex() + text, bytes.readableBytes() - text, session.syntax(),
                 session.charset());
             traits = isLast ? session.programs().withNeedsOfPrograms(traits, packet) : SqlScanner.ofBeginning(traits);
@@ -247,7 +254,9 @@ final class CommandIntake implements CommandReader.Commands {
             final Command prepare = present.preparing();
             traits = prepare == null ? 0 : prepare.scanned;
         }
-        return new Command(type, packet, traits, null);
+        final Command command = new Command(type, packet, traits, null);
+        command.attributes = attributes;
+        return command;
     }
 
     private void send(final Command command, final @Nullable PreparedStatement statement, final ByteBuf bytes,

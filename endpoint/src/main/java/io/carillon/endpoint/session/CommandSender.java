@@ -13,6 +13,7 @@ import io.carillon.endpoint.leftovers.Leftovers;
 import io.carillon.endpoint.programs.ProgramCatalog;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.QueryAttributes;
 import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.ServerStatus;
 import io.carillon.endpoint.sql.ProgramEffects;
@@ -20,7 +21,6 @@ import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlText;
 import io.carillon.endpoint.sql.SqlTraits;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
@@ -106,12 +106,12 @@ final class CommandSender {
     /** The same with another {@code text} of its statement, unless that is null. */
     void sendAgain(final Command command, final byte @Nullable [] text) {
         final ServerConnection present = session.server();
-        final byte[] packet = command.packet;
-        if (packet == null) {
+        final ByteBuf bytes = command.asSent(session.channel().alloc());
+        if (bytes == null) {
             session.end("a command that was not kept cannot be replayed");
             return;
         }
-        send(command, session.channel().alloc().buffer(packet.length).writeBytes(packet), text, present);
+        send(command, bytes, text, present);
         if (!present.isClosed()) {
             present.link().flush();
         }
@@ -201,7 +201,7 @@ final class CommandSender {
             session.end(whyItEnds);
         } else if (command.type == CommandType.QUERY) {
             bytes.release();
-            present.send(command, Unpooled.wrappedBuffer(Packets.command(CommandType.QUERY, text)));
+            present.send(command, QueryAttributes.query(command.attributes, text));
         } else {
             session.statements().executeInstead(command, bytes, text, present);
         }
@@ -212,7 +212,7 @@ final class CommandSender {
         if (command.packet == null || command.lacksValues) {
             session.end("its transaction has lost a conflict, and the server has a part of the statement that cannot run");
         } else {
-            present.send(command, Unpooled.wrappedBuffer(Packets.command(CommandType.QUERY, CONFLICT)));
+            present.sendText(command, CONFLICT);
         }
     }
 
@@ -232,8 +232,8 @@ final class CommandSender {
         } else {
             // The error comes from the server, so that it stays in order with the answers to commands that were sent ahead. MySQL takes
             // a message of 128 characters at most.
-            present.send(command, Unpooled.wrappedBuffer(Packets.command(CommandType.QUERY,
-                "SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT='The endpoint " + (present.kind == ServerKind.MYSQL ? brief : why) + "'")));
+            present.sendText(command,
+                "SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT='The endpoint " + (present.kind == ServerKind.MYSQL ? brief : why) + "'");
         }
     }
 

@@ -10,6 +10,7 @@ import io.carillon.endpoint.login.ServerLogin;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.Packets;
+import io.carillon.endpoint.protocol.QueryAttributes;
 import io.carillon.endpoint.sql.SqlKill;
 import io.carillon.endpoint.sql.SqlTraits;
 import io.carillon.wsrep.ClusterMember;
@@ -86,8 +87,10 @@ final class Kills {
         }
         bytes.release();
         final String repeated = meantFor == null ? found : signal(ErrorPacket.NO_SUCH_THREAD, "Unknown thread id: its server is gone");
-        present.send(new Command(CommandType.QUERY, Packets.command(CommandType.QUERY, repeated), command.traits | SqlTraits.KILL, null),
-            Unpooled.wrappedBuffer(Packets.command(CommandType.QUERY, found)));
+        final Command sent = new Command(CommandType.QUERY, Packets.command(CommandType.QUERY, repeated), command.traits | SqlTraits.KILL,
+            null);
+        sent.attributes = present.takesAttributes ? QueryAttributes.none() : null;
+        present.sendText(sent, found);
     }
 
     private static String signal(final int code, final String message) {

@@ -71,9 +71,8 @@ final class ReadOnlyRefusal {
         }
         final ClusterView view = session.sessions().cluster().view();
         final ClusterMember next = Routing.writer(view);
-        final byte[] packet = refused.packet;
-        if (next != null && !server.isAt(next) && !next.isReadOnly() && packet != null) {
-            goOn(packet);
+        if (next != null && !server.isAt(next) && !next.isReadOnly()) {
+            goOn();
         } else if (!Routing.hasWritableOther(view, server.member.session()) || System.nanoTime() - untilNs >= 0) {
             session.repeating(List.of());
             session.answerWithError(refused);
@@ -84,12 +83,12 @@ final class ReadOnlyRefusal {
     }
 
     /** Outside a transaction the session moves as in a drain, which keeps more of it than a failover does. */
-    private void goOn(final byte[] packet) {
+    private void goOn() {
         if (session.isInTransaction()) {
             server.end("it is read-only");
             return;
         }
         session.repeating(List.of());
-        session.sendAgain(packet);
+        session.sendAgain(refused);
     }
 }

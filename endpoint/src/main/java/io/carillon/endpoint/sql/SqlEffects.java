@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /**
  * Reads the names of what a text makes and ends in its session. Unlike {@link SqlScanner} it allocates, so it is for the few statements
@@ -30,16 +30,16 @@ public final class SqlEffects {
     private final List<SqlEffect> effects = new ArrayList<>();
     /** The variables that a block has declared so far. They hide system variables. */
     private final Set<String> declared = new HashSet<>();
-    private final IntFunction<String> firstParameter;
+    private final Supplier<String> firstParameter;
     private final boolean isMysql;
     private boolean isCertain = true;
     private int at;
 
     /**
      * @param packet a command with a text, with its header.
-     * @param firstParameter takes the number of parameters, and gives the value of the first or {@link SqlEffect#UNKNOWN}.
+     * @param firstParameter gives the value of the first parameter, or {@link SqlEffect#UNKNOWN}.
      */
-    public SqlEffects(final byte[] packet, final int serverStatus, final int charset, final IntFunction<String> firstParameter) {
+    public SqlEffects(final byte[] packet, final int serverStatus, final int charset, final Supplier<String> firstParameter) {
         this.firstParameter = firstParameter;
         isMysql = (serverStatus & ServerStatus.OF_MYSQL) != 0;
         final SqlTokens tokens = new SqlTokens();
@@ -284,7 +284,7 @@ public final class SqlEffects {
             return SqlEffect.UNKNOWN;
         }
         if (is(at, "?") && count("?", at) == 0) {
-            return firstParameter.apply(count("?", statement.size()));
+            return firstParameter.get();
         }
         return token(at).type == SqlTokens.STRING || token(at).type == SqlTokens.NUMBER ? token(at).text : SqlEffect.UNKNOWN;
     }

@@ -66,7 +66,8 @@ enum SqlFunction {
         mbrcovers mbrdisjoint mbrequal mbrequals mbrintersects mbroverlaps mbrtouches mbrwithin md5 median microsecond mid min
         minute mlinefromtext mlinefromwkb month monthname months_between mpointfromtext mpointfromwkb mpolyfromtext mpolyfromwkb
         multilinestring multilinestringfromtext multilinestringfromwkb multipoint multipointfromtext multipointfromwkb
-        multipolygon multipolygonfromtext multipolygonfromwkb name_const natural_sort_key nth_value ntile nullif numgeometries
+        multipolygon multipolygonfromtext multipolygonfromwkb mysql_query_attribute_string
+        name_const natural_sort_key nth_value ntile nullif numgeometries
         numinteriorrings numpoints nvl nvl2 oct octet_length old_password ord password percent_rank percentile_cont
         percentile_disc period_add period_diff pi point pointfromtext pointfromwkb pointn pointonsurface polyfromtext polyfromwkb
         polygon polygonfromtext polygonfromwkb position pow power quarter quote radians rank regexp_instr regexp_like

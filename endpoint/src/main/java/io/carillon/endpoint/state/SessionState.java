@@ -445,7 +445,7 @@ public final class SessionState implements SessionChanges {
     }
 
     private SqlEffects effects(final Command command, final byte[] text) {
-        return new SqlEffects(text, syntax(status), charset(0), count -> Texts.firstParameter(command, count));
+        return new SqlEffects(text, syntax(status), charset(0), () -> Objects.requireNonNullElse(command.firstText(), SqlEffect.UNKNOWN));
     }
 
     private void apply(final Command command, final SqlEffect effect, final boolean isDone) {

@@ -66,7 +66,8 @@ final class DecoderFuzzTest {
             1 << 24, 45, 0, bytes("app"), bytes("proof"), bytes("shop"), "plugin", bytes("\4\1a\1b"));
         fuzz(payload(right.encode(memory, 1)), damaged -> {
             final LoginPacket read = LoginPacket.read(Unpooled.wrappedBuffer(damaged));
-            final LoginPacket sent = LoginPacket.read(Unpooled.wrappedBuffer(payload(read.forServer().encode(memory, 1))));
+            final LoginPacket sent = LoginPacket.read(
+                Unpooled.wrappedBuffer(payload(read.forServer(Capability.OFFERED).encode(memory, 1))));
             assertArrayEquals(read.user(), sent.user());
             assertArrayEquals(read.proof(), sent.proof());
             assertEquals(0, sent.capabilities() & Capability.NOT_PASSED_ON);

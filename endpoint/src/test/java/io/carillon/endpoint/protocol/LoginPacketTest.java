@@ -45,7 +45,8 @@ class LoginPacketTest {
     /** A server of 10.11 fails batches of a session that an 11.8 server had granted results for each row (extended bit 5). */
     @Test
     void aLoginKeepsOnlyCapabilitiesThatEveryServerHas() {
-        final LoginPacket greedy = new LoginPacket(-1, 1 << 24, 45, -1, bytes("app"), bytes(""), bytes(""), "", bytes("")).forServer();
+        final LoginPacket greedy = new LoginPacket(-1, 1 << 24, 45, -1, bytes("app"), bytes(""), bytes(""), "", bytes(""))
+            .forServer(Capability.OFFERED & ~Capability.QUERY_ATTRIBUTES);
         assertEquals(0x01FFFFDF, greedy.capabilities());
         assertEquals(0x0D, greedy.extendedCapabilities());
     }

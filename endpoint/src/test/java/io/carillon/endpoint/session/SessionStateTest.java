@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.protocol.BoundValues;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.ServerStatus;
@@ -18,6 +19,7 @@ import io.carillon.endpoint.state.SessionState;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,7 +54,10 @@ final class SessionStateTest {
         final Command prepare = query(statement);
         final byte[] packet = {0, 0, 0, 0, CommandType.STMT_EXECUTE, 1, 0, 0, 0, 0, 1, 0, 0, 0, 0, 1, (byte) 253, 0, 1, (byte) parameter};
         state.done(new Command(CommandType.STMT_PREPARE, prepare.packet, prepare.traits, null), prepare.packet);
-        state.done(new Command(CommandType.STMT_EXECUTE, packet, prepare.traits, null), prepare.packet);
+        final Command execution = new Command(CommandType.STMT_EXECUTE, packet, prepare.traits, null);
+        execution.values = Objects.requireNonNull(BoundValues.ofExecution(Unpooled.wrappedBuffer(packet), 1, false));
+        execution.types = execution.values.types();
+        state.done(execution, prepare.packet);
     }
 
     private void assertRestores(final String... statements) {

@@ -57,7 +57,7 @@ final class SqlFuzzTest {
                 + ", what is around matters: " + new String(text, StandardCharsets.ISO_8859_1));
             final byte[] packet = new byte[Packets.HEADER_LENGTH + 1 + text.length];
             System.arraycopy(text, 0, packet, Packets.HEADER_LENGTH + 1, text.length);
-            for (final SqlEffect effect : new SqlEffects(packet, status, charset, count -> SqlEffect.UNKNOWN).all()) {
+            for (final SqlEffect effect : new SqlEffects(packet, status, charset, () -> SqlEffect.UNKNOWN).all()) {
                 assertTrue(new String(text, StandardCharsets.ISO_8859_1).contains(effect.schema()), effect::toString);
             }
             final SqlKill kill = SqlKill.parse(within, 10, text.length, status, charset);
