@@ -110,6 +110,34 @@ def test_session_moves_unless_its_account_has_changed(running, plugin):
         assert {change: client.node() for change, client in clients.items()} == {**dict.fromkeys(CHANGES, 'ended'), 'unchanged': present}
 
 
+OLD, NEW, OWN = (f"ed25519 using password('{password}')" for password in ('old', 'new', PASSWORD))
+NATIVE = f"mysql_native_password using password('{PASSWORD}')"
+# The account's passwords at the login, the statement after it, and whether the session moves.
+STORIES = {'added': (OWN, f'alter user {{0}} identified via {NEW} or {OWN}', True),
+           'first removed': (f'{OLD} or {OWN}', f'alter user {{0}} identified via {OWN}', True),
+           'second removed': (f'{OWN} or {OLD}', f'alter user {{0}} identified via {OWN}', True),
+           'own removed': (f'{OLD} or {OWN}', f'alter user {{0}} identified via {OLD}', False),
+           'limited': (OWN, 'alter user {0} with max_user_connections 9', True),
+           'native added': (NATIVE, f'alter user {{0}} identified via {NEW} or {NATIVE}', True),
+           'twin': (OWN, f"create user {{0}}@'127.0.0.1' identified via {OWN}", False),
+           'native twin': (NATIVE, f"create user {{0}}@'127.0.0.1' identified via {NATIVE}", False)}
+
+
+def test_session_moves_while_its_own_account_has_its_own_password(running):
+    cluster, former = running[0].cluster, writer(running)
+    users = {story: f'story_{number}' for number, story in enumerate(STORIES)}
+    everywhere(cluster, *(f'create user {user} identified via {STORIES[story][0]}' for story, user in users.items()))
+    with ExitStack() as stack:
+        clients = {story: stack.enter_context(CommandLineClient(running[0], user)) for story, user in users.items()}
+        assert {client.node() for client in clients.values()} == {former}
+        everywhere(cluster, *(STORIES[story][1].format(user) for story, user in users.items()))
+        drain(cluster, int(former[1:]))
+        stack.callback(drain, cluster, int(former[1:]), '--off')
+        present = writer(running, former)
+        assert {story: client.node() for story, client in clients.items()} \
+            == {story: present if moves else 'ended' for story, (_, _, moves) in STORIES.items()}
+
+
 SETTERS = ['do 1', "alter user {0} identified via {1} using password('{2}')", "set password for {0} = password('{2}')",
            "grant usage on *.* to {0} identified via {1} using password('{2}')",
            "create or replace user {0} identified via unix_socket or {1} using password('{2}')"]

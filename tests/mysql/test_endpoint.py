@@ -16,6 +16,7 @@ import pymysql
 import pytest
 
 from rig import mysql, passwords, until
+from rig.attribute_client import AttributeClient
 from rig.endpoints import HOST, drain, writer
 from rig.host import SERVER_USER
 from rig.raw_client import ERROR, UTF8, RawClient, packet, query
@@ -289,6 +290,68 @@ def test_keys_at_the_next_writer_are_others_unless_the_client_has_chosen_its_off
             drain(shop.cluster, shop.writer, '--off')
 
 
+WHO = "mysql_query_attribute_string('who')"
+
+
+@pytest.fixture(scope='module')
+def attribute_function(shared_mysql_endpoints):
+    for node in shared_mysql_endpoints[0].cluster.nodes:
+        shared_mysql_endpoints[0].cluster.sql(node, 'set sql_log_bin = 0', "install component 'file://component_query_attributes'")
+
+
+@pytest.fixture
+def clerk(shop, attribute_function):
+    shop.everywhere(f"alter user {shop.user} identified by ''",
+                    f'create table {shop.user}.audit (id int auto_increment primary key, n int, who varchar(20))')
+    with AttributeClient((HOST, shop.endpoint.port), shop.user) as client:
+        assert client.query(f'use {shop.user}') == 'ok'
+        yield client
+
+
+def test_mysqls_own_client_sends_its_query_attributes(shop, attribute_function):
+    command = [mysql.HOME / 'bin/mysql', '--no-defaults', f'-h{HOST}', f'-P{shop.endpoint.port}', f'-u{shop.user}', '-N']
+    done = subprocess.run(command, input=f'query_attributes a b who Ann\nselect {WHO};\nselect {WHO};\n', env={'MYSQL_PWD': PASSWORD},
+                          capture_output=True, text=True, timeout=60, check=False)
+    assert done.stdout == 'Ann\nNULL\n', done.stderr
+
+
+def test_query_attributes_come_through_a_replay(shop, clerk):
+    insert = clerk.prepare(f'insert into audit (n, who) values (?, {WHO})')
+    without_parameters = clerk.prepare(f'insert into audit (n, who) values (3, {WHO})')
+    said = [clerk.query('insert into t values (1, 0)'), clerk.query('begin', who='nobody'),
+            clerk.query(f'insert into audit (n, who) values (1, {WHO})', number=7, nothing=None, who='Ann'),
+            clerk.execute(insert, [2], {'nothing': None, 'who': 'Bob'}), clerk.execute(without_parameters, [], {'who': 'Cy'}),
+            clerk.query(f'replace into audit (n, who) values (4, {WHO})', who='Di'),  # the replay has another text
+            clerk.execute(insert, [5], {}), clerk.query('update t set n = n + 1')]
+    replayed = shop.endpoint.figure('replayed') + shop.endpoint.figure('moved')
+    shop.cluster.drained(shop.endpoint.node)
+    shop.cluster.sql(shop.endpoint.node, f'update {shop.user}.t set n = 100')
+    assert {*said, clerk.query('commit')} == {'ok'}
+    assert shop.endpoint.figure('replayed') + shop.endpoint.figure('moved') > replayed
+    assert clerk.query("select group_concat(n, ifnull(who, '-') order by id) from audit") == '1Ann,2Bob,3Cy,4Di,5-'
+
+
+def test_query_attributes_come_through_a_move(shop, clerk):
+    select = clerk.prepare(f"select concat(? + 1, ?, ifnull({WHO}, '-'))")
+    assert clerk.execute(select, [1, 'a'], {'who': 'Ann'}) == '2aAnn'
+
+    def has_moved():
+        assert clerk.query('commit') == clerk.query('start transaction read only', who='nobody') == 'ok'
+        return clerk.query(f'select concat(@@wsrep_node_name, {WHO})', who='Bob') == f'n{shop.endpoint.node}Bob'
+    until(has_moved, 'a read-only transaction runs beside the endpoint')
+    assert clerk.execute(select, [2, 'b'], {}, has_types=False) == '3b-'
+    assert clerk.execute(select, [3, 'c'], {'who': 'Cy'}) == '4cCy'
+
+
+@pytest.mark.full
+def test_query_attributes_of_long_and_malformed_statements(clerk):
+    assert clerk.query(f"select concat({WHO}, length('{'x' * 17_000_000}'))", who='Ann') == 'Ann17000000'
+    assert clerk.query(f'select {WHO}', before='x' * 2_000_000, who='Bob') == 'Bob'
+    assert clerk.query('kill query 999999', who='Ann') == 'error 1094'
+    clerk.command(b'\3\5\1select 1')
+    assert clerk.result(0) == 'error 1835'
+
+
 def test_doctor_misses_the_account_of_the_endpoint(shop):
     def findings():
         directory = shop.cluster.directory(1)
@@ -302,23 +365,31 @@ def test_doctor_misses_the_account_of_the_endpoint(shop):
     assert findings() == []
 
 
-CHANGES = {'unchanged': 'do 1', 'locked': 'alter user {} account lock', 'expired': 'alter user {} password expire',
-           'password': "alter user {} identified by 'other'", 'same password': f"alter user {{}} identified by '{PASSWORD}'",
-           'retained': "alter user {} identified by 'other' retain current password", 'dropped': 'drop user {}',
-           'needs TLS': 'alter user {} require ssl', 'other host': "create user {}@'127.0.0.1' identified by 'other'"}
+RETAIN, DISCARD = "alter user {0} identified by 'other' retain current password", 'alter user {0} discard old password'
+HARMLESS = {'unchanged': 'do 1', 'retained': RETAIN, 'former discarded': DISCARD, 'limited': 'alter user {0} with max_user_connections 9'}
+CHANGES = {**HARMLESS, 'locked': 'alter user {0} account lock', 'expired': 'alter user {0} password expire',
+           'password': "alter user {0} identified by 'other'", 'same password': f"alter user {{0}} identified by '{PASSWORD}'",
+           'discarded': f'{RETAIN}; {DISCARD}', 'replaced beside the former': "alter user {0} identified by 'other'",
+           'dropped': 'drop user {0}', 'needs TLS': 'alter user {0} require ssl',
+           'other host': "create user {0}@'127.0.0.1' identified by 'other'",
+           'twin': "create user {0}@'127.0.0.1' identified with caching_sha2_password as 0x{1}"}
 
 
-def test_locked_expired_or_changed_account_does_not_move(shop):
+def test_session_moves_while_its_own_account_has_its_own_password(shop):
     users = {change: f'{shop.user}_{number}' for number, change in enumerate(CHANGES)}
     shop.everywhere(*(f"create user {user} identified by '{PASSWORD}' failed_login_attempts 1 password_lock_time 1"
-                      for user in users.values()))
+                      for user in users.values()),
+                    *(f"alter user {users[change]} identified by '{PASSWORD}' retain current password"
+                      for change in ('former discarded', 'replaced beside the former')))
+    (twins_hash,), = shop.cluster.sql(shop.writer, f"select hex(authentication_string) from mysql.user where user = '{users['twin']}'")
     clients = {change: shop.endpoint.connect(user=user, password=PASSWORD) for change, user in users.items()}
-    shop.everywhere(*(CHANGES[change].format(user) for change, user in users.items()))
+    shop.everywhere(*(statement.format(user, twins_hash) for change, user in users.items() for statement in CHANGES[change].split('; ')))
     drain(shop.cluster, shop.writer)
     try:
         writer(shop.endpoints, f'n{shop.writer}')
-        with closing(clients.pop('unchanged')) as client:
-            assert shop.place(client) != shop.writer
+        for change in HARMLESS:
+            with closing(clients.pop(change)) as client:
+                assert shop.place(client) != shop.writer, change
         assert {change: error_of(shop.place, client) in (SESSION_ENDED, *GONE) for change, client in clients.items()} \
             == dict.fromkeys(clients, True)
         shop.endpoint.connect(user=users['password'], password='other').close()  # the attempt to move has not counted as a failed login

@@ -36,21 +36,33 @@ static bool is_same(const struct endpoint_peer *one, const struct endpoint_peer 
 // ---- passwords
 
 enum { CACHING_SHA2, SHA256, NATIVE, PLUGINS };
-enum { REQUIRES_SECURE_TRANSPORT = 1, IS_PROXY = 2 };
+enum { REQUIRES_SECURE_TRANSPORT = 1, IS_PROXY = 2, RETAINS_PASSWORD = 4 };
 
 static authenticate *servers_own[PLUGINS];
 
-// The endpoint takes this packet out of the exchange. It lets a session go on at another server only if that reports the same digest.
+static XXH128_canonical_t digest_of(int plugin, struct server_text password, struct server_text retained) {
+    XXH128_canonical_t digest;
+    const uint64_t seed = XXH3_64bits_withSeed(retained.at, retained.length, (uint64_t)plugin);
+    XXH128_canonicalFromHash(&digest, XXH3_128bits_withSeed(password.at, password.length, seed));
+    return digest;
+}
+
+// The endpoint takes this packet out of the exchange. It lets a session go on at another server only if that still stores the password
+// that was the current one at the session's login. Endpoints of earlier releases read only the digest of both passwords.
 static bool report_account(int plugin, struct login_channel *channel, const struct login *login) {
+    const struct server_text current = {.at = login->stored_password, .length = login->stored_length};
+    const struct server_text retained = {.at = login->retained_password, .length = login->retained_length};
+    const struct server_text none = {.at = ""};
     struct {
         char mark[8];
         uint8_t flags;
-        XXH128_canonical_t digest;
-    } report = {.mark = {'c', 'a', 'r', 'i', 'l', 'l', 'o', 'n'}};
+        XXH128_canonical_t both, current, retained;
+    } report = {.mark = {'c', 'a', 'r', 'i', 'l', 'l', 'o', 'n'},
+                .both = digest_of(plugin, current, retained),
+                .current = digest_of(plugin, current, none),
+                .retained = digest_of(plugin, retained, none)};
     report.flags = (*login_server.requires_secure_transport ? REQUIRES_SECURE_TRANSPORT : 0) |
-                   (strcmp(login->acts_as, login->user) != 0 ? IS_PROXY : 0);
-    const uint64_t retained = XXH3_64bits_withSeed(login->retained_password, login->retained_length, (uint64_t)plugin);
-    XXH128_canonicalFromHash(&report.digest, XXH3_128bits_withSeed(login->stored_password, login->stored_length, retained));
+                   (strcmp(login->acts_as, login->user) != 0 ? IS_PROXY : 0) | (retained.length > 0 ? RETAINS_PASSWORD : 0);
     return channel->write_packet(channel, (const unsigned char *)&report, sizeof report) == 0;
 }
 

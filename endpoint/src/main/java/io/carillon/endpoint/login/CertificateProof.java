@@ -13,6 +13,7 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -43,11 +44,12 @@ public final class CertificateProof {
         return shown != null && shown.length > 0 && shown[0] instanceof final X509Certificate own ? new CertificateProof(own) : null;
     }
 
-    /** The OK's text for a client that logged into {@code account} by {@code plugin}; empty: there is no proof for it. */
-    public byte[] text(final String account, final String plugin, final Credentials credentials, final byte[] scramble) {
-        final Optional<byte[]> hash = switch (plugin) {
-            case "client_ed25519" -> ED25519.matcher(account).results().map(key -> Base64.getDecoder().decode(key.group(1))).findFirst();
-            case "parsec" -> PARSEC.matcher(account).results().map(CertificateProof::parsecHash).findFirst();
+    /** The OK's text for a client that logged into {@code account} by {@code exchange}; empty: there is no proof for it. */
+    public byte[] text(final String account, final PasswordExchange exchange, final Credentials credentials, final byte[] scramble) {
+        final String used = Objects.requireNonNullElse(AccountDefinition.read(account).passwordOf(exchange), "");
+        final Optional<byte[]> hash = switch (exchange.plugin()) {
+            case "client_ed25519" -> ED25519.matcher(used).results().map(key -> Base64.getDecoder().decode(key.group(1))).findFirst();
+            case "parsec" -> PARSEC.matcher(used).results().map(CertificateProof::parsecHash).findFirst();
             default -> NATIVE.matcher(account).results().map(its -> HexFormat.of().parseHex(its.group(1))).filter(credentials::fits)
                 .findFirst();
         };

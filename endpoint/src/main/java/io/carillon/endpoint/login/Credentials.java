@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.HexFormat;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With MariaDB's {@code mysql_native_password} the client's own answer gives the secret for another login, once the hash is known that
  * servers store; it stays here, and is overwritten at the end. For other passwords the endpoint vouches, and keeps a digest of the
- * account by which it notices that the password has changed.
+ * stored hash by which it notices that the password has changed. Several accounts can have one user and one password, so the name of
+ * the account is kept in both cases.
  */
 public final class Credentials {
     public static final String NATIVE = "mysql_native_password";
@@ -40,10 +43,12 @@ public final class Credentials {
     private final byte[] scramble;
     private final byte[] proof;
     private byte @Nullable [] secret;
-    /** Of the account as it was at the login; null: not known, so the endpoint cannot vouch. */
-    private volatile byte @Nullable [] digest;
+    /** User and host; null: the server has not told them, so no other server can be trusted to have chosen the same account. */
+    private volatile @Nullable String account;
+    /** Of the stored password, in each form that a server may report; empty: not known, so the endpoint cannot vouch. */
+    private volatile Set<String> digests = Set.of();
     /** Of an account whose password has a salt, as {@link SaltedPasswords} makes it; null: there is none. */
-    private volatile byte @Nullable [] datedDigest;
+    private volatile @Nullable String datedDigest;
 
     private Credentials(final LoginPacket login, final Transport transport, final ServerKind kind, final Way way, final byte[] scramble,
         final byte[] proof) {
@@ -60,9 +65,9 @@ public final class Credentials {
         return new Credentials(login, transport, ServerKind.MARIADB, Way.NATIVE_PROOF, scramble, proof);
     }
 
-    static Credentials vouched(final LoginPacket login, final Transport transport, final ServerKind kind, final byte @Nullable [] digest) {
+    static Credentials vouched(final LoginPacket login, final Transport transport, final ServerKind kind, final Set<String> digests) {
         final Credentials credentials = new Credentials(login, transport, kind, Way.VOUCHED, NONE, NONE);
-        credentials.digest = digest;
+        credentials.digests = digests;
         return credentials;
     }
 
@@ -80,21 +85,29 @@ public final class Credentials {
         return way == Way.VOUCHED || way == Way.OWN && kind == ServerKind.MYSQL;
     }
 
-    /** Tells whether a login by the client's {@code plugin} becomes reusable by {@link SaltedPasswords#keepAccount}. */
-    public boolean needsAccount(final String plugin) {
-        return kind == ServerKind.MARIADB && way == Way.VOUCHED && VOUCHED_IN_MARIADB.contains(plugin);
+    /**
+     * Tells whether a server's request for the client's {@code plugin} can be answered without the client. Where the endpoint vouches, the
+     * server takes any answer. Elsewhere the plugin refuses a native proof by its length, and MariaDB tries the account's next password.
+     */
+    boolean canAnswer(final String plugin) {
+        return kind == ServerKind.MYSQL || NATIVE.equals(plugin) || VOUCHED_IN_MARIADB.contains(plugin);
     }
 
-    /** {@code definition} is that of the account, as MariaDB has shown it directly after the login. */
-    void keepAccount(final String definition) {
-        digest = digest(definition);
+    /** {@code name} is that of the account, as the server has told it directly after the login. */
+    public void keepAccount(final @Nullable String name) {
+        account = name;
     }
 
-    void keepDatedDigest(final byte @Nullable [] dated) {
+    /** {@code clause} is the one of {@link AccountDefinition#passwords} that has let the client in. */
+    void keepPassword(final String clause) {
+        digests = Set.of(digest(clause));
+    }
+
+    void keepDatedDigest(final @Nullable String dated) {
         datedDigest = dated;
     }
 
-    byte @Nullable [] datedDigest() {
+    @Nullable String datedDigest() {
         return datedDigest;
     }
 
@@ -103,17 +116,17 @@ public final class Credentials {
         return Texts.hexadecimal(login.user(), "utf8mb4");
     }
 
-    boolean hasAccount(final String definition) {
-        return hasDigest(digest(definition));
+    boolean isOfAccount(final @Nullable String name) {
+        return name != null && name.equals(account);
     }
 
-    boolean hasDigest(final byte @Nullable [] other) {
-        final byte[] own = digest;
-        return own != null && Arrays.equals(own, other);
+    /** Tells whether the password is among those with the {@code stored} digests. */
+    boolean hasPasswordAmong(final Collection<String> stored) {
+        return stored.stream().anyMatch(digests::contains);
     }
 
-    static byte[] digest(final String definition) {
-        return hash("SHA-256", definition.getBytes(StandardCharsets.UTF_8));
+    static String digest(final String text) {
+        return HexFormat.of().formatHex(hash("SHA-256", text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Tells whether another server can be logged into without asking for anything more. */
@@ -123,7 +136,7 @@ public final class Credentials {
 
     /** Tells whether another server can ever be logged into. */
     public boolean isReusable() {
-        return way != Way.VOUCHED || digest != null;
+        return way != Way.VOUCHED || !digests.isEmpty();
     }
 
     /** Tries a stored hash of the password's hash. False: it is another account's, or of another password. */
@@ -163,7 +176,8 @@ public final class Credentials {
     Credentials forOneLogin() {
         final Credentials copy = new Credentials(login, transport, kind, way, scramble, proof);
         copy.secret = secret == null ? null : secret.clone();
-        copy.digest = digest;
+        copy.account = account;
+        copy.digests = digests;
         copy.datedDigest = datedDigest;
         return copy;
     }

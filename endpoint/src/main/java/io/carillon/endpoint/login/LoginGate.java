@@ -12,7 +12,6 @@ import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.Greeting;
 import io.carillon.endpoint.protocol.LoginPacket;
 import io.carillon.endpoint.protocol.ServerKind;
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Judges what MariaDB cannot, since it sees the endpoint's process at its Unix socket: whether the client's transport is secure enough,
  * and whether the account lets in that process instead of the client. Asks in the new session, before the client can say anything there.
- * With MySQL the plugin answers both within the login ({@link AccountReport}).
+ * With MySQL the plugin answers both within the login ({@link AccountReport}). Both kinds are asked which account they have chosen.
  *
  * <p><b>Threading:</b> the client's event loop.
  */
@@ -29,6 +28,10 @@ public final class LoginGate extends OwnCommands {
     public static final String TRANSPORT = "SET session_track_schema=IF(@@global.require_secure_transport,2,1)";
     /** Needs no privilege. */
     public static final String ACCOUNT = "SHOW CREATE USER";
+    /** MySQL reads a table for {@link #ACCOUNT}, which could begin a transaction. */
+    public static final String NAME = "SELECT CAST(CURRENT_USER() AS BINARY) LIMIT 1";
+    /** Gives {@code FOUND_ROWS()} the value of a new session again, after {@link #NAME}. */
+    public static final String NO_ROWS = "SELECT 1 LIMIT 0";
     public static final ErrorPacket INSECURE = new ErrorPacket(ErrorPacket.INSECURE_TRANSPORT, "08004",
         "The server has require_secure_transport=ON: connect with TLS");
     private static final int UNKNOWN_VARIABLE = 1193;
@@ -88,8 +91,17 @@ public final class LoginGate extends OwnCommands {
 
     /** {@code read} gets the definition of the session's account. Empty: the server has no accounts; null: it does not tell. */
     public static void readAccount(final ServerConnection server, final Consumer<@Nullable String> read) {
+        ask(server, ACCOUNT, read);
+    }
+
+    /** {@code read} gets the name of the session's account in MySQL; null: the server does not tell. */
+    public static void readName(final ServerConnection server, final Consumer<@Nullable String> read) {
+        ask(server, NAME, read);
+    }
+
+    private static void ask(final ServerConnection server, final String query, final Consumer<@Nullable String> read) {
         final Command[] asked = new Command[1];
-        server.rows(ACCOUNT, rows -> {
+        server.rows(query, rows -> {
             if (rows != null && !rows.isEmpty()) {
                 read.accept(rows.getFirst().getFirst());
             } else if (Conflicts.isUnavailable(asked[0].errorCode)) {
@@ -101,38 +113,53 @@ public final class LoginGate extends OwnCommands {
         asked[0] = server.open().getLast();
     }
 
+    /**
+     * Makes {@code credentials} remember what a later login compares. {@code account} is what {@link #readAccount} has given at
+     * {@code server}, after {@code exchange}.
+     */
+    public static void keepAccount(final ServerConnection server, final Credentials credentials, final PasswordExchange exchange,
+        final @Nullable String account, final SaltedPasswords salted, final Runnable kept) {
+        final AccountDefinition definition = account == null ? null : AccountDefinition.read(account);
+        credentials.keepAccount(definition == null ? null : definition.name());
+        final String password = definition == null ? null : definition.passwordOf(exchange);
+        if (definition == null || password == null) {
+            kept.run();
+        } else {
+            salted.keepPassword(credentials, definition, password, server.member, server.link().channel().eventLoop(), kept);
+        }
+    }
+
     /** {@code judged} gets the refusal of the account that a second login with {@code credentials} has got at {@code server}, or null. */
     static void judgeAccount(final ServerConnection server, final Credentials credentials, final SaltedPasswords salted,
         final Consumer<@Nullable ErrorPacket> judged) {
         final String user = credentials.login.userName();
-        if (credentials.isVouched()) {
-            readAccount(server, account -> {
-                if (account != null && credentials.hasAccount(account)) {
-                    judged.accept(null);
-                } else if (account == null || !SaltedPasswords.hasSalt(account)) {
-                    judged.accept(changed(user));
-                } else {
-                    salted.findDatedDigest(credentials, account, server.member, server.link().channel().eventLoop(), dated -> {
-                        if (!server.isClosed()) {
-                            judged.accept(refusalOfOtherHash(credentials, dated));
-                        }
-                    });
-                }
-            });
-        } else if (server.mapsSystemUsers) {
-            readAccount(server, account -> judged.accept(refusal(user, account)));
-        } else {
-            judged.accept(null);
-        }
+        readAccount(server, account -> {
+            final AccountDefinition definition = account == null ? null : AccountDefinition.read(account);
+            if (definition == null || !credentials.isOfAccount(definition.name())) {
+                judged.accept(changed(user));
+            } else if (!credentials.isVouched()) {
+                judged.accept(server.mapsSystemUsers ? refusal(user, account) : null);
+            } else if (credentials.hasPasswordAmong(definition.passwords().stream().map(Credentials::digest).toList())) {
+                judged.accept(null);
+            } else if (definition.saltedKeys().isEmpty()) {
+                judged.accept(changed(user));
+            } else {
+                salted.findDatedDigest(credentials, definition, server.member, server.link().channel().eventLoop(), dated -> {
+                    if (!server.isClosed()) {
+                        judged.accept(refusalOfOtherHash(credentials, dated));
+                    }
+                });
+            }
+        });
     }
 
-    private static @Nullable ErrorPacket refusalOfOtherHash(final Credentials credentials, final byte @Nullable [] dated) {
+    private static @Nullable ErrorPacket refusalOfOtherHash(final Credentials credentials, final @Nullable String dated) {
         final String user = credentials.login.userName();
         if (dated == null || credentials.datedDigest() == null) {
             return denied(user, ": this server stores another hash for the account, and mysql.global_priv has not shown that the password"
                 + " is the same");
         }
-        return Arrays.equals(dated, credentials.datedDigest()) ? null : changed(user);
+        return dated.equals(credentials.datedDigest()) ? null : changed(user);
     }
 
     /** The refusal of an account, as {@link #readAccount} gave it, that may have let in an endpoint's process; null: it has not. */

@@ -11,6 +11,9 @@ import io.carillon.endpoint.protocol.ServerKind;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,8 @@ public final class PasswordExchange {
     private byte[] scramble = NONE;
     private byte[] proof = NONE;
     private boolean hasProof;
+    /** How often the server has asked by each of the client's plugins. */
+    private final Map<String, Integer> questions = new HashMap<>(2);
     private boolean wantsClearPassword;
     private @Nullable AccountReport report;
 
@@ -51,6 +56,7 @@ public final class PasswordExchange {
     public void greeted(final byte[] itsScramble) {
         scramble = itsScramble;
         report = null;
+        questions.clear();
     }
 
     /** The client's first packet. */
@@ -69,6 +75,7 @@ public final class PasswordExchange {
         final ByteBuf in = payload.slice();
         if (in.readableBytes() > 1 && in.readUnsignedByte() == OkPacket.END_HEADER) {
             plugin = new String(Packets.readToZero(in), StandardCharsets.US_ASCII);
+            questions.merge(plugin, 1, Integer::sum);
             scramble = ByteBufUtil.getBytes(in, in.readerIndex(), Math.min(in.readableBytes(), Greeting.SCRAMBLE_LENGTH));
         }
         wantsClearPassword = isSha2Step(payload, Sha2Password.FULL_AUTHENTICATION);
@@ -102,6 +109,11 @@ public final class PasswordExchange {
         return plugin;
     }
 
+    /** How many of the account's passwords with that plugin MariaDB has tried in vain. */
+    int failedAttempts() {
+        return questions.getOrDefault(plugin, 1) - 1;
+    }
+
     /** Tells whether the client has shown any password. */
     public boolean hasProof() {
         return hasProof;
@@ -119,9 +131,9 @@ public final class PasswordExchange {
     /** A server of that {@code kind} has accepted {@code login}. */
     public Credentials credentials(final LoginPacket login, final Transport transport, final ServerKind kind) {
         if (kind == ServerKind.MYSQL) {
-            return Credentials.vouched(login, transport, kind, report == null ? null : report.digest());
+            return Credentials.vouched(login, transport, kind, report == null ? Set.of() : report.current());
         }
         return isNative() ? Credentials.ofNativeProof(login, transport, scramble, proof)
-            : Credentials.vouched(login, transport, kind, null);
+            : Credentials.vouched(login, transport, kind, Set.of());
     }
 }

@@ -153,10 +153,9 @@ public final class ServerLogin implements ServerConnection.Login {
         }
     }
 
-    /** Where the endpoint vouches, the server takes any answer. */
     private void answerAnew(final ServerConnection from, final ByteBuf request, final int sequence) {
         final String plugin = new String(Packets.readToZero(request), StandardCharsets.US_ASCII);
-        if (!Credentials.NATIVE.equals(plugin) && from.kind != ServerKind.MYSQL && !credentials.needsAccount(plugin)) {
+        if (!credentials.canAnswer(plugin)) {
             from.end("it wants a login by " + plugin + ", " + NEEDS_CLIENT);
             return;
         }
@@ -183,10 +182,12 @@ public final class ServerLogin implements ServerConnection.Login {
                     judged(from, refusal);
                 }
             });
-        } else if (reported == null || !credentials.hasDigest(reported.digest())) {
+        } else if (reported == null || !credentials.hasPasswordAmong(reported.stored())) {
             judged(from, LoginGate.changed(login.userName()));
+        } else if (reported.requiresSecureTransport() && credentials.transport == Transport.CLEAR) {
+            judged(from, LoginGate.INSECURE);
         } else {
-            judged(from, reported.requiresSecureTransport() && credentials.transport == Transport.CLEAR ? LoginGate.INSECURE : null);
+            LoginGate.readName(from, name -> judged(from, credentials.isOfAccount(name) ? null : LoginGate.changed(login.userName())));
         }
     }
 

@@ -261,12 +261,12 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
     }
 
     private void lookAtAccount(final ServerConnection from, final Credentials credentials, final OkPacket ok) {
-        final CertificateProof certificate = exchange.hasProof() && from.kind == ServerKind.MARIADB ? CertificateProof.of(channel) : null;
-        final boolean needsAccount = credentials.needsAccount(exchange.plugin());
-        if (!from.mapsSystemUsers && certificate == null && !needsAccount) {
-            admit(from, credentials, ok, NONE);
+        if (from.kind == ServerKind.MYSQL) {
+            LoginGate.readName(from, credentials::keepAccount);
+            from.query(LoginGate.NO_ROWS, done -> admit(from, credentials, ok, NONE));
             return;
         }
+        final CertificateProof certificate = exchange.hasProof() ? CertificateProof.of(channel) : null;
         LoginGate.readAccount(from, account -> {
             final ErrorPacket refusal = from.mapsSystemUsers ? LoginGate.refusal(credentials.login.userName(), account) : null;
             if (refusal != null) {
@@ -274,13 +274,9 @@ final class ClientLogin extends ChannelInboundHandlerAdapter implements ServerCo
                 return;
             }
             final byte[] text = certificate == null || account == null ? NONE
-                : certificate.text(account, exchange.plugin(), credentials, firstScramble);
-            if (needsAccount && account != null) {
-                sessions.saltedPasswords().keepAccount(credentials, account, from.member, channel.eventLoop(),
-                    () -> admit(from, credentials, ok, text));
-            } else {
-                admit(from, credentials, ok, text);
-            }
+                : certificate.text(account, exchange, credentials, firstScramble);
+            LoginGate.keepAccount(from, credentials, exchange, account, sessions.saltedPasswords(),
+                () -> admit(from, credentials, ok, text));
         });
     }
 

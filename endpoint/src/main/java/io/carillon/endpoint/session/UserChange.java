@@ -171,25 +171,25 @@ final class UserChange {
         return exchange.credentials(login, transport, kind);
     }
 
-    /** The server has agreed. The client's commands wait until it is clear that it did not mean the endpoint. */
+    /** The server has agreed. The client's commands wait until it is clear which account it has chosen. */
     void admit(final ClientSession session) {
         final ServerConnection server = session.server();
         final Credentials credentials = session.credentials();
-        final boolean needsAccount = credentials.needsAccount(exchange.plugin());
-        if (!server.mapsSystemUsers && !needsAccount) {
-            session.sessions().log().loggedIn(credentials, exchange.plugin());
+        final int turn = session.hold(SessionPhase.CHANGING_USER);
+        if (kind == ServerKind.MYSQL) {
+            LoginGate.readName(server, name -> {
+                credentials.keepAccount(name);
+                resume(session, turn);
+            });
             return;
         }
-        final int turn = session.hold(SessionPhase.CHANGING_USER);
         LoginGate.readAccount(server, account -> {
             final ErrorPacket refusal = server.mapsSystemUsers ? LoginGate.refusal(login.userName(), account) : null;
             if (refusal != null) {
                 session.end(refusal.message());
-            } else if (needsAccount && account != null) {
-                session.sessions().saltedPasswords().keepAccount(credentials, account, server.member, session.loop(),
-                    () -> resume(session, turn));
             } else {
-                resume(session, turn);
+                LoginGate.keepAccount(server, credentials, exchange, account, session.sessions().saltedPasswords(),
+                    () -> resume(session, turn));
             }
         });
     }

@@ -65,11 +65,23 @@ final class LoginGateTest {
         }
     }
 
+    @Test
+    void aSessionDoesNotGoOnAsAnotherAccountWithItsPassword() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            final MockAnswer twin = MockAnswer.rows("CREATE USER `app`@`10.0.0.%`");
+            bed.server(2).answers(LoginGate.ACCOUNT, twin, twin);
+            assertEquals("[1]", client.query("SELECT 1"));
+            bed.dies(1);
+            assertEquals(SessionClient.LOST, client.query("SELECT 1"));
+        }
+    }
+
     /** The endpoint could not see a change of users in packets that it cannot read. */
     @Test
     void compressionAndUnknownCapabilitiesAreNotPassedOn() throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.connect()) {
-            assertEquals("ok", client.login(SessionClient.MODERN | Capability.COMPRESS | ~Capability.OFFERED));
+            assertEquals("ok", client.login(SessionClient.MODERN | Capability.COMPRESS | ~Capability.OFFERED
+                | Capability.QUERY_ATTRIBUTES));
             assertEquals(SessionClient.MODERN, bed.server(1).capabilities);
         }
     }

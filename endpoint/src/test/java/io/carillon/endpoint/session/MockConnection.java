@@ -4,6 +4,7 @@
 package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.login.Credentials;
+import io.carillon.endpoint.login.LoginGate;
 import io.carillon.endpoint.login.Sha2Password;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.CommandType;
@@ -389,6 +390,8 @@ final class MockConnection {
             its.give(this);
         } else if (account.matches()) {
             account(new String(HexFormat.of().parseHex(account.group(1)), StandardCharsets.UTF_8));
+        } else if (command.equals(LoginGate.ACCOUNT)) {
+            MockAnswer.rows("CREATE USER `" + user + "`@`%`").give(this);
         } else if (command.startsWith("SELECT")) {
             MockAnswer.rows("1").give(this);
         } else {

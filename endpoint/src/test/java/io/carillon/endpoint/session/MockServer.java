@@ -7,6 +7,7 @@ import io.carillon.endpoint.keys.KeyStep;
 import io.carillon.endpoint.leftovers.Leftovers;
 import io.carillon.endpoint.leftovers.Warnings;
 import io.carillon.endpoint.login.Credentials;
+import io.carillon.endpoint.login.LoginGate;
 import io.carillon.endpoint.state.SessionInquiry;
 import io.carillon.endpoint.state.SessionState;
 import java.io.IOException;
@@ -160,7 +161,7 @@ final class MockServer implements AutoCloseable {
     // ---- for its connections
 
     synchronized void receive(final MockConnection connection, final String command) {
-        if (INQUIRIES.containsKey(command) || Warnings.QUESTIONS.contains(command)) {
+        if (INQUIRIES.containsKey(command) || Warnings.QUESTIONS.contains(command) || command.equals(LoginGate.ACCOUNT)) {
             return;
         }
         received.add(command.startsWith(SessionState.TRACK) ? "track" : command);

@@ -63,7 +63,8 @@ final class SaltedPasswordsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {PARSEC, "caching_sha2_password USING '$A$005$it''s\\%1$.14s%1$s'", "ed25519 USING 'same' OR " + PARSEC})
+    @ValueSource(strings = {PARSEC, PARSEC + " OR caching_sha2_password USING '$A$005$it''s\\%1$.14s%1$s'",
+        "ed25519 USING 'same' OR " + PARSEC})
     void aSessionMovesToAnotherHashOfTheSameTime(final String clause) throws Exception {
         try (SessionBed bed = new SessionBed(directory)) {
             account(bed, 1, clause, stored(1, SET_AT, NOW));
@@ -82,11 +83,11 @@ final class SaltedPasswordsTest {
     }
 
     @Test
-    void anotherChangeOfTheAccountEndsTheSession() throws Exception {
+    void aChangeThatLeavesThePasswordAloneKeepsTheSession() throws Exception {
         try (SessionBed bed = new SessionBed(directory)) {
             account(bed, 1, PARSEC, stored(1, SET_AT, NOW));
             account(bed, 2, PARSEC + " PASSWORD EXPIRE NEVER", stored(2, SET_AT, NOW));
-            assertEnded(afterFailover(bed));
+            assertEquals("[1]", afterFailover(bed));
         }
     }
 
