@@ -137,6 +137,17 @@ def haproxy_checks(control):
     return {}
 
 
+def test_client_gets_the_guards_refusal_and_keeps_its_session(endpoint):
+    """The number 1180 otherwise means an unknown outcome, for which the endpoint suspects its server."""
+    with endpoint.connect(user='app', password=PASSWORD, database='shop') as connection, connection.cursor() as cursor:
+        for statement in ('create table stock (id int primary key)', 'insert into stock values (1)', 'create temporary table own (a int)'):
+            cursor.execute(statement)
+        with pytest.raises(pymysql.MySQLError, match=r'1180, .Carillon refuses this: '):
+            cursor.execute('alter table stock add code char(36) default uuid()')
+        cursor.execute('select * from stock union all select * from own')
+        assert cursor.fetchall() == ((1,),)
+
+
 def test_haproxy_checks_pass_and_block_no_host(endpoint, place):
     forms = {'anonymous': '', 'user': 'user probe', 'pre41': 'user probe pre-41', 'post41': 'user probe post-41',
              'denied': 'user app', 'denied41': 'user app pre-41'}

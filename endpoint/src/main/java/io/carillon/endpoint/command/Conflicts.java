@@ -4,6 +4,7 @@
 package io.carillon.endpoint.command;
 
 import io.carillon.endpoint.protocol.ErrorPacket;
+import org.jspecify.annotations.Nullable;
 
 /** Which errors say that the cluster, and not the client, is in the way. */
 public final class Conflicts {
@@ -11,7 +12,8 @@ public final class Conflicts {
     private static final int SHUTDOWN = 1053;
     private static final int NORMAL_SHUTDOWN = 1077;
     private static final int LOCK_WAIT_TIMEOUT = 1205;
-    private static final int ERROR_DURING_COMMIT = 1180; // the group's verdict did not arrive
+    private static final int ERROR_DURING_COMMIT = 1180; // the group's verdict did not arrive, or the guard refuses
+    private static final String REFUSED_BY_GUARD = "Carillon refuses this:";
 
     private Conflicts() {
     }
@@ -25,6 +27,11 @@ public final class Conflicts {
     public static boolean isUnavailable(final int code) {
         return code == UNKNOWN_COMMAND || code == SHUTDOWN || code == NORMAL_SHUTDOWN || code == ERROR_DURING_COMMIT
             || code == ErrorPacket.CONNECTION_KILLED || code == ErrorPacket.SESSION_KILLED;
+    }
+
+    /** No node has run the statement, and no other server would: the number of this error is no sign of an unknown outcome. */
+    public static boolean isRefusalOfGuard(final @Nullable ErrorPacket error) {
+        return error != null && error.code() == ERROR_DURING_COMMIT && error.message().startsWith(REFUSED_BY_GUARD);
     }
 
     /** Such a server did nothing of the statement. The other errors also follow what the group has committed. */

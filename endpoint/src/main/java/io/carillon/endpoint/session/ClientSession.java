@@ -446,7 +446,8 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     public @Nullable ByteBuf error(final Command command, final ByteBuf in, final int packet, final int payloadLength) {
         if (command.bodyLength > 0 || command.given > 0 || command.isBegun || command.attempts > TransactionReplay.ATTEMPTS_MAX
             || !Conflicts.isRepeatable(command.errorCode)
-                && !ReadOnlyRefusal.canBeHidden(this, command, in.slice(packet, Packets.HEADER_LENGTH + payloadLength))) {
+                && !ReadOnlyRefusal.canBeHidden(this, command, in.slice(packet, Packets.HEADER_LENGTH + payloadLength))
+            || Conflicts.isRefusalOfGuard(ErrorPacket.read(in.slice(packet + Packets.HEADER_LENGTH, payloadLength)))) {
             return null;
         }
         final byte[] error = new byte[Packets.HEADER_LENGTH + payloadLength];

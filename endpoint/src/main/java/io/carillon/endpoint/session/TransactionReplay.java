@@ -119,7 +119,7 @@ final class TransactionReplay {
         session.sender().answered(done);
         if (commands.get(nth).isAnsweredLike(done)) {
             next(nth + 1);
-        } else if (Conflicts.isUnavailable(done.errorCode)) {
+        } else if (Conflicts.isUnavailable(done.errorCode) && !Conflicts.isRefusalOfGuard(done.refusal)) {
             server.end("it answers with error " + done.errorCode);
         } else if (Conflicts.isConflict(done.errorCode) && attempts < ATTEMPTS_MAX) {
             afterConflict(attempts);

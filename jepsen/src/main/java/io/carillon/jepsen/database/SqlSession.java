@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** A session of a server that speaks MySQL's protocol. */
 public final class SqlSession implements Session {
@@ -21,6 +22,9 @@ public final class SqlSession implements Session {
     private static final Set<Integer> DEFINED_ALREADY = Set.of(1060, 1091);
 
     private static final int NOT_READY = 1047;
+
+    /** An error of MariaDB's guard, behind the driver's prefix. Its number 1180 otherwise stands for an unknown outcome. */
+    private static final Pattern REFUSED_BY_GUARD = Pattern.compile("(\\(conn=\\d+\\) )?Carillon refuses this:");
 
     /** What does not return a value. */
     private interface Action {
@@ -124,7 +128,7 @@ public final class SqlSession implements Session {
                 return;
             }
             rollbackAfterError();
-            throw new Refusal(ROLLED_BACK.contains(e.getErrorCode()) ? Refusal.Outcome.FAILED : Refusal.Outcome.UNKNOWN, words(e));
+            throw new Refusal(hadNoEffect(e) ? Refusal.Outcome.FAILED : Refusal.Outcome.UNKNOWN, words(e));
         }
     }
 
@@ -133,7 +137,7 @@ public final class SqlSession implements Session {
         try {
             connection.commit();
         } catch (final SQLException e) {
-            if (!ROLLED_BACK.contains(e.getErrorCode())) {
+            if (!hadNoEffect(e)) {
                 close();
                 throw new Refusal(Refusal.Outcome.UNKNOWN, words(e));
             }
@@ -185,6 +189,10 @@ public final class SqlSession implements Session {
             rollbackAfterError();
             throw new Refusal(e.getErrorCode() == NOT_READY ? Refusal.Outcome.CLOSED : Refusal.Outcome.FAILED, words(e));
         }
+    }
+
+    static boolean hadNoEffect(final SQLException e) {
+        return ROLLED_BACK.contains(e.getErrorCode()) || REFUSED_BY_GUARD.matcher(String.valueOf(e.getMessage())).lookingAt();
     }
 
     private static String words(final SQLException e) {
