@@ -6,6 +6,7 @@ import os
 import signal
 import socket
 import struct
+import subprocess
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -15,9 +16,9 @@ from pathlib import Path
 import pymysql
 import pytest
 
-from rig import until
-from rig.endpoints import drain
-from rig.server_kind import IS_MYSQL
+from rig import mysql, until
+from rig.endpoints import HOST, drain
+from rig.server_kind import IS_MYSQL, numbers
 
 DEADLOCK, READ_ONLY, SESSION_ENDED, GONE = 1213, 1290, 1927, (2006, 2013)
 COM_BINLOG_DUMP = 0x12
@@ -248,6 +249,57 @@ def test_open_transaction_is_replayed_and_lock_holder_ends(shop):
             assert error_of(rival, 'select id from counter for update nowait') == (3572 if IS_MYSQL else 1205)
             sql(buyer, 'commit')
     assert shop.tickets() == [0]
+
+
+@contextmanager
+def handed_over(shop):
+    """A client of the next writer. The command that drains waits until the former writer's clients have left."""
+    with ThreadPoolExecutor(1) as thread:
+        draining = thread.submit(drain, shop.cluster, shop.writer)
+        try:
+            until(lambda: shop.present_writer(shop.others[0]) != shop.writer, 'the next writer has begun')
+            with shop.connect(shop.others[0]) as client:
+                yield client
+            draining.result()
+        finally:
+            drain(shop.cluster, shop.writer, '--off')
+
+
+def test_transactions_that_only_read_finish_on_a_drained_writer(shop):
+    """All rows change meanwhile, so no replay could give these results. The dump's large table is in the midst of its rows."""
+    rows, program = 20_000, mysql.HOME / 'bin/mysqldump' if IS_MYSQL else 'mariadb-dump'
+    shop.cluster.sql(shop.writer, f'use {shop.schema}', 'create table a_large (id int primary key, t varchar(1000))',
+                     f"insert into a_large select seq, repeat('x', 1000) from {numbers(1, rows)}", 'insert into ticket values (1, 7)',
+                     'create view tickets as select number from ticket')
+    command = [program, '--no-defaults', f'-h{HOST}', f'-P{shop.others[0].port}', '-uroot', '--single-transaction', '--routines',
+               '--events', '--skip-extended-insert', shop.schema]
+    with (subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as dump, shop.connect(shop.others[1]) as report,
+          shop.connect(shop.beside_writer) as declared, shop.connect(shop.others[1]) as buyer):
+        assert any(line.startswith('INSERT') for line in dump.stdout)
+        assert sql(report, 'set autocommit = 0', 'select number from ticket') == 7
+        assert sql(declared, 'start transaction read only', 'select number from tickets') == 7
+        assert sql(buyer, 'begin', 'select id from counter') == 1
+        with handed_over(shop) as client:
+            sql(client, 'update ticket set number = 8', 'delete from a_large where id % 1000 = 0')
+            assert sql(buyer, 'insert into ticket values (2, 9)', 'select @@wsrep_node_name') != f'n{shop.writer}'
+            sql(buyer, 'commit')
+            assert (sql(report, 'select sum(number) from ticket'), sql(declared, 'select sum(number) from tickets')) == (7, 7)
+            assert [sql(reader, 'commit', 'select sum(number) from ticket') for reader in (report, declared)] == [17, 17]
+            inserts = [line for line in dump.stdout if line.startswith('INSERT')]
+            assert (dump.wait(), len(inserts), inserts[-1]) == (0, rows + 1, 'INSERT INTO `ticket` VALUES (1,7);\n')
+
+
+@pytest.mark.parametrize('reading', [('set transaction isolation level serializable', 'begin', 'select id from counter'),
+                                     ('set session transaction isolation level serializable', 'begin', 'select id from counter'),
+                                     ('begin', 'select count(*) from ticket', 'select id from counter lock in share mode')],
+                         ids=['serializable', 'serializable-session', 'locking'])
+@pytest.mark.long
+def test_reader_takes_its_locks_to_the_next_writer(shop, reading):
+    with shop.connect(shop.others[1]) as reader:
+        sql(reader, *reading)
+        with handed_over(shop) as client:
+            assert sql(reader, 'select @@wsrep_node_name') != f'n{shop.writer}'
+            assert error_of(client, 'select id from counter for update nowait') == (3572 if IS_MYSQL else 1205)
 
 
 @pytest.mark.parametrize('sign_of_life', [lambda holder: holder.ping(reconnect=False), lambda holder: sql(holder, 'select row_count()')],

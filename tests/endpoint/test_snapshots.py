@@ -16,7 +16,8 @@ from rig.async_client import IN_TRANSACTION, AsyncClient
 from rig.endpoints import drain, writer
 from rig.server_kind import IS_MYSQL, is_understood, numbers
 
-pytestmark = pytest.mark.full
+# These tests are about replays, so an idle transaction that only reads is not left on a drained server.
+pytestmark = [pytest.mark.full, pytest.mark.endpoint_options(idle_read_timeout='0')]
 REFUSED = 1213
 LOST_VALUE = 1644
 FIX = 'select v from common.a'

@@ -349,7 +349,9 @@ async def perform(endpoints, event, happen):
 @pytest.fixture(scope='module')
 def nodes(shared_place):
     """The sidecars, and the endpoints."""
-    with services(shared_place, **options_of_servers(shared_place)) as external, running_endpoints(external.cluster) as running:
+    # The stories are about sessions that change their server, so an idle transaction that only reads is not left on a drained one.
+    with (services(shared_place, **options_of_servers(shared_place)) as external,
+          running_endpoints(external.cluster, idle_read_timeout='0') as running):
         yield external, running
 
 

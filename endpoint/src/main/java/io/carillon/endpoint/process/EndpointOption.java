@@ -29,6 +29,7 @@ public enum EndpointOption {
     CONNECTIONS_MAX("NUMBER", "2000", "clients at a time; further ones get error 1040"),
     HOLD("DURATION", "10s", "how long a statement waits while no server takes it"),
     REPLAY("on|off", "on", "replay transactions that lost a conflict"),
+    IDLE_READ_TIMEOUT("DURATION", "20s", "how long a transaction that only reads may stay idle on a former writer"),
     DRAIN_TIMEOUT("DURATION", "0", "how long clients may finish their transactions when the endpoint stops"),
     METRICS("ADDRESS", "off", "address at which anybody can read `/metrics`, and nothing else"),
     HTTP("ADDRESS", "off", "address for health checks, metrics and status by HTTP"),

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 public record EndpointSettings(@Nullable ListenAddress listen, @Nullable ListenAddress listenReads, @Nullable Path listenSocket,
     boolean oneWriter, Path server, @Nullable Path state, @Nullable ListenAddress peers, @Nullable ListenAddress advertise,
     @Nullable PeerFiles peerTls, boolean offersTls, @Nullable KeyFiles clientTls, AddressRanges proxyNetworks, int connectionsMax,
-    long holdMs, boolean replays, long drainTimeoutMs, @Nullable ListenAddress metrics, @Nullable ListenAddress http,
-    HttpSecrets httpSecrets, List<ListenAddress> seeds, String serverUser) {
+    long holdMs, boolean replays, long idleReadTimeoutMs, long drainTimeoutMs, @Nullable ListenAddress metrics,
+    @Nullable ListenAddress http, HttpSecrets httpSecrets, List<ListenAddress> seeds, String serverUser) {
     /** Read where the command line names no other file. */
     public static final Path USUAL_FILE = Path.of("/etc/carillon/endpoint.conf");
     private static final String CHOICE = "--state DIR, or state = DIR in the configuration file";
@@ -80,8 +80,8 @@ public record EndpointSettings(@Nullable ListenAddress listen, @Nullable ListenA
             advertise(values), peerTls(values), values.yes(EndpointOption.SSL), clientTls(values),
             networks(values),
             values.number(EndpointOption.CONNECTIONS_MAX, 1, CLIENTS_MAX), values.ms(EndpointOption.HOLD),
-            values.yes(EndpointOption.REPLAY), values.ms(EndpointOption.DRAIN_TIMEOUT), values.address(EndpointOption.METRICS),
-            values.address(EndpointOption.HTTP), httpSecrets(values), seeds,
+            values.yes(EndpointOption.REPLAY), values.ms(EndpointOption.IDLE_READ_TIMEOUT), values.ms(EndpointOption.DRAIN_TIMEOUT),
+            values.address(EndpointOption.METRICS), values.address(EndpointOption.HTTP), httpSecrets(values), seeds,
             seeds.isEmpty() ? System.getProperty("user.name") : values.text(EndpointOption.SERVER_USER));
     }
 

@@ -120,7 +120,7 @@ final class RunningEndpoint implements EndpointControl, AutoCloseable {
         // Clients of an endpoint that reaches nobody would wait for the writer, unless that is here.
         oneWriter = settings.oneWriter() && (peerTls != null || isForThisMachine(settings.peers()) || !settings.hasServer());
         links = new MemberLinks(server, peerTls, settings.hasServer() ? null : settings.serverUser());
-        sessions = new ClientSessions(new SessionSettings(oneWriter, settings.replays(), settings.holdMs(),
+        sessions = new ClientSessions(new SessionSettings(oneWriter, settings.replays(), settings.holdMs(), settings.idleReadTimeoutMs(),
             settings.connectionsMax(), settings.serverUser(), Boolean.getBoolean("carillon.endpoint.moves_always")), cluster, links,
             clientTls == null ? () -> selfSigned : clientTls);
         final int processors = Runtime.getRuntime().availableProcessors();

@@ -531,6 +531,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         } else if (command.isStatement() || command.type == CommandType.INIT_DB) {
             journal.add(command);
         }
+        route.admission().settled(command);
         if (present != null && !present.isClosed()) {
             seen = Math.max(seen, present.link().certified());
             if (mayHaveCommitted && !route.isReading()) {

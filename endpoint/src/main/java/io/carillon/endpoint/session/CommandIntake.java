@@ -202,7 +202,8 @@ final class CommandIntake implements CommandReader.Commands {
             new Failover(session, null, List.of()).begin();
             return;
         }
-        final Runnable detour = Kills.isKill(command) ? kills.detour(command, present) : session.route().detour(command, present);
+        final Runnable detour = Kills.isKill(command) ? kills.detour(command, present)
+            : session.route().detour(command, statement, present);
         if (detour != null) {
             waiting.putBack(bytes, isLast);
             detour.run();

@@ -64,7 +64,7 @@ public final class Rehearsal {
     private Rehearsal(final String systemUser, final ClusterSource real, final ServerLinks links, final String peerAddress,
         final EventLoop loop) {
         cluster = new RehearsalCluster(real, peerAddress);
-        sessions = new ClientSessions(new SessionSettings(true, true, HOLD_MS, 1, systemUser, false), cluster, links, () -> null,
+        sessions = new ClientSessions(new SessionSettings(true, true, HOLD_MS, 0, 1, systemUser, false), cluster, links, () -> null,
             new SessionLog(NOPLogger.NOP_LOGGER));
         this.loop = loop;
         done = loop.newPromise();

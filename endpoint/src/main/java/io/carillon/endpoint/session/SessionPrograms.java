@@ -324,7 +324,7 @@ final class SessionPrograms {
     }
 
     /** The text of a statement under the session's present settings; null where it is no statement, or was not kept. */
-    private @Nullable SqlText text(final Command command, final @Nullable PreparedStatement statement) {
+    @Nullable SqlText text(final Command command, final @Nullable PreparedStatement statement) {
         final Command prepare = statement != null ? statement.prepare : command.type == CommandType.QUERY ? command
             : session.server().preparing();
         final byte[] packet = command.isStatement() && prepare != null ? prepare.packet : null;

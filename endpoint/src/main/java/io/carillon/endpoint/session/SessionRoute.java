@@ -5,6 +5,7 @@ package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.cluster.Routing;
 import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.PreparedStatement;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.login.ServerLogin;
@@ -96,9 +97,9 @@ final class SessionRoute {
     }
 
     /** What has to happen first, while {@code command} waits; null: it goes to {@code present}. */
-    @Nullable Runnable detour(final Command command, final ServerConnection present) {
+    @Nullable Runnable detour(final Command command, final @Nullable PreparedStatement statement, final ServerConnection present) {
         final Runnable move = hasChosen ? null : move(command, present);
-        return move != null ? move : admission.detour(command, present);
+        return move != null ? move : admission.detour(command, statement, present);
     }
 
     private @Nullable Runnable move(final Command command, final ServerConnection present) {
@@ -140,7 +141,7 @@ final class SessionRoute {
                 && !command.mentions("persist");
     }
 
-    private boolean isDeclaredRead(final Command command) {
+    boolean isDeclaredRead(final Command command) {
         if (command.has(FOR_WRITER | SqlTraits.BEGIN_READ_ONLY)) {
             return !command.has(FOR_WRITER);
         }

@@ -7,6 +7,7 @@ import io.carillon.endpoint.cluster.Routing;
 import io.carillon.endpoint.cluster.TermRule;
 import io.carillon.endpoint.cluster.TermRule.Verdict;
 import io.carillon.endpoint.command.Command;
+import io.carillon.endpoint.command.PreparedStatement;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.protocol.CommandType;
 import io.carillon.endpoint.sql.ProgramEffects;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies {@link TermRule} to one session: its statements reach only the server whose term is open, and its connection leaves a closing
- * term as soon as it has nothing open.
+ * term as soon as it has nothing open but {@link SnapshotReads}.
  *
  * <p><b>Threading:</b> the client's event loop.
  */
@@ -35,6 +36,9 @@ final class WriterAdmission {
     private final ClientSessions sessions;
     private final SessionRoute route;
     private final boolean isNeeded;
+    private final SnapshotReads reads;
+    /** The catalog is being asked whether a program has left a named lock in the session. */
+    private boolean isAskingForLocks;
     /** While this is the latest view, {@link #admitted} takes any command. So an ordinary statement costs two comparisons. */
     private @Nullable ClusterView admittedIn;
     private @Nullable ServerConnection admitted;
@@ -53,18 +57,19 @@ final class WriterAdmission {
         this.session = session;
         this.sessions = sessions;
         this.route = route;
+        reads = new SnapshotReads(session);
         isNeeded = sessions.settings().oneWriter() && !sessions.settings().movesAlways();
     }
 
     /** What has to happen first, while {@code command} waits; null: it goes to {@code present}. */
-    @Nullable Runnable detour(final Command command, final ServerConnection present) {
+    @Nullable Runnable detour(final Command command, final @Nullable PreparedStatement statement, final ServerConnection present) {
         if (CommandType.readsBinaryLog(command.type)) {
             leave(present); // it never ends, and writes nothing
             return null;
         }
         final ClusterView view = sessions.cluster().view();
-        final Runnable detour = view == admittedIn && present == admitted || !isNeeded || route.isReading() ? null
-            : detour(command, view, present);
+        final Runnable detour = view == admittedIn && present == admitted || !isNeeded || route.isReading()
+            || reads.continuesWith(command, statement, present) ? null : detour(command, view, present);
         if (detour == null) {
             mayHoldLock |= command.has(LOCKS);
             programEffects = -1;
@@ -203,6 +208,15 @@ final class WriterAdmission {
         lookLater();
     }
 
+    /** The session's state has all that follows from the server's answer to {@code command}. */
+    void settled(final Command command) {
+        // A dump releases its read lock before its long queries, during which isBusy could not tell that.
+        mayHoldLock = mayHoldLock && (!command.isStatement() || session.state().pinnedWhileAlive() != null);
+        if (session.isInTransaction() && isNeeded && !route.isReading()) {
+            reads.answered(command);
+        }
+    }
+
     /** A command was answered. */
     void answered() {
         hasWaited = false;
@@ -229,6 +243,11 @@ final class WriterAdmission {
     private void review(final ClusterView view, final ServerConnection present) {
         final boolean isBusy = isBusy(present);
         final Verdict verdict = verdict(view, present, isBusy);
+        // A client that has forgotten its transaction must not keep a drain waiting.
+        if (reads.isFinishingAt(present)
+            && (verdict != Verdict.ABORT || TimeUnit.NANOSECONDS.toMillis(session.idleNs()) < sessions.settings().idleReadTimeoutMs())) {
+            return;
+        }
         if (verdict == Verdict.ABORT) {
             abort(present);
         } else if (verdict == Verdict.JOIN && isBusy) {
@@ -243,7 +262,29 @@ final class WriterAdmission {
             }
         } else if (present.link().term() != 0 && view.term().phase() == WriterTerm.Phase.CLOSING) {
             lookLater();
+            leaveIfOnlyReading(present);
         }
+    }
+
+    /** The next writer does not wait for such a transaction, and the end of the term does not fence it. */
+    private void leaveIfOnlyReading(final ServerConnection present) {
+        if (isAskingForLocks || !isOnlyReading(present)) {
+            return;
+        }
+        isAskingForLocks = true;
+        final long transaction = session.journal().transaction();
+        session.programs().beforeMove(present, effects -> session.loop().execute(() -> {
+            isAskingForLocks = false;
+            if ((effects & ProgramEffects.NAMED_LOCK) == 0 && transaction == session.journal().transaction() && isOnlyReading(present)) {
+                leave(present);
+                reads.finishAt(present);
+            }
+        }));
+    }
+
+    private boolean isOnlyReading(final ServerConnection present) {
+        return session.phase() == SessionPhase.SERVING && present == session.serverOrNull() && !present.isClosed()
+            && present.link().term() != 0 && !mayHoldLock && reads.canFinishAt(present);
     }
 
     /** The server rolls the transaction back, and {@link Failover} replays it at the writer. */

@@ -40,6 +40,8 @@ public final class SqlFacts {
     public static final long SAVEPOINT = 1L << 54;
     /** Runs SQL that is built at run time, on a server that has sequences. The scanner cannot know that, so the session adds it. */
     public static final long MAY_ASK_ANY_LASTVAL = 1L << 55;
+    /** Its own text may write or lock rows, or asks for other sessions' named locks. Views and programs may do so without this bit. */
+    public static final long WRITES_OR_LOCKS = 1L << 56;
 
     public static final long ALL = -1L << 40;
 

@@ -27,9 +27,11 @@ enum SqlFunction {
         utc_timestamp rand uuid uuid_short uuid_v4 uuid_v7 sys_guid random_bytes encrypt"""),
     /** The clock only without arguments. */
     UNIX_TIME(0, "unix_timestamp"),
-    /** Answers for its server only, or writes. */
+    /** Writes, or asks for named locks. */
+    OF_WRITER(SqlFacts.WRITES_OR_LOCKS, "is_free_lock is_used_lock nextval setval"),
+    /** Answers for its server only. */
     OF_SERVER(0, """
-        binlog_gtid_pos is_free_lock is_used_lock load_file master_gtid_wait master_pos_wait nextval setval
+        binlog_gtid_pos load_file master_gtid_wait master_pos_wait
         wsrep_sync_wait_upto_gtid gtid_subset gtid_subtract wait_for_executed_gtid_set source_pos_wait ps_current_thread_id
         ps_thread_id"""),
     /** Not a function, yet may stand before a parenthesis. */

@@ -138,11 +138,11 @@ public final class SqlScanner {
         return switch (verb) {
             case SELECT, VALUES, WITH -> rest(Rest.QUERY, SqlTraits.SELECTS | SqlFacts.QUERY | SqlFacts.HAS_QUERY);
             case TABLE -> rest(Rest.QUERY, SqlTraits.SELECTS | SqlFacts.QUERY | SqlFacts.HAS_QUERY | TABLE_FACTS);
-            case UPDATE, DELETE -> rest(Rest.TABLES, TABLE_FACTS);
+            case UPDATE, DELETE -> rest(Rest.TABLES, writing(TABLE_FACTS));
             case CHECKSUM -> rest(Rest.QUERY, TABLE_FACTS);
             case SAVEPOINT -> rest(Rest.QUERY, SqlFacts.SAVEPOINT);
             case RELEASE, SIGNAL, RESIGNAL -> rest(Rest.QUERY, 0);
-            case INSERT, REPLACE -> rest(Rest.ROWS, SqlTraits.INSERTS | TABLE_FACTS);
+            case INSERT, REPLACE -> rest(Rest.ROWS, writing(SqlTraits.INSERTS | TABLE_FACTS));
             case LOAD -> load();
             case SET -> set(nested);
             case BEGIN -> begin();
@@ -500,20 +500,25 @@ public final class SqlScanner {
             case TABLE, ROW -> (traits & SqlTraits.INSERTS) == 0 || !tokens.isOfMysql() ? traits
                 : traits | SqlFacts.SEVERAL_ROWS | SqlFacts.HAS_QUERY;
             case OPTIMIZER_TRACE, PROFILING, SESSION_STATUS -> isOwnName ? traits | SqlTraits.LOOKS_BACK : traits;
-            case INTO, UPDATE, DELETE, LOCK -> isOwnName ? traits : traits & ~SqlTraits.SELECTS;
-            case INSERT, REPLACE -> tokens.peek() == '(' ? traits : traits & ~SqlTraits.SELECTS; // else the function
+            case INTO -> isOwnName ? traits : traits & ~SqlTraits.SELECTS;
+            case UPDATE, DELETE, LOCK -> isOwnName ? traits : writing(traits);
+            case INSERT, REPLACE -> tokens.peek() == '(' ? traits : writing(traits); // else the function
             case SELECT -> traits | SqlFacts.HAS_QUERY | ((traits & SqlTraits.INSERTS) == 0 ? 0 : SqlFacts.SEVERAL_ROWS);
             case JOIN, STRAIGHT_JOIN -> traits | SqlFacts.HAS_QUERY;
             case FROM -> traits | SqlFacts.MAY_OPEN_TABLE;
             case RETURNING -> traits | SqlFacts.RETURNING;
             case OUTFILE, DUMPFILE -> last == SqlKeyword.INTO && (traits & SqlFacts.QUERY) != 0 ? traits | SqlTraits.SERVER_FILE : traits;
-            case SHARE -> last == SqlKeyword.FOR ? traits & ~SqlTraits.SELECTS : traits;
+            case SHARE -> last == SqlKeyword.FOR ? writing(traits) : traits;
             case VALUE -> last == SqlKeyword.NEXT ? traits | SqlTraits.SEQUENCE
                 : last == SqlKeyword.PREVIOUS ? traits | SqlTraits.SEQUENCE | SqlTraits.LOOKS_BACK : traits;
             case CURRENT_DATE, CURRENT_TIME, CURRENT_TIMESTAMP, LOCALTIME, LOCALTIMESTAMP, SYSDATE, UTC_DATE, UTC_TIME, UTC_TIMESTAMP ->
                 isOwnName ? traits : traits | SqlTraits.TIMES;
             default -> traits;
         };
+    }
+
+    private static long writing(final long traits) {
+        return traits & ~SqlTraits.SELECTS | SqlFacts.WRITES_OR_LOCKS;
     }
 
     /** A system variable is read, or written. */
@@ -548,8 +553,7 @@ public final class SqlScanner {
             return traits | SqlTraits.CALLS;
         }
         return switch (function) {
-            case OF_SERVER -> traits & ~SqlTraits.SELECTS;
-            case CONNECTION_ID -> traits & ~SqlTraits.SELECTS | function.traits;
+            case OF_SERVER, OF_WRITER, CONNECTION_ID -> traits & ~SqlTraits.SELECTS | function.traits;
             case GENERATED_KEY -> traits | function.traits | (tokens.hasArgument() || tokens.peek() == '?' ? SqlFacts.SETS_LAST_INSERT_ID
                 : tokens.peek() == ')' ? SqlFacts.ASKS_LAST_INSERT_ID : SqlFacts.SETS_LAST_INSERT_ID | SqlFacts.ASKS_LAST_INSERT_ID);
             case UNIX_TIME -> tokens.hasArgument() ? traits : traits | SqlTraits.TIMES;

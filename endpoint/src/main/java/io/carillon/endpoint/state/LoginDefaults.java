@@ -32,8 +32,8 @@ final class LoginDefaults implements SessionChanges {
     private static final String STEP = "auto_increment_increment";
     /** A session of MySQL keeps these when the cluster's size changes. */
     private static final List<String> OF_KEYS = List.of(STEP, KeyOffset.NAME);
-    private static final String ISOLATION = "transaction_isolation";
-    private static final String ISOLATION_BEFORE_11_1 = "tx_isolation";
+    static final String ISOLATION = "transaction_isolation";
+    static final String ISOLATION_BEFORE_11_1 = "tx_isolation";
 
     private final SystemVariables variables;
     private final KeyOffset keyOffset;
@@ -106,6 +106,10 @@ final class LoginDefaults implements SessionChanges {
         } else if (ISOLATION.equals(name) || ISOLATION_BEFORE_11_1.equals(name)) {
             isolation = value.replace('-', ' ');
         }
+    }
+
+    String isolation() {
+        return isolation;
     }
 
     /** The statement that restores the isolation level, or an empty text. It names no variable, since the next server may be older. */

@@ -246,6 +246,13 @@ public final class SessionState implements SessionChanges {
         return variables.isOn("tx_read_only") || variables.isOn("transaction_read_only");
     }
 
+    /** Tells whether a transaction that begins now has {@code REPEATABLE READ}: one snapshot, and no locks for its plain reads. */
+    public boolean isRepeatableRead() {
+        final String set = Objects.requireNonNullElse(variables.get(LoginDefaults.ISOLATION),
+            Objects.requireNonNullElse(variables.get(LoginDefaults.ISOLATION_BEFORE_11_1), loginDefaults.isolation()));
+        return (characteristics.contains("ISOLATION LEVEL") ? characteristics : set).contains("REPEATABLE");
+    }
+
     /** Tells whether the open transaction wrote to a table that has none. */
     public boolean wroteOutside() {
         return letters.length() > 3 && letters.charAt(3) == 'w';

@@ -38,7 +38,7 @@ final class SystemVariables {
     private static final Set<String> NULLABLE = Set.of("character_set_results", "default_tmp_storage_engine", "enforce_storage_engine",
         "innodb_ft_user_stopword_table", "innodb_tmpdir");
     private static final Map<String, String> SYNONYMS = Map.of("tx_read_only", "transaction_read_only", "transaction_read_only",
-        "tx_read_only");
+        "tx_read_only", "tx_isolation", "transaction_isolation", "transaction_isolation", "tx_isolation");
 
     private final Map<String, String> values = new LinkedHashMap<>(4);
     /** Null: a value has changed since they were made. */

@@ -56,7 +56,7 @@ final class SessionBed implements AutoCloseable {
         this(directory, 20_000);
     }
 
-    /** {@code holdMs}: how long a statement waits for a server. */
+    /** {@code holdMs}: how long a statement waits for a server, and a reading transaction stays idle at a former writer. */
     SessionBed(final Path directory, final long holdMs) throws IOException, InterruptedException {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID); // says where a leak comes from
         memory = new UnpooledByteBufAllocator(true);
@@ -68,7 +68,8 @@ final class SessionBed implements AutoCloseable {
             servers.add(server);
         }
         cluster.shows(1, 2, 3);
-        final SessionSettings settings = new SessionSettings(true, true, holdMs, CONNECTIONS_MAX, MockConnection.SYSTEM_USER, false);
+        final SessionSettings settings = new SessionSettings(true, true, holdMs, holdMs, CONNECTIONS_MAX, MockConnection.SYSTEM_USER,
+            false);
         sessions = new ClientSessions(settings, cluster, links, () -> null);
         socket = directory.resolve("endpoint.sock");
         listen(EpollServerDomainSocketChannel.class, new DomainSocketAddress(socket.toString()));

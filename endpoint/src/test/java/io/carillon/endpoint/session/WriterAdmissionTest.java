@@ -22,6 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class WriterAdmissionTest {
     private static final String WRITE = "UPDATE t SET a = 1";
     private static final String OTHER_WRITE = "UPDATE t SET a = 2";
+    private static final String READ = "SELECT a FROM t";
+    private static final String REPEATABLE_READ = "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ";
+    private static final String SERIALIZABLE = "SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE";
     private static final String ENDED = "error 1927 08S01";
     private static final MockAnswer READ_ONLY = to -> to.error(1290, "The server is running with the --read-only option");
 
@@ -65,6 +68,75 @@ final class WriterAdmissionTest {
             assertEquals("ok", client.query("COMMIT"));
             assertEquals(List.of("BEGIN", WRITE), got(bed, 1));
             assertEquals(List.of("BEGIN", WRITE, "COMMIT"), got(bed, 2));
+        }
+    }
+
+    /** The second server has begun as the writer while {@code client} has a transaction with these statements at the first one. */
+    private static void outlastsTerm(final SessionBed bed, final SessionClient client, final String statements, final boolean leaves)
+        throws Exception {
+        for (final String statement : statements.split("; ", -1)) {
+            assertFalse(client.query(statement).startsWith("error"));
+        }
+        bed.cluster.shows(2, 1, 3);
+        if (leaves) {
+            SessionBed.await("the connection has left the term", () -> bed.cluster.seated() == 0);
+        } else {
+            for (int round = 0; round < 3; round++) { // the endpoint has looked at the closing term by then
+                assertEquals("[1]", client.query("SELECT 1"));
+            }
+            assertEquals(1, bed.cluster.seated());
+        }
+        bed.cluster.begins(2, 1, 3);
+    }
+
+    private static SessionClient repeatableReader(final SessionBed bed) throws Exception {
+        final SessionClient client = bed.client();
+        bed.server(1).answers(REPEATABLE_READ, MockAnswer.sets("tx_isolation", "REPEATABLE-READ"));
+        bed.server(1).answers(SERIALIZABLE, MockAnswer.sets("tx_isolation", "SERIALIZABLE"));
+        client.query(REPEATABLE_READ);
+        return client;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BEGIN; " + READ, "BEGIN; SAVEPOINT a; USE b; " + READ + "; UNLOCK TABLES; SET @@sql_quote_show_create = 1"})
+    void aTransactionThatOnlyReadsFinishesAtTheFormerWriter(final String statements) throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = repeatableReader(bed)) {
+            outlastsTerm(bed, client, statements, true);
+            assertEquals("[1]", client.query(READ));
+            assertEquals("ok", client.query("COMMIT"));
+            assertEquals("ok", client.query(WRITE));
+            assertEquals(List.of("BEGIN", "COMMIT"), got(bed, 1));
+            assertEquals(List.of(WRITE), got(bed, 2));
+        }
+    }
+
+    @Test
+    void itIsReplayedAtTheWriterWhenItStaysIdle() throws Exception {
+        try (SessionBed bed = new SessionBed(directory, 500); SessionClient client = repeatableReader(bed)) {
+            outlastsTerm(bed, client, "BEGIN; " + READ, true);
+            bed.server(2).await(READ);
+            assertEquals("ok", client.query("COMMIT"));
+            assertEquals(List.of("BEGIN", "COMMIT"), got(bed, 2));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {WRITE, READ + " FOR UPDATE", "SELECT IS_FREE_LOCK('a')", "SET GLOBAL a = 1", "CALL p()"})
+    void itsFirstStatementThatMayWriteTakesItToTheWriter(final String statement) throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = repeatableReader(bed)) {
+            outlastsTerm(bed, client, "BEGIN; " + READ, true);
+            assertFalse(client.query(statement).startsWith("error"));
+            assertFalse(bed.server(1).received().contains(statement));
+            assertTrue(bed.server(2).received().containsAll(List.of("BEGIN", READ, statement)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BEGIN", "BEGIN; " + READ + " LOCK IN SHARE MODE; " + READ, "BEGIN; " + WRITE + "; " + READ,
+        SERIALIZABLE + "; BEGIN; " + READ, "SELECT GET_LOCK('a', 1); BEGIN; " + READ})
+    void aTransactionWithLocksOrWithoutASnapshotKeepsItsSeat(final String statements) throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = repeatableReader(bed)) {
+            outlastsTerm(bed, client, statements, false);
         }
     }
 

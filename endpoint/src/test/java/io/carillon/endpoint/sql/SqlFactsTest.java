@@ -36,6 +36,12 @@ final class SqlFactsTest {
         SEVERAL_ROWS        | true  | REPLACE t SELECT * FROM u
         SEVERAL_ROWS        | false | INSERT INTO t (a, b) VALUES (1, (2)) ON DUPLICATE KEY UPDATE a = 1, b = 2
         RETURNING           | true  | INSERT INTO t VALUES () RETURNING id
+        WRITES_OR_LOCKS     | false | SELECT @@a, REPLACE(b, 'c', 'd'), t.update INTO @e, @f, @g FROM mysql.t
+        WRITES_OR_LOCKS     | true  | WITH u AS (SELECT 1) DELETE FROM t
+        WRITES_OR_LOCKS     | true  | SET @a = (SELECT a FROM t FOR SHARE)
+        WRITES_OR_LOCKS     | true  | SELECT a FROM t LOCK IN SHARE MODE
+        WRITES_OR_LOCKS     | true  | ANALYZE UPDATE t SET a = 1
+        WRITES_OR_LOCKS     | true  | SELECT SETVAL(s, 7)
         """)
     void statementHasFact(final String fact, final boolean has, final String text) throws ReflectiveOperationException {
         final byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
