@@ -64,11 +64,12 @@ def saved_data(series: str = '') -> Path:
 
 @contextmanager
 def running_group(place: str | Path, base: int = mysql.BASE, nodes: int = 3, series: Sequence[str] = (),
-                  **settings: object) -> Iterator[CopiedGroup]:
-    """New nodes in `place`, all synced. `settings` go into the my.cnf of all. With `series`, which has that of each node, the data is of
-    the oldest, and the other nodes upgrade theirs."""
+                  own: dict[int, Settings] | None = None, **settings: object) -> Iterator[CopiedGroup]:
+    """New nodes in `place`, all synced. `settings` go into the my.cnf of all, and `own[N]` into that of node N. With `series`, which has
+    that of each node, the data is of the oldest, and the other nodes upgrade theirs."""
     group = CopiedGroup(Path(place), len(series) or nodes, base, settings)
     group.series.update(zip(group.nodes, series))
+    group.own.update(own or {})
     data = saved_data(sorted(series, key=float)[0] if series else '')
     try:
         for node in group.nodes:
