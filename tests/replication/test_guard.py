@@ -2,10 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """The guard for MariaDB in its strictest setting. A statement that can make the nodes differ works on all nodes, or is refused."""
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
 import pymysql
 import pytest
+from pymysql.constants import CLIENT
 
 from rig import check, until
 from rig.host import packaged
@@ -58,9 +60,15 @@ REFUSALS = {
                         'div_precision_increment'),
     'time zone': (VIRTUAL.format('v date as (date(at)), key (v)') + "; set time_zone = '+13:00'; insert into t (id) values (1)",
                   'time_zone'),
+    'stored day': (VIRTUAL.format('v date as (date(at)) stored') + '; insert into t (id) values (1) on duplicate key update n = 1',
+                   'UPDATE and INSERT'),
+    'stored day by way of a virtual one': (VIRTUAL.format('v date as (date(at)), w int as (day(v)) stored') +
+                                           '; replace into t (id) values (1)', 'UPDATE and INSERT'),
+    'stored day and a hash': (VIRTUAL.format('v date as (date(at)) stored, b text unique') + '; insert into t (id) values (1)', 'HASH'),
     'checksum': (f'{ROWS}; set binlog_format = STATEMENT; replace into t select 9, sum(n) from t', 'carillon check'),
     'system table by a variable': ("set @user = 'app'; delete from mysql.db where user = @user", 'constants'),
     'prepared replacement': (f"{ROWS}; create table u like t; execute immediate 'create or replace table u select * from t'", 'DROP TABLE'),
+    'prepared replacement from no table': (f"{ROWS}; execute immediate 'create or replace table t select 1 id'", 'DROP TABLE'),
     'system table in a transaction': (f"{ROWS}; begin; delete from t; delete from mysql.db where user = 'app'", 'autocommit=1'),
     'system table with safe updates': ("set sql_safe_updates = 1; delete from mysql.db where drop_priv = 'Y'", 'sql_safe_updates'),
     'system table by a procedure': ("create procedure p(u text) delete from mysql.db where user = u; call p('app')", 'stored programs'),
@@ -73,6 +81,8 @@ WORKING = {
     'numbers that exist': (f'{KEYLESS}; alter table t add primary key (n), modify n int auto_increment; select max(n) from t', 2),
     'time zone': (f"{ROWS}; set time_zone = '+13:00'; set statement lock_wait_timeout = 50 for alter table t add at timestamp default "
                   "'2024-01-02 00:30:00'; select max(unix_timestamp(at)) from t", 1704108600),
+    'time zone in UTF-16': ("set time_zone = '+13:00', collation_connection = utf16_bin; create table t (id int primary key); "
+                            'select count(*) from t', 0),
     'microseconds': (f'{ROWS}; set timestamp = 1700000000.25; alter table t add at timestamp(6) default now(6); '
                      'select max(microsecond(at)) from t', 250000),
     'default engine': ('set default_storage_engine = Aria; create table a (id int); '
@@ -86,6 +96,14 @@ WORKING = {
                                  'alter definer = app@localhost view v as select 2 a; select a from v', 2),
     'virtual column without an index': (VIRTUAL.format('v date as (date(at)), w int as (n + 1), key (w)') + "; set time_zone = '+13:00', "
                                         'div_precision_increment = 0; insert into t (id, n) values (1, 1); select w from t', 2),
+    'stored day in any zone': (VIRTUAL.format('v int as (day(at)) stored') + "; set time_zone = '+13:00'; "
+                               "insert into t (id, at) values (1, '2024-01-02 00:30:00'); select v from t", 2),
+    'stored column without a zone': (VIRTUAL.format('v int as (at is null) stored, w int as (n + 1) stored, b text unique') +
+                                     '; replace into t (id) values (1); select v from t', 1),
+    'new table with an aggregate': (f'{ROWS}; create table `%` select max(id) `a%d` from (select id from t group by id) ids group by id '
+                                    'order by max(id); insert into `%` values (); select count(*) from `%`', 3),
+    'new table with a dropped default': (f'{ROWS}; alter table t alter n drop default; create table u select * from t; '
+                                         'insert into u (id) values (3); select count(*) from u', 3),
     'change under a write lock': (f'{ROWS}; lock tables t write; alter table t add c int default 5; select max(c) from t', 5),
     'index under a write lock': (f'{ROWS}; lock tables t write; create index if not exists i on t (n); drop index if exists i on t; '
                                  'select max(n) from t', 2),
@@ -161,6 +179,21 @@ def option(nodes, name, value, before):
         nodes.option(1, name, before)
 
 
+@contextmanager
+def behind_a_write_of_n2(nodes, write):
+    """n1 does not apply the write before the block ends. Gives a function that waits until n2 has passed a further statement."""
+    point = 'apply_monitor_slave_enter_sync'
+    nodes.option(1, 'dbug', f'd,{point}')
+    nodes.sql(2, 'set wsrep_sync_wait = 15', write)
+    written = int(nodes.status(2, 'wsrep_last_committed'))
+    try:
+        until(lambda: nodes.status(1, 'wsrep_debug_sync_waiters') == point, 'the applier waits')
+        yield lambda: until(lambda: int(nodes.status(2, 'wsrep_last_committed')) > written, 'the statement has its place in the order')
+    finally:
+        nodes.option(1, 'dbug', '')
+        nodes.option(1, 'signal', point)
+
+
 def client(nodes, script, *command):
     done = subprocess.run([*(command or ['mariadb', '--no-defaults']), '-uroot', '-S', nodes.socket(1)], input=script, capture_output=True,
                           check=False, timeout=300)
@@ -231,6 +264,57 @@ def test_privilege_on_one_column_of_a_system_table_reaches_no_other_column(nodes
         code, _ = error_of(run, "update mysql.db set grant_priv = 'Y' where user = 'app'")
     assert code in (1143, 1235)  # MariaDB 11.8 looks at the columns before it locks the table
     assert answers(nodes, "select grant_priv from mysql.db where user = 'app'") == [(('N',),)] * 3
+
+
+@pytest.mark.full
+def test_replacement_is_refused_behind_another_statement_of_the_request(nodes):
+    with nodes.connect(1, database='shop', client_flag=CLIENT.MULTI_STATEMENTS) as connection, connection.cursor() as cursor:
+        cursor.execute(f'{ROWS} ; create or replace table u select 1 id;create or replace table t (primary key (n)) select null n')
+        with pytest.raises(pymysql.MySQLError, match='DROP TABLE first'):
+            while cursor.nextset():
+                pass
+    assert answers(nodes, 'select count(*) from t, u') == [((2,),)] * 3
+
+
+@pytest.mark.full
+def test_row_that_is_ordered_just_before_a_random_default_withdraws_the_statement(nodes):
+    with session(nodes) as run, ThreadPoolExecutor(1) as thread, option(nodes, 'repl.causal_read_timeout', 'PT0.1S', 'PT30S'):
+        run('create table t (id int primary key)')
+        with behind_a_write_of_n2(nodes, 'insert into shop.t values (1)') as await_statement:
+            error = thread.submit(error_of, run, 'alter table t add u uuid default uuid()')
+            await_statement()
+        assert 'has just inserted rows' in error.result()[1]
+        run('insert into t values (2)')
+    assert answers(nodes, 'select * from t') == [((1,), (2,))] * 3
+
+
+@pytest.mark.full
+def test_older_foreign_key_does_not_cascade_into_versions(nodes):
+    with session(nodes) as run:
+        with option(nodes, 'carillon.strict_mode', 'permissive', 'enforcing'):
+            run(f'{ROWS}; create table c (id int primary key, p int references t (id) on delete cascade) with system versioning')
+        run('insert into c values (1, 1); update t set n = 5; delete from t where id = 2')
+        assert "child's rows first" in error_of(run, 'delete from t')[1]
+        run('delete from c; delete from t')
+    require_equal(nodes)
+
+
+@pytest.mark.full
+@pytest.mark.parametrize('objects, write', [
+    ('alter table i add u uuid default uuid()', 'insert into i (id) values (1)'),
+    ('create trigger z before update on i for each row set new.id = rand()', 'update i set id = 2'),
+    ('create function f() returns int return @@port; create view v as select f() id', 'insert into i select * from v'),
+    ('create table j (id int) engine MyISAM; create trigger y before insert on j for each row set new.id = connection_id(); '
+     'create procedure p() insert into j values (1); create trigger z after insert on i for each row call p', 'insert into i values (1)')])
+def test_write_that_travels_as_text_has_no_varying_function_behind_it(nodes, objects, write):
+    with session(nodes) as run:
+        run(f'{ENGINES}; {objects}; create table plain (id int default (1 + 1)) engine MyISAM; set global wsrep_mode = REPLICATE_MYISAM')
+        try:
+            assert 'behind it' in error_of(run, write)[1]
+            run('insert into plain values ()')
+        finally:
+            run('set global wsrep_mode = default')
+    assert answers(nodes, 'select * from plain') == [((2,),)] * 3
 
 
 @pytest.mark.full

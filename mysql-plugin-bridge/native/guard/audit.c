@@ -6,6 +6,7 @@
 #include "base/protections.h"
 #include "base/symbols.h"
 #include "client_statement.h"
+#include "created_table.h"
 #include "mariadb/local_query.h"
 #include "server.h"
 #include "strict.h"
@@ -18,8 +19,9 @@
 
 // The following constants and structures are those of the server's public interface for plugins.
 enum { CLASS_GENERAL = 0, CLASS_CONNECTION = 1, CLASS_TABLE = 15 };
-enum { GENERAL_LOG = 0, GENERAL_STATUS = 3, CONNECTION_DISCONNECT = 1, TABLE_LOCK = 0, TABLE_RENAME = 3, TABLE_ALTER = 4 };
-enum { AUDIT_PLUGIN = 5, AUDIT_VERSION = 0x0302, LICENSE_GPL = 1, MATURITY_STABLE = 5, UNSIGNED_LONG_LONG = 4 };
+enum { GENERAL_LOG = 0, GENERAL_STATUS = 3, CONNECTION_DISCONNECT = 1 };
+enum { TABLE_LOCK = 0, TABLE_CREATE = 1, TABLE_RENAME = 3, TABLE_ALTER = 4 };
+enum { PLUGIN_VERSION = 0x0100, AUDIT_PLUGIN = 5, AUDIT_VERSION = 0x0302, LICENSE_GPL = 1, MATURITY_STABLE = 5, UNSIGNED_LONG_LONG = 4 };
 
 struct general_event {
     unsigned kind;
@@ -59,6 +61,7 @@ struct plugin {
 };
 
 static const struct guard_host *_Atomic served;
+static _Atomic bool is_begun;
 static _Atomic size_t tail_offset; // 0: not known yet
 
 // The tail is where the statement's id is. Only numbers are read until that is found.
@@ -91,17 +94,24 @@ static void on_table(const struct guard_host *host, void *session, const struct 
         table_facts_begin_change(table);
     } else {
         table_facts_forget(table);
-        if (event->kind == TABLE_RENAME) {
+        if (event->kind == TABLE_CREATE && mariadb.is_local(session) && mariadb.replicates(session) &&
+            mariadb_runs(session, "create_table ")) {
+            created_table_note(table);
+        } else if (event->kind == TABLE_RENAME) {
             table_facts_forget((struct object_name){tail->new_database.at, tail->new_name.at});
         }
     }
 }
 
+static bool announces(const struct general_event *event, const char *command) {
+    return event->kind == GENERAL_LOG && event->command_length == strlen(command) && memcmp(event->command, command, strlen(command)) == 0;
+}
+
 static void on_general(const struct guard_host *host, void *session, const struct general_event *event) {
-    static const char query[] = "Query";
-    if (event->kind == GENERAL_LOG && event->command_length == sizeof query - 1 && memcmp(event->command, query, sizeof query - 1) == 0 &&
-        mariadb.is_local(session)) {
+    if (announces(event, "Query") && mariadb.is_local(session)) {
         client_statement_begin(host->provider, session);
+    } else if (announces(event, "Execute") && mariadb_runs(session, "create_table ") && mariadb.replicates(session)) {
+        client_statement_refuse_replacement(host->provider, session);
     } else if (event->kind == GENERAL_STATUS) {
         if (event->error && mariadb.is_local(session) &&
             host->keeps_undone_rows(host->provider, mariadb.transaction(session), mariadb.query_id(session), event->error)) {
@@ -112,6 +122,8 @@ static void on_general(const struct guard_host *host, void *session, const struc
         if (client_statement_end(session)) {
             write_rules_close_spoiled_tables();
         }
+        created_table_complete(host->provider);
+        client_statement_look_ahead(host->provider, session, !event->error);
     }
 }
 
@@ -131,7 +143,8 @@ static void notify(void *session, unsigned class, const void *event) {
 
 static int begin(void *plugin) {
     (void)plugin;
-    const bool works = client_statement_prepare() && write_rules_prepare();
+    is_begun = true;
+    const bool works = mariadb_find() && client_statement_prepare() && write_rules_prepare();
     protection_set(PROTECTION_WRITE_GUARD, works);
     return !works;
 }
@@ -149,12 +162,19 @@ static const struct server_counter counters[] = {
     {"carillon_guard_writes_with_wsrep_off", (void *)&writes_with_wsrep_off, UNSIGNED_LONG_LONG},
     {0}};
 
-static const struct plugin declaration = {
-    .type = AUDIT_PLUGIN, .functions = &functions, .name = "carillon_guard", .author = "The Carillon authors",
-    .description = "Keeps the nodes of a cluster equal", .license = LICENSE_GPL, .begin = begin, .version = 1, .counters = counters,
-    .version_text = CARILLON_VERSION, .maturity = MATURITY_STABLE};
+// With these three the server can also load the library by plugin_load_add.
+EXPORT const int plugin_interface __asm__("_maria_plugin_interface_version_") = PLUGIN_VERSION;
+EXPORT const int plugin_bytes __asm__("_maria_sizeof_struct_st_plugin_") = sizeof(struct plugin);
+EXPORT const struct plugin plugins[] __asm__("_maria_plugin_declarations_") = {
+    {.type = AUDIT_PLUGIN, .functions = &functions, .name = "carillon_guard", .author = "The Carillon authors",
+     .description = "Keeps the nodes of a cluster equal", .license = LICENSE_GPL, .begin = begin, .version = 1, .counters = counters,
+     .version_text = CARILLON_VERSION, .maturity = MATURITY_STABLE},
+    {0}};
 
 static void install(void) {
+    if (is_begun) {
+        return;
+    }
     struct plugin **lists = symbol_address(SYMBOL_MYSQL_OPTIONAL_PLUGINS);
     const bool *is_too_late = symbol_address(SYMBOL_PLUGINS_ARE_INITIALIZED);
     size_t count = 0;
@@ -168,7 +188,7 @@ static void install(void) {
         return;
     }
     memcpy(longer, *lists, count * sizeof *longer);
-    longer[count] = declaration;
+    longer[count] = plugins[0];
     *lists = longer;
 }
 

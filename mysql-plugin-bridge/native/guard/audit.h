@@ -9,7 +9,7 @@
 #include "guard.h"
 
 // The server loads its provider before it reads its list of built-in plugins, and that list gets longer here. Turns the protection
-// write_guard off if it is too late for that.
+// write_guard off if it is too late for that, unless plugin_load_add has loaded the library already.
 void audit_install(void);
 // `host` is NULL when the provider goes.
 void audit_serve(const struct guard_host *host);

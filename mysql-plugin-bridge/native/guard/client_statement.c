@@ -28,6 +28,12 @@ static _Thread_local struct outermost {
     unsigned long own_format;
 } outermost;
 
+// The statements that the thread's client has sent together, while some of them have yet to run.
+static _Thread_local struct request {
+    const void *session;
+    struct server_string text;
+} request;
+
 bool client_statement_prepare(void) {
     format_variable = mariadb_variable("binlog_format");
     return format_variable != NULL;
@@ -86,6 +92,7 @@ void client_statement_begin(struct provider *p, void *session) {
     const bool begins = !is_within && mariadb.protocol_command(session) == COMMAND_QUERY;
     if (begins) {
         outermost = (struct outermost){.session = session, .text = *mariadb.text(session)};
+        request = (struct request){session, outermost.text};
     }
     outermost.open++;
     if (!mariadb.replicates(session) || mariadb.is_replica(session)) { // a replica logs a statement only when it has run
@@ -101,6 +108,22 @@ void client_statement_begin(struct provider *p, void *session) {
     }
     if (begins && p->options.strictness != STRICTNESS_OFF) {
         system_tables_keep_own_state(p, session, &statement);
+    }
+}
+
+void client_statement_look_ahead(struct provider *p, void *session, bool has_succeeded) {
+    const struct server_string *ended = mariadb.text(session);
+    const size_t offset = (uintptr_t)ended->at - (uintptr_t)request.text.at;
+    if (request.session != session || offset >= request.text.length || mariadb.protocol_command(session) != COMMAND_QUERY) {
+        return;
+    }
+    const size_t next = offset + ended->length + 1; // behind the semicolon
+    if (!has_succeeded || next >= request.text.length) {
+        request.session = NULL;
+    } else if (mariadb.replicates(session)) {
+        const struct statement rest = {request.text.at + next, request.text.length - next, 0, VERSION_OF_MARIADB};
+        const struct statement statement = statement_without_settings(rest);
+        refuse_replacement(p, session, &statement);
     }
 }
 

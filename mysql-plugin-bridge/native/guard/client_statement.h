@@ -17,6 +17,8 @@ bool client_statement_end(void *session);
 // Whether the session runs the text that its client has sent, and no prepared statement or stored program.
 bool client_statement_is_outermost(void *session);
 bool client_statement_is_in_row_format(void *session);
+// The server announces only the first statement of a request. This looks at the one behind the statement that has just ended.
+void client_statement_look_ahead(struct provider *p, void *session, bool has_succeeded);
 // For a CREATE OR REPLACE TABLE ... SELECT that client_statement_begin has not seen.
 void client_statement_refuse_replacement(struct provider *p, void *session);
 

@@ -16,6 +16,9 @@
 enum { FIELD_INVOKER = 11, FIELD_MICROSECONDS = 128 };
 
 #define PREFIX "SET STATEMENT /* as on the origin */"
+// Without it a string would have the client's collation_connection, and the server reads no time zone in UTF-16.
+#define INTRODUCER "_latin1"
+#define NOTES " /* notes:"
 #define ON_TABLES "create_table alter_table create_index drop_index create_sequence alter_sequence optimize repair truncate "
 #define ON_ACCOUNTS "create_user alter_user rename_user drop_user grant revoke revoke_all grant_role revoke_role "
 
@@ -38,7 +41,7 @@ static struct setting {
     {"innodb_compression_default", false, ON_TABLES, NULL},
     {"innodb_default_encryption_key_id", false, ON_TABLES, NULL},
     {"innodb_ft_enable_stopword", false, ON_TABLES, NULL},
-    {"old_passwords", false, WRITES "create_user alter_user grant ", NULL},
+    {"old_passwords", false, WRITES "create_user alter_user grant set_option ", NULL},
 };
 enum { SETTINGS = sizeof settings / sizeof settings[0] };
 
@@ -63,7 +66,7 @@ static void read_literal(const struct setting *setting, void *session, char lite
     if (!*text) {
         snprintf(literal, VALUE_BYTES, "%s", strcmp(setting->name, "enforce_storage_engine") == 0 ? "NULL" : "0");
     } else {
-        snprintf(literal, VALUE_BYTES, "'%.*s'", (int)strcspn(text, "'\\"), text);
+        snprintf(literal, VALUE_BYTES, INTRODUCER "'%.*s'", (int)strcspn(text, "'\\"), text);
     }
 }
 
@@ -83,16 +86,26 @@ static void add_invoker(void *session, struct text *to) {
     add_counted(to, host, length);
 }
 
+static bool is_completed(const struct statement *whole) {
+    return whole->length >= strlen(PREFIX) && memcmp(whole->text, PREFIX, strlen(PREFIX)) == 0;
+}
+
 // Of two SET STATEMENT the server takes only the inner one. So an applier of an earlier release obeys the client's, as it always has.
-bool completion_add(void *session, const struct query_event *found, struct text *events) {
+bool completion_add(void *session, const struct query_event *found, const struct text *notes, struct text *events) {
     know_variables();
-    struct query_changes changes = {0};
+    struct query_changes changes = {.text.failed = notes->failed};
+    // Appliers trust the notes in the first prefix, so that must not be one which the client has typed.
+    const bool needs_prefix = notes->length > 0 || is_completed(&found->whole);
     for (int i = 0; i < SETTINGS; i++) {
-        if (settings[i].variable && mariadb_runs(session, settings[i].commands)) {
+        const bool carries_notes = needs_prefix && strcmp(settings[i].name, "div_precision_increment") == 0; // no list is empty
+        if (settings[i].variable && (carries_notes || mariadb_runs(session, settings[i].commands))) {
             char literal[VALUE_BYTES];
             read_literal(&settings[i], session, literal);
             text_format(&changes.text, "%s %s=%s", changes.text.length ? "," : PREFIX, settings[i].name, literal);
         }
+    }
+    if (notes->length > 0 && !notes->failed) {
+        text_format(&changes.text, NOTES "%s */", notes->at);
     }
     text_format(&changes.text, "%s", changes.text.length ? " FOR " : "");
     text_add(&changes.text, found->whole.text, found->whole.length);
@@ -104,10 +117,20 @@ bool completion_add(void *session, const struct query_event *found, struct text 
     return query_event_rewrite(found, &changes, events);
 }
 
+const char *completion_find_note(const struct query_event *found, const char *name) {
+    const struct statement *whole = &found->whole;
+    const char *end = is_completed(whole) ? memmem(whole->text, whole->length, " FOR ", strlen(" FOR ")) : NULL;
+    char wanted[VALUE_BYTES];
+    const size_t length = (size_t)snprintf(wanted, sizeof wanted, " %s=", name);
+    const char *note = end ? memmem(whole->text, (size_t)(end - whole->text), wanted, length) : NULL;
+    return note ? note + length : NULL;
+}
+
 // With a zone or an engine that this node lacks, the statement would fail here alone.
 static bool is_available(struct token variable, struct token literal) {
     char name[VALUE_BYTES];
-    const struct token bare = token_unquoted(literal);
+    const size_t skipped = literal.kind == TOKEN_QUOTED && *literal.at == '_' ? strlen(INTRODUCER) : 0;
+    const struct token bare = token_unquoted((struct token){literal.kind, literal.at + skipped, literal.length - skipped});
     snprintf(name, sizeof name, "%.*s", (int)bare.length, bare.at);
     const struct object_name named = {"", name};
     if (token_is(variable, "time_zone ") && !strchr("+-", *name) && strcmp(name, "SYSTEM") != 0) {
@@ -131,16 +154,26 @@ static bool is_needed(void *session, struct token name, struct token literal) {
     return false;
 }
 
+// With its introducer.
+static struct token literal_behind(struct lexer lexer) {
+    lexer_advance(&lexer);
+    const struct token string = lexer_peek(lexer);
+    if (token_is(lexer.token, INTRODUCER " ") && string.kind == TOKEN_QUOTED && string.at == lexer.at) {
+        return (struct token){TOKEN_QUOTED, lexer.token.at, lexer.token.length + string.length};
+    }
+    return lexer.token;
+}
+
 bool completion_reduce(void *session, const struct query_event *found, struct text *events) {
     const struct statement *whole = &found->whole;
-    if (whole->length < strlen(PREFIX) || memcmp(whole->text, PREFIX, strlen(PREFIX)) != 0) {
+    if (!is_completed(whole)) {
         return false;
     }
     know_variables();
     struct text needed = {0};
     struct lexer lexer = lexer_begin(whole);
     while (lexer_advance(&lexer) && !token_is(lexer.token, "FOR ")) {
-        const struct token literal = lexer_peek(lexer);
+        const struct token literal = literal_behind(lexer);
         if (token_is(lexer.token, "= ") && is_needed(session, lexer.before, literal)) {
             text_format(&needed, "%s %.*s=%.*s", needed.length ? "," : "", (int)lexer.before.length, lexer.before.at, (int)literal.length,
                         literal.at);

@@ -6,11 +6,16 @@
 #include "audit.h"
 #include "base/protections.h"
 #include "completion.h"
+#include "empty_table.h"
 #include "local_tables.h"
 #include "server.h"
 #include "statement_rules.h"
 #include "strict.h"
 #include "table_facts.h"
+#include "write_set/tables.h"
+#include "write_set/write_set.h"
+
+#include <stdio.h>
 
 static struct guard_host host;
 static _Atomic bool is_on;
@@ -41,12 +46,25 @@ bool guard_admits_statement(struct bytes events, const wsrep_key_t *keys, size_t
     if (!session || !query_event_read(events, &event)) {
         return true;
     }
-    if (!statement_rules_admit(&(struct proposal){host.provider, session, &event, keys, key_count, host.catch_up})) {
+    struct text notes = {0};
+    bool admits = statement_rules_admit(&(struct proposal){host.provider, session, &event, keys, key_count, host.catch_up, &notes});
+    if (admits && !completion_add(session, &event, &notes, completed)) {
+        strict_refuse("the server has no memory left for the statement");
+        admits = false;
+    }
+    text_free(&notes);
+    return admits;
+}
+
+bool guard_withdraws_statement(struct bytes events) {
+    void *session = guarded_session();
+    struct query_event event;
+    if (!session || !query_event_read(events, &event) || !empty_table_has_got_rows(&event)) {
         return false;
     }
-    if (!completion_add(session, &event, completed)) {
-        strict_refuse("the server has no memory left for the statement");
-        return false;
+    if (!mariadb.is_applier(session)) {
+        strict_refuse("this statement is safe only on an empty table, and another client has just inserted rows. Repeat it to learn the "
+                      "way round");
     }
     return true;
 }
@@ -61,7 +79,9 @@ bool guard_begin_applied_statement(struct bytes events, struct text *adapted) {
     return completion_reduce(session, &event, adapted);
 }
 
-void guard_end_applied_statement(void) { table_facts_end_change(); }
+void guard_end_applied_statement(void) {
+    table_facts_end_change();
+}
 
 bool guard_runs_statement(void) {
     const void *session = guarded_session();
@@ -80,18 +100,45 @@ static bool has_rows_without_table(struct bytes events) {
     return false;
 }
 
-bool guard_admits_rows(struct bytes events, bool is_commit) {
-    static const char reason[] = "the other nodes could not apply the rows of this transaction. Use no savepoint in a trigger or function "
-                                 "together with wsrep_trx_fragment_size";
-    if (!is_on || !has_rows_without_table(events)) {
-        return true;
+// The rule for DDL keeps such a foreign key from being made, but a table may be older than the guard. A write set has no rows of a cascade.
+// InnoDB adds a key of the child, and forbids parallel applying.
+static bool cascades_into_versions(const struct write_set *ws, uint32_t flags) {
+    struct bytes names = {ws->names.at, flags & WSREP_FLAG_PA_UNSAFE ? ws->names.length : 0};
+    for (struct table_name table; names_next_table(&names, &table);) {
+        char database[NAME_BYTES];
+        char name[NAME_BYTES];
+        snprintf(database, sizeof database, "%.*s", (int)table.database.length, (const char *)table.database.at);
+        snprintf(name, sizeof name, "%.*s", (int)table.table.length, (const char *)table.table.at);
+        const struct object_name child = {database, name};
+        if (*name && table_facts_is_versioned(child) && catalog_ask(child, HAS_CASCADE) == 1) {
+            return true;
+        }
     }
-    if (is_commit) {
+    return false;
+}
+
+static bool refuse_rows(const char *reason, uint32_t flags) {
+    if (flags & WSREP_FLAG_TRX_END) {
         strict_refuse(reason);
     } else { // the server sends a fragment under a session of its own, whose errors reach no client
         provider_log(host.provider, WSREP_LOG_WARN, "A fragment is refused: %s", reason);
     }
     return false;
+}
+
+bool guard_admits_rows(const struct write_set *ws, uint32_t flags) {
+    if (!is_on) {
+        return true;
+    }
+    if (has_rows_without_table((struct bytes){ws->data.at, ws->data.length})) {
+        return refuse_rows("the other nodes could not apply the rows of this transaction. Use no savepoint in a trigger or function "
+                           "together with wsrep_trx_fragment_size", flags);
+    }
+    if (host.provider->options.strictness == STRICTNESS_ENFORCING && cascades_into_versions(ws, flags)) {
+        return refuse_rows("a foreign key has cascaded into a system-versioned table, and each node would give other times to the "
+                           "versions. Change the child's rows first, or use RESTRICT", flags);
+    }
+    return true;
 }
 
 bool guard_inserts_in_bulk(void) {

@@ -9,6 +9,8 @@
 #include "base/provider.h"
 #include "write_set/binlog.h"
 
+struct write_set;
+
 // What the guard needs of the parts above it.
 struct guard_host {
     struct provider *provider;
@@ -24,14 +26,16 @@ void guard_stop(const struct provider *p);
 // A client's statement is about to be sent. False: the client has the reason. Otherwise `completed` has the events to send instead, or
 // stays empty.
 bool guard_admits_statement(struct bytes events, const wsrep_key_t *keys, size_t key_count, struct text *completed);
+// Every node asks this at the statement's place in the order, and all get the same answer. True: no node runs it. A client has the reason.
+bool guard_withdraws_statement(struct bytes events);
 // An applier is about to run a statement. False: it takes `events` as they are, and not `adapted`.
 bool guard_begin_applied_statement(struct bytes events, struct text *adapted);
 void guard_end_applied_statement(void);
 // Whether the calling thread runs a statement in total order.
 bool guard_runs_statement(void);
 
-// A transaction or a fragment is about to be sent. False: other nodes could not apply it.
-bool guard_admits_rows(struct bytes events, bool is_commit);
+// A transaction or a fragment is about to be sent. False: other nodes could not apply it, or would get other rows.
+bool guard_admits_rows(const struct write_set *ws, uint32_t flags);
 // Whether the calling thread runs a statement for which InnoDB may fill an empty table in bulk.
 bool guard_inserts_in_bulk(void);
 // All statements that have begun have lower ids than this.

@@ -35,6 +35,7 @@ static const struct {
     {&mariadb.replicates, SYMBOL_WSREP_IS_ON_IN_SESSION},
     {&mariadb.is_replica, SYMBOL_THD_IS_SLAVE},
     {&mariadb.is_local, SYMBOL_WSREP_THD_IS_LOCAL},
+    {&mariadb.is_applier, SYMBOL_WSREP_THD_IS_APPLYING},
     {&mariadb.is_isolated, SYMBOL_WSREP_THD_IS_TOI},
     {&mariadb.transaction, SYMBOL_WSREP_THD_TRANSACTION_ID},
     {&mariadb.abort_transaction, SYMBOL_WSREP_THD_SELF_ABORT},

@@ -44,6 +44,7 @@ extern struct mariadb {
     char (*replicates)(const void *session);
     char (*is_replica)(const void *session);
     char (*is_local)(const void *session);
+    char (*is_applier)(const void *session);
     char (*is_isolated)(const void *session);
     uint64_t (*transaction)(const void *session);
     void (*abort_transaction)(void *session);

@@ -6,6 +6,8 @@
 #include "catalog.h"
 #include "current_database.h"
 #include "definers.h"
+#include "empty_table.h"
+#include "hidden_calls.h"
 #include "mariadb/server_locks.h"
 #include "server.h"
 #include "sql/statement.h"
@@ -26,15 +28,20 @@ struct subject {
     char database[NAME_BYTES];
     char name[NAME_BYTES];
     bool has_caught_up;
+    bool relies_on_empty_table;
 };
 
 static bool runs(const struct subject *subject, const char *commands) { return mariadb_runs(subject->proposal->session, commands); }
 
-static long ask(struct subject *subject, const char *query) {
+static void catch_up(struct subject *subject) {
     if (!subject->has_caught_up) {
         subject->proposal->catch_up(subject->proposal->provider);
         subject->has_caught_up = true;
     }
+}
+
+static long ask(struct subject *subject, const char *query) {
+    catch_up(subject);
     return catalog_ask((struct object_name){subject->database, subject->name}, query);
 }
 
@@ -86,7 +93,10 @@ static void choose_first(struct subject *subject, name_reader *add_names) {
 }
 
 static bool may_have_rows(struct subject *subject) {
-    return ask(subject, "SELECT EXISTS (SELECT 1 FROM %t)") != 0 && ask(subject, "SELECT COUNT(*) FROM information_schema.tables" OF_TABLE);
+    const bool may = ask(subject, "SELECT EXISTS (SELECT 1 FROM %t)") != 0 &&
+                     ask(subject, "SELECT COUNT(*) FROM information_schema.tables" OF_TABLE);
+    subject->relies_on_empty_table |= !may;
+    return may;
 }
 
 // Each node keeps the rows of such a table in the order in which it has got them.
@@ -131,8 +141,7 @@ static const char *versioned_cascade(struct subject *subject, const struct table
     if (!ddl->creates && cascades && !versions) {
         has_both = ask(subject, "SELECT table_type = 'SYSTEM VERSIONED' FROM information_schema.tables" OF_TABLE) == 1;
     } else if (!ddl->creates && versions && !cascades) {
-        has_both = ask(subject, "SELECT MAX(CONCAT(update_rule, delete_rule) RLIKE 'CASCADE|SET') FROM "
-                                "information_schema.referential_constraints WHERE constraint_schema = %d AND table_name = %n") == 1;
+        has_both = ask(subject, HAS_CASCADE) == 1;
     }
     return has_both ? "each node would give other times to the versions that a cascade makes, and a node could leave. Use RESTRICT in the "
                       "foreign keys of a system-versioned table"
@@ -217,6 +226,25 @@ static const char *account_rules(struct subject *subject) {
     return runs(subject, "grant ") ? missing_routine(subject) : NULL;
 }
 
+static bool writes_beyond_system_tables(const struct subject *subject) {
+    const struct proposal *proposal = subject->proposal;
+    bool is_beyond = false;
+    for (size_t i = 0; i < proposal->key_count; i++) {
+        const wsrep_buf_t database = proposal->keys[i].key_parts[0];
+        is_beyond |= database.len != strlen("mysql") || memcmp(database.ptr, "mysql", database.len) != 0;
+    }
+    return is_beyond && runs(subject, WRITES "load ");
+}
+
+static const char *write_rules(const struct subject *subject) {
+    const char *reason = varying_write(subject);
+    if (!reason && writes_beyond_system_tables(subject) && hidden_calls_vary(subject->text, subject->proposal->event->query.database)) {
+        return "this write is replicated as text, and a trigger, default, view or routine behind it has a variable or a function such as "
+               "UUID(), which would give other rows on each node. Use InnoDB";
+    }
+    return reason;
+}
+
 static const char *reason_against(struct subject *subject) {
     const char *reason = unlocked_table(subject);
     if (reason) {
@@ -242,17 +270,7 @@ static const char *reason_against(struct subject *subject) {
                    ? "only this node would keep the view's ALGORITHM, DEFINER and SQL SECURITY. Name them in the statement"
                    : NULL;
     }
-    return runs(subject, WRITES) ? varying_write(subject) : NULL;
-}
-
-static bool writes_beyond_system_tables(const struct subject *subject) {
-    const struct proposal *proposal = subject->proposal;
-    bool is_beyond = false;
-    for (size_t i = 0; i < proposal->key_count; i++) {
-        const wsrep_buf_t database = proposal->keys[i].key_parts[0];
-        is_beyond |= database.len != strlen("mysql") || memcmp(database.ptr, "mysql", database.len) != 0;
-    }
-    return is_beyond && runs(subject, WRITES "load ");
+    return runs(subject, WRITES) ? write_rules(subject) : NULL;
 }
 
 bool statement_rules_admit(const struct proposal *proposal) {
@@ -265,6 +283,12 @@ bool statement_rules_admit(const struct proposal *proposal) {
         strict_refuse("another session is loading system tables, and a write to an Aria table would be replicated meanwhile. Retry it");
         return false;
     }
-    const char *reason = proposal->provider->options.strictness == STRICTNESS_OFF ? NULL : reason_against(&subject);
+    const char *reason = NULL;
+    if (!reason && proposal->provider->options.strictness != STRICTNESS_OFF) {
+        reason = reason_against(&subject);
+    }
+    if (subject.relies_on_empty_table && proposal->provider->options.strictness == STRICTNESS_ENFORCING) {
+        empty_table_add_note((struct object_name){subject.database, subject.name}, proposal->notes);
+    }
     return !reason || strict_allows_sending(proposal->provider, proposal->session, reason);
 }

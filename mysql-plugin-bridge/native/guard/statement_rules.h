@@ -18,6 +18,7 @@ struct proposal {
     const wsrep_key_t *keys;
     size_t key_count;
     void (*catch_up)(struct provider *p); // waits until the server has all that was committed before
+    struct text *notes;                   // gets those for completion_add
 };
 
 // False: the client has the reason.

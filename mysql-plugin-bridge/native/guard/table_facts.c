@@ -16,10 +16,11 @@
 
 // Places in a .frm file, whose format every release of the server must read. The form's place is stored behind the file's extras.
 enum { FRM_ENGINE = 3, FRM_EXTRAS_LENGTH = 4, FRM_ENGINE_OF_PARTITIONS = 61, FRM_HEADER = 64, FORM_EXPRESSIONS_LENGTH = 286 };
-enum { ENGINE_PARTITIONS = 20 };
+enum { ENGINE_PARTITIONS = 20, EXTRA_SYSTEM_TIME = 4 };
 // A remembered table is one word: the high bits of its name's hash, and these.
-enum { ENGINE_BITS = 0xFF, PARTITIONED = 1 << 8, DEPENDENCE_SHIFT = 9, DEPENDENCE_BITS = 3 << 9, DEPENDENCE_IS_KNOWN = 1 << 11 };
-enum { FACTS = 0xFFF, SLOTS = 1 << 14 };
+enum { ENGINE_BITS = 0xFF, PARTITIONED = 1 << 8, VERSIONED = 1 << 9 };
+enum { DEPENDENCE_SHIFT = 10, DEPENDENCE_BITS = 15 << 10, DEPENDENCE_IS_KNOWN = 1 << 14 };
+enum { FACTS = 0x7FFF, SLOTS = 1 << 14 };
 
 static struct slot {
     _Atomic uint64_t table;
@@ -41,6 +42,16 @@ static uint32_t number_at(int file, off_t place, size_t bytes) {
     return pread(file, &number, bytes, place) == (ssize_t)bytes ? number : 0;
 }
 
+// Each extra has a type and a length of one byte. If that length is 0, one of two bytes follows.
+static bool has_extra(int file, off_t end, unsigned type) {
+    off_t at = FRM_HEADER;
+    while (at < end && number_at(file, at, 1) != type) {
+        const uint32_t length = number_at(file, at + 1, 1);
+        at += length ? 2 + length : 4 + number_at(file, at + 2, 2);
+    }
+    return at < end;
+}
+
 static unsigned read_facts(struct object_name table) {
     char path[PATH_MAX];
     path_of(table, path);
@@ -49,8 +60,10 @@ static unsigned read_facts(struct object_name table) {
         return ENGINE_NONE | DEPENDENCE_IS_KNOWN;
     }
     const unsigned engine = number_at(file, FRM_ENGINE, 1);
-    const unsigned facts = engine == ENGINE_PARTITIONS ? number_at(file, FRM_ENGINE_OF_PARTITIONS, 1) | PARTITIONED : engine;
-    const off_t form = number_at(file, FRM_HEADER + (off_t)number_at(file, FRM_EXTRAS_LENGTH, 2), 4);
+    const off_t behind_extras = FRM_HEADER + (off_t)number_at(file, FRM_EXTRAS_LENGTH, 2);
+    const unsigned facts = (engine == ENGINE_PARTITIONS ? number_at(file, FRM_ENGINE_OF_PARTITIONS, 1) | PARTITIONED : engine) |
+                           (engine == ENGINE_INNODB && has_extra(file, behind_extras, EXTRA_SYSTEM_TIME) ? VERSIONED : 0);
+    const off_t form = number_at(file, behind_extras, 4);
     const bool has_expressions = number_at(file, form + FORM_EXPRESSIONS_LENGTH, 2) > 0;
     close(file);
     return has_expressions ? facts : facts | DEPENDENCE_IS_KNOWN;
@@ -63,12 +76,18 @@ static void remember(uint64_t hash, unsigned facts) {
     }
 }
 
+// 0 if nothing is remembered.
+static unsigned recall(uint64_t hash) {
+    const struct slot *slot = &slots[hash % SLOTS];
+    const uint64_t known = slot->changes == 0 ? slot->table : 0;
+    return (known | FACTS) == (hash | FACTS) ? known & FACTS : 0;
+}
+
 static unsigned facts_of(struct object_name table) {
     const uint64_t hash = hash_of(table);
-    struct slot *slot = &slots[hash % SLOTS];
-    const uint64_t known = slot->changes == 0 ? slot->table : 0;
-    if ((known | FACTS) == (hash | FACTS)) {
-        return known & FACTS;
+    const unsigned known = recall(hash);
+    if (known) {
+        return known;
     }
     const unsigned facts = read_facts(table);
     if ((facts & ENGINE_BITS) != ENGINE_NONE) { // or the file may only be out of reach for the moment
@@ -84,17 +103,21 @@ struct table_facts table_facts_of(struct object_name table) {
 
 // The server lets no other function of the session into an index. A virtual column that another one uses counts as indexed, too.
 // A stored column can differ as well: ON DUPLICATE KEY UPDATE computes it anew in both images of the row, so only appliers write it.
+// A TIMESTAMP needs no time zone to be tested for NULL, or to be given in seconds.
 static const char DEPENDENCE[] =
-    "WITH c AS (SELECT column_name AS name, data_type AS type, IF(extra LIKE 'VIRTUAL%%', generation_expression, NULL) AS expression, "
-    "extra LIKE 'STORED%%' AND INSTR(generation_expression, '/') AS stores_quotient FROM information_schema.columns "
+    "WITH c AS (SELECT column_name AS name, CONCAT('`', REPLACE(column_name, '`', '``'), '`') AS quoted, data_type AS type, "
+    "extra LIKE 'STORED%%' AS is_stored, generation_expression AS expression FROM information_schema.columns "
     "WHERE table_schema = %d AND table_name = %n), "
-    "indexed AS (SELECT * FROM c WHERE expression IS NOT NULL AND name IN (SELECT column_name FROM information_schema.statistics "
-    "WHERE table_schema = %d AND table_name = %n)), "
-    "v AS (SELECT * FROM indexed UNION SELECT used.* FROM indexed, c used, c user "
-    "WHERE used.expression IS NOT NULL AND INSTR(user.expression, used.name)) "
-    "SELECT (EXISTS (SELECT 1 FROM v WHERE INSTR(expression, '/')) OR EXISTS (SELECT 1 FROM c WHERE stores_quotient)) "
-    "+ 2 * EXISTS (SELECT 1 FROM v, c WHERE c.type = 'timestamp' "
-    "AND (c.name = v.name OR INSTR(v.expression, CONCAT('`', REPLACE(c.name, '`', '``'), '`')))) FROM c LIMIT 1";
+    "k AS (SELECT column_name AS name, index_type AS type FROM information_schema.statistics WHERE table_schema = %d AND table_name = %n), "
+    "kept AS (SELECT *, is_stored AS for_stored FROM c WHERE expression IS NOT NULL AND (is_stored OR name IN (SELECT name FROM k))), "
+    "v AS (SELECT * FROM kept UNION SELECT used.*, kept.for_stored FROM kept, c used, c user "
+    "WHERE used.expression IS NOT NULL AND NOT used.is_stored AND INSTR(user.expression, used.quoted) "
+    "AND (user.name = kept.name OR NOT user.is_stored)), "
+    "zoned AS (SELECT v.for_stored FROM v, c WHERE c.type = 'timestamp' AND (c.name = v.name OR INSTR(REPLACE(REPLACE(REPLACE("
+    "v.expression, CONCAT(c.quoted, ' is null'), ''), CONCAT(c.quoted, ' is not null'), ''), CONCAT('unix_timestamp(', c.quoted), ''), "
+    "c.quoted))) "
+    "SELECT EXISTS (SELECT 1 FROM v WHERE INSTR(expression, '/')) + 2 * EXISTS (SELECT 1 FROM zoned WHERE NOT for_stored) "
+    "+ 4 * EXISTS (SELECT 1 FROM zoned WHERE for_stored) + 8 * EXISTS (SELECT 1 FROM k WHERE type = 'HASH') FROM c LIMIT 1";
 
 int table_facts_dependence(struct object_name table) {
     const unsigned facts = facts_of(table);
@@ -110,6 +133,11 @@ int table_facts_dependence(struct object_name table) {
 }
 
 int table_facts_read_engine(struct object_name table) { return (int)(read_facts(table) & ENGINE_BITS); }
+
+bool table_facts_is_versioned(struct object_name table) {
+    const unsigned known = recall(hash_of(table));
+    return (known ? known : read_facts(table)) & VERSIONED;
+}
 
 void table_facts_forget(struct object_name table) { slots[hash_of(table) % SLOTS].table = 0; }
 

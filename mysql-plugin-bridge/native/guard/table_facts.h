@@ -12,6 +12,8 @@
 enum engine { ENGINE_NONE = 0, ENGINE_MYISAM = 9, ENGINE_INNODB = 12, ENGINE_BLACKHOLE = 19, ENGINE_ARIA = 42 };
 // The settings of a session that can change the value of a generated column in a way that matters.
 enum { DEPENDS_ON_PRECISION = 1, DEPENDS_ON_TIME_ZONE = 2 };
+// Beside those: a stored column depends on the time zone. The table has a unique key that the server keeps as a hash.
+enum { STORES_LOCAL_TIME = 4, HAS_HASHED_KEY = 8 };
 
 struct table_facts {
     int engine;
@@ -23,6 +25,8 @@ struct table_facts table_facts_of(struct object_name table);
 int table_facts_dependence(struct object_name table);
 // This one needs no lock, and remembers nothing.
 int table_facts_read_engine(struct object_name table);
+// Nor does this one.
+bool table_facts_is_versioned(struct object_name table);
 // The table is created, dropped or renamed, under a lock that keeps all other sessions away.
 void table_facts_forget(struct object_name table);
 // The server announces ALTER TABLE long before it changes the table. So nothing is remembered of it between these two calls of one thread.

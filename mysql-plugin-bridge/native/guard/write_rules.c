@@ -77,6 +77,21 @@ static bool only_locks_rows(void *session) {
     return mariadb_runs(session, "select ") && statement_has_pair(&statement, "FOR ", "UPDATE ");
 }
 
+// A stored column keeps the value from its writer's time zone. These two cases compute it anew, but do not store that on all nodes.
+static const char *reason_against_local_time(void *session, struct object_name table) {
+    const int dependence = table_facts_dependence(table);
+    if (!(dependence & STORES_LOCAL_TIME) || mariadb_runs(session, "delete delete_multi ") || only_locks_rows(session)) {
+        return NULL;
+    }
+    if (dependence & HAS_HASHED_KEY) {
+        return "each node would compute it in its own, because of a UNIQUE key USING HASH. Use DATETIME, or a key on a prefix";
+    }
+    const struct statement statement = mariadb_statement(session);
+    const bool replaces = mariadb_runs(session, "replace replace_select ") || statement_has_pair(&statement, "DUPLICATE ", "KEY ") ||
+                          statement_has_pair(&statement, "REPLACE ", "INTO ");
+    return replaces ? "only this node could keep its old value. Use UPDATE and INSERT, a VIRTUAL column, or DATETIME" : NULL;
+}
+
 static bool is_replicated_by_mode(int engine) {
     return engine == ENGINE_MYISAM ? system_tables_mode_has_myisam() : engine == ENGINE_ARIA && system_tables_mode_has_aria();
 }
@@ -112,6 +127,7 @@ static void write_innodb(struct provider *p, void *session, struct object_name t
     if ((setting || is_filtered) && only_locks_rows(session)) {
         return;
     }
+    const char *local_time = reason_against_local_time(session, table);
     if (is_filtered) {
         strict_allows_write(p, session, "binlog_do_db or binlog_ignore_db keeps the rows of %s.%s from the other nodes. Remove the filter, "
                             "or name the table in carillon.local_tables", table.database, table.name);
@@ -121,6 +137,8 @@ static void write_innodb(struct provider *p, void *session, struct object_name t
     } else if (setting) {
         strict_allows_write(p, session, "a generated column of %s.%s depends on %s, and the other nodes have the global value. Give the "
                             "session that value", table.database, table.name, setting);
+    } else if (local_time) {
+        strict_allows_write(p, session, "a stored column of %s.%s depends on time_zone, and %s", table.database, table.name, local_time);
     } else if (is_partitioned && mariadb_runs(session, "create_table ")) {
         strict_allows_write(p, session, "the server does not replicate CREATE TABLE ... SELECT with partitions. Create the table first, "
                             "and then fill it");

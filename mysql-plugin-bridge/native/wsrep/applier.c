@@ -151,6 +151,9 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     ddl_await_as_applier(p, event);
     await_hold(p, event->seqno, recv_ctx);
     monitor_entered(&p->apply, event->seqno);
+    if (event->certified && event->flags & WSREP_FLAG_ISOLATION) {
+        event->certified = !guard_withdraws_statement((struct bytes){event->data, event->data_length});
+    }
     const bool is_ddl = event->certified && event->flags & WSREP_FLAG_ISOLATION;
     if (is_ddl) {
         batch_proof_forget_tables(p->batch_proof);

@@ -304,8 +304,7 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
     if (p->mixed->is_on && !has_plugin() && !mixed_admit(p, &trx->ws, flags)) {
         return WSREP_SIZE_EXCEEDED; // the server takes that for final, and leaves the client the reason
     }
-    if (!(flags & (WSREP_FLAG_ISOLATION | WSREP_FLAG_ROLLBACK)) &&
-        !guard_admits_rows((struct bytes){trx->ws.data.at, trx->ws.data.length}, flags & WSREP_FLAG_TRX_END)) {
+    if (!(flags & (WSREP_FLAG_ISOLATION | WSREP_FLAG_ROLLBACK)) && !guard_admits_rows(&trx->ws, flags)) {
         return WSREP_SIZE_EXCEEDED;
     }
     trx->call.frame = NULL;

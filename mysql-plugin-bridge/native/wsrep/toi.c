@@ -121,6 +121,8 @@ static wsrep_status_t start(struct provider *p, wsrep_conn_id_t connection, cons
     const bool failed = trx->state == TRX_FAILED;
     if (failed) {
         atomic_fetch_add_explicit(&p->counters->local_cert_failures, 1, memory_order_relaxed);
+    } else if (guard_withdraws_statement((struct bytes){trx->ws.data.at, trx->ws.data.length})) {
+        return WSREP_SIZE_EXCEEDED; // the server gives back its place in the order, as after a conflict
     } else {
         const struct ddl_record write_set = {.position.seqno = trx->seqno,
                                              .flags = trx->flags,

@@ -1,0 +1,18 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// CREATE TABLE ... SELECT can make a column that may be NULL and has no default. No definition can say that, so the other nodes give it the
+// default NULL. The origin then does the same.
+#ifndef CARILLON_GUARD_CREATED_TABLE_H
+#define CARILLON_GUARD_CREATED_TABLE_H
+
+#include "catalog.h"
+
+struct provider;
+
+// The thread's statement has created this table outside of total order.
+void created_table_note(struct object_name table);
+// The thread has ended a statement, which may be one of a function that the query calls.
+void created_table_complete(const struct provider *p);
+
+#endif

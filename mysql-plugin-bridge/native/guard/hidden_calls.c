@@ -1,0 +1,92 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "hidden_calls.h"
+
+#include "catalog.h"
+#include "mariadb/server_locks.h"
+#include "sql/statement.h"
+#include "sql/varying.h"
+
+#include <string.h>
+
+enum { DEPTH_MAX = 16 };
+
+#define ALL_OF(texts) "SELECT GROUP_CONCAT(text SEPARATOR '\n;') FROM (" texts ") texts"
+#define OF_TABLE " WHERE table_schema = %d AND table_name = %n"
+#define TRIGGERS_OR_VIEW                                                                                                                   \
+    "SELECT action_statement AS text FROM information_schema.triggers WHERE event_object_schema = %d AND event_object_table = %n "         \
+    "UNION ALL SELECT view_definition FROM information_schema.views" OF_TABLE
+#define DEFAULTS " UNION ALL SELECT column_default FROM information_schema.columns" OF_TABLE
+#define ROUTINE "SELECT CONVERT(body USING utf8mb4) AS text FROM mysql.proc WHERE db = %d AND name = %n"
+
+struct search {
+    struct text begun; // the objects whose texts it has asked for, as names_add has them
+    bool may_take_defaults;
+    int depth;
+};
+
+static bool text_varies(struct search *search, const struct statement *statement, const char *database);
+
+static bool is_begun(const struct search *search, struct object_name object) {
+    for (const char *database = NULL, *name = NULL; names_next(&search->begun, &database, &name);) {
+        if (strcmp(database, object.database) == 0 && strcmp(name, object.name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+// NOLINTNEXTLINE(misc-no-recursion): DEPTH_MAX bounds it
+static bool object_varies(struct search *search, struct object_name object, const char *query) {
+    if (is_begun(search, object)) {
+        return false;
+    }
+    names_add(&search->begun, object.database, object.name);
+    struct text texts = {0};
+    bool varies = ++search->depth > DEPTH_MAX || !catalog_read(object, query, &texts);
+    if (!varies && texts.length > 0) {
+        const struct statement behind = {texts.at, texts.length, 0, VERSION_OF_MARIADB};
+        varies = varying_find(&behind).kind != TOKEN_END || text_varies(search, &behind, object.database);
+    }
+    search->depth--;
+    text_free(&texts);
+    return varies;
+}
+
+// The session has a metadata lock on each table and view that the statement can reach, which tells their names from all others.
+// NOLINTNEXTLINE(misc-no-recursion): as above
+static bool text_varies(struct search *search, const struct statement *statement, const char *database) {
+    search->may_take_defaults |= statement_has(statement, "INSERT REPLACE DEFAULT ");
+    bool varies = false;
+    struct text names = {0};
+    for (struct lexer lexer = lexer_begin(statement); !varies && lexer_advance(&lexer);) {
+        if (!token_is_name(lexer.token) || token_is(lexer.before, ". ")) {
+            continue;
+        }
+        text_clear(&names);
+        statement_add_name(lexer, database, &names);
+        struct object_name object = {0};
+        struct lexer last = lexer;
+        while (token_is(lexer_peek(last), ". ") && lexer_advance(&last)) {
+            lexer_advance(&last);
+        }
+        if (!names_next(&names, &object.database, &object.name)) {
+            varies = names.failed;
+        } else if (server_holds_any_table_lock(object.database, object.name)) {
+            const char *query = search->may_take_defaults ? ALL_OF(TRIGGERS_OR_VIEW DEFAULTS) : ALL_OF(TRIGGERS_OR_VIEW);
+            varies = object_varies(search, object, query);
+        } else if (token_is(lexer.before, "CALL ") || (token_is(lexer_peek(last), "( ") && !token_is(lexer.token, "VALUES IN "))) {
+            varies = object_varies(search, object, ALL_OF(ROUTINE));
+        }
+    }
+    text_free(&names);
+    return varies;
+}
+
+bool hidden_calls_vary(const struct statement *statement, const char *database) {
+    struct search search = {0};
+    const bool varies = text_varies(&search, statement, database);
+    text_free(&search.begun);
+    return varies;
+}
