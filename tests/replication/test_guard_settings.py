@@ -32,6 +32,31 @@ def as_app(nodes, node, statement):
         cursor.execute(statement)
 
 
+@pytest.mark.full
+def test_definitions_follow_the_global_settings_of_their_origin(nodes):
+    nodes.sql(1, 'create table shop.wide (name varchar(300) charset utf8mb4 primary key)', 'create function shop.f() returns int return 1')
+    as_app(nodes, 1, 'create procedure p() do 1')
+    as_app(nodes, 2, 'create procedure q() do 1')
+    nodes.drained(1)
+    with pytest.raises(pymysql.MySQLError, match='already exists'):
+        as_app(nodes, 1, 'create procedure q() do 1')
+    with pytest.raises(pymysql.MySQLError, match='Leave the statement out'):
+        as_app(nodes, 1, 'create procedure if not exists q() do 1')
+    for statement in 'create function g() returns int deterministic return 1', 'create function g() returns int return 1':
+        with pytest.raises(pymysql.MySQLError, match='log_bin_trust_function_creators'):
+            as_app(nodes, 2, statement)
+    nodes.sql(2, 'create function shop.h() returns int no sql return 1')
+    assert nodes.sql(2, 'select @@innodb_default_row_format, @@automatic_sp_privileges, @@log_bin_trust_function_creators, shop.f(), '
+                        'group_concat(routine_name) from mysql.procs_priv') == (('compact', 0, 0, 1, 'p'),)
+
+
+@pytest.mark.full
+def test_accounts_change_as_on_their_origin(nodes):
+    nodes.sql(1, "set password for app@localhost = password('secret')", "update mysql.db set drop_priv = 'Y' where drop_priv = 'N'")
+    nodes.drained(2)
+    assert nodes.sql(2, "select plugin from mysql.user where user = 'app'") == (('mysql_native_password',),)
+
+
 @pytest.mark.long
 def test_server_that_loads_its_provider_late_takes_the_guard_as_a_plugin(place):
     os.symlink(f'{place}/rig/dist/lib/libcarillon.so', f'{place}/libcarillon.so')

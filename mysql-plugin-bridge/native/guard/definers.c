@@ -3,6 +3,7 @@
 
 #include "definers.h"
 
+#include "global_settings.h"
 #include "server.h"
 #include "sql/statement.h"
 
@@ -10,6 +11,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+enum { PRIVILEGE_SUPER = 1 << 15 };
 
 struct account {
     struct server_string user, host;
@@ -54,6 +57,29 @@ bool definers_is_forbidden(void *session, const struct statement *sent) {
     }
     mariadb.clear_error(session, true);
     return true;
+}
+
+// Of two characteristics that contradict each other the last one counts. No function's body has these words.
+bool definers_function_needs_trust(const void *session, const struct statement *sent) {
+    if (!mariadb_runs(session, "create_function ")) {
+        return false;
+    }
+    bool is_deterministic = false;
+    bool may_write = true;
+    for (struct lexer lexer = lexer_begin(sent); lexer_advance(&lexer);) {
+        if (token_is(lexer.token, "DETERMINISTIC ")) {
+            is_deterministic = !token_is(lexer.before, "NOT ");
+        } else if (token_is(lexer.token, "SQL ") && token_is(lexer.before, "NO READS CONTAINS MODIFIES ")) {
+            may_write = token_is(lexer.before, "CONTAINS MODIFIES ");
+        }
+    }
+    return !is_deterministic && may_write;
+}
+
+bool definers_function_lacks_trust(void *session, const struct statement *sent) {
+    return mariadb_runs(session, "create_function ") && mariadb_is_on("log_bin", session) &&
+           !global_settings_own_value(TRUST_IN_FUNCTIONS) &&
+           (definers_function_needs_trust(session, sent) || mariadb.lacks_privilege(session, PRIVILEGE_SUPER, true));
 }
 
 // Whether this line of a view's file gives the field another value.

@@ -10,6 +10,10 @@
 
 // Whether the text that is about to be sent has a definer that the session may not name. The server would find that out only afterwards.
 bool definers_is_forbidden(void *session, const struct statement *sent);
+// Whether it creates a function that a server with a binary log accepts only with log_bin_trust_function_creators, even from an applier.
+bool definers_function_needs_trust(const void *session, const struct statement *sent);
+// Whether it creates a function that this server will reject for lack of that trust, but again only after it has sent the statement.
+bool definers_function_lacks_trust(void *session, const struct statement *sent);
 // What ALTER VIEW leaves out stays as it was on the origin, whereas the other nodes get the defaults for a new view.
 bool definers_view_loses_attribute(void *session, struct object_name view);
 

@@ -6,8 +6,11 @@
 #include "audit.h"
 #include "base/protections.h"
 #include "completion.h"
+#include "definers.h"
 #include "empty_table.h"
+#include "global_settings.h"
 #include "local_tables.h"
+#include "routine_grants.h"
 #include "server.h"
 #include "statement_rules.h"
 #include "strict.h"
@@ -48,6 +51,7 @@ bool guard_admits_statement(struct bytes events, const wsrep_key_t *keys, size_t
     }
     struct text notes = {0};
     bool admits = statement_rules_admit(&(struct proposal){host.provider, session, &event, keys, key_count, host.catch_up, &notes});
+    global_settings_add_notes(session, definers_function_needs_trust(session, &event.body), &notes);
     if (admits && !completion_add(session, &event, &notes, completed)) {
         strict_refuse("the server has no memory left for the statement");
         admits = false;
@@ -76,10 +80,14 @@ bool guard_begin_applied_statement(struct bytes events, struct text *adapted) {
         return false;
     }
     completion_remove_filter(&event);
+    global_settings_adopt(&event);
+    routine_grants_prepare(&event);
     return completion_reduce(session, &event, adapted);
 }
 
 void guard_end_applied_statement(void) {
+    routine_grants_give(host.provider);
+    global_settings_restore();
     table_facts_end_change();
 }
 

@@ -44,6 +44,7 @@ static const struct {
     {&mariadb.stop, SYMBOL_THD_SET_KILLED},
     {&mariadb.clear_error, SYMBOL_THD_CLEAR_ERROR},
     {&mariadb.lacks_privilege, SYMBOL_CHECK_GLOBAL_ACCESS},
+    {&mariadb.lacks_on_routine, SYMBOL_MARIADB_CHECK_ROUTINE_ACCESS},
     {&mariadb.refuses_definer, SYMBOL_SP_PROCESS_DEFINER},
     {&mariadb.use_database, SYMBOL_MYSQL_CHANGE_DB},
     {&mariadb.isolate, SYMBOL_WSREP_TO_ISOLATION_BEGIN},
@@ -52,12 +53,17 @@ static const struct {
     {&mariadb.number_of, SYMBOL_SYS_VAR_VAL_INT},
     {&mariadb.session_value, SYMBOL_SYS_VAR_SESSION_VALUE},
     {&mariadb.global_value, SYMBOL_SYS_VAR_GLOBAL_VALUE},
+    {&mariadb.plugin_value, SYMBOL_SYS_VAR_PLUGIN_VALUE},
     {&mariadb.file_of, SYMBOL_BUILD_TABLE_FILENAME},
     {&mariadb.filter_of, SYMBOL_GET_RPL_FILTER},
     {&mariadb.passes, SYMBOL_RPL_FILTER_DB_OK},
     {&mariadb.set_wanted_databases, SYMBOL_RPL_FILTER_SET_DO_DB},
     {&mariadb.set_ignored_databases, SYMBOL_RPL_FILTER_SET_IGNORE_DB},
     {&mariadb.close_unused_tables, SYMBOL_TC_PURGE},
+    {&mariadb.procedures, SYMBOL_SP_HANDLER_PROCEDURE},
+    {&mariadb.functions, SYMBOL_SP_HANDLER_FUNCTION},
+    {&mariadb.packages, SYMBOL_SP_HANDLER_PACKAGE_SPEC},
+    {&mariadb.package_bodies, SYMBOL_SP_HANDLER_PACKAGE_BODY},
     {&mariadb.system_time_zone, SYMBOL_SYSTEM_TIME_ZONE},
     {&mariadb.binlog_filter, SYMBOL_BINLOG_FILTER},
     {&mariadb.wsrep_mode, SYMBOL_WSREP_MODE},
@@ -115,6 +121,11 @@ const char *mariadb_text_of(void *variable, void *session, int scope) {
 long long mariadb_number_of(void *variable, void *session, int scope) {
     bool is_null = false;
     return mariadb.number_of(variable, &is_null, session, scope, &no_base);
+}
+
+bool mariadb_is_on(const char *name, void *session) {
+    void *variable = mariadb_variable(name);
+    return variable && mariadb_number_of(variable, session, SCOPE_GLOBAL);
 }
 
 unsigned long *mariadb_choice_of(void *variable, void *session) { return mariadb.session_value(variable, session, &no_base); }

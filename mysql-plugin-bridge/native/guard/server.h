@@ -53,6 +53,8 @@ extern struct mariadb {
     void (*stop)(void *session, int level, int error, const char *message);
     void (*clear_error)(void *session, bool all);
     bool (*lacks_privilege)(void *session, unsigned long long privilege, bool is_silent);
+    bool (*lacks_on_routine)(void *session, unsigned long long privileges, const struct server_string *database,
+                             const struct server_string *name, const void *handler, bool is_silent);
     bool (*refuses_definer)(void *session);
     unsigned (*use_database)(void *session, const struct server_string *name, bool even_if_dropped);
     int (*isolate)(void *session, const char *database, const char *table, void *tables, void *alteration, void *parents, void *creation);
@@ -61,12 +63,14 @@ extern struct mariadb {
     long long (*number_of)(void *variable, bool *is_null, void *session, int scope, const struct server_string *base);
     void *(*session_value)(void *variable, void *session, const struct server_string *base);
     void *(*global_value)(void *variable, void *session, const struct server_string *base);
+    void *(*plugin_value)(void *variable, void *session, int scope); // in place of those two, for a plugin's variable
     unsigned (*file_of)(char *path, size_t size, const char *database, const char *table, const char *extension, unsigned flags);
     void *(*filter_of)(const struct server_string *connection);
     bool (*passes)(void *filter, const char *database);
     int (*set_wanted_databases)(void *filter, const char *databases);
     int (*set_ignored_databases)(void *filter, const char *databases);
     void (*close_unused_tables)(void);
+    const void *procedures, *functions, *packages, *package_bodies; // the handlers of these kinds of routine
     const char *system_time_zone;
     void *const *binlog_filter;
     _Atomic unsigned long long *wsrep_mode;
@@ -85,6 +89,8 @@ void *mariadb_variable(const char *name);
 // The value of a variable that the server shows as text; an empty text for NULL.
 const char *mariadb_text_of(void *variable, void *session, int scope);
 long long mariadb_number_of(void *variable, void *session, int scope);
+// Whether the server has this global switch, and it is on.
+bool mariadb_is_on(const char *name, void *session);
 // Where the session keeps the number of its choice, for a variable such as binlog_format.
 unsigned long *mariadb_choice_of(void *variable, void *session);
 // Sends the session's statement in total order, or stops it. The server ends its place in the order by itself.

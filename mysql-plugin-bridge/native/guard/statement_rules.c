@@ -9,6 +9,7 @@
 #include "empty_table.h"
 #include "hidden_calls.h"
 #include "mariadb/server_locks.h"
+#include "routine_grants.h"
 #include "server.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
@@ -279,11 +280,20 @@ bool statement_rules_admit(const struct proposal *proposal) {
         strict_refuse("access denied. Another account as DEFINER needs the privilege SET USER");
         return false;
     }
+    if (definers_function_lacks_trust(proposal->session, subject.text)) {
+        strict_refuse("with a binary log, a function needs the privilege SUPER, and one of DETERMINISTIC, NO SQL and READS SQL DATA. Or "
+                      "set log_bin_trust_function_creators");
+        return false;
+    }
     if (system_tables_make_aria_replicate() && writes_beyond_system_tables(&subject)) {
         strict_refuse("another session is loading system tables, and a write to an Aria table would be replicated meanwhile. Retry it");
         return false;
     }
     const char *reason = NULL;
+    if (runs(&subject, "create_procedure create_function create_package create_package_body ")) {
+        catch_up(&subject); // the account may have just got or lost its privileges on another node
+        reason = routine_grants_add_notes(proposal->session, proposal->event, proposal->notes);
+    }
     if (!reason && proposal->provider->options.strictness != STRICTNESS_OFF) {
         reason = reason_against(&subject);
     }
