@@ -277,6 +277,18 @@ def test_replacement_is_refused_behind_another_statement_of_the_request(nodes):
 
 
 @pytest.mark.full
+def test_kill_does_not_stop_a_statement_that_the_other_nodes_have_run(nodes):
+    with session(nodes) as run, ThreadPoolExecutor(1) as thread:
+        (connection,), = run(f'{ROWS}; select connection_id()')
+        with behind_a_write_of_n2(nodes, 'insert into shop.t values (3, 3)') as await_statement:
+            done = thread.submit(run, 'alter table t add c int default 5, algorithm = copy')
+            await_statement()
+            nodes.sql(1, f'kill query {connection}')
+        done.result()
+    assert answers(nodes, 'select sum(c) from t') == [((15,),)] * 3
+
+
+@pytest.mark.full
 def test_row_that_is_ordered_just_before_a_random_default_withdraws_the_statement(nodes):
     with session(nodes) as run, ThreadPoolExecutor(1) as thread, option(nodes, 'repl.causal_read_timeout', 'PT0.1S', 'PT30S'):
         run('create table t (id int primary key)')

@@ -33,6 +33,17 @@ def as_app(nodes, node, statement):
 
 
 @pytest.mark.full
+def test_appliers_wait_for_locks_whatever_the_global_timeouts_are(nodes):
+    for write in 'update shop.t set n = 2', 'alter table shop.t add c int':
+        with nodes.connect(2) as connection, connection.cursor() as cursor:
+            cursor.execute('begin')
+            cursor.execute('update shop.t set n = 9 where id = 1')
+            nodes.sql(1, write)
+            nodes.drained(2)
+    assert nodes.sql(2, 'select * from shop.t') == ((1, 2, None),)
+
+
+@pytest.mark.full
 def test_definitions_follow_the_global_settings_of_their_origin(nodes):
     nodes.sql(1, 'create table shop.wide (name varchar(300) charset utf8mb4 primary key)', 'create function shop.f() returns int return 1')
     as_app(nodes, 1, 'create procedure p() do 1')
@@ -55,6 +66,17 @@ def test_accounts_change_as_on_their_origin(nodes):
     nodes.sql(1, "set password for app@localhost = password('secret')", "update mysql.db set drop_priv = 'Y' where drop_priv = 'N'")
     nodes.drained(2)
     assert nodes.sql(2, "select plugin from mysql.user where user = 'app'") == (('mysql_native_password',),)
+
+
+@pytest.mark.full
+def test_statement_timeout_stops_neither_ddl_nor_appliers(nodes):
+    with nodes.connect(2) as connection, connection.cursor() as cursor:
+        cursor.execute('set global max_statement_time = 0.001, global wsrep_slave_threads = 16')  # only new appliers get the timeout
+        until(lambda: cursor.execute("show status where variable_name = 'wsrep_applier_thread_count' and value = 16"), 'they have begun')
+        cursor.execute('set global max_statement_time = 0')
+    for first in range(2, 20000, 5000):
+        nodes.sql(1, f'insert into t (id) select seq from seq_{first}_to_{first + 4999}', 'set max_statement_time = 0.001',
+                  f'alter table t add c{first} int, algorithm = copy', database='shop')
 
 
 @pytest.mark.long

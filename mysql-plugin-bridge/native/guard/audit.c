@@ -3,6 +3,7 @@
 
 #include "audit.h"
 
+#include "applier_settings.h"
 #include "base/protections.h"
 #include "base/symbols.h"
 #include "client_statement.h"
@@ -89,6 +90,8 @@ static void on_table(const struct guard_host *host, void *session, const struct 
     if (event->kind == TABLE_LOCK) {
         if (mariadb.is_local(session)) {
             write_rules_lock(host->provider, session, table, !tail->is_only_read);
+        } else if (mariadb.is_applier(session)) { // also one that the server makes for a streaming transaction or a replay
+            applier_settings_correct(session);
         }
     } else if (event->kind == TABLE_ALTER) {
         table_facts_begin_change(table);

@@ -3,6 +3,7 @@
 
 #include "guard.h"
 
+#include "applier_settings.h"
 #include "audit.h"
 #include "base/protections.h"
 #include "completion.h"
@@ -13,6 +14,7 @@
 #include "routine_grants.h"
 #include "server.h"
 #include "statement_rules.h"
+#include "statement_timer.h"
 #include "strict.h"
 #include "table_facts.h"
 #include "write_set/tables.h"
@@ -71,6 +73,21 @@ bool guard_withdraws_statement(struct bytes events) {
                       "way round");
     }
     return true;
+}
+
+void guard_begin_own_statement(void) {
+    void *session = guarded_session();
+    if (session) {
+        statement_timer_stop(session);
+        mariadb.forget_kill(session);
+    }
+}
+
+void guard_begin_applying(void) {
+    void *session = guarded_session();
+    if (session) {
+        applier_settings_correct(session);
+    }
 }
 
 bool guard_begin_applied_statement(struct bytes events, struct text *adapted) {

@@ -28,6 +28,10 @@ void guard_stop(const struct provider *p);
 bool guard_admits_statement(struct bytes events, const wsrep_key_t *keys, size_t key_count, struct text *completed);
 // Every node asks this at the statement's place in the order, and all get the same answer. True: no node runs it. A client has the reason.
 bool guard_withdraws_statement(struct bytes events);
+// A client is about to run its statement at that place, as all other nodes do. Neither its timeout nor a KILL so far may stop it.
+void guard_begin_own_statement(void);
+// The calling thread is an applier, and is about to apply a write set.
+void guard_begin_applying(void);
 // An applier is about to run a statement. False: it takes `events` as they are, and not `adapted`.
 bool guard_begin_applied_statement(struct bytes events, struct text *adapted);
 void guard_end_applied_statement(void);

@@ -51,6 +51,9 @@ extern struct mariadb {
     void (*raise_error)(unsigned error, const char *format, unsigned long flags, ...);
     void (*warn)(void *session, int level, unsigned error, const char *message);
     void (*stop)(void *session, int level, int error, const char *message);
+    void (*forget_kill)(void *session);
+    void (*time_out)(void *session);
+    void (*end_timer)(void *timer);
     void (*clear_error)(void *session, bool all);
     bool (*lacks_privilege)(void *session, unsigned long long privilege, bool is_silent);
     bool (*lacks_on_routine)(void *session, unsigned long long privileges, const struct server_string *database,

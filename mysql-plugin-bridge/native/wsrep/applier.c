@@ -85,6 +85,7 @@ static bool hand_to_server(struct provider *p, const struct event *event, uint32
     meta.gtid.seqno = event->seqno;
     wsrep_buf_t data = {.ptr = event->data_length ? event->data : NULL, .len = event->data_length};
     struct text adapted = {0};
+    guard_begin_applying();
     if (flags & WSREP_FLAG_ISOLATION && guard_begin_applied_statement((struct bytes){data.ptr, data.len}, &adapted)) {
         data = (wsrep_buf_t){adapted.at, adapted.length};
     }

@@ -129,6 +129,7 @@ static wsrep_status_t start(struct provider *p, wsrep_conn_id_t connection, cons
                                              .names = {trx->ws.names.at, trx->ws.names.length},
                                              .data = {trx->ws.data.at, trx->ws.data.length}};
         long_ddl_begin(p, &write_set, &connection);
+        guard_begin_own_statement();
     }
     return failed ? WSREP_TRX_FAIL : WSREP_OK;
 }
