@@ -151,6 +151,7 @@ make_first_data() {
     trap - EXIT
     # The sidecar must not take what the scripts have made for existing data, which may replace the data of other nodes.
     touch "$new/carillon.first-data"
+    mark_first_data "$new"
     complete_first_start "$new"
 }
 

@@ -49,6 +49,27 @@ print_local_accounts() {
     echo "DELETE FROM mysql.proxies_priv WHERE Host <> 'localhost';" # it names the founder's host, and each start would warn of it
 }
 
+# ---- tables that stay local
+
+# Only a cluster whose first data this image has made refuses writes to MEMORY, MyISAM and Aria tables, since the applications of any other
+# may need them. Snapshots and backups copy a file with this ending, and dumps do not.
+REFUSES_LOCAL_TABLES=mysql/carillon-no-local-tables.opt
+
+# mark_first_data DIRECTORY
+mark_first_data() { echo 'With this file, containers set carillon.local_tables=none.' >"$1/$REFUSES_LOCAL_TABLES"; }
+
+has_older_data() { has_data && [ ! -e "$datadir/$REFUSES_LOCAL_TABLES" ]; }
+
+print_options_of_data() { has_older_data || echo carillon.local_tables=none; }
+
+# An empty node learns only from its snapshot which kind of cluster it has joined.
+follow_snapshot() {
+    if has_older_data && grep -qF carillon.local_tables=none "$RUNTIME/my.cnf" &&
+        [[ "$(server_option wsrep_provider_options)${CARILLON_OPTIONS:-}" != *carillon.local_tables* ]]; then
+        "$CARILLON" set carillon.local_tables=all >&2
+    fi
+}
+
 # ---- a server that runs
 
 SOCKET_ACCOUNT_REMEDY='SET wsrep_on = OFF, sql_log_bin = 0; CREATE OR REPLACE USER mysql@localhost IDENTIFIED VIA unix_socket;'

@@ -82,6 +82,10 @@ check_first_data() {
     [ -z "$tables" ] || fail "the scripts have created tables that cannot be replicated: ${tables//$'\n'/, }. Give them ENGINE=InnoDB"
 }
 
+mark_first_data() { :; }
+print_options_of_data() { :; }
+follow_snapshot() { :; }
+
 # remove_replaced_data DIRECTORY: the placeholder makes room for what is still in that directory. Its files are simply overwritten.
 remove_replaced_data() {
     local new

@@ -153,7 +153,7 @@ run_node() {
             keep_endpoint_running # not earlier, or it would probe the server of the first start
             follow_certificate
             pause 2
-        elif [ -S "$SOCKET" ] && can_log_in; then
+        elif [ -S "$SOCKET" ] && can_log_in && follow_snapshot; then
             is_up=yes
             upgrade_if_due &
         else
