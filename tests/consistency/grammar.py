@@ -4,6 +4,7 @@
 from consistency import family, ledger, statements
 from consistency.choices import Choices
 from consistency.kin import Kin
+from consistency.names import OddNames
 from consistency.program import SETTLE, Program, Step
 from consistency.tables import NAMES, Tables
 
@@ -12,7 +13,8 @@ SCENES = 14
 # For MariaDB, where write sets pass DDL: so many further scenes have writers beside DDL on tables with many rows.
 FAMILY_SCENES = 8
 OPENING = ('CREATE DATABASE other', 'CREATE TABLE ledger (id INT PRIMARY KEY)', 'CREATE TABLE ledger_copy (id INT PRIMARY KEY)',
-           'CREATE USER app@localhost', 'GRANT ALL ON test.* TO app@localhost WITH GRANT OPTION')
+           'CREATE USER app@localhost', 'GRANT ALL ON test.* TO app@localhost WITH GRANT OPTION',
+           'GRANT CREATE ROUTINE ON other.* TO app@localhost')
 # While a client holds this lock, its node applies no DDL, and so nothing after it. MySQL's own clients can still commit.
 HOLD_BACK = {'mysql': ('LOCK INSTANCE FOR BACKUP', 'UNLOCK INSTANCE'), 'mariadb': ('FLUSH TABLES WITH READ LOCK', 'UNLOCK TABLES')}
 
@@ -23,11 +25,12 @@ class Author:
         self.tables = Tables(self.choices)
         self.family = family.Family(self.choices)
         self.kin = Kin(self.choices)
+        self.names = OddNames(self.choices)
         self.steps: list[Step] = []
         self.entries = 0
 
     def add(self, node: int, *sql: str, client: str = 'a', is_concurrent: bool = False) -> None:
-        self.steps += [Step(client, node, each, is_concurrent) for each in sql]
+        self.steps += [Step(client, node, self.names.rewrite(each), is_concurrent) for each in sql]
 
     def filled(self, templates: tuple[str, ...]) -> str:
         return self.choices.one(*templates).replace('{t}', self.tables.any().name).replace('{u}', self.tables.any().name)
@@ -62,7 +65,17 @@ class Author:
     def shuffled_nodes(self) -> list[int]:
         return self.choices.sample(NODES, len(NODES))
 
+    def global_settings(self) -> None:
+        varies_zones = self.choices.chance(0.3)
+        self.tables.stores_days = varies_zones and self.choices.server == 'mariadb'
+        for node in NODES:
+            settings = [self.choices.one(*statements.GLOBAL_SETTINGS) for _ in range(self.choices.randint(0, 2))]
+            settings += [self.choices.one(statements.GLOBAL_TIME_ZONE)] if varies_zones else []
+            self.add(node, *(f'SET GLOBAL {each}' for each in settings), client='operator')
+        self.steps.append(SETTLE)
+
     def opening(self) -> None:
+        self.global_settings()
         self.add(1, *OPENING)
         self.steps.append(SETTLE)
         for node in NODES:

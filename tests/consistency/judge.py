@@ -1,6 +1,7 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """Decides whether the nodes have survived a program: all are synced, their GTIDs and data are equal, and no acknowledged row is missing."""
+import itertools
 import json
 import os
 import re
@@ -11,6 +12,7 @@ from pymysql.constants import ER
 
 from rig import Failure, check, until
 
+from consistency import dumps
 from consistency.ledger import Ledger
 from consistency.nodes import SYSTEM_SCHEMAS, Connection, Nodes, quoted
 from consistency.program import ENCODING
@@ -178,6 +180,18 @@ def require_clean_check(nodes: Nodes) -> None:
     raise Finding('not judged', f'carillon check has exited with {done.returncode}: {report.get("unchecked") or done.stderr}')
 
 
+def require_same_dumps(nodes: Nodes) -> None:
+    if nodes.are_empty():
+        return
+    first, *others = ([*dumps.statements(nodes, node), *dumps.accounts(nodes, node)] for node in nodes.numbers)
+    for node, other in enumerate(others, 2):
+        for one, another in itertools.zip_longest(first, other, fillvalue='nothing'):
+            if one != another:
+                require_members(nodes)
+                start = max(len(os.path.commonprefix([one, another])) - 200, 0)
+                raise Finding('dumps differ', f'n1 has {one[start:start + 400]!r}, and n{node} has {another[start:start + 400]!r}')
+
+
 def require_same_across_series(nodes: Nodes) -> None:
     """`carillon check` compares definitions only within a series, since each may print them in its own way."""
     tables = f"SELECT table_schema, table_name, table_type FROM information_schema.tables WHERE table_schema NOT IN {SYSTEM_SCHEMAS}"
@@ -220,5 +234,7 @@ def require_sound(nodes: Nodes, ledger: Ledger) -> None:
     require_clean_check(nodes)
     if nodes.has_several_series:
         require_same_across_series(nodes)
+    else:
+        require_same_dumps(nodes)
     require_ledger(nodes, ledger)
     require_first_tries(nodes)

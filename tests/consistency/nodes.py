@@ -15,7 +15,7 @@ from pymysql.constants import CLIENT
 
 from rig import Cluster, LogTail
 from rig.host import scratch, worker_port
-from rig.mysql import SERIES
+from rig.mysql import SERIES, Settings
 from rig.mysql_groups import running_group
 
 from consistency.program import ENCODING
@@ -29,6 +29,13 @@ SYSTEM_SCHEMAS = "('mysql', 'sys', 'information_schema', 'performance_schema')"
 MYSQL_SETTINGS = {'secure_file_priv': 'NULL', 'local_infile': 'OFF', 'event_scheduler': 'OFF', 'innodb_log_writer_threads': 'OFF',
                   'innodb_sync_spin_loops': 0, 'loose_innodb_redo_log_capacity': '32M', 'log_bin_trust_function_creators': 'ON'}
 MARIADB_OPTIONS = '--character-set-server=utf8mb4 --innodb-log-file-size=32M'
+# The last node of an uneven cluster starts with these, so its appliers have them, too. SET GLOBAL reaches only sessions that begin later.
+UNEVEN: Settings = {
+    'lock_wait_timeout': 1, 'innodb_lock_wait_timeout': 1, 'innodb_default_row_format': 'compact', 'innodb_strict_mode': 'OFF',
+    'transaction_isolation': 'READ-COMMITTED', 'automatic_sp_privileges': 'OFF', 'explicit_defaults_for_timestamp': 'OFF',
+    'collation_server': 'utf8mb4_bin', 'sql_mode': 'PIPES_AS_CONCAT', 'group_concat_max_len': 4, 'max_sort_length': 64}
+UNEVEN_MARIADB: Settings = {**UNEVEN, 'lock_wait_timeout': 0, 'innodb_lock_wait_timeout': 0, 'log_bin': 'binlog', 'log_slave_updates': 'ON',
+                            'old_passwords': 'ON', 'sql_mode': 'NO_UNSIGNED_SUBTRACTION', 'system_versioning_alter_history': 'KEEP'}
 ANSWER_SECONDS = 60
 # The tables of programs are small. With this threshold their DDL opens nevertheless, often just as it ends.
 PASS_AFTER_MS = 2
@@ -77,10 +84,11 @@ class Connection:
 
 
 @contextmanager
-def mariadb_nodes(provider: str, count: int, options: str) -> Iterator[Cluster]:
+def mariadb_nodes(provider: str, count: int, options: str, of_last_node: Settings) -> Iterator[Cluster]:
     place = PLACE / provider
     cluster = Cluster(provider, RIG=str(place), BASE=str(BASE), NODES=str(count), POOL='64M', THREADS='4', OPTS=options,
-                      EXTRA=f'{MARIADB_OPTIONS} --secure-file-priv={place}/n1/tmp', START_FROM='copies')
+                      EXTRA=f'{MARIADB_OPTIONS} --secure-file-priv={place}/n1/tmp', START_FROM='copies',
+                      **{f'EXTRA{count}': ' '.join(f'--{name}={value}' for name, value in of_last_node.items())})
     cluster.do('wipe')
     try:
         cluster.up()
@@ -93,9 +101,10 @@ class Nodes:
     """`admins` has a session of root on each node. It stays open, so that it keeps its privileges whatever a program does to accounts."""
 
     def __init__(self, kind: str, count: int = 3, pass_after_ms: int = PASS_AFTER_MS, series: Sequence[str] = (),
-                 **mysql_settings: object) -> None:
+                 is_uneven: bool = False, **mysql_settings: object) -> None:
         self.kind, self.numbers, self.settings = kind, range(1, (len(series) or count) + 1), {**MYSQL_SETTINGS, **mysql_settings}
         self.pass_after_ms, self.series = pass_after_ms, series
+        self.of_last_node: Settings = {} if not is_uneven else UNEVEN if kind == 'mysql' else UNEVEN_MARIADB
         self.running = ExitStack()
         self.is_started = False
         self.admins: dict[int, Connection] = {}
@@ -121,17 +130,19 @@ class Nodes:
     def start(self) -> None:
         PLACE.mkdir(parents=True, exist_ok=True)
         if self.kind == 'mysql':
-            servers = running_group(PLACE / 'mysql', BASE, len(self.numbers), self.series, **self.settings)
+            servers = running_group(PLACE / 'mysql', BASE, len(self.numbers), self.series, {self.numbers[-1]: self.of_last_node},
+                                    **self.settings)
         elif self.kind == 'mariadb':
             servers = mariadb_nodes('carillon', len(self.numbers),
-                                    f'carillon.local_tables=none;carillon.ddl.pass_after=PT{self.pass_after_ms / 1000:.3f}S')
+                                    f'carillon.local_tables=none;carillon.ddl.pass_after=PT{self.pass_after_ms / 1000:.3f}S',
+                                    self.of_last_node)
         else:
-            servers = mariadb_nodes('galera', len(self.numbers), '')
+            servers = mariadb_nodes('galera', len(self.numbers), '', self.of_last_node)
         self.cluster = self.running.enter_context(servers)
         for node in self.numbers:
             self.admins[node] = self.connect(node, 'root')
             self.running.callback(self.admins[node].close)
-            self.admins[node].execute('SET lock_wait_timeout = 20, foreign_key_checks = 0')
+            self.admins[node].execute('SET lock_wait_timeout = 20, foreign_key_checks = 0, sql_mode = ""')
         self.create_player()
         self.settle()
         self.first_accounts, self.first_state = self.accounts(), self.system_state()
@@ -151,9 +162,9 @@ class Nodes:
     def describe_player(self) -> object:
         return self.admins[1].rows("SELECT * FROM mysql.user WHERE user = 'player'")
 
-    def accounts(self) -> set[tuple[str, ...]]:
+    def accounts(self, node: int = 1) -> set[tuple[str, ...]]:
         is_role = "'N'" if self.kind == 'mysql' else 'is_role'
-        return set(self.admins[1].rows(f'SELECT user, host, {is_role} FROM mysql.user'))
+        return set(self.admins[node].rows(f'SELECT user, host, {is_role} FROM mysql.user'))
 
     def system_state(self) -> object:
         return [self.admins[1].rows(sql) for sql in SYSTEM_STATE]

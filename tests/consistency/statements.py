@@ -1,7 +1,7 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """Templates of the statements that need no knowledge of a table's columns. `{t}` and `{u}` stand for tables; `choices` has the notation."""
-from consistency.tables import ID
+from consistency.tables import ID, ODD
 
 # These change what an expression gives, and may change within a transaction.
 SETTINGS_OF_EXPRESSIONS = (
@@ -38,12 +38,31 @@ SETTINGS = (
     "mariadb: SET binlog_format = '<STATEMENT|MIXED|ROW>'",
     'mariadb: SET <default_storage_engine = <Aria|MEMORY>|enforce_storage_engine = InnoDB|old_passwords = 1|old_mode = 0>',
     'mariadb: SET <alter_algorithm = <INSTANT|NOCOPY|COPY>|system_versioning_alter_history = KEEP|check_constraint_checks = 0>',
+    'mariadb: SET <max_statement_time = 0.002|sql_safe_updates = 1>',
     'mariadb: SET <unique_checks = 0, foreign_key_checks = 0|innodb_compression_default = 1|sql_if_exists = 1>',
     'mysql9: SET enable_cascade_triggers = 1',
 )
 
+# Each node gets its own before the program's clients connect. Some have only a global value.
+GLOBAL_SETTINGS = (
+    "sql_mode = '<|ANSI|TRADITIONAL|NO_BACKSLASH_ESCAPES|PAD_CHAR_TO_FULL_LENGTH>'",
+    'innodb_default_row_format = <REDUNDANT|COMPACT|DYNAMIC>',
+    '<innodb_strict_mode|automatic_sp_privileges|explicit_defaults_for_timestamp|innodb_ft_enable_stopword|foreign_key_checks> = <0|1>',
+    'collation_server = <latin1_german1_ci|utf8mb3_general_ci>',
+    "lc_time_names = 'de_DE'",
+    'default_week_format = <1|3>',
+    'default_storage_engine = MyISAM',
+    '<max_heap_table_size = 16384|tmp_table_size = 1024|sort_buffer_size = 32768|table_open_cache = 10>',
+    'mysql: div_precision_increment = <0|9>',
+    'mysql: <sql_require_primary_key|sql_generate_invisible_primary_key|binlog_rows_query_log_events> = 1',
+    "mysql: <binlog_row_image = 'MINIMAL'|binlog_row_metadata = 'FULL'|binlog_row_value_options = 'PARTIAL_JSON'>",
+    'mariadb: <log_bin_trust_function_creators = 1|mysql56_temporal_format = 0|old_mode = 0|check_constraint_checks = 0>',
+    "mariadb: <binlog_row_image = 'MINIMAL'|binlog_format = 'MIXED'|alter_algorithm = NOCOPY|innodb_compression_default = 1>",
+)
+GLOBAL_TIME_ZONE = "time_zone = '<+13:00|-11:00|+05:30>'"
+
 DEFINER = '<||DEFINER = app@localhost |DEFINER = nobody@localhost >'
-VIEW = "<|SQL SECURITY INVOKER >VIEW v AS SELECT id, n<|, 'é' AS mark> FROM {t}<| WHERE n != 3 WITH CHECK OPTION>"
+VIEW = f"<|SQL SECURITY INVOKER >VIEW v AS SELECT id, n<|, {ODD} AS mark> FROM {{t}}<| WHERE n != 3 WITH CHECK OPTION>"
 DEFINITIONS = (
     'TRUNCATE TABLE {t}',
     '<ANALYZE|OPTIMIZE|REPAIR|CHECK> TABLE {t}',
@@ -58,7 +77,8 @@ DEFINITIONS = (
     f'CREATE {DEFINER}PROCEDURE p(x INT) BEGIN DECLARE CONTINUE HANDLER FOR 1062 DO 0; <|START TRANSACTION; >'
     'INSERT INTO {t} (id, n) VALUES (x, 1); <DELETE FROM {u} WHERE id = x + 1|TRUNCATE TABLE {u}|ALTER TABLE {u} FORCE>;<| COMMIT;> END',
     f'CREATE {DEFINER}FUNCTION f(x INT) RETURNS INT DETERMINISTIC BEGIN UPDATE {{t}} SET n = x WHERE id = x; RETURN x; END',
-    "<DROP <PROCEDURE IF EXISTS p|FUNCTION IF EXISTS f>|ALTER <PROCEDURE p|FUNCTION f> COMMENT 'é'>",
+    f'<DROP <PROCEDURE IF EXISTS <p|other.q>|FUNCTION IF EXISTS <f|other.q>>|ALTER <PROCEDURE p|FUNCTION f> COMMENT {ODD}>',
+    f'CREATE <PROCEDURE other.q() DO|FUNCTION other.q() RETURNS TEXT <|NO SQL >RETURN> {ODD}',
     "CREATE EVENT IF NOT EXISTS e ON SCHEDULE <AT '2037-01-01 00:00:00'|EVERY 1 DAY STARTS NOW() + INTERVAL 1 DAY> DO DELETE FROM {t}",
     '<DROP EVENT IF EXISTS e|ALTER EVENT e <DISABLE|ENABLE|RENAME TO other.e>>',
     'ALTER DATABASE other <CHARACTER SET latin1|COLLATE utf8mb4_bin>',
@@ -69,7 +89,7 @@ DEFINITIONS = (
     'DROP <TEMPORARY TABLE IF EXISTS scratch|TABLE IF EXISTS copy, scratch|TABLE copy, missing>',
     "PREPARE ddl FROM 'ALTER TABLE {t} <ADD INDEX (n)|COMMENT \"x\"|ADD extra INT|DROP extra>'; EXECUTE ddl",
     '/* a tool */ /*!50001 ALTER TABLE {t} <ADD extra INT FIRST|DROP extra> */',
-    "mysql: CREATE TABLE IF NOT EXISTS `é` <|CHARSET = latin1 |COMMENT 'a\\\\b' >SELECT MAX(id) FROM {t} GROUP BY n ORDER BY MAX(id)",
+    f'CREATE TABLE IF NOT EXISTS `é` <|CHARSET = latin1 |COMMENT {ODD} >SELECT MAX(id) FROM {{t}} GROUP BY n ORDER BY MAX(id)',
     "<PREPARE later FROM 'ALTER TABLE {t} ADD <since TIMESTAMP COMMENT \"é\"|CHECK (id != 99)>'|EXECUTE later|EXECUTE later>",
     'mariadb: CREATE OR REPLACE TABLE copy <(PRIMARY KEY (id)) SELECT id, n FROM {t}|(PRIMARY KEY (n)) SELECT n FROM {t}|LIKE {t}>',
     'mariadb: SET STATEMENT <lock_wait_timeout = 50|time_zone = "+02:00"> FOR ALTER TABLE {t} ADD since '
@@ -102,7 +122,7 @@ USER = '<ann@localhost|ann@localhost|bob>'
 PRIVILEGE = '<SELECT ON test.*|INSERT, UPDATE ON {t}|UPDATE (n) ON {t}|PROCESS ON *.*|EXECUTE ON PROCEDURE p|ALL ON other.*>'
 GRANTEE = f'<{USER}|app@localhost|readers><| WITH GRANT OPTION>'
 ACCOUNTS = (
-    *[f"CREATE USER <|IF NOT EXISTS >{USER}<| IDENTIFIED BY 'one'| ACCOUNT LOCK| PASSWORD EXPIRE INTERVAL 9 DAY>"] * 2,
+    *[f"CREATE USER <|IF NOT EXISTS >{USER}<| IDENTIFIED BY {ODD}| ACCOUNT LOCK| PASSWORD EXPIRE INTERVAL 9 DAY>"] * 2,
     f"ALTER USER <|IF EXISTS >{USER} <IDENTIFIED BY 'two'|ACCOUNT UNLOCK|WITH MAX_QUERIES_PER_HOUR 9|REQUIRE SSL|PASSWORD EXPIRE>",
     f"mysql: ALTER USER {USER} <IDENTIFIED BY <RANDOM PASSWORD|'one'><| RETAIN CURRENT PASSWORD>|DISCARD OLD PASSWORD|PASSWORD HISTORY 2"
     "|COMMENT 'é'|FAILED_LOGIN_ATTEMPTS 3>",

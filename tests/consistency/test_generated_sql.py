@@ -7,7 +7,7 @@ import pytest
 
 from rig import ROOT
 
-from consistency import campaign
+from consistency import campaign, judge
 from consistency.grammar import generate
 from consistency.nodes import Nodes
 from consistency.program import Program, Step, read
@@ -40,7 +40,7 @@ def run_seeds(nodes, seeds):
 class TestMysql:
     @pytest.fixture(scope='class')
     def nodes(self):
-        with Nodes('mysql') as nodes:
+        with Nodes('mysql', is_uneven=True) as nodes:
             yield nodes
 
     @pytest.mark.parametrize('seeds', [range(1, 3), pytest.param(range(3, 21), marks=pytest.mark.full)], ids=str)
@@ -62,11 +62,17 @@ class TestMysql:
                               'UPDATE t SET n = 2', 'SET sql_log_bin = 1', ending)
         assert campaign.run(nodes, program).finding.kind == 'nodes differ'
 
+    @pytest.mark.full
+    def test_judge_notices_in_the_dumps_what_the_check_has_missed(self, nodes, monkeypatch):
+        monkeypatch.setattr(judge, 'require_clean_check', lambda _: None)
+        program = one_session('CREATE TABLE t (id INT PRIMARY KEY)', 'SET sql_log_bin = 0', 'INSERT INTO t VALUES (1)')
+        assert campaign.run(nodes, program).finding.kind == 'dumps differ'
+
 
 class TestMariadb:
     @pytest.fixture(scope='class')
     def nodes(self):
-        with Nodes('mariadb') as nodes:
+        with Nodes('mariadb', is_uneven=True) as nodes:
             yield nodes
 
     @pytest.mark.full

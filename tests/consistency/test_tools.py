@@ -7,10 +7,12 @@ import pytest
 
 from consistency import corpus
 from consistency.campaign import Verdict
+from consistency.choices import Choices
 from consistency.grammar import generate
 from consistency.judge import Finding
 from consistency.ledger import TRIGGER, Ledger
 from consistency.mysqltest import Reader
+from consistency.names import OddNames
 from consistency.program import Program, Step, parse, read
 from consistency.shrinker import shrink
 
@@ -20,7 +22,15 @@ def test_seed_gives_one_program_that_is_read_as_it_is_written(server):
     for seed in range(1, 50):
         program = generate(seed, server)
         assert program == generate(seed, server) == parse(program.name, str(program))
-        assert not set('<|>{') & set(str(program).replace('{"', ''))
+        assert not set('<|>{') & set(''.join(step.sql for step in program.steps).replace('{"', ''))
+
+
+def test_odd_names_replace_names_and_leave_strings_alone():
+    names = OddNames(Choices(1, 'mysql'))
+    names.names = {'t1': "t'`", 'n': 'select'}
+    assert names.rewrite("ALTER TABLE t1 DROP FOREIGN KEY t1_ibfk_1, ADD t10 INT DEFAULT (@n + n) COMMENT 'n'") == (
+        "ALTER TABLE `t'``` DROP FOREIGN KEY `t'``_ibfk_1`, ADD t10 INT DEFAULT (@n + `select`) COMMENT 'n'")
+    assert names.rewrite("PREPARE later FROM 'DROP TABLE t1'") == "PREPARE later FROM 'DROP TABLE `t''```'"
 
 
 def test_finding_keeps_the_lines_and_bytes_of_its_statements(tmp_path):

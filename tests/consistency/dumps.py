@@ -1,0 +1,48 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Dumps by the servers' own programs, in a form in which equal nodes give the same list. They share no code with `carillon check`."""
+import itertools
+import re
+import subprocess
+
+from rig import mysql, require
+
+from consistency.nodes import SYSTEM_SCHEMAS, Nodes, quoted
+from consistency.program import ENCODING
+
+# A view or trigger whose table or definer is gone gives an error, which is part of the dump.
+OPTIONS = ('--no-defaults', '--user=root', '--force', '--skip-opt', '--create-options', '--skip-comments', '--hex-blob', '--routines',
+           '--events', '--default-character-set=utf8mb4')
+MYSQL_OPTIONS = ('--set-gtid-purged=OFF', '--no-tablespaces')
+# Each node has its own next value, and only one node runs an event.
+OF_EACH_NODE = re.compile(r' AUTO_INCREMENT=\d+| (ENABLE|DISABLE ON (SLAVE|REPLICA))(?= (DO|COMMENT) )')
+# After CREATE TABLE ... SELECT the other nodes of MySQL spell out a character set that the origin only implies.
+IMPLIED = re.compile(r' CHARACTER SET (\w+)(?= COLLATE \1_)')
+
+
+def statements(nodes: Nodes, node: int) -> list[str]:
+    """The rows of each table are sorted, since one without a key has them in any order."""
+    schemas = nodes.admins[node].rows(f'SELECT schema_name FROM information_schema.schemata WHERE schema_name NOT IN {SYSTEM_SCHEMAS}')
+    if not schemas:
+        return []
+    # An open table computes virtual columns with the precision of the session that has opened it.
+    nodes.admins[node].execute('FLUSH LOCAL TABLES')
+    program = [mysql.home(nodes.cluster.series[node]) / 'bin/mysqldump'] if nodes.kind == 'mysql' else ['mariadb-dump']
+    done = subprocess.run([*program, *OPTIONS, *(MYSQL_OPTIONS if nodes.kind == 'mysql' else ()), f'--socket={nodes.cluster.socket(node)}',
+                           '--databases', '--', *sorted(schema for schema, in schemas)], capture_output=True, check=False, timeout=300)
+    dump, errors = done.stdout.decode(**ENCODING), done.stderr.decode(**ENCODING)
+    require('CREATE DATABASE' in dump, f'n{node} gives no dump: {errors}')
+    found = []
+    for are_rows, group in itertools.groupby((each.strip() for each in dump.split(';\n')), lambda each: each.startswith('INSERT INTO')):
+        found += sorted(group) if are_rows else [IMPLIED.sub('', OF_EACH_NODE.sub('', each)) for each in group]
+    return [*found, errors]
+
+
+def accounts(nodes: Nodes, node: int) -> list[str]:
+    admin, found = nodes.admins[node], []
+    for user, host, is_role in sorted(nodes.accounts(node) - nodes.first_accounts):
+        name = quoted(user) if is_role == 'Y' else f'{quoted(user)}@{quoted(host)}'
+        found += [name, *sorted(grant for grant, in admin.rows(f'SHOW GRANTS FOR {name}'))]
+        if is_role != 'Y':
+            found.append(admin.rows(f'SHOW CREATE USER {name}')[0][0])
+    return found
