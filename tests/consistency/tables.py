@@ -102,12 +102,12 @@ class Tables:
     def __init__(self, choices: Choices) -> None:
         self.choices = choices
         self.existing: dict[str, Table] = {}
-        # MariaDB's nodes must have the same global time zone if an index has a virtual column that depends on it.
-        self.stores_days = False
+        # MariaDB's nodes must have the same global time zone if a generated column depends on it.
+        self.avoids_days = False
 
     def type_of(self, column: str) -> str:
         definition = self.choices.one(*COLUMNS[column].types)
-        return definition.replace('VIRTUAL', 'STORED') if column == 'day' and self.stores_days else definition
+        return 'INT AS (at IS NULL) STORED' if column == 'day' and self.avoids_days else definition
 
     def any(self) -> Table:
         return self.choices.choice(list(self.existing.values()))

@@ -62,6 +62,8 @@ REFUSALS = {
                   'time_zone'),
     'stored day': (VIRTUAL.format('v date as (date(at)) stored') + '; insert into t (id) values (1) on duplicate key update n = 1',
                    'UPDATE and INSERT'),
+    'stored day in another zone': (VIRTUAL.format('v int as (day(at)) stored') + "; set time_zone = '+13:00'; insert into t (id) value (1)",
+                                   'global value'),
     'stored day by way of a virtual one': (VIRTUAL.format('v date as (date(at)), w int as (day(v)) stored') +
                                            '; replace into t (id) values (1)', 'UPDATE and INSERT'),
     'stored day and a hash': (VIRTUAL.format('v date as (date(at)) stored, b text unique') + '; insert into t (id) values (1)', 'HASH'),
@@ -96,8 +98,7 @@ WORKING = {
                                  'alter definer = app@localhost view v as select 2 a; select a from v', 2),
     'virtual column without an index': (VIRTUAL.format('v date as (date(at)), w int as (n + 1), key (w)') + "; set time_zone = '+13:00', "
                                         'div_precision_increment = 0; insert into t (id, n) values (1, 1); select w from t', 2),
-    'stored day in any zone': (VIRTUAL.format('v int as (day(at)) stored') + "; set time_zone = '+13:00'; "
-                               "insert into t (id, at) values (1, '2024-01-02 00:30:00'); select v from t", 2),
+    'stored day': (VIRTUAL.format('v int as (day(at)) stored') + "; insert into t (id, at) values (1, '2024-01-02'); select v from t", 2),
     'stored column without a zone': (VIRTUAL.format('v int as (at is null) stored, w int as (n + 1) stored, b text unique') +
                                      '; replace into t (id) values (1); select v from t', 1),
     'new table with an aggregate': (f'{ROWS}; create table `%` select max(id) `a%d` from (select id from t group by id) ids group by id '
@@ -290,7 +291,7 @@ def test_kill_does_not_stop_a_statement_that_the_other_nodes_have_run(nodes):
 
 @pytest.mark.full
 def test_row_that_is_ordered_just_before_a_random_default_withdraws_the_statement(nodes):
-    with session(nodes) as run, ThreadPoolExecutor(1) as thread, option(nodes, 'repl.causal_read_timeout', 'PT0.1S', 'PT30S'):
+    with session(nodes) as run, ThreadPoolExecutor(1) as thread, option(nodes, 'repl.causal_read_timeout', '0.1', '30'):
         run('create table t (id int primary key)')
         with behind_a_write_of_n2(nodes, 'insert into shop.t values (1)') as await_statement:
             error = thread.submit(error_of, run, 'alter table t add u uuid default uuid()')

@@ -68,7 +68,9 @@ static const char *setting_of_index(void *session, struct object_name table) {
     if (has_own_value(variables.precision, session) && table_facts_dependence(table) & DEPENDS_ON_PRECISION) {
         return "div_precision_increment";
     }
-    const bool depends_on_zone = has_own_value(variables.time_zone, session) && table_facts_dependence(table) & DEPENDS_ON_TIME_ZONE;
+    // Appliers of series 11.8 compute stored columns anew, too.
+    const bool depends_on_zone = has_own_value(variables.time_zone, session) &&
+                                 table_facts_dependence(table) & (DEPENDS_ON_TIME_ZONE | STORES_LOCAL_TIME);
     return depends_on_zone && !(is_in_utc(session, SCOPE_SESSION) && is_in_utc(session, SCOPE_GLOBAL)) ? "time_zone" : NULL;
 }
 
