@@ -3,7 +3,8 @@
 """`carillon check` on MySQL nodes."""
 import pytest
 
-from replication.check_scenarios import CheckScenarios
+from replication.check_scenarios import CheckScenarios, found
+from rig import check
 
 pytestmark = pytest.mark.full
 
@@ -20,3 +21,16 @@ class TestCheck(CheckScenarios):
     @staticmethod
     def start(nodes, node):
         nodes.start(node)
+
+    def test_global_modes_on_which_expressions_depend_keep_no_table_from_the_check(self, nodes, sql):
+        sql(r"create table `a\b` (id int primary key, n int, less int as (n - 5), path text as (concat(n, '\\')))",
+            r'insert into `a\b` (id, n) values (1, 1)')
+        check.on_one_node(nodes, 2, r'update shop.`a\b` set n = 2')
+        try:
+            for node in nodes.nodes:
+                nodes.sql(node, "set global sql_mode = 'NO_UNSIGNED_SUBTRACTION,NO_BACKSLASH_ESCAPES'")
+            report = check.run(nodes)
+        finally:
+            for node in nodes.nodes:
+                nodes.sql(node, 'set global sql_mode = default')
+        assert (found(report), report['unchecked']) == ({('rows', 'a\\b', 'n2')}, [])

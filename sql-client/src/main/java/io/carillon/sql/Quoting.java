@@ -3,7 +3,10 @@
 
 package io.carillon.sql;
 
-/** Names and texts as parts of a statement. The check's sessions have neither ANSI_QUOTES nor NO_BACKSLASH_ESCAPES. */
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+
+/** Names and texts as parts of a statement. They mean the same with and without NO_BACKSLASH_ESCAPES. */
 public final class Quoting {
     private Quoting() {
     }
@@ -13,6 +16,7 @@ public final class Quoting {
     }
 
     public static String literal(final String text) {
-        return '\'' + text.replace("\\", "\\\\").replace("'", "''") + '\'';
+        return text.indexOf('\\') < 0 ? '\'' + text.replace("'", "''") + '\''
+            : "_utf8mb4 X'" + HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8)) + '\'';
     }
 }

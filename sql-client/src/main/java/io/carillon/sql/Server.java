@@ -148,7 +148,7 @@ public final class Server {
             version = isFirst ? connected : version;
             run(SETTINGS + (isMariaDb() ? MARIADB_SETTINGS : MYSQL_SETTINGS));
             run("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
-            if (query("SHOW GLOBAL VARIABLES LIKE 'wsrep\\_node\\_name'").isEmpty()) {
+            if (query("SHOW GLOBAL VARIABLES LIKE 'wsrep_node_name'").isEmpty()) {
                 throw new StepFailure(Kind.REJECTED, this, "the server is no node of a cluster");
             }
             run("SET SESSION wsrep_sync_wait = 0");

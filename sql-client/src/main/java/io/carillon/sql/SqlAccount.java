@@ -20,7 +20,7 @@ public final class SqlAccount {
     /** The driver lacks the authentication plugin, or the server has not loaded it. */
     private static final Set<Integer> PLUGIN_ERRORS = Set.of(1251, 1524);
     /** No global sql_mode changes what the commands' statements mean. */
-    private static final String FIRST_STATEMENT = "SET NAMES utf8mb4, autocommit = 1, sql_mode = 'ALLOW_INVALID_DATES'";
+    private static final String FIRST_STATEMENT = "SET NAMES utf8mb4, autocommit = 1, " + SqlModes.assignment("ALLOW_INVALID_DATES");
 
     /** Access denied with a password and without one, and an account that is locked. */
     private static final Set<Integer> REFUSALS = Set.of(1045, 1698, 3118, 4151);

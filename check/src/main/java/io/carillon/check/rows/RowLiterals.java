@@ -8,6 +8,7 @@ import static io.carillon.sql.Quoting.identifier;
 import io.carillon.sql.Quoting;
 import io.carillon.sql.ResultRow;
 import io.carillon.sql.Server;
+import io.carillon.sql.SqlModes;
 import io.carillon.sql.StepFailure;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -22,7 +23,7 @@ public final class RowLiterals {
     private static final byte EXACT = 'v';
     private static final byte TOO_LARGE = 'x';
     /** What a session needs to insert such literals. */
-    public static final String SETTINGS = "time_zone = '+00:00', sql_mode = 'ALLOW_INVALID_DATES,NO_AUTO_VALUE_ON_ZERO'";
+    public static final String SETTINGS = "time_zone = '+00:00', " + SqlModes.assignment("ALLOW_INVALID_DATES,NO_AUTO_VALUE_ON_ZERO");
 
     /** Takes one row. */
     public interface Reader {
