@@ -54,6 +54,8 @@ REFUSALS = {
                           'shop.i'),
     'lock on myisam': (f'{ENGINES}; lock tables i write', 'shop.i'),
     'converted table': (f'{ROWS}; alter table t engine MyISAM; insert into t values (3, 3)', 'shop.t'),
+    'conversion of local rows': (f'{ENGINES}; set wsrep_on = off; insert into i values (1); set wsrep_on = on; '
+                                 "alter table i engine = 'InnoDB'", 'its own rows'),
     'precision': (VIRTUAL.format('v decimal(20, 9) as (n / 3), key (v)') + '; set div_precision_increment = 0; '
                   'insert into t (id) values (1)', 'div_precision_increment'),
     'stored quotient': (VIRTUAL.format('v text as (n / 7) stored') + '; set div_precision_increment = 0; replace into t (id) values (1)',

@@ -4,6 +4,7 @@
 #include "local_tables.h"
 
 #include "base/provider.h"
+#include "system_tables.h"
 #include "table_facts.h"
 #include "write_set/binlog.h"
 
@@ -68,6 +69,10 @@ enum locality local_tables_locality(struct provider *p, struct object_name table
     const enum locality locality = local_tables_match(p->options.local_tables ? p->options.local_tables : "all", table);
     pthread_mutex_unlock(&p->options.lock);
     return locality;
+}
+
+bool local_tables_mode_replicates(int engine) {
+    return engine == ENGINE_MYISAM ? system_tables_mode_has_myisam() : engine == ENGINE_ARIA && system_tables_mode_has_aria();
 }
 
 void local_tables_note_write(const struct provider *p, struct object_name table) {

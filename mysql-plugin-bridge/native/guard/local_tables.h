@@ -18,6 +18,8 @@ enum locality {
 // `list` is `all`, `none`, or DATABASE.TABLE with commas between them. A * stands for any characters, and backticks do not count.
 enum locality local_tables_match(const char *list, struct object_name table);
 enum locality local_tables_locality(struct provider *p, struct object_name table);
+// Whether wsrep_mode has the server replicate the rows of that engine, which is not InnoDB.
+bool local_tables_mode_replicates(int engine);
 // A client writes a table that is local by default.
 void local_tables_note_write(const struct provider *p, struct object_name table);
 // Adds a line as protections_describe_off does, if clients have written tables that are still local only by default.

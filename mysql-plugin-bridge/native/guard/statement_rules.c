@@ -3,11 +3,13 @@
 
 #include "statement_rules.h"
 
+#include "base/suspects.h"
 #include "catalog.h"
 #include "current_database.h"
 #include "definers.h"
 #include "empty_table.h"
 #include "hidden_calls.h"
+#include "local_tables.h"
 #include "mariadb/server_locks.h"
 #include "routine_grants.h"
 #include "server.h"
@@ -16,6 +18,7 @@
 #include "sql/varying.h"
 #include "strict.h"
 #include "system_tables.h"
+#include "table_facts.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -131,6 +134,22 @@ static const char *new_values(struct subject *subject, const struct table_ddl *d
     return NULL;
 }
 
+// Each node would convert its own rows. This node cannot see those of the others, so the scrub compares the converted table at once.
+static const char *local_rows(struct subject *subject, const struct table_ddl *ddl) {
+    if (ddl->creates || !token_is(token_unquoted(ddl->engine), "INNODB INNOBASE ") || strcmp(subject->database, "mysql") == 0) {
+        return NULL;
+    }
+    catch_up(subject);
+    const int engine = table_facts_read_engine((struct object_name){subject->database, subject->name});
+    if (engine == ENGINE_NONE || engine == ENGINE_INNODB || local_tables_mode_replicates(engine)) {
+        return NULL;
+    }
+    suspects_add(SUSPICION_UNREPLICATED_WRITE, subject->database, subject->name);
+    return may_have_rows(subject) ? "the table's engine is not replicated, so each node would convert its own rows. Create a new InnoDB "
+                                    "table, fill it with INSERT ... SELECT, and swap the two with RENAME TABLE"
+                                  : NULL;
+}
+
 static const char *versioned_cascade(struct subject *subject, const struct table_ddl *ddl) {
     const bool cascades = statement_has(subject->text, "REFERENCES ") &&
                           statement_has_pair(subject->text, "UPDATE DELETE ", "CASCADE SET ");
@@ -163,6 +182,7 @@ static const char *table_rules(struct subject *subject) {
     const struct table_ddl ddl = table_ddl_read(subject->text);
     choose_first(subject, statement_add_tables);
     const char *reason = ddl.selects ? varying_write(subject) : new_values(subject, &ddl);
+    reason = reason ? reason : local_rows(subject, &ddl);
     return reason ? reason : versioned_cascade(subject, &ddl);
 }
 

@@ -94,13 +94,9 @@ static const char *reason_against_local_time(void *session, struct object_name t
     return replaces ? "only this node could keep its old value. Use UPDATE and INSERT, a VIRTUAL column, or DATETIME" : NULL;
 }
 
-static bool is_replicated_by_mode(int engine) {
-    return engine == ENGINE_MYISAM ? system_tables_mode_has_myisam() : engine == ENGINE_ARIA && system_tables_mode_has_aria();
-}
-
 // A write that wsrep_mode replicates has its place in the order by now, and does not come here.
 static void write_other_engine(struct provider *p, void *session, struct object_name table, int engine) {
-    if ((mariadb_runs(session, "lock_tables ") && is_replicated_by_mode(engine)) || only_locks_rows(session)) {
+    if ((mariadb_runs(session, "lock_tables ") && local_tables_mode_replicates(engine)) || only_locks_rows(session)) {
         return;
     }
     const enum locality locality = local_tables_locality(p, table);

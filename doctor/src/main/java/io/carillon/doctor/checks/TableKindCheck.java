@@ -43,7 +43,7 @@ final class TableKindCheck implements Examination {
         }
         if (!otherEngines.isEmpty()) {
             advice.error("These tables are not InnoDB's, so their rows are not replicated: " + Advice.listed(otherEngines) + ".",
-                "Dump each on the node that has its rows, convert it in an SQL client, and load the dump's rows:",
+                "Dump each on the node that has its rows, empty and convert it in an SQL client, and load the dump's rows:",
                 "ALTER TABLE " + otherEngines.getFirst() + " ENGINE = InnoDB;");
         }
         if (!keyless.isEmpty()) {
