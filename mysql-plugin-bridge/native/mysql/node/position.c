@@ -311,7 +311,9 @@ void position_keep(struct sql *sql) {
             return; // the next second tries again
         }
         note_changes(&seen, seen_at);
-        has_gap = end >= 0 && end < released && position_take(sql, end + 1) && sql_run(sql, "BEGIN") && sql_run(sql, "COMMIT");
+        // The thread has other work, so it does not wait for the end of a backup's lock. The next second tries again.
+        has_gap = end >= 0 && end < released && sql_run(sql, "SET lock_wait_timeout = 1") && position_take(sql, end + 1) &&
+                  sql_run(sql, "BEGIN") && sql_run(sql, "COMMIT");
         if (end < released) {
             sql_close(sql); // with the GTID that it may still own
         }
