@@ -310,24 +310,33 @@ def test_writes_that_depend_on_a_global_setting_are_refused_until_all_nodes_have
         set_everywhere('default')
 
 
-@pytest.mark.full
-def test_rows_from_before_a_change_of_a_global_setting_keep_their_values(shared_mysql_group):
-    group = shared_mysql_group
+def change_a_global_setting_under_a_lock(group):
     fresh(group, 'd', 'create table q (id int primary key, q double as (id / 3) stored)')
     group.drained(2)
+
+    def write(node):
+        """Only a write that changes a row is refused."""
+        return error_of(lambda: group.sql(node, 'begin', 'delete from d.q where id = 4', 'insert into d.q (id) values (4)', 'commit'))[0]
+
     try:
         with group.connect(1) as backup:
             run(backup, 'flush tables with read lock')
             group.sql(2, 'insert into d.q (id) values (1)', 'insert into d.q (id) values (2)')
             group.sql(1, 'set global div_precision_increment = 12')
-            until(lambda: error_of(lambda: group.sql(2, 'replace into d.q (id) values (4)'))[0] == REFUSED, 'n2 has heard of it')
+            until(lambda: write(2) == REFUSED, 'n2 has heard of it')
             for _ in range(16):  # the server has 16 caches of open tables, and a session's id chooses one
                 group.sql(1, 'select * from d.q')
         group.require_equal('d')
     finally:
         group.sql(1, 'set global div_precision_increment = default')
         for node in group.nodes:
-            until(lambda node=node: error_of(lambda: group.sql(node, 'replace into d.q (id) values (4)'))[0] == 0, f'n{node} takes writes')
+            until(lambda node=node: write(node) == 0, f'n{node} takes writes')
+
+
+@pytest.mark.full
+def test_rows_from_before_a_change_of_a_global_setting_keep_their_values(shared_mysql_group):
+    change_a_global_setting_under_a_lock(shared_mysql_group)
+    change_a_global_setting_under_a_lock(shared_mysql_group)  # now to a value that the node has had a moment ago
 
 
 @pytest.mark.long

@@ -45,8 +45,10 @@ static struct member {
 static size_t heard_count;
 static bool has_begun;
 static struct values announced; // at first the values of the start
-static struct values echoed;    // the latest that have come back through this node's appliers, behind all earlier write sets
-static struct values settled;   // those that the other nodes have also had time to contradict
+// The settings that have changed, until this node has committed its latest announcement, and with it all earlier write sets. Values would
+// not tell that: a setting may get its former value again while announcements are on their way.
+static unsigned unsettled;
+static int64_t announced_at;    // that seqno. Only the thread that announces uses it
 static bool has_spoken;         // ever
 static bool is_heard;           // by all members of the view
 
@@ -104,10 +106,13 @@ static unsigned compare_with_members(const struct values *own) {
     return differences;
 }
 
+// Under the lock.
+static unsigned changes_of(const struct values *own) { return has_begun ? compare(own, &announced) | unsettled : 0; }
+
 unsigned common_settings_changes(void) {
     const struct values own = own_values();
     pthread_mutex_lock(&lock);
-    const unsigned changes = has_begun ? compare(&own, &settled) : 0;
+    const unsigned changes = changes_of(&own);
     pthread_mutex_unlock(&lock);
     return changes;
 }
@@ -115,7 +120,7 @@ unsigned common_settings_changes(void) {
 unsigned common_settings_differences(void) {
     const struct values own = own_values();
     pthread_mutex_lock(&lock);
-    const unsigned differences = compare_with_members(&own) | (has_begun ? compare(&own, &settled) : 0);
+    const unsigned differences = compare_with_members(&own) | changes_of(&own);
     pthread_mutex_unlock(&lock);
     return differences;
 }
@@ -150,7 +155,8 @@ bool common_settings_allow(unsigned concerned, const char *subject) {
                                          "the same value%s", NAMES[first], subject, other_way);
 }
 
-static bool announce(const struct values *own) {
+// Returns the seqno, which is undefined if the announcement was not ordered.
+static int64_t announce(const struct values *own) {
     struct text list = {0};
     struct text fields = {0};
     for (size_t i = 0; i < COMMON_SETTINGS; i++) {
@@ -159,10 +165,10 @@ static bool announce(const struct values *own) {
     if (!list.failed) {
         annotation_add(&fields, FIELD, list.at);
     }
-    const bool is_sent = !list.failed && announcement_send(&fields) > 0;
+    const int64_t seqno = list.failed ? WSREP_SEQNO_UNDEFINED : announcement_send(&fields);
     text_free(&list);
     text_free(&fields);
-    return is_sent;
+    return seqno;
 }
 
 void common_settings_keep(void) {
@@ -171,19 +177,25 @@ void common_settings_keep(void) {
     pthread_mutex_lock(&lock);
     if (!has_begun || !may_speak) {
         is_heard &= !compare(&own, &announced);
-        announced = echoed = own;
+        announced = own;
+        announced_at = 0;
     }
     has_begun = true;
-    settled = echoed;
+    if (monitor_reached(&node_provider()->commit) >= announced_at) { // the other nodes have had a second to contradict, too
+        unsettled = 0;
+    }
     const bool is_news = compare(&own, &announced) ||
                          (!is_heard && (has_spoken || compare(&own, &(struct values){0}) || compare_with_members(&own)));
     const bool speaks = may_speak && is_news;
     if (speaks) {
+        unsettled |= compare(&own, &announced);
         announced = own;
         has_spoken = is_heard = true;
     }
     pthread_mutex_unlock(&lock);
-    if (speaks && !announce(&own)) {
+    announced_at = speaks ? announce(&own) : announced_at;
+    if (announced_at < 0) {
+        announced_at = INT64_MAX;
         pthread_mutex_lock(&lock);
         is_heard = false;
         pthread_mutex_unlock(&lock);
@@ -217,9 +229,7 @@ bool common_settings_hear(struct bytes events, const wsrep_uuid_t *origin) {
     if (list) {
         const wsrep_uuid_t own = session_id(node_provider()->session);
         pthread_mutex_lock(&lock);
-        if (uuid_equal(origin, &own)) {
-            echoed = read_values(list);
-        } else {
+        if (!uuid_equal(origin, &own)) {
             remember((struct member){*origin, read_values(list)});
         }
         pthread_mutex_unlock(&lock);
