@@ -266,14 +266,21 @@ static const char *write_rules(const struct subject *subject) {
     return reason;
 }
 
+// ALTER TABLE needs it only for CHARACTER SET DEFAULT and the like.
+static bool uses_collation_of_database(const struct subject *subject) {
+    return runs(subject, "create_table create_procedure create_function create_trigger create_event ") ||
+           (runs(subject, "alter_table ") && statement_has(subject->text, "DEFAULT ") &&
+            statement_has(subject->text, "CHARACTER CHAR CHARSET COLLATE "));
+}
+
 static const char *reason_against(struct subject *subject) {
     const char *reason = unlocked_table(subject);
     if (reason) {
         return reason;
     }
     // An event that names a collation of the database comes from a session that has set collation_database.
-    if (runs(subject, "create_table alter_table create_procedure create_function create_trigger create_event ") &&
-        !subject->proposal->event->query.database_collation && current_database_is_stale(subject->proposal->session)) {
+    if (uses_collation_of_database(subject) && !subject->proposal->event->query.database_collation &&
+        current_database_is_stale(subject->proposal->session)) {
         return "another session has changed the collation of the current database. Connect anew, and repeat the statement";
     }
     if (runs(subject, "create_table alter_table ")) {
