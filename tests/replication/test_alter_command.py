@@ -122,6 +122,20 @@ class TestAlter(AlterScenarios):
         assert nodes.sql(2, 'select * from shop.child') == ()
 
     @pytest.mark.long
+    def test_a_streaming_transaction_of_another_node_on_a_child_is_kept(self, nodes):
+        create_child(nodes)
+        with nodes.connect(1) as connection:
+            for statement in ('set wsrep_trx_fragment_size = 1', 'begin', 'insert into shop.child values (1, 1, 1)'):
+                connection.query(statement)
+            with alter.running(nodes, ADD) as run:
+                run.await_line('retrying')
+                connection.commit()
+                run.finish()
+        for node in nodes.nodes:
+            nodes.drained(node)
+            assert nodes.sql(node, 'select * from shop.child') == ((1, 1, 1),)
+
+    @pytest.mark.long
     def test_a_commit_gives_way_if_a_reader_of_the_table_waits_for_its_row(self, nodes):
         nodes.sql(2, 'create table shop.counter (id int primary key, n int)', 'insert into shop.counter values (1, 0)')
         count = 'update shop.counter set n = n + 1'

@@ -355,11 +355,16 @@ static bool act(void *thread, uint64_t connection, int purpose) {
 
 bool server_abort_holder(void *thread, uint64_t connection) { return act(thread, connection, SEARCH_ABORT); }
 
+// The session that applies the fragments of another node's streaming transaction must stay. The server would drop that transaction on this
+// node alone, and pass over its commit.
 void server_abort_transaction(void *thread, uint64_t connection) {
-    void *victim = known() ? server.find((long long)connection, false) : NULL;
+    char (*is_applier)(const void *thread);
+    void *victim = known() && symbol_bind(&is_applier, SYMBOL_WSREP_THD_IS_APPLYING) ? server.find((long long)connection, false) : NULL;
     if (victim) {
         server.lock_data(victim);
-        server.abort(thread, victim, 1);
+        if (!is_applier(victim)) {
+            server.abort(thread, victim, 1);
+        }
         server.unlock_data(victim);
         server.unlock_kill(victim); // which the search took
     }

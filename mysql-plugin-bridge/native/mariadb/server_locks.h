@@ -47,7 +47,7 @@ struct backup_holder server_find_backup_holder(void *other);
 // Has the server abort the transaction of `connection`, which keeps `thread` from a metadata lock, as it does for one of a row. False: it
 // has none.
 bool server_abort_holder(void *thread, uint64_t connection);
-// The same for a connection that keeps `thread` from a lock in InnoDB.
+// The same for a connection that keeps `thread` from a lock in InnoDB, unless it is an applier.
 void server_abort_transaction(void *thread, uint64_t connection);
 // Ends `connection`, which keeps `thread` from a metadata lock, as KILL does.
 void server_end_holder(void *thread, uint64_t connection);
