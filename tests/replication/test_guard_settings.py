@@ -27,9 +27,10 @@ def nodes(shared_cluster):
     assert report['result'] == 'equal', report
 
 
-def as_app(nodes, node, statement):
+def as_app(nodes, node, *statements):
     with pymysql.connect(unix_socket=nodes.socket(node), user='app', database='shop') as connection, connection.cursor() as cursor:
-        cursor.execute(statement)
+        for statement in statements:
+            cursor.execute(statement)
 
 
 @pytest.mark.full
@@ -46,7 +47,7 @@ def test_appliers_wait_for_locks_whatever_the_global_timeouts_are(nodes):
 @pytest.mark.full
 def test_definitions_follow_the_global_settings_of_their_origin(nodes):
     nodes.sql(1, 'create table shop.wide (name varchar(300) charset utf8mb4 primary key)', 'create function shop.f() returns int return 1')
-    as_app(nodes, 1, 'create procedure p() do 1')
+    as_app(nodes, 1, 'set sql_quote_show_create = 0', 'create procedure p() do 1')
     as_app(nodes, 2, 'create procedure q() do 1')
     nodes.drained(1)
     with pytest.raises(pymysql.MySQLError, match='already exists'):

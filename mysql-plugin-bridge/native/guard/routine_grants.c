@@ -27,10 +27,11 @@ struct routine {
 static _Thread_local struct routine created;
 static _Thread_local struct text grant; // empty: the statement grants nothing
 
-// The server has written this text itself, with the definer in quotes. Any other statement gives no name.
+// The server has written this text itself. It quotes the definer only with sql_quote_show_create. Any other statement gives no name.
 static struct routine routine_of(const struct query_event *found) {
     struct lexer lexer = lexer_begin(&found->body);
-    while ((lexer.token.kind != TOKEN_WORD || token_is(lexer.token, "CREATE OR REPLACE DEFINER AGGREGATE ")) && lexer_advance(&lexer)) {
+    while ((lexer.token.kind != TOKEN_WORD || token_is(lexer.token, "CREATE OR REPLACE DEFINER AGGREGATE ") ||
+            token_is(lexer.before, "= @ ")) && lexer_advance(&lexer)) {
     }
     struct routine routine = {.kind = "PACKAGE", .handler = mariadb.packages};
     if (!token_is(lexer.token, "PROCEDURE FUNCTION PACKAGE ") || !lexer_advance(&lexer)) {
