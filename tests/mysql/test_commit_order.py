@@ -152,3 +152,18 @@ def test_applier_waits_for_maintenance_and_not_for_the_reader_that_holds_that_up
         group.sql(1, 'update o.t set v = 1')
         assert optimized.result(60)[-1][2:] == ('status', 'OK')
     group.require_equal('o')
+
+
+def test_histogram_under_a_table_lock_does_not_hold_an_applier_up_for_good(group):
+    fresh(group, 'o', *ROWS)
+    group.drained(2)
+    holder = group.connect(2, database='o')
+    run(holder, 'lock tables t write')
+    group.sql(1, 'update o.t set v = 1')
+    with ThreadPoolExecutor(1) as background:
+        analyzed = background.submit(error_of, lambda: run(holder, 'analyze table t update histogram on v'))
+        try:
+            assert analyzed.result(60)[0] != 0
+        finally:
+            error_of(lambda: group.sql(2, f'kill {holder.thread_id()}'))
+    group.require_equal('o')

@@ -21,13 +21,14 @@ static void release_tables(THD *thread, const struct audit_query *query, enum st
 }
 
 void confirmation_await(THD *thread, const struct audit_query *query, enum statement_kind kind) {
-    if (!kind_is_ddl(kind)) {
+    if (!kind_is_ddl(kind) && kind != STATEMENT_MAINTENANCE) {
         return;
     }
     uint64_t *unconfirmed = session_value(thread, SESSION_UNCONFIRMED_DDL);
     const int64_t seqno = (int64_t)*unconfirmed;
     *unconfirmed = 0;
-    if (seqno == 0 || query->status != 0 || server.is_replica_thread(thread)) {
+    // A change of histograms commits as DDL does, but a node may leave it out.
+    if (seqno == 0 || kind == STATEMENT_MAINTENANCE || query->status != 0 || server.is_replica_thread(thread)) {
         return;
     }
     release_tables(thread, query, kind);

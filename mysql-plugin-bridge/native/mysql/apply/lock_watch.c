@@ -96,8 +96,11 @@ static struct applier_state *find_waiting(struct look *look, uint32_t id, size_t
     return NULL;
 }
 
+// A change of histograms takes a turn as DDL does, for which it waits for the appliers. So it does not end by itself.
 static bool is_table_maintenance(const char *text) {
-    return statement_begins_with(&(struct statement){text, strlen(text), 0, server.version}, "ANALYZE CHECK CHECKSUM OPTIMIZE REPAIR ");
+    const struct statement statement = {text, strlen(text), 0, server.version};
+    return statement_begins_with(&statement, "ANALYZE CHECK CHECKSUM OPTIMIZE REPAIR ") &&
+           !statement_has_pair(&statement, "UPDATE DROP ", "HISTOGRAM ");
 }
 
 // Whoever that session waits for is in the way of the write set.
