@@ -17,13 +17,13 @@ int64_t announcement_send(const struct text *fields) {
     struct text event = {0};
     annotation_add_event(fields, &event);
     wsrep_ws_handle_t handle = {.trx_id = trx->id, .opaque = trx};
-    if (!event.failed && ws_append_data(&trx->ws, p->spills, event.at, event.length)) {
-        provider_certify(node_wsrep(), 0, &handle, WSREP_FLAG_PA_UNSAFE | WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END, NULL);
-    }
+    const uint32_t flags = WSREP_FLAG_PA_UNSAFE | WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
+    const bool is_certified = !event.failed && ws_append_data(&trx->ws, p->spills, event.at, event.length) &&
+                              provider_certify(node_wsrep(), 0, &handle, flags, NULL) == WSREP_OK;
     text_free(&event);
     const int64_t seqno = trx->seqno;
     (seqno < 0 ? trx_release : provider_hand_over)(p, trx);
-    return seqno;
+    return is_certified ? seqno : WSREP_SEQNO_UNDEFINED;
 }
 
 bool announcement_read(struct bytes events, struct text *fields) {

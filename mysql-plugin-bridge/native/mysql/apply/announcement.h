@@ -8,7 +8,7 @@
 
 #include "annotation.h"
 
-// Its seqno; undefined if it was not ordered.
+// Its seqno; undefined if no node hears it, as when this node is too far behind to pass certification.
 int64_t announcement_send(const struct text *fields);
 // False: the write set is none.
 bool announcement_read(struct bytes events, struct text *fields);

@@ -155,7 +155,7 @@ bool common_settings_allow(unsigned concerned, const char *subject) {
                                          "the same value%s", NAMES[first], subject, other_way);
 }
 
-// Returns the seqno, which is undefined if the announcement was not ordered.
+// Returns the seqno, which is undefined if no node hears the announcement.
 static int64_t announce(const struct values *own) {
     struct text list = {0};
     struct text fields = {0};
