@@ -60,13 +60,20 @@ mark_first_data() { echo 'With this file, containers set carillon.local_tables=n
 
 has_older_data() { has_data && [ ! -e "$datadir/$REFUSES_LOCAL_TABLES" ]; }
 
+local_tables_of_data() { if has_older_data; then echo all; else echo none; fi; }
+
 print_options_of_data() { has_older_data || echo carillon.local_tables=none; }
+
+# note_options_of_data OPERATORS_OPTIONS: remembers what the server starts with, unless the operator has chosen that.
+note_options_of_data() {
+    local_tables_at_start=
+    [[ $1 == *carillon.local_tables* ]] || local_tables_at_start=$(local_tables_of_data)
+}
 
 # An empty node learns only from its snapshot which kind of cluster it has joined.
 follow_snapshot() {
-    if has_older_data && grep -qF carillon.local_tables=none "$RUNTIME/my.cnf" &&
-        [[ "$(server_option wsrep_provider_options)${CARILLON_OPTIONS:-}" != *carillon.local_tables* ]]; then
-        "$CARILLON" set carillon.local_tables=all >&2
+    if [ -n "$local_tables_at_start" ] && [ "$local_tables_at_start" != "$(local_tables_of_data)" ]; then
+        "$CARILLON" set "carillon.local_tables=$(local_tables_of_data)" >&2
     fi
 }
 

@@ -84,6 +84,7 @@ check_first_data() {
 
 mark_first_data() { :; }
 print_options_of_data() { :; }
+note_options_of_data() { :; }
 follow_snapshot() { :; }
 
 # remove_replaced_data DIRECTORY: the placeholder makes room for what is still in that directory. Its files are simply overwritten.

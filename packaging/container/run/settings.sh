@@ -166,6 +166,8 @@ configure_node() {
     address=127.0.0.1
     [ ${#nodes[@]} = 0 ] || address=$(own_address)
     members=$(IFS=, && echo "${nodes[*]:-127.0.0.1}")
+    # Once the file is written, server_option also gives what it has.
+    note_options_of_data "$(server_option wsrep_provider_options);${CARILLON_OPTIONS:-}"
     options=$(provider_options)
     {
         echo "[$SECTION]"
