@@ -43,6 +43,8 @@ REFUSALS = {
     'schedule': ('set @at = now(); create event e on schedule at @at + interval 1 year do do 1', 'schedule'),
     'new table under a lock': (f'{ROWS}; lock tables t write; create table u (id int primary key)', 'UNLOCK TABLES'),
     'change under a read lock': (f'{ROWS}; lock tables t read; alter table t add c int', 'UNLOCK TABLES'),
+    'trigger under a read lock': (f'{ROWS}; create trigger z after insert on t for each row do 1; lock tables t read; drop trigger z',
+                                  'UNLOCK TABLES'),
     'account under a lock': (f'{ROWS}; lock tables t write; create user bob', 'UNLOCK TABLES'),
     'replacement': (f'{ROWS}; create or replace table t (primary key (n)) select 1 n union all select 1', 'DROP TABLE first'),
     'partitions with rows': ('create table p (primary key (id)) partition by hash (id) partitions 2 select 1 id', 'then fill it'),
@@ -79,6 +81,9 @@ REFUSALS = {
 }
 # All statements of each succeed, and the last one gives this answer on every node.
 WORKING = {
+    'trigger under a write lock': (f'{ROWS}; create trigger z after insert on t for each row do 1; lock tables t write; drop trigger z; '
+                                   'drop trigger if exists z; unlock tables; select count(*) from information_schema.triggers '
+                                   "where trigger_schema = 'shop'", 0),
     'routine': ("create procedure p() do 1; alter procedure p comment 'new'; select comment from mysql.proc where db = 'shop'", 'new'),
     'default of an empty table': ('create table t (id int primary key); alter table t add u uuid default uuid(); select count(u) from t',
                                   0),

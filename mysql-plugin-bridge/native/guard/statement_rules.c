@@ -186,12 +186,31 @@ static const char *table_rules(struct subject *subject) {
     return reason ? reason : versioned_cascade(subject, &ddl);
 }
 
+// DROP TRIGGER does not name its table, but has that table's key.
+static bool has_locked_tables_of_keys(const struct proposal *proposal) {
+    bool has_all = true;
+    for (size_t i = 0; has_all && i < proposal->key_count; i++) {
+        const wsrep_key_t key = proposal->keys[i];
+        if (key.key_parts_num > 1 && key.key_parts[1].len > 0) {
+            char names[2][NAME_BYTES];
+            for (size_t part = 0; part < 2; part++) {
+                snprintf(names[part], NAME_BYTES, "%.*s", (int)key.key_parts[part].len, (const char *)key.key_parts[part].ptr);
+            }
+            has_all = server_may_have_locked_for_writing(names[0], names[1]);
+        }
+    }
+    return has_all;
+}
+
 // The server finds out only after it has replicated the statement that LOCK TABLES forbids it.
 static const char *unlocked_table(struct subject *subject) {
     static const char reason[] = "under LOCK TABLES this statement would fail on this node, and succeed on the others. Lock its table for "
                                  "WRITE, or run UNLOCK TABLES first";
-    if (!mariadb.options(subject->proposal->session, OPTION_TABLE_LOCK) || runs(subject, WRITES "load flush drop_trigger ")) {
+    if (!mariadb.options(subject->proposal->session, OPTION_TABLE_LOCK) || runs(subject, WRITES "load flush ")) {
         return NULL;
+    }
+    if (runs(subject, "drop_trigger ")) {
+        return has_locked_tables_of_keys(subject->proposal) ? NULL : reason;
     }
     const bool has_list = runs(subject, "drop_table ");
     if (!has_list && !runs(subject, "create_table alter_table create_index drop_index truncate optimize analyze repair create_trigger ")) {
