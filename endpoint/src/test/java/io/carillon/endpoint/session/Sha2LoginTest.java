@@ -24,6 +24,7 @@ import java.security.PublicKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Base64;
 import javax.crypto.Cipher;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,12 @@ final class Sha2LoginTest {
 
     @TempDir
     Path directory;
+
+    /** The search for an RSA key takes a random time, which on a busy machine can outlast a login's deadline. */
+    @BeforeAll
+    static void awaitKey() {
+        assertTrue(Sha2Password.publicKey().join().length > 0);
+    }
 
     /** Logs in until the server asks for the password itself, and returns the scramble. */
     private static byte[] begin(final SessionBed bed, final SessionClient client) throws Exception {
