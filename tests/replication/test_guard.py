@@ -170,6 +170,8 @@ def error_of(run, statement):
 
 
 def answers(nodes, query):
+    for node in nodes.nodes:
+        nodes.drained(node)  # a login names its database before it can wait for the others
     return [nodes.sql(node, 'set wsrep_sync_wait = 15', query, database='shop') for node in nodes.nodes]
 
 
