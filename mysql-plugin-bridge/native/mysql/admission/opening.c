@@ -322,15 +322,19 @@ static void on_any_row(void *context, const char *const *fields) {
     server.remove_open_table(server.current_thread(), MARK_FOR_REOPEN, map->database, map->name, false);
 }
 
-void opening_follow_rows(struct bytes events) {
+unsigned opening_settings_of_rows(struct bytes events) {
     struct text fields = {0};
     unsigned unlike = 0;
     for (struct bytes rest = events, event; binlog_next(&rest, &event);) {
         unlike |= annotation_read(event, &fields) ? common_settings_unlike_annotation(&fields) : 0;
     }
     text_free(&fields);
+    return unlike;
+}
+
+void opening_follow_rows(struct bytes events, unsigned unlike) {
     struct table_map map;
-    for (struct bytes event; unlike && binlog_next(&events, &event);) {
+    for (struct bytes event; binlog_next(&events, &event);) {
         if (binlog_type(event) == BINLOG_TABLE_MAP && binlog_read_table_map(event, &map) &&
             opening_settings_of_table(map.database, map.name, unlike)) {
             (void)errand_select(on_any_row, &map, "SELECT 1", NULL); // it fails only when the server shuts down

@@ -31,8 +31,10 @@ void opening_command_ends(THD *thread);
 // lending each other the tables that depend on that value.
 // For clients, before and after each statement.
 void opening_follow_globals(THD *thread, enum statement_kind kind);
-// For appliers, before and after each write set.
-void opening_follow_rows(struct bytes events);
+// For appliers, before and after each write set. The first function gives the settings in which its origin is unlike this node, as bits of
+// enum common_setting. If there are any, the second one has the tables that depend on them opened anew.
+unsigned opening_settings_of_rows(struct bytes events);
+void opening_follow_rows(struct bytes events, unsigned unlike);
 
 // These give bits of enum common_setting: those of `candidates` on which the table depends, and those of the expressions that DDL may add.
 unsigned opening_settings_of_table(const char *database, const char *table, unsigned candidates);

@@ -30,6 +30,7 @@ struct worker {
     struct text lifted; // see globals.h
     _Atomic int64_t seqno;
     _Atomic int64_t busy_since; // 0: it is not
+    _Atomic bool awaits_errand;
 };
 
 static struct worker workers[APPLIERS_MAX];
@@ -151,6 +152,19 @@ static bool apply_of_source(struct worker *worker, const char *gtid, struct byte
     return ok && (node_provider()->lost <= seqno || apply_nothing(worker, seqno));
 }
 
+// An errand does that, and may have to wait for a client's DDL on an account, which waits for this write set. The lock watch must see it.
+static void reopen_tables(struct worker *worker, struct bytes events, int64_t seqno) {
+    const unsigned settings_of_origin = opening_settings_of_rows(events);
+    if (settings_of_origin) {
+        worker->seqno = seqno;
+        worker->awaits_errand = true;
+        worker->busy_since = now_ns();
+        opening_follow_rows(events, settings_of_origin);
+        worker->busy_since = 0;
+        worker->awaits_errand = false;
+    }
+}
+
 wsrep_cb_status_t apply_write_set(void *applier, const wsrep_ws_handle_t *handle, uint32_t flags, const wsrep_buf_t *data,
                                   const wsrep_trx_meta_t *meta, wsrep_bool_t *exit_loop) {
     (void)handle, (void)exit_loop;
@@ -168,14 +182,14 @@ wsrep_cb_status_t apply_write_set(void *applier, const wsrep_ws_handle_t *handle
                    "MySQL. Give this server the data anew, by carillon-copy", (long long)meta->gtid.seqno);
         return WSREP_CB_FAILURE;
     }
-    opening_follow_rows(events);
+    reopen_tables(applier, events, meta->gtid.seqno);
     char gtid[GTID_BYTES];
     const bool ok = source_gtid_take_event(&events, gtid) ? apply_of_source(applier, gtid, events, meta->gtid.seqno)
                                                           : apply(applier, events, meta->gtid.seqno);
     if (((struct worker *)applier)->replayer.has_defined) {
         catalog_forget();
     }
-    opening_follow_rows(events);
+    reopen_tables(applier, events, meta->gtid.seqno);
     return ok ? WSREP_CB_SUCCESS : WSREP_CB_FAILURE;
 }
 
@@ -205,7 +219,8 @@ size_t appliers_at_work(struct applier_state *states) {
     size_t count = 0;
     for (size_t i = 0; i < settings.appliers; i++) {
         const struct worker *worker = &workers[i];
-        states[count] = (struct applier_state){worker->thread.sql.id, worker->seqno, worker->busy_since, worker->replayer.runs_ddl};
+        states[count] = (struct applier_state){worker->thread.sql.id, worker->seqno, worker->busy_since, worker->replayer.runs_ddl,
+                                               worker->awaits_errand};
         count += states[count].busy_since != 0;
     }
     return count;

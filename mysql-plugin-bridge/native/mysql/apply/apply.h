@@ -15,6 +15,7 @@ struct applier_state {
     int64_t seqno;
     int64_t busy_since;
     bool runs_ddl;
+    bool awaits_errand;
 };
 
 bool appliers_start(void);

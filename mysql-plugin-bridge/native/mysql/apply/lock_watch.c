@@ -173,6 +173,11 @@ static bool ask(struct sql *sql, struct look *look, sql_row *row, const char *qu
 static void look_at_all_locks(struct sql *sql, struct look *look) {
     static unsigned said;
     const size_t appliers = look->applier_count;
+    for (size_t i = 0; i < appliers; i++) {
+        if (look->waiting[i].awaits_errand) {
+            look_behind(look, errands_session(), look->waiting[i].seqno);
+        }
+    }
     bool ok = ask(sql, look, on_blocker, ROW_LOCKS, 0, appliers) && ask(sql, look, on_blocked_by_all, BLOCKED_BY_ALL, 0, appliers);
     for (size_t first = 0, end; ok && first < (end = look->count); first = end) {
         ok = ask(sql, look, on_blocker, METADATA_LOCKS, first, end) && ask(sql, look, on_blocker, OPEN_TABLES, first, end);
