@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What an applier does, and what it logs, does not depend on the limits, counters and settings of its own MySQL server."""
 import re
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
 import pytest
@@ -130,6 +131,34 @@ def test_each_kind_of_statement_is_applied_under_extreme_settings(group, kind):
                         "and name not like 's/fts%' order by 1")
     require_same_dumps(group, 's', 'ü')
     group.sql(1, 'drop database s', 'drop database ü', 'drop user reader, writer', 'drop role readers')
+
+
+def test_long_statement_travels_with_the_row_format_of_its_start(group):
+    group.sql(1, TABLE, database='n')
+    with group.connect(1, database='n') as reader, ThreadPoolExecutor(1) as background:
+        run(reader, 'begin', 'select * from t')
+        altered = background.submit(group.sql, 1, 'alter table n.t force, algorithm = copy')
+        until(lambda: group.sql(1, "select 1 from performance_schema.metadata_locks where lock_status = 'PENDING'"), 'the rows are copied')
+        with settings_of_node(group, 1, {'innodb_default_row_format': 'compact'}):
+            run(reader, 'rollback')
+            altered.result(60)
+    assert_alike(group, "select row_format from information_schema.innodb_tables where name = 'n/t'")
+
+
+def test_account_statements_pass_appliers_that_reopen_a_table(group):
+    """An applier has an errand reopen the table for the origin's precision, and that errand needs the lock of the accounts."""
+    def change_accounts():
+        for _ in range(30):
+            group.sql(2, 'create user passing', 'drop user passing')
+
+    group.sql(1, 'create table t (id int auto_increment primary key, n int, third double as (n / 3) stored)', database='n')
+    with (settings_of_node(group, 1, {'wsrep_strict_mode': 'PERMISSIVE'}), group.connect(1, database='n') as writer,
+          ThreadPoolExecutor(1) as background):
+        changed = background.submit(change_accounts)
+        while not changed.done():
+            assert error_of(lambda: run(writer, 'set div_precision_increment = 9', 'insert into t (n) values (1)'))[0] in (0, 1213)
+        changed.result()
+    assert_alike(group, 'select third, count(*) from t group by third')
 
 
 def test_full_text_index_has_the_stopwords_of_its_origin(group):

@@ -9,6 +9,7 @@
 #include "extensions.h"
 #include "leased_names.h"
 #include "mysql/apply/blockers.h"
+#include "mysql/commit/ddl_session.h"
 #include "mysql/commit/evaluation.h"
 #include "mysql/node/backup_locks.h"
 #include "mysql/node/node.h"
@@ -132,6 +133,17 @@ static bool find_database(const struct audit_query *query, char database[NAME_BY
     return true;
 }
 
+static bool admit_building(THD *thread, const struct statement *statement, const char *database) {
+    if (!table_hazards_allow(thread, statement, database)) {
+        return false;
+    }
+    const bool is_noted = ddl_session_note_table_globals(thread);
+    if (!is_noted) {
+        error_not_ready();
+    }
+    return is_noted;
+}
+
 // What a table holds is judged within the turn, when all DDL before it has been applied.
 static bool admit_ddl(THD *thread, const struct audit_query *query, enum statement_kind kind, const struct statement *statement) {
     char database[NAME_BYTES] = "";
@@ -154,7 +166,7 @@ static bool admit_ddl(THD *thread, const struct audit_query *query, enum stateme
     }
     turn_take(thread, query->command, &names);
     text_free(&names);
-    const bool ok = kind != STATEMENT_TABLE || table_hazards_allow(thread, statement, database);
+    const bool ok = kind != STATEMENT_TABLE || admit_building(thread, statement, database);
     if (!ok) {
         turn_end(thread, query->command);
     }
@@ -208,7 +220,7 @@ static bool admit_text(THD *thread, const struct audit_query *query, enum statem
     }
     if (kind == STATEMENT_MAINTENANCE && statement_begins_with(statement, "OPTIMIZE ") && replicates(thread)) {
         char database[NAME_BYTES] = "";
-        return find_database(query, database) && table_hazards_allow(thread, statement, database);
+        return find_database(query, database) && admit_building(thread, statement, database);
     }
     if (kind == STATEMENT_MAINTENANCE && changes_histograms(statement) && replicates(thread)) {
         return admit_ddl(thread, query, kind, statement);

@@ -7,10 +7,12 @@
 #include "mysql/apply/annotation.h"
 #include "mysql/apply/globals.h"
 #include "mysql/server/errand.h"
+#include "mysql/server/settings.h"
 #include "mysql/statements/names.h"
 #include "sql/table_ddl.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #define MAY_GRANT "SELECT @@automatic_sp_privileges AND NOT EXISTS (SELECT 1 FROM information_schema."
 
@@ -30,15 +32,34 @@ static bool add_variables(uint32_t thread_id, const char *also, struct text *fie
                          "'sql_quote_show_create', 'sql_buffer_result', 'max_allowed_packet', ?)", (const char *[]){id, also});
 }
 
-static void on_table_globals(void *fields, const char *const *row) {
-    annotation_add(fields, GLOBALS_PREFIX "innodb_default_row_format", row[0]);
-    annotation_add(fields, GLOBALS_PREFIX "innodb_file_per_table", row[1]);
-    annotation_add(fields, GLOBALS_PREFIX "innodb_ft_server_stopword_table", row[2]);
+// Bits of SESSION_TABLE_GLOBALS. The number of the row format is in the lowest two, from 1 on.
+enum { ROW_FORMAT_BITS = 3, HAS_FILE_PER_TABLE = 4 };
+
+static void on_table_globals(void *globals, const char *const *row) {
+    *(uint64_t *)globals = strtoul(row[0], NULL, 10) | (*row[1] == '1' ? HAS_FILE_PER_TABLE : 0);
 }
 
-bool ddl_session_add_table_globals(struct text *fields) {
-    return errand_select(on_table_globals, fields,
-                         "SELECT @@innodb_default_row_format, @@innodb_file_per_table, @@innodb_ft_server_stopword_table", NULL);
+bool ddl_session_note_table_globals(THD *thread) {
+    return errand_select(on_table_globals, session_value(thread, SESSION_TABLE_GLOBALS),
+                         "SELECT FIELD(@@innodb_default_row_format, 'redundant', 'compact', 'dynamic'), @@innodb_file_per_table", NULL);
+}
+
+static void on_stopword_table(void *fields, const char *const *row) {
+    annotation_add(fields, GLOBALS_PREFIX "innodb_ft_server_stopword_table", row[0]);
+}
+
+bool ddl_session_add_table_globals(THD *thread, struct text *fields) {
+    static const char *const row_formats[] = {NULL, "redundant", "compact", "dynamic"};
+    uint64_t *noted = session_value(thread, SESSION_TABLE_GLOBALS);
+    if (!*noted && !ddl_session_note_table_globals(thread)) {
+        return false;
+    }
+    if (*noted & ROW_FORMAT_BITS) {
+        annotation_add(fields, GLOBALS_PREFIX "innodb_default_row_format", row_formats[*noted & ROW_FORMAT_BITS]);
+    }
+    annotation_add_number(fields, GLOBALS_PREFIX "innodb_file_per_table", !!(*noted & HAS_FILE_PER_TABLE));
+    *noted = 0;
+    return errand_select(on_stopword_table, fields, "SELECT @@innodb_ft_server_stopword_table", NULL);
 }
 
 static const void *global(enum server_variable variable) { return server.global_place(server.variables[variable]); }
@@ -145,7 +166,7 @@ void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind k
         add_time_zone(thread, statement, fields);
     }
     if (kind == STATEMENT_TABLE && !statement_begins_with(statement, "RENAME ")) {
-        ok = ok && ddl_session_add_table_globals(fields);
+        ok = ok && ddl_session_add_table_globals(thread, fields);
     }
     fields->failed |= !ok;
 }

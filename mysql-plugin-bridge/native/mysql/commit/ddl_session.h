@@ -13,7 +13,9 @@
 // Adds the fields of an annotation, at the commit of that DDL. `fields` has failed if the server gives no answer.
 void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind kind, const struct statement *statement,
                           const struct query *query, struct text *fields);
-// Adds the global variables by which InnoDB builds a table. False: the server shuts down.
-bool ddl_session_add_table_globals(struct text *fields);
+// InnoDB reads some global variables when it begins to build a table. The operator, or an applier that imitates another node, may change
+// them before a long statement commits. So the first function notes them at its start. False: the server shuts down.
+bool ddl_session_note_table_globals(THD *thread);
+bool ddl_session_add_table_globals(THD *thread, struct text *fields);
 
 #endif

@@ -25,6 +25,7 @@ struct session_variable session_variables[SESSION_VALUES] = {
     [SESSION_ID] = REMEMBERED("connection_id"),
     [SESSION_LOCKED_WITH] = REMEMBERED("locked_with"),
     [SESSION_UNCONFIRMED_DDL] = REMEMBERED("unconfirmed_ddl"),
+    [SESSION_TABLE_GLOBALS] = REMEMBERED("table_globals"),
     [SESSION_PREPARES_AS] = REMEMBERED("prepares_as"),
     [SESSION_RUNS_PREPARED] = REMEMBERED("runs_prepared"),
     [SESSION_UNUSUAL_SETTINGS] = REMEMBERED("unusual_settings"),
