@@ -81,6 +81,8 @@ public final class Frames {
     public static final int NOTICES = 70;
     public static final int SUCCESS_AGREED = 71;
     public static final int SUSPECTS = 72;
+    public static final int FACTS = 73;
+    public static final int FACTS_OF_OTHERS = 74;
 
     /** HELLO flag: the server was asked for its request, and waits for a snapshot. */
     public static final int HELLO_AWAITS_SNAPSHOT = 1;
@@ -106,6 +108,8 @@ public final class Frames {
     public static final int WELCOME_TAKES_SUCCESS_VOTES = 512;
     /** WELCOME flag: the sidecar knows SUSPECTS. */
     public static final int WELCOME_TAKES_SUSPECTS = 1024;
+    /** WELCOME flag: the sidecar knows FACTS. */
+    public static final int WELCOME_TAKES_FACTS = 2048;
     /** SERVER flag: the provider knows RELEASED_WANTED. */
     public static final int SERVER_TAKES_WANTED = 1;
     /** SERVER flag: the provider knows OPTIONS_CHANGED. */

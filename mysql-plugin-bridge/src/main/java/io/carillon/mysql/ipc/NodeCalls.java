@@ -10,6 +10,7 @@ import io.carillon.wsrep.ReplicationEngine;
 import java.io.ByteArrayOutputStream;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A provider's frames that are about the node, not about one transaction: turned into calls.
@@ -29,6 +30,8 @@ final class NodeCalls {
     private ByteArrayOutputStream furtherKeys = new ByteArrayOutputStream(0);
     private long lastDdlReport = -1;
     private LongDdl lastDdl = LongDdl.NONE;
+    /** Null at first, since the provider may still have those of an earlier sidecar. */
+    private @Nullable String factsOfOthers;
 
     /** Calls of the session attached so; {@code out} takes what is answered at once, {@code identified} what the server is now. */
     NodeCalls(final SessionHost.Attachment attachment, final FrameWriter out, final Consumer<UUID> identified) {
@@ -57,7 +60,18 @@ final class NodeCalls {
             case Frames.HEALTH -> onHealth(frame);
             case Frames.NOTICES -> attachment.notices(ServerNotices.read(frame));
             case Frames.SUSPECTS -> attachment.suspects(ServerSuspects.read(frame));
+            case Frames.FACTS -> onFacts(frame);
             default -> throw new FrameFormatException("a provider sends no frame of type " + type);
+        }
+    }
+
+    private void onFacts(final FrameReader frame) throws FrameFormatException {
+        final String own = frame.str();
+        frame.end();
+        final String others = attachment.exchangeFacts(own);
+        if (!others.equals(factsOfOthers)) {
+            factsOfOthers = others;
+            out.begin(Frames.FACTS_OF_OTHERS, 0, 0).str(others).end();
         }
     }
 

@@ -63,6 +63,11 @@ public interface SessionHost {
         default void suspects(final ServerSuspects suspects) {
         }
 
+        /** Takes what the server's guard tells the other nodes, and returns what theirs have told, with a line for each node. */
+        default String exchangeFacts(final String own) {
+            return "";
+        }
+
         /** A frame has come, of whichever type. */
         default void spoke() {
         }

@@ -84,7 +84,7 @@ public final class Monitor implements AutoCloseable {
     private volatile Supplier<@Nullable List<SessionGroup>> sessions = () -> null;
     private volatile Supplier<NodeNotices> notices = () -> NodeNotices.NONE;
     private volatile Supplier<ScrubState> scrub = () -> ScrubState.NONE;
-    private volatile BiConsumer<MemberId, byte[]> scrubPayloads = (from, payload) -> { };
+    private volatile BiConsumer<MemberId, byte[]> listeners = (from, payload) -> { };
     private volatile String page = "";
     // On the monitor's thread:
     /** A question that the engine has not answered in time. No other is asked until it has, so that none pile up. */
@@ -124,10 +124,14 @@ public final class Monitor implements AutoCloseable {
         notices = source;
     }
 
-    /** Sets who knows the state of the scrub, and who also gets the members' payloads, on the engine's thread. An arbitrator has none. */
-    public void scrub(final Supplier<ScrubState> source, final BiConsumer<MemberId, byte[]> listener) {
+    /** Sets who knows the state of the scrub. An arbitrator has none. */
+    public void scrub(final Supplier<ScrubState> source) {
         scrub = source;
-        scrubPayloads = listener;
+    }
+
+    /** Adds somebody who also gets the members' payloads, on the engine's thread. Call it before {@link #start}. */
+    public void alsoHear(final BiConsumer<MemberId, byte[]> listener) {
+        listeners = listeners.andThen(listener);
     }
 
     /** Sets the address of the live page. */
@@ -311,7 +315,7 @@ public final class Monitor implements AutoCloseable {
 
     /** On the engine's thread. Payloads are dropped while many wait. */
     private void onPayload(final MemberId from, final byte[] payload) {
-        scrubPayloads.accept(from, payload);
+        listeners.accept(from, payload);
         if (payloads.tryAcquire()) {
             final long receivedMs = System.currentTimeMillis();
             thread.execute(() -> {

@@ -4,6 +4,8 @@
 package io.carillon.sidecar.process;
 
 import io.carillon.certification.log.LogKey;
+import io.carillon.group.MemberId;
+import io.carillon.group.RingView;
 import io.carillon.group.transport.EngineLoop;
 import io.carillon.group.transport.LoopTimer;
 import io.carillon.mysql.ipc.Hello;
@@ -35,8 +37,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +68,7 @@ final class NodeHost implements SessionHost {
     private final LoopTimer looks;
     private final LoopTimer ends;
     private final LoopTimer stamps;
+    private final GuardFacts facts = new GuardFacts();
     private Consumer<ServerSuspects> suspects = said -> { };
     private Node node;
     private @Nullable DataStamp stamp;
@@ -107,6 +112,11 @@ final class NodeHost implements SessionHost {
     /** Sets who hears what the scrub needs of the server. */
     void onSuspects(final Consumer<ServerSuspects> listener) {
         suspects = listener;
+    }
+
+    /** Hears what another member has sent outside of the order. */
+    void onPayload(final MemberId from, final byte[] payload) {
+        facts.onPayload(from.toString(), payload, loop.nowNs());
     }
 
     /** How far the node is, as other processes see it. */
@@ -323,6 +333,14 @@ final class NodeHost implements SessionHost {
         @Override
         public void suspects(final ServerSuspects said) {
             suspects.accept(said);
+        }
+
+        @Override
+        public String exchangeFacts(final String own) {
+            final RingView view = node.group().view();
+            final Set<String> members = view == null ? Set.of()
+                : view.members().stream().map(member -> member.id().toString()).collect(Collectors.toUnmodifiableSet());
+            return facts.exchange(own, members, loop.nowNs(), payload -> node.group().diagnostics().broadcast(view, payload));
         }
 
         @Override

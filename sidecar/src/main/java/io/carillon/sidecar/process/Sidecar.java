@@ -100,7 +100,9 @@ public final class Sidecar implements SessionListener {
         monitor.notices(host.health()::notices);
         scrub = new NodeScrub(loop, host, config.directory(), monitor.timer());
         host.onSuspects(scrub::onServer);
-        monitor.scrub(scrub::state, scrub::onPayload);
+        monitor.scrub(scrub::state);
+        monitor.alsoHear(scrub::onPayload);
+        monitor.alsoHear(host::onPayload);
     }
 
     /** Runs until the end; the exit status. */
