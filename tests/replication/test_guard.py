@@ -45,6 +45,10 @@ REFUSALS = {
     'change under a read lock': (f'{ROWS}; lock tables t read; alter table t add c int', 'UNLOCK TABLES'),
     'trigger under a read lock': (f'{ROWS}; create trigger z after insert on t for each row do 1; lock tables t read; drop trigger z',
                                   'UNLOCK TABLES'),
+    'exchange under a lock': (f'{ROWS}; create table p (id int primary key, n int) partition by hash (id) partitions 1; '
+                              'lock tables p write; alter table p exchange partition p0 with table t', 'UNLOCK TABLES'),
+    'temporary table in a swap': (f'{ROWS}; create temporary table u like t; rename table t to old, u to t', 'ALTER TABLE'),
+    'temporary table that hides one': (f'{ROWS}; create temporary table t (id int); rename table t to u', 'ALTER TABLE'),
     'account under a lock': (f'{ROWS}; lock tables t write; create user bob', 'UNLOCK TABLES'),
     'replacement': (f'{ROWS}; create or replace table t (primary key (n)) select 1 n union all select 1', 'DROP TABLE first'),
     'partitions with rows': ('create table p (primary key (id)) partition by hash (id) partitions 2 select 1 id', 'then fill it'),
@@ -71,6 +75,11 @@ REFUSALS = {
     'stored day by way of a virtual one': (VIRTUAL.format('v date as (date(at)), w int as (day(v)) stored') +
                                            '; replace into t (id) values (1)', 'UPDATE and INSERT'),
     'stored day and a hash': (VIRTUAL.format('v date as (date(at)) stored, b text unique') + '; insert into t (id) values (1)', 'HASH'),
+    'row found by a virtual quotient': (f'{KEYLESS}; alter table t add v double as (n / 7); set div_precision_increment = 0; '
+                                        'update t set id = 2', 'Add a primary key'),
+    'row found by a virtual day': (f"{KEYLESS}; alter table t add at timestamp null, add v date as (date(at)); set time_zone = '+13:00'; "
+                                   'insert into t (id) values (3); delete from t', 'Add a primary key'),
+    'row found by chance': (f'{KEYLESS}; alter table t add v double as (rand()); delete from t', 'Add a primary key'),
     'checksum': (f'{ROWS}; set binlog_format = STATEMENT; replace into t select 9, sum(n) from t', 'carillon check'),
     'system table by a variable': ("set @user = 'app'; delete from mysql.db where user = @user", 'constants'),
     'prepared replacement': (f"{ROWS}; create table u like t; execute immediate 'create or replace table u select * from t'", 'DROP TABLE'),
@@ -98,6 +107,19 @@ WORKING = {
                        "select engine from information_schema.tables where table_schema = 'shop'", 'Aria'),
     'enforced engine': ("set enforce_storage_engine = InnoDB, default_storage_engine = Aria, sql_mode = ''; create table a (id int); "
                         "select engine from information_schema.tables where table_schema = 'shop'", 'InnoDB'),
+    'lax table from a query': ('set innodb_strict_mode = 0; create table t (id int primary key) key_block_size = 3 select 1 id; '
+                               'select count(*) from t', 1),
+    'meaning of utf8': ("set old_mode = ''; create table t (id int primary key, c text charset utf8); select character_set_name from "
+                        "information_schema.columns where table_schema = 'shop' and column_name = 'c'", 'utf8mb4'),
+    'row found by a virtual sum': (f"{KEYLESS}; alter table t add v int as (n + 1); set time_zone = '+13:00'; update t set id = 2; "
+                                   'select max(id) from t', 2),
+    'new name of a temporary table': (f'{ROWS}; create temporary table u like t; rename table u to v; select count(*) from t', 2),
+    'loadable function': ("create function sphinx_snippets returns string soname 'ha_sphinx.so'; drop function if exists missing; "
+                          'drop function sphinx_snippets; select count(*) from mysql.func', 0),
+    'stopwords': ("create table w (value varchar(30) primary key); insert into w values ('bell'); "
+                  "create table t (id int primary key, c text); insert into t values (1, 'bell'); "
+                  "set innodb_ft_user_stopword_table = 'shop/w'; create fulltext index words on t (c); "
+                  "select count(*) from t where match (c) against ('bell')", 0),
     'lax table': ('set innodb_strict_mode = 0; create table t (id int primary key) key_block_size = 3; select count(*) from t', 0),
     'minimal rows': (f'{ROWS}; set binlog_row_image = MINIMAL; replace into t (id) values (1); select n from t where id = 1', None),
     'statement format': (f'{ROWS}; set binlog_format = STATEMENT; update t set n = crc32(uuid()) div 4 limit 1; select count(*) from t', 2),
@@ -311,11 +333,26 @@ def test_row_that_is_ordered_just_before_a_random_default_withdraws_the_statemen
 
 
 @pytest.mark.full
+def test_only_an_error_that_undoes_earlier_rows_aborts_the_transaction(nodes):
+    """Both statements get error 1180: the first from a rule of the server, the second after InnoDB has rolled back."""
+    with session(nodes) as run, session(nodes) as other:
+        run(f'{ROWS}; create table a (id int) engine Aria; set global wsrep_mode = REPLICATE_ARIA; begin; insert into t values (3, 3)')
+        assert error_of(run, 'insert into a values (1)')[0] == 1180
+        run("commit; set global wsrep_mode = ''")
+        other('begin; select * from t where id = 1 for update')
+        run('set innodb_lock_wait_timeout = 0; begin; insert into t values (4, 4)')
+        assert error_of(run, 'select * from t for update skip locked')[0] == 1180
+        assert error_of(run, 'commit')[0] == 1213
+    assert answers(nodes, 'select max(id) from t') == [((3,),)] * 3
+
+
+@pytest.mark.full
 def test_older_foreign_key_does_not_cascade_into_versions(nodes):
     with session(nodes) as run:
         with option(nodes, 'carillon.strict_mode', 'permissive', 'enforcing'):
             run(f'{ROWS}; create table c (id int primary key, p int references t (id) on delete cascade) with system versioning')
         run('insert into c values (1, 1); update t set n = 5; delete from t where id = 2')
+        run('set wsrep_trx_fragment_size = 1; insert into c values (2, 1); set wsrep_trx_fragment_size = 0')
         assert "child's rows first" in error_of(run, 'delete from t')[1]
         run('delete from c; delete from t')
     require_equal(nodes)

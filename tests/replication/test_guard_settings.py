@@ -1,7 +1,9 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """The guard for MariaDB where the nodes have different global settings. Only n2 has a binary log."""
+import itertools
 import os
+from contextlib import contextmanager
 
 import pymysql
 import pytest
@@ -11,7 +13,7 @@ from rig.clusters import running_cluster
 
 pytestmark = pytest.mark.servers(NODES='2', EXTRA2='--log-bin=binlog --log-slave-updates --lock-wait-timeout=0 '
                                  '--innodb-lock-wait-timeout=0 --innodb-default-row-format=compact --automatic-sp-privileges=OFF '
-                                 '--old-passwords --sql-safe-updates')
+                                 '--old-passwords --sql-safe-updates --default-storage-engine=MyISAM --innodb-compression-default')
 
 
 @pytest.fixture
@@ -78,6 +80,93 @@ def test_statement_timeout_stops_neither_ddl_nor_appliers(nodes):
     for first in range(2, 20000, 5000):
         nodes.sql(1, f'insert into t (id) select seq from seq_{first}_to_{first + 4999}', 'set max_statement_time = 0.001',
                   f'alter table t add c{first} int, algorithm = copy', database='shop')
+
+
+@contextmanager
+def global_value(nodes, numbers, assignment):
+    for node in numbers:
+        nodes.sql(node, f'set global {assignment}')
+    try:
+        yield
+    finally:
+        for node in numbers:
+            nodes.sql(node, f'set global {assignment.split()[0]} = default')
+
+
+def is_refused(nodes, node, statement, words):
+    try:
+        nodes.sql(node, statement)
+    except pymysql.MySQLError as error:
+        assert words in str(error)
+        return True
+    return False
+
+
+def await_facts_of_n2(nodes):
+    """n1 hears of a node's settings some moments after that node has started, and then refuses this for n2's default row format."""
+    nodes.drained(1)
+    names = (f'shop.copy{number}' for number in itertools.count())
+    until(lambda: is_refused(nodes, 1, f'create table {next(names)} select 1 id', 'innodb_default_row_format'), 'n1 has heard of n2')
+
+
+@pytest.mark.full
+@pytest.mark.parametrize(('column', 'assignment'), [('date as (date(at)) stored', "time_zone = '+13:00'"),
+                                                    ('decimal(20, 9) as (id / 3) unique', 'div_precision_increment = 0')])
+def test_write_that_depends_on_a_global_value_needs_it_on_all_nodes(nodes, column, assignment):
+    nodes.sql(1, f'create table shop.g (id int primary key, at timestamp null, v {column})')
+    words = f'differ in their global {assignment.split()[0]}'
+    with global_value(nodes, [2], assignment):
+        until(lambda: is_refused(nodes, 1, 'update shop.g set id = 2', words), 'n1 has heard of the difference')
+        assert is_refused(nodes, 2, 'insert into shop.g (id) values (1)', words)
+        nodes.sql(1, 'update shop.t set n = 2', 'select * from shop.g for update')
+        with global_value(nodes, [1], assignment):
+            nodes.sql(1, 'insert into shop.g (id, at) values (1, from_unixtime(1704150000))')
+            nodes.drained(2)
+            assert nodes.sql(1, 'select v from shop.g') == nodes.sql(2, 'select v from shop.g')
+            nodes.sql(1, 'truncate shop.g')
+
+
+@pytest.mark.full
+def test_table_from_a_query_gets_no_defaults_of_other_nodes(nodes):
+    await_facts_of_n2(nodes)
+    nodes.sql(1, "create table shop.wide (name varchar(300) charset utf8mb4 primary key) row_format = dynamic select 'a' name")
+
+
+@pytest.mark.full
+def test_local_table_is_converted_only_if_it_is_empty_on_all_nodes(nodes):
+    nodes.sql(2, 'create table shop.cache (id int primary key) engine MEMORY', 'insert into shop.cache values (1)')
+    await_facts_of_n2(nodes)
+    assert is_refused(nodes, 1, 'alter table shop.cache engine InnoDB', 'another node has rows')
+    nodes.sql(1, 'truncate shop.cache', 'alter table shop.cache engine InnoDB')
+
+
+@pytest.mark.full
+def test_operators_value_outlasts_the_statement_of_another_node(nodes):
+    with nodes.connect(2) as connection, connection.cursor() as cursor:
+        cursor.execute('lock tables shop.t write')
+        nodes.sql(1, 'alter table shop.t force')
+        until(lambda: cursor.execute("select 1 from dual where @@innodb_default_row_format = 'dynamic'"), 'the applier has begun')
+        cursor.execute('set global innodb_default_row_format = dynamic')
+    nodes.drained(2)
+    assert nodes.sql(2, 'select @@innodb_default_row_format') == (('dynamic',),)
+    nodes.sql(2, 'set global innodb_default_row_format = compact')
+
+
+@pytest.mark.long
+def test_machines_in_different_time_zones(place, monkeypatch):
+    with running_cluster(place, NODES='2') as nodes:
+        nodes.sql(1, 'create database shop', 'create table shop.t (id int primary key, at timestamp null)',
+                  'insert into shop.t values (1, now())')
+        nodes.do('stop', 2)
+        monkeypatch.setenv('TZ', 'AAA-13')
+        nodes.do('start', 2)
+        nodes.await_healthy()
+        converting = "create table shop.u (id int primary key, at timestamp default '2024-01-02')"
+        assert is_refused(nodes, 2, converting, 'different time zones')
+        for change in 'modify at datetime', 'add since datetime default now()', 'add day date as (date(at)) stored':
+            assert is_refused(nodes, 2, f'alter table shop.t {change}', 'different time zones')
+        nodes.sql(2, 'alter table shop.t add changed timestamp default now()', "set time_zone = '+13:00'", converting)
+        assert check.run(nodes)['result'] == 'equal'
 
 
 @pytest.mark.long

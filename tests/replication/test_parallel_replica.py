@@ -15,15 +15,19 @@ def write_own_row(choices):
     return [f'replace into own values ({choices.randrange(100)}, {choices.randrange(100)})']
 
 
+def follow(cluster, source):
+    source.sql('set sql_log_bin = 0', "create user replica@'127.0.0.1'", "grant replication slave on *.* to replica@'127.0.0.1'")
+    cluster.sql(1, f"change master to master_host = '127.0.0.1', master_port = {source.port}, master_user = 'replica', master_ssl = 0, "
+                   'master_use_gtid = slave_pos')
+
+
 def test_parallel_replica_catches_up(cluster, place):
     """Some of the source's transactions change one row, so that optimistic workers must also roll back and retry."""
     with PlainServer(f'{place}/source', '--log-bin=binlog', '--binlog-format=ROW', '--server-id=99', '--gtid-domain-id=9') as source:
-        source.sql('set sql_log_bin = 0', "create user replica@'127.0.0.1'", "grant replication slave on *.* to replica@'127.0.0.1'")
+        follow(cluster, source)
         source.sql('create database shop', 'create table shop.counter (id int primary key, n int)',
                    'insert into shop.counter values (1, 0)')
-        cluster.sql(1, 'create database home', 'create table home.own (id int primary key, n int)', 'set global slave_parallel_threads = 4',
-                    f"change master to master_host = '127.0.0.1', master_port = {source.port}, master_user = 'replica', master_ssl = 0, "
-                    'master_use_gtid = slave_pos')
+        cluster.sql(1, 'create database home', 'create table home.own (id int primary key, n int)', 'set global slave_parallel_threads = 4')
         for mode in ('conservative', 'optimistic', 'aggressive'):
             source.sql(f'create table shop.{mode} (id int primary key)',
                        *(f'insert into shop.{mode} values ({row})' if row % 3 else 'update shop.counter set n = n + 1'
@@ -37,3 +41,17 @@ def test_parallel_replica_catches_up(cluster, place):
             for node in cluster.nodes:
                 cluster.drained(node)
                 assert cluster.sql(node, checksums) == source.sql(checksums), mode
+
+
+def test_definer_gets_its_privileges_on_all_nodes(cluster, place):
+    """A replica grants a new routine to a definer that lacks privileges on it, and logs nothing of that."""
+    with PlainServer(f'{place}/source', '--log-bin=binlog', '--server-id=99', '--gtid-domain-id=9') as source:
+        follow(cluster, source)
+        source.sql('create database my_shop', 'create user plain, owner, partly', 'grant all on `my\\_%`.* to owner',
+                   'grant execute on *.* to partly',
+                   *(f'create definer = {user} procedure my_shop.of_{user}() do 1' for user in ('plain', 'owner', 'partly', 'missing')))
+        position = source.sql('select @@gtid_binlog_pos')[0][0]
+        assert cluster.sql(1, 'start slave', f"select master_gtid_wait('{position}', 60)") == ((0,),)
+        for node in cluster.nodes:
+            cluster.drained(node)
+            assert cluster.sql(node, 'select user from mysql.procs_priv order by 1') == (('partly',), ('plain',))

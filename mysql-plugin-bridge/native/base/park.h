@@ -38,5 +38,6 @@ static inline void park(_Atomic uint32_t *word, uint32_t expected, int64_t deadl
 
 // The word may be gone by now: waking an address nobody sleeps on is harmless.
 static inline void unpark(_Atomic uint32_t *word) { syscall(SYS_futex, word, FUTEX_WAKE_PRIVATE, 1, NULL, NULL, 0); }
+static inline void unpark_all(_Atomic uint32_t *word) { syscall(SYS_futex, word, FUTEX_WAKE_PRIVATE, INT32_MAX, NULL, NULL, 0); }
 
 #endif

@@ -108,3 +108,10 @@ void text_free(struct text *text) {
     free(text->at);
     *text = (struct text){0};
 }
+
+bool text_is_ascii(const char *value) {
+    while (*value && !(*value & 0x80)) {
+        value++;
+    }
+    return !*value;
+}

@@ -24,6 +24,7 @@ void text_hexadecimal(struct text *text, const char *value);
 // Between `quote`s, which are doubled within: a name, or a string. A string with a backslash is hexadecimal, as sql_mode decides on those.
 void text_quote(struct text *text, char quote, const char *value);
 void text_base64(struct text *text, const void *bytes, size_t length);
+bool text_is_ascii(const char *value);
 // Keeps the memory, unless it is much.
 void text_clear(struct text *text);
 void text_free(struct text *text);

@@ -3,32 +3,43 @@
 
 #include "applier_settings.h"
 
+#include "common_globals.h"
+#include "completion.h"
+#include "notes.h"
 #include "server.h"
 #include "statement_timer.h"
 
 #include <pthread.h>
+#include <stdlib.h>
 #include <string.h>
 
 // The server's defaults.
-enum { METADATA_LOCK_SECONDS = 86400, ROW_LOCK_SECONDS = 50 };
+enum { METADATA_LOCK_SECONDS = 86400, ROW_LOCK_SECONDS = 50, FIRST_KEY_ID = 1 };
+enum { OVERRIDES_MAX = 8 };
+
+#define STOPWORD_TABLE "innodb_ft_user_stopword_table"
+#define WITH_CHARACTER_SETS                                                                                                                \
+    "create_db alter_db create_view create_procedure create_function create_package create_package_body create_trigger create_event "
 
 static struct {
-    void *metadata_lock_timeout, *row_lock_timeout, *time_zone, *precision;
+    void *metadata_lock_timeout, *row_lock_timeout;
 } variables;
+
+// What the thread has changed in its session for one write set.
+static _Thread_local struct override {
+    void *place;
+    uint64_t former;
+    size_t bytes;
+} overrides[OVERRIDES_MAX];
+static _Thread_local size_t override_count;
 
 static void find_variables(void) {
     variables.metadata_lock_timeout = mariadb_variable("lock_wait_timeout");
     variables.row_lock_timeout = mariadb_variable("innodb_lock_wait_timeout");
-    variables.time_zone = mariadb_variable("time_zone");
-    variables.precision = mariadb_variable("div_precision_increment");
 }
 
 // The timeouts are longs in some series and ints in others. Their values fit into the low half.
 static void raise_to(unsigned *seconds, unsigned least) { *seconds = *seconds < least ? least : *seconds; }
-
-static void take_global_value(void *variable, void *session, size_t bytes) {
-    memcpy(mariadb.session_value(variable, session, NULL), mariadb.global_value(variable, session, NULL), bytes);
-}
 
 void applier_settings_correct(void *session) {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
@@ -38,8 +49,60 @@ void applier_settings_correct(void *session) {
         raise_to(mariadb.session_value(variables.metadata_lock_timeout, session, NULL), METADATA_LOCK_SECONDS);
         raise_to(mariadb.plugin_value(variables.row_lock_timeout, session, SCOPE_SESSION), ROW_LOCK_SECONDS);
     }
-    if (variables.time_zone && variables.precision && !mariadb.is_isolated(session)) {
-        take_global_value(variables.time_zone, session, sizeof(void *));
-        take_global_value(variables.precision, session, sizeof(int));
+    if (!mariadb.is_isolated(session)) {
+        common_globals_give_agreed(session);
+    }
+}
+
+static void override(void *session, const char *name, uint64_t value, size_t bytes) {
+    void *variable = mariadb_variable(name);
+    if (variable && override_count < OVERRIDES_MAX) {
+        const bool is_of_plugin = strncmp(name, "innodb_", strlen("innodb_")) == 0;
+        struct override *it = &overrides[override_count++];
+        it->place = is_of_plugin ? mariadb.plugin_value(variable, session, SCOPE_SESSION) : mariadb.session_value(variable, session, NULL);
+        it->bytes = bytes;
+        memcpy(&it->former, it->place, bytes);
+        memcpy(it->place, &value, bytes);
+    }
+}
+
+void applier_settings_add_notes(void *session, struct text *notes) {
+    void *old_mode = mariadb_variable("old_mode");
+    void *stopwords = mariadb_variable(STOPWORD_TABLE);
+    if (old_mode && mariadb_runs(session, ON_TABLES WRITES WITH_CHARACTER_SETS)) {
+        text_format(notes, " old_mode=%llu", *(const unsigned long long *)mariadb.session_value(old_mode, session, NULL));
+    }
+    if (stopwords && mariadb_runs(session, ON_TABLES)) {
+        const char *table = *(const char **)mariadb.plugin_value(stopwords, session, SCOPE_SESSION);
+        notes_add_name(notes, STOPWORD_TABLE, table, table ? strlen(table) : 0);
+    }
+}
+
+void applier_settings_take_notes(void *session, const struct query_event *found) {
+    static _Thread_local char stopwords[NAME_BYTES];
+    const char *note = completion_find_note(found, "old_mode");
+    if (note) {
+        override(session, "old_mode", strtoull(note, NULL, 10), sizeof(uint64_t));
+    }
+    if (notes_read_name(found, STOPWORD_TABLE, stopwords)) {
+        override(session, STOPWORD_TABLE, *stopwords ? (uintptr_t)stopwords : 0, sizeof(char *));
+    }
+}
+
+void applier_settings_take_no_defaults(void *session) {
+    void *innodb = mariadb.engine(NULL, &(struct server_string){"InnoDB", strlen("InnoDB")}, false);
+    if (innodb) {
+        override(session, "default_storage_engine", (uintptr_t)innodb, sizeof innodb);
+    }
+    override(session, "enforce_storage_engine", 0, sizeof innodb);
+    override(session, "innodb_strict_mode", false, sizeof(bool));
+    override(session, "innodb_compression_default", false, sizeof(bool));
+    override(session, "innodb_default_encryption_key_id", FIRST_KEY_ID, sizeof(unsigned));
+}
+
+void applier_settings_restore(void) {
+    while (override_count > 0) {
+        const struct override *it = &overrides[--override_count];
+        memcpy(it->place, &it->former, it->bytes);
     }
 }

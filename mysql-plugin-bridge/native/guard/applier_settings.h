@@ -5,8 +5,22 @@
 #ifndef CARILLON_GUARD_APPLIER_SETTINGS_H
 #define CARILLON_GUARD_APPLIER_SETTINGS_H
 
+#include "mariadb/query_event.h"
+
 // Lets the session wait and work whatever the global timeouts are. Unless it runs DDL, it also gets today's global values of the settings
 // by which the node's clients compute virtual columns.
 void applier_settings_correct(void *session);
+
+// On the origin, for two settings that travel outside of SET STATEMENT. old_mode says what the name utf8 means, and the parser reads it
+// before that takes effect. And a table of stopwords that has been dropped meanwhile would fail the statement there.
+void applier_settings_add_notes(void *session, struct text *notes);
+
+// The following two change an applier's session until applier_settings_restore().
+
+void applier_settings_take_notes(void *session, const struct query_event *found);
+// For CREATE TABLE ... SELECT, which travels among rows. Its text has all options of the origin's table except the engine, and the origin
+// has accepted them. So this node's defaults must add none, and its strict mode must reject none.
+void applier_settings_take_no_defaults(void *session);
+void applier_settings_restore(void);
 
 #endif

@@ -8,6 +8,7 @@
 #include "base/symbols.h"
 #include "client_statement.h"
 #include "created_table.h"
+#include "global_settings.h"
 #include "mariadb/local_query.h"
 #include "server.h"
 #include "strict.h"
@@ -20,7 +21,7 @@
 
 // The following constants and structures are those of the server's public interface for plugins.
 enum { CLASS_GENERAL = 0, CLASS_CONNECTION = 1, CLASS_TABLE = 15 };
-enum { GENERAL_LOG = 0, GENERAL_STATUS = 3, CONNECTION_DISCONNECT = 1 };
+enum { GENERAL_LOG = 0, GENERAL_ERROR = 1, GENERAL_STATUS = 3, CONNECTION_DISCONNECT = 1 };
 enum { TABLE_LOCK = 0, TABLE_CREATE = 1, TABLE_RENAME = 3, TABLE_ALTER = 4 };
 enum { PLUGIN_VERSION = 0x0100, AUDIT_PLUGIN = 5, AUDIT_VERSION = 0x0302, LICENSE_GPL = 1, MATURITY_STABLE = 5, UNSIGNED_LONG_LONG = 4 };
 
@@ -30,7 +31,7 @@ struct general_event {
     unsigned long connection;
     const char *user;
     unsigned user_length;
-    const char *command;
+    const char *command; // or the text of an error
     unsigned command_length;
 };
 
@@ -64,6 +65,7 @@ struct plugin {
 static const struct guard_host *_Atomic served;
 static _Atomic bool is_begun;
 static _Atomic size_t tail_offset; // 0: not known yet
+static _Thread_local bool has_engine_rolled_back; // in the thread's statement
 
 // The tail is where the statement's id is. Only numbers are read until that is found.
 static const struct table_event_tail *tail_of(void *session, const char *event) {
@@ -110,15 +112,26 @@ static bool announces(const struct general_event *event, const char *command) {
     return event->kind == GENERAL_LOG && event->command_length == strlen(command) && memcmp(event->command, command, strlen(command)) == 0;
 }
 
+// The server uses this number for refusals of its own, too. Only an engine's error has the word COMMIT, which no language translates.
+static bool is_engines_commit_error(const struct general_event *event) {
+    return event->error == ER_ERROR_DURING_COMMIT && memmem(event->command, event->command_length, "COMMIT", strlen("COMMIT"));
+}
+
 static void on_general(const struct guard_host *host, void *session, const struct general_event *event) {
     if (announces(event, "Query") && mariadb.is_local(session)) {
         client_statement_begin(host->provider, session);
     } else if (announces(event, "Execute") && mariadb_runs(session, "create_table ") && mariadb.replicates(session)) {
         client_statement_refuse_replacement(host->provider, session);
+    } else if (event->kind == GENERAL_ERROR) {
+        has_engine_rolled_back |= is_engines_commit_error(event);
     } else if (event->kind == GENERAL_STATUS) {
         if (event->error && mariadb.is_local(session) &&
-            host->keeps_undone_rows(host->provider, mariadb.transaction(session), mariadb.query_id(session), event->error)) {
+            host->keeps_undone_rows(host->provider, mariadb.transaction(session), mariadb.query_id(session), has_engine_rolled_back)) {
             mariadb.abort_transaction(session); // the client's next statement gets error 1213, as after a conflict
+        }
+        has_engine_rolled_back = false;
+        if (!event->error && mariadb_runs(session, "set_option ") && mariadb.is_local(session)) {
+            global_settings_follow_set(session);
         }
         table_facts_end_change();
         system_tables_look_for_unlock(session, false);

@@ -19,7 +19,6 @@ enum { FIELD_INVOKER = 11, FIELD_MICROSECONDS = 128 };
 // Without it a string would have the client's collation_connection, and the server reads no time zone in UTF-16.
 #define INTRODUCER "_latin1"
 #define NOTES " /* notes:"
-#define ON_TABLES "create_table alter_table create_index drop_index create_sequence alter_sequence optimize repair truncate "
 #define ON_ACCOUNTS "create_user alter_user rename_user drop_user grant revoke revoke_all grant_role revoke_role "
 
 // An applier of an earlier release runs the whole list, so each variable must exist in MariaDB 10.11.

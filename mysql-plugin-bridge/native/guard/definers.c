@@ -12,8 +12,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { PRIVILEGE_SUPER = 1 << 15 };
-
 struct account {
     struct server_string user, host;
 };
@@ -44,15 +42,31 @@ static bool find_definer(struct lexer *lexer) {
     return false;
 }
 
-bool definers_is_forbidden(void *session, const struct statement *sent) {
+bool definers_read(const struct statement *sent, struct text *account) {
+    struct lexer lexer = lexer_begin(sent);
+    if (!find_definer(&lexer) || !token_is(lexer_peek(lexer), "@ ")) {
+        return false;
+    }
+    token_add_name(lexer.token, account);
+    lexer_advance(&lexer);
+    token_add_name(lexer_peek(lexer), account);
+    return !account->failed;
+}
+
+static bool names_other_definer(void *session, const struct statement *sent) {
+    if (mariadb_runs(session, "create_role ")) { // the server takes the role's administrator for a definer
+        return statement_has_pair(sent, "WITH ", "ADMIN ");
+    }
     struct lexer lexer = lexer_begin(sent);
     if (!mariadb_runs(session, "create_view create_trigger create_event alter_event ") || !find_definer(&lexer)) {
         return false;
     }
     const struct account own = account_of(session);
-    const bool is_own = spells(lexer.token, own.user) && lexer_advance(&lexer) && token_is(lexer.token, "@ ") &&
-                        spells(lexer_peek(lexer), own.host);
-    if (is_own || !mariadb.refuses_definer(session)) {
+    return !(spells(lexer.token, own.user) && lexer_advance(&lexer) && token_is(lexer.token, "@ ") && spells(lexer_peek(lexer), own.host));
+}
+
+bool definers_is_forbidden(void *session, const struct statement *sent) {
+    if (!names_other_definer(session, sent) || !mariadb.refuses_definer(session)) {
         return false;
     }
     mariadb.clear_error(session, true);

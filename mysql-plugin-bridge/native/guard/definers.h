@@ -8,6 +8,8 @@
 #include "base/lexer.h"
 #include "catalog.h"
 
+// Adds the user and the host, as names_add does. False: the text has no definer, or that is a role.
+bool definers_read(const struct statement *sent, struct text *account);
 // Whether the text that is about to be sent has a definer that the session may not name. The server would find that out only afterwards.
 bool definers_is_forbidden(void *session, const struct statement *sent);
 // Whether it creates a function that a server with a binary log accepts only with log_bin_trust_function_creators, even from an applier.

@@ -5,6 +5,7 @@
 
 #include "completion.h"
 #include "server.h"
+#include "sql/statement.h"
 
 #include <pthread.h>
 #include <stdlib.h>
@@ -91,6 +92,15 @@ void global_settings_adopt(const struct query_event *found) {
         if (changes[i].is_adopted) {
             assign(&settings[i], changes[i].origins);
         }
+    }
+    pthread_mutex_unlock(&changes_mutex);
+}
+
+void global_settings_follow_set(void *session) {
+    const struct statement statement = mariadb_statement(session);
+    pthread_mutex_lock(&changes_mutex);
+    for (int i = 0; i < SETTINGS; i++) {
+        changes[i].is_adopted = changes[i].is_adopted && !statement_assigns(&statement, settings[i].name);
     }
     pthread_mutex_unlock(&changes_mutex);
 }

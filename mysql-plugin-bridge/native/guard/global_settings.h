@@ -16,5 +16,7 @@ void global_settings_add_notes(void *session, bool needs_trust, struct text *not
 // In an applier, before and after the statement.
 void global_settings_adopt(const struct query_event *found);
 void global_settings_restore(void);
+// After a client's SET. The operator's value stays, even if it is the one that an applier has just adopted.
+void global_settings_follow_set(void *session);
 
 #endif

@@ -16,8 +16,8 @@ struct guard_host {
     struct provider *provider;
     // Waits until the server has all that was committed before, or until that fails.
     void (*catch_up)(struct provider *p);
-    // Whether the write set keeps rows that the server has undone, if the statement with that id has failed with that error.
-    bool (*keeps_undone_rows)(struct provider *p, uint64_t transaction, uint64_t query_id, int error);
+    // Whether the write set keeps rows that the server has undone, now that the statement with that id has failed.
+    bool (*keeps_undone_rows)(struct provider *p, uint64_t transaction, uint64_t query_id, bool has_engine_rolled_back);
 };
 
 void guard_start(struct guard_host host);
@@ -30,8 +30,9 @@ bool guard_admits_statement(struct bytes events, const wsrep_key_t *keys, size_t
 bool guard_withdraws_statement(struct bytes events);
 // A client is about to run its statement at that place, as all other nodes do. Neither its timeout nor a KILL so far may stop it.
 void guard_begin_own_statement(void);
-// The calling thread is an applier, and is about to apply a write set.
-void guard_begin_applying(void);
+// The calling thread is an applier, and is about to apply a write set, or has done that.
+void guard_begin_applying(struct bytes events, uint32_t flags);
+void guard_end_applying(void);
 // An applier is about to run a statement. False: it takes `events` as they are, and not `adapted`.
 bool guard_begin_applied_statement(struct bytes events, struct text *adapted);
 void guard_end_applied_statement(void);
@@ -46,5 +47,8 @@ bool guard_inserts_in_bulk(void);
 uint64_t guard_next_query_id(void);
 // Adds lines as protections_describe_off does.
 void guard_describe(struct provider *p, struct text *out);
+// What this server tells the guards of the other nodes, once it runs; and what those have told it. See node_facts.h.
+void guard_add_facts(struct text *facts);
+void guard_hear_facts(const char *lines, size_t length);
 
 #endif

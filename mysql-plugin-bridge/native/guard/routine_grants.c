@@ -5,6 +5,7 @@
 
 #include "base/provider.h"
 #include "catalog.h"
+#include "definers.h"
 #include "global_settings.h"
 #include "mariadb/local_query.h"
 #include "notes.h"
@@ -13,8 +14,6 @@
 
 #include <stdio.h>
 #include <string.h>
-
-enum { PRIVILEGE_EXECUTE = 1 << 18, PRIVILEGE_ALTER_ROUTINE = 1 << 24 };
 
 struct routine {
     const char *kind; // as GRANT and mysql.proc have it
@@ -65,21 +64,54 @@ static bool exists(const struct routine *routine) {
     return catalog_ask((struct object_name){routine->database, routine->name}, query) == 1;
 }
 
-const char *routine_grants_add_notes(void *session, const struct query_event *found, struct text *notes) {
-    if (!global_settings_own_value("automatic_sp_privileges")) {
-        return NULL;
-    }
-    const struct routine routine = routine_of(found);
-    const struct server_string database = {routine.database, strlen(routine.database)};
-    const struct server_string name = {routine.name, strlen(routine.name)};
-    if (!mariadb.lacks_on_routine(session, PRIVILEGE_EXECUTE | PRIVILEGE_ALTER_ROUTINE, &database, &name, routine.handler, true)) {
-        return NULL;
+static bool add_creator(void *session, const struct routine *routine, struct text *notes) {
+    const struct server_string database = {routine->database, strlen(routine->database)};
+    const struct server_string name = {routine->name, strlen(routine->name)};
+    if (!mariadb.lacks_on_routine(session, PRIVILEGE_EXECUTE | PRIVILEGE_ALTER_ROUTINE, &database, &name, routine->handler, true)) {
+        return false;
     }
     size_t length = 0;
     const char *part = mariadb.user(session, &length);
     notes_add_name(notes, "grantee", part, length);
     part = mariadb.host(session, &length);
     notes_add_name(notes, "grantee_host", part, length);
+    return true;
+}
+
+// False also if there is no such account. Its roles do not count, since the server does not activate them for this.
+static bool definer_lacks_privileges(struct object_name account, const char *database) {
+    struct text query = {0};
+    text_format(&query, "WITH a (user, host) AS (VALUES (%%d, %%n), ('PUBLIC', '')), "
+                        "p AS (SELECT user, execute_priv, alter_routine_priv FROM a JOIN mysql.user USING (user, host) UNION ALL "
+                        "SELECT user, execute_priv, alter_routine_priv FROM a JOIN mysql.db USING (user, host) WHERE ");
+    text_hexadecimal(&query, database);
+    text_format(&query, " COLLATE utf8mb4_bin LIKE db) "
+                        "SELECT MAX(user = %%d) AND NOT (MAX(execute_priv = 'Y') AND MAX(alter_routine_priv = 'Y')) FROM p");
+    const bool lacks = !query.failed && catalog_ask(account, query.at) == 1;
+    text_free(&query);
+    return lacks;
+}
+
+// A replica's thread has all privileges itself. The server judges the routine's definer instead.
+static bool add_definer(const struct query_event *found, const struct routine *routine, struct text *notes) {
+    struct text names = {0};
+    struct object_name account = {0};
+    const bool lacks = definers_read(&found->body, &names) && names_next(&names, &account.database, &account.name) &&
+                       definer_lacks_privileges(account, routine->database);
+    if (lacks) {
+        notes_add_name(notes, "grantee", account.database, strlen(account.database));
+        notes_add_name(notes, "grantee_host", account.name, strlen(account.name));
+    }
+    text_free(&names);
+    return lacks;
+}
+
+const char *routine_grants_add_notes(void *session, const struct query_event *found, struct text *notes) {
+    const struct routine routine = routine_of(found);
+    if (!global_settings_own_value("automatic_sp_privileges") ||
+        !(mariadb.is_replica(session) ? add_definer(found, &routine, notes) : add_creator(session, &routine, notes))) {
+        return NULL;
+    }
     return routine.if_not_exists && exists(&routine) ? "the routine exists, and only this node could give the account privileges on it. "
                                                        "Leave the statement out"
                                                      : NULL;

@@ -8,9 +8,10 @@
 #include "sql/statement.h"
 
 #include <pthread.h>
+#include <stdlib.h>
 #include <string.h>
 
-enum { COMMANDS_MAX = 256 };
+enum { COMMANDS_MAX = 256, VARIABLES_MAX = 64 };
 
 struct mariadb mariadb;
 static const char *command_names[COMMANDS_MAX];
@@ -47,6 +48,11 @@ static const struct {
     {&mariadb.end_timer, SYMBOL_THR_TIMER_END},
     {&mariadb.clear_error, SYMBOL_THD_CLEAR_ERROR},
     {&mariadb.lacks_privilege, SYMBOL_CHECK_GLOBAL_ACCESS},
+    {&mariadb.lacks_on_database, SYMBOL_MARIADB_CHECK_ACCESS},
+    {&mariadb.definer, SYMBOL_CREATE_DEFAULT_DEFINER},
+    {&mariadb.creates_users_safely, SYMBOL_OPT_SAFE_USER_CREATE},
+    {&mariadb.temporary_table, SYMBOL_THD_FIND_TEMPORARY_SHARE},
+    {&mariadb.engine, SYMBOL_MARIADB_ENGINE_BY_NAME},
     {&mariadb.lacks_on_routine, SYMBOL_MARIADB_CHECK_ROUTINE_ACCESS},
     {&mariadb.refuses_definer, SYMBOL_SP_PROCESS_DEFINER},
     {&mariadb.use_database, SYMBOL_MYSQL_CHANGE_DB},
@@ -88,8 +94,9 @@ static void name_commands(void) {
     }
 }
 
+// Some of MariaDB's own tests expect the nodes to differ, and set their own provider options. The variable is for them.
 static void find(void) {
-    is_found = server_is_mariadb() && !protection_is_off(PROTECTION_GUARD);
+    is_found = server_is_mariadb() && !protection_is_off(PROTECTION_GUARD) && !getenv("CARILLON_TEST_WITHOUT_GUARD");
     for (size_t i = 0; is_found && i < sizeof symbols / sizeof symbols[0]; i++) {
         is_found = symbol_bind(symbols[i].place, symbols[i].symbol);
     }
@@ -114,7 +121,26 @@ struct statement mariadb_statement(void *session) {
     return statement_without_settings((struct statement){text->at ? text->at : "", text->at ? text->length : 0, 0, VERSION_OF_MARIADB});
 }
 
-void *mariadb_variable(const char *name) { return mariadb.variable(name, strlen(name)); }
+// The server's table of variables needs a lock while a plugin is installed, so each name is looked up only once.
+void *mariadb_variable(const char *name) {
+    static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+    static struct {
+        const char *name;
+        void *variable;
+    } known[VARIABLES_MAX];
+    pthread_mutex_lock(&lock);
+    size_t i = 0;
+    while (i < VARIABLES_MAX - 1 && known[i].variable && strcmp(known[i].name, name) != 0) {
+        i++;
+    }
+    if (!known[i].variable || i == VARIABLES_MAX - 1) {
+        known[i].name = name;
+        known[i].variable = mariadb.variable(name, strlen(name));
+    }
+    void *variable = known[i].variable;
+    pthread_mutex_unlock(&lock);
+    return variable;
+}
 
 const char *mariadb_text_of(void *variable, void *session, int scope) {
     const char *text = mariadb.text_of(variable, session, scope, &no_base);
@@ -132,6 +158,29 @@ bool mariadb_is_on(const char *name, void *session) {
 }
 
 unsigned long *mariadb_choice_of(void *variable, void *session) { return mariadb.session_value(variable, session, &no_base); }
+
+// A definer begins with its name. The definer for the session's user shows that this server agrees.
+const char *mariadb_active_role(void *session) {
+    size_t length = 0;
+    const char *user = mariadb.user(session, &length);
+    const struct server_string *definer = mariadb.definer(session, false);
+    if (!definer || definer->at != user || definer->length != length) {
+        return "";
+    }
+    definer = mariadb.definer(session, true);
+    if (!definer) {
+        mariadb.clear_error(session, true);
+    }
+    return definer ? definer->at : "";
+}
+
+bool mariadb_has_temporary_table(void *session, const char *database, const char *table) {
+    struct text key = {0};
+    names_add(&key, database, table);
+    const bool has = key.failed || mariadb.temporary_table(session, key.at, (unsigned)key.length);
+    text_free(&key);
+    return has;
+}
 
 void mariadb_run_on_all_nodes(void *session, const char *database, const char *table) {
     if (mariadb.isolate(session, database, table, NULL, NULL, NULL, NULL) != 0) {

@@ -9,12 +9,18 @@
 
 #include <stdint.h>
 
-// For mariadb_runs. LOAD DATA is not among them.
+// For mariadb_runs. LOAD DATA is not among the writes.
 #define WRITES "insert insert_select replace replace_select update update_multi delete delete_multi "
+#define ON_TABLES "create_table alter_table create_index drop_index create_sequence alter_sequence optimize repair truncate "
 
 // Bits of a session's options.
 enum { OPTION_SAFE_UPDATES = 1 << 16, OPTIONS_OF_TRANSACTION = 3 << 19, OPTION_TABLE_LOCK = 1 << 21, OPTIONS_WITHOUT_KEY_CHECKS = 3 << 26 };
 enum { OPTION_NO_FOREIGN_KEY_CHECKS = 1 << 26 };
+// Bits of an account's privileges. The server stores them by these numbers in mysql.global_priv.
+enum { PRIVILEGE_SELECT = 1, PRIVILEGE_INSERT = 2, PRIVILEGE_UPDATE = 4, PRIVILEGE_DELETE = 8, PRIVILEGE_CREATE = 16 };
+enum { PRIVILEGE_REFERENCES = 1 << 11, PRIVILEGE_SUPER = 1 << 15, PRIVILEGE_EXECUTE = 1 << 18, PRIVILEGE_ALTER_ROUTINE = 1 << 24 };
+enum { PRIVILEGE_CREATE_USER = 1 << 25, PRIVILEGE_EVENT = 1 << 26 };
+enum { ER_ERROR_DURING_COMMIT = 1180 };
 enum { SCOPE_SESSION = 1, SCOPE_GLOBAL = 2, KILL_QUERY = 4, VALUE_BYTES = 256 };
 
 struct server_string {
@@ -56,6 +62,11 @@ extern struct mariadb {
     void (*end_timer)(void *timer);
     void (*clear_error)(void *session, bool all);
     bool (*lacks_privilege)(void *session, unsigned long long privilege, bool is_silent);
+    bool (*lacks_on_database)(void *session, unsigned long long privileges, const char *database, void *found, void *cache,
+                              bool ignores_tables, bool is_silent);
+    const struct server_string *(*definer)(void *session, bool is_role);
+    void *(*temporary_table)(void *session, const char *key, unsigned length);
+    void *(*engine)(void *session, const struct server_string *name, bool is_for_temporary_table);
     bool (*lacks_on_routine)(void *session, unsigned long long privileges, const struct server_string *database,
                              const struct server_string *name, const void *handler, bool is_silent);
     bool (*refuses_definer)(void *session);
@@ -75,6 +86,7 @@ extern struct mariadb {
     void (*close_unused_tables)(void);
     const void *procedures, *functions, *packages, *package_bodies; // the handlers of these kinds of routine
     const char *system_time_zone;
+    const char *creates_users_safely; // safe_user_create
     void *const *binlog_filter;
     _Atomic unsigned long long *wsrep_mode;
     const _Atomic unsigned long long *next_query_id;
@@ -87,7 +99,8 @@ bool mariadb_find(void);
 bool mariadb_runs(const void *session, const char *names);
 // The text of the session's statement, without SET STATEMENT ... FOR.
 struct statement mariadb_statement(void *session);
-// NULL if the server has no such variable. For variables that no plugin can take away, once the server has started.
+// NULL if the server has no such variable. For variables that no plugin can take away, once the server has started. `name` is
+// a constant.
 void *mariadb_variable(const char *name);
 // The value of a variable that the server shows as text; an empty text for NULL.
 const char *mariadb_text_of(void *variable, void *session, int scope);
@@ -96,6 +109,9 @@ long long mariadb_number_of(void *variable, void *session, int scope);
 bool mariadb_is_on(const char *name, void *session);
 // Where the session keeps the number of its choice, for a variable such as binlog_format.
 unsigned long *mariadb_choice_of(void *variable, void *session);
+// Empty if the session has none.
+const char *mariadb_active_role(void *session);
+bool mariadb_has_temporary_table(void *session, const char *database, const char *table);
 // Sends the session's statement in total order, or stops it. The server ends its place in the order by itself.
 void mariadb_run_on_all_nodes(void *session, const char *database, const char *table);
 

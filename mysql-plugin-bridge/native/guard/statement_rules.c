@@ -5,13 +5,17 @@
 
 #include "base/suspects.h"
 #include "catalog.h"
+#include "common_globals.h"
 #include "current_database.h"
 #include "definers.h"
 #include "empty_table.h"
 #include "hidden_calls.h"
+#include "late_privileges.h"
 #include "local_tables.h"
 #include "mariadb/server_locks.h"
+#include "password_hashes.h"
 #include "routine_grants.h"
+#include "rows_elsewhere.h"
 #include "server.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
@@ -20,10 +24,12 @@
 #include "system_tables.h"
 #include "table_facts.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
 #define OF_TABLE " WHERE table_schema = %d AND table_name = %n"
+#define NOW_FUNCTIONS "NOW CURRENT_TIMESTAMP LOCALTIME LOCALTIMESTAMP CURDATE CURRENT_DATE CURTIME CURRENT_TIME "
 
 // What a rule knows of the statement. Each rule returns NULL, or the reason for a refusal.
 struct subject {
@@ -49,13 +55,6 @@ static long ask(struct subject *subject, const char *query) {
     return catalog_ask((struct object_name){subject->database, subject->name}, query);
 }
 
-static bool is_ascii(const char *text) {
-    while (*text && !(*text & 0x80)) {
-        text++;
-    }
-    return !*text;
-}
-
 // The statement's text has the client's character set and letter case. Its keys have the names as the server spells them.
 static void spell(char name[NAME_BYTES], const struct proposal *proposal, size_t part) {
     char similar[NAME_BYTES] = "";
@@ -68,7 +67,7 @@ static void spell(char name[NAME_BYTES], const struct proposal *proposal, size_t
         if (strcmp(spelled, name) == 0) {
             return;
         }
-        if (!*similar && (strcasecmp(spelled, name) == 0 || (!is_ascii(spelled) && !is_ascii(name)))) {
+        if (!*similar && (strcasecmp(spelled, name) == 0 || (!text_is_ascii(spelled) && !text_is_ascii(name)))) {
             memcpy(similar, spelled, sizeof similar);
         }
     }
@@ -134,7 +133,7 @@ static const char *new_values(struct subject *subject, const struct table_ddl *d
     return NULL;
 }
 
-// Each node would convert its own rows. This node cannot see those of the others, so the scrub compares the converted table at once.
+// Each node would convert its own rows. A client may add one after the other nodes have answered, so the scrub compares the table, too.
 static const char *local_rows(struct subject *subject, const struct table_ddl *ddl) {
     if (ddl->creates || !token_is(token_unquoted(ddl->engine), "INNODB INNOBASE ") || strcmp(subject->database, "mysql") == 0) {
         return NULL;
@@ -145,9 +144,14 @@ static const char *local_rows(struct subject *subject, const struct table_ddl *d
         return NULL;
     }
     suspects_add(SUSPICION_UNREPLICATED_WRITE, subject->database, subject->name);
-    return may_have_rows(subject) ? "the table's engine is not replicated, so each node would convert its own rows. Create a new InnoDB "
-                                    "table, fill it with INSERT ... SELECT, and swap the two with RENAME TABLE"
-                                  : NULL;
+    if (may_have_rows(subject)) {
+        return "the table's engine is not replicated, so each node would convert its own rows. Create a new InnoDB table, fill it with "
+               "INSERT ... SELECT, and swap the two with RENAME TABLE";
+    }
+    return rows_elsewhere_may_exist((struct object_name){subject->database, subject->name})
+               ? "the table's engine is not replicated, and another node has rows of its own in it, or does not answer. Copy them to a new "
+                 "InnoDB table on that node, or run TRUNCATE first"
+               : NULL;
 }
 
 static const char *versioned_cascade(struct subject *subject, const struct table_ddl *ddl) {
@@ -178,11 +182,66 @@ static const char *varying_write(const struct subject *subject) {
     return NULL;
 }
 
+static bool has_date_literal(const struct statement *statement) {
+    for (struct lexer lexer = lexer_begin(statement); lexer_advance(&lexer);) {
+        const struct token bare = token_unquoted(lexer.token);
+        const size_t shortest = strlen(lexer.token.kind == TOKEN_QUOTED ? "1-1-1" : "20010101");
+        if (bare.length >= shortest && isdigit((unsigned char)*bare.at) && memcmp(bare.at, "0000", strlen("0000")) != 0 &&
+            !token_is(lexer.before, "= ")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool names_timestamp_column(struct subject *subject) {
+    struct text columns = {0};
+    catch_up(subject);
+    bool names = !catalog_read((struct object_name){subject->database, subject->name},
+                               "SELECT GROUP_CONCAT(column_name SEPARATOR '\n') FROM information_schema.columns" OF_TABLE
+                               " AND data_type = 'timestamp'", &columns);
+    for (char *rest = columns.at, *column; !names && (column = strsep(&rest, "\n"));) {
+        for (struct lexer lexer = lexer_begin(subject->text); lexer_advance(&lexer);) {
+            names |= *column && token_spells(lexer.token, column) && !token_is(lexer.before, "AFTER ");
+        }
+    }
+    text_free(&columns);
+    return names;
+}
+
+static bool converts_local_time(struct subject *subject) {
+    const struct statement *text = subject->text;
+    if (runs(subject, "create_event alter_event ")) {
+        return statement_has(text, "AT STARTS ENDS ") && (has_date_literal(text) || statement_has(text, "CURDATE CURRENT_DATE "));
+    }
+    const bool names_timestamp = statement_has(text, "TIMESTAMP UNIX_TIMESTAMP ");
+    if (names_timestamp && has_date_literal(text)) {
+        return true;
+    }
+    if (!runs(subject, "alter_table ")) {
+        return false;
+    }
+    const bool stores_now = statement_has(text, NOW_FUNCTIONS) && statement_has(text, "DATETIME DATE TIME CHAR VARCHAR TEXT ");
+    const bool converts = statement_has(text, "MODIFY CHANGE AS ") && (names_timestamp || names_timestamp_column(subject));
+    return (stores_now || converts) && may_have_rows(subject);
+}
+
+// The statement travels with the session's time zone, but SYSTEM is that of each node's own machine.
+static const char *system_time_zones(struct subject *subject) {
+    const bool uses_them = common_globals_may_differ(GLOBAL_SYSTEM_TIME_ZONE) &&
+                           strcmp(mariadb_text_of(mariadb_variable("time_zone"), subject->proposal->session, SCOPE_SESSION), "SYSTEM") == 0;
+    return uses_them && converts_local_time(subject) && common_globals_differ(GLOBAL_SYSTEM_TIME_ZONE)
+               ? "the machines of the nodes have different time zones, so each node would compute other times. Give the session a "
+                 "time_zone other than SYSTEM"
+               : NULL;
+}
+
 static const char *table_rules(struct subject *subject) {
     const struct table_ddl ddl = table_ddl_read(subject->text);
     choose_first(subject, statement_add_tables);
     const char *reason = ddl.selects ? varying_write(subject) : new_values(subject, &ddl);
     reason = reason ? reason : local_rows(subject, &ddl);
+    reason = reason ? reason : system_time_zones(subject);
     return reason ? reason : versioned_cascade(subject, &ddl);
 }
 
@@ -227,8 +286,33 @@ static const char *unlocked_table(struct subject *subject) {
             break;
         }
     }
+    for (struct lexer lexer = lexer_begin(subject->text); are_locked && runs(subject, "alter_table ") && lexer_advance(&lexer);) {
+        if (token_is(lexer.before, "WITH ") && token_is(lexer.token, "TABLE ") && lexer_advance(&lexer)) { // of EXCHANGE PARTITION
+            const char *database = NULL;
+            const char *name = NULL;
+            text_clear(&names);
+            statement_add_name(lexer, subject->proposal->event->query.database, &names);
+            are_locked = names_next(&names, &database, &name) && server_may_have_locked_for_writing(database, name);
+        }
+    }
     text_free(&names);
     return are_locked ? NULL : reason;
+}
+
+// The server sends RENAME TABLE as it is. That is harmless if it names only temporary tables, and so fails on the other nodes.
+static const char *renamed_temporary_table(const struct subject *subject) {
+    struct text names = {0};
+    statement_add_tables(subject->text, subject->proposal->event->query.database, &names);
+    bool has_temporary = false;
+    bool has_lasting = false;
+    for (const char *database = NULL, *name = NULL; names_next(&names, &database, &name);) {
+        has_temporary |= mariadb_has_temporary_table(subject->proposal->session, database, name);
+        has_lasting |= table_facts_read_engine((struct object_name){database, name}) != ENGINE_NONE;
+    }
+    text_free(&names);
+    return has_temporary && has_lasting
+               ? "the other nodes lack the session's temporary table. Rename that by ALTER TABLE ... RENAME"
+               : NULL;
 }
 
 // An applier keeps a dropped routine in its cache.
@@ -305,11 +389,15 @@ static const char *reason_against(struct subject *subject) {
     if (runs(subject, "create_table alter_table ")) {
         return table_rules(subject);
     }
+    if (runs(subject, "rename_table ")) {
+        return renamed_temporary_table(subject);
+    }
     if (runs(subject, "grant revoke revoke_all grant_role revoke_role ")) {
         return account_rules(subject);
     }
-    if (runs(subject, "create_event alter_event ") && varying_is_in_schedule(subject->text)) {
-        return "each node would compute another schedule. Use constants and NOW()";
+    if (runs(subject, "create_event alter_event ")) {
+        return varying_is_in_schedule(subject->text) ? "each node would compute another schedule. Use constants and NOW()"
+                                                     : system_time_zones(subject);
     }
     if (runs(subject, "create_view ")) {
         choose_first(subject, statement_add_objects);
@@ -323,7 +411,17 @@ static const char *reason_against(struct subject *subject) {
 bool statement_rules_admit(const struct proposal *proposal) {
     struct subject subject = {.proposal = proposal, .text = &proposal->event->body};
     if (definers_is_forbidden(proposal->session, subject.text)) {
-        strict_refuse("access denied. Another account as DEFINER needs the privilege SET USER");
+        strict_refuse("access denied. Another account as DEFINER or ADMIN needs the privilege SET USER");
+        return false;
+    }
+    const char *missing = late_privileges_missing(proposal);
+    if (missing) {
+        strict_refuse(missing);
+        return false;
+    }
+    if (password_hashes_are_rejected(proposal->session, subject.text)) {
+        strict_refuse("with strict_password_validation and a plugin that validates passwords, a password cannot be given as a hash. Give "
+                      "it as text, or turn that variable off");
         return false;
     }
     if (definers_function_lacks_trust(proposal->session, subject.text)) {

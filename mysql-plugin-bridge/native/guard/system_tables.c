@@ -12,7 +12,7 @@
 
 // Flags of wsrep_mode. Scripts may set that variable by number, so no release of the server can move them.
 enum { REPLICATE_MYISAM = 1 << 3, REPLICATE_ARIA = 1 << 4 };
-enum { SESSIONS_MAX = 64, PRIVILEGE_SELECT = 1, PRIVILEGE_DELETE = 8 };
+enum { SESSIONS_MAX = 64 };
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static const void *sessions[SESSIONS_MAX];

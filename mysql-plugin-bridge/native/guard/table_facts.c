@@ -19,8 +19,8 @@ enum { FRM_ENGINE = 3, FRM_EXTRAS_LENGTH = 4, FRM_ENGINE_OF_PARTITIONS = 61, FRM
 enum { ENGINE_PARTITIONS = 20, EXTRA_SYSTEM_TIME = 4 };
 // A remembered table is one word: the high bits of its name's hash, and these.
 enum { ENGINE_BITS = 0xFF, PARTITIONED = 1 << 8, VERSIONED = 1 << 9 };
-enum { DEPENDENCE_SHIFT = 10, DEPENDENCE_BITS = 15 << 10, DEPENDENCE_IS_KNOWN = 1 << 14 };
-enum { FACTS = 0x7FFF, SLOTS = 1 << 14 };
+enum { DEPENDENCE_SHIFT = 10, DEPENDENCE_BITS = 127 << 10, DEPENDENCE_IS_KNOWN = 1 << 17 };
+enum { FACTS = 0x3FFFF, SLOTS = 1 << 14 };
 
 static struct slot {
     _Atomic uint64_t table;
@@ -106,8 +106,8 @@ struct table_facts table_facts_of(struct object_name table) {
 // A TIMESTAMP needs no time zone to be tested for NULL, or to be given in seconds.
 static const char DEPENDENCE[] =
     "WITH c AS (SELECT column_name AS name, CONCAT('`', REPLACE(column_name, '`', '``'), '`') AS quoted, data_type AS type, "
-    "extra LIKE 'STORED%%' AS is_stored, generation_expression AS expression FROM information_schema.columns "
-    "WHERE table_schema = %d AND table_name = %n), "
+    "extra LIKE 'STORED%%' AS is_stored, generation_expression AS expression, column_key = 'PRI' AS is_key "
+    "FROM information_schema.columns WHERE table_schema = %d AND table_name = %n), "
     "k AS (SELECT column_name AS name, index_type AS type FROM information_schema.statistics WHERE table_schema = %d AND table_name = %n), "
     "kept AS (SELECT *, is_stored AS for_stored FROM c WHERE expression IS NOT NULL AND (is_stored OR name IN (SELECT name FROM k))), "
     "v AS (SELECT * FROM kept UNION SELECT used.*, kept.for_stored FROM kept, c used, c user "
@@ -115,9 +115,16 @@ static const char DEPENDENCE[] =
     "AND (user.name = kept.name OR NOT user.is_stored)), "
     "zoned AS (SELECT v.for_stored FROM v, c WHERE c.type = 'timestamp' AND (c.name = v.name OR INSTR(REPLACE(REPLACE(REPLACE("
     "v.expression, CONCAT(c.quoted, ' is null'), ''), CONCAT(c.quoted, ' is not null'), ''), CONCAT('unix_timestamp(', c.quoted), ''), "
-    "c.quoted))) "
+    "c.quoted))), "
+    "found_by AS (SELECT expression AS expression_of_found FROM c WHERE expression IS NOT NULL AND NOT is_stored "
+    "AND NOT EXISTS (SELECT 1 FROM c WHERE is_key)) "
     "SELECT EXISTS (SELECT 1 FROM v WHERE INSTR(expression, '/')) + 2 * EXISTS (SELECT 1 FROM zoned WHERE NOT for_stored) "
-    "+ 4 * EXISTS (SELECT 1 FROM zoned WHERE for_stored) + 8 * EXISTS (SELECT 1 FROM k WHERE type = 'HASH') FROM c LIMIT 1";
+    "+ 4 * EXISTS (SELECT 1 FROM zoned WHERE for_stored) + 8 * EXISTS (SELECT 1 FROM k WHERE type = 'HASH') "
+    "+ 16 * EXISTS (SELECT 1 FROM found_by WHERE INSTR(expression_of_found, '/')) "
+    "+ 32 * EXISTS (SELECT 1 FROM found_by, c WHERE c.type = 'timestamp' AND INSTR(expression_of_found, c.quoted) "
+    "OR expression_of_found RLIKE '(unix_?time(stamp)?|cur(date|time)|current_timestamp)[(]') "
+    "+ 64 * EXISTS (SELECT 1 FROM found_by WHERE expression_of_found RLIKE '(^|[( ,])(@[`@]|(rand|uuid|uuid_short|sys_guid|sysdate|"
+    "connection_id|user|current_user|current_role|database|dayname|monthname)[(])') FROM c LIMIT 1";
 
 int table_facts_dependence(struct object_name table) {
     const unsigned facts = facts_of(table);

@@ -14,6 +14,8 @@ enum engine { ENGINE_NONE = 0, ENGINE_MYISAM = 9, ENGINE_INNODB = 12, ENGINE_BLA
 enum { DEPENDS_ON_PRECISION = 1, DEPENDS_ON_TIME_ZONE = 2 };
 // Beside those: a stored column depends on the time zone. The table has a unique key that the server keeps as a hash.
 enum { STORES_LOCAL_TIME = 4, HAS_HASHED_KEY = 8 };
+// The table has no primary key, and a virtual column depends on that setting, or on anything else that an applier does not know.
+enum { FINDS_ROWS_BY_PRECISION = 16, FINDS_ROWS_BY_TIME_ZONE = 32, FINDS_ROWS_BY_VARYING = 64 };
 
 struct table_facts {
     int engine;

@@ -51,6 +51,18 @@ static bool is_in_utc(void *session, int scope) {
     return strcmp(zone, "+00:00") == 0 || strcmp(zone, "UTC") == 0;
 }
 
+static bool has_own_time_zone(void *session) {
+    return has_own_value(variables.time_zone, session) && !(is_in_utc(session, SCOPE_SESSION) && is_in_utc(session, SCOPE_GLOBAL));
+}
+
+bool write_rules_is_unlike(void *session, enum common_global global) {
+    if (!variables.time_zone) { // the audit plugin is off
+        return false;
+    }
+    const bool is_own = global == GLOBAL_TIME_ZONE ? has_own_time_zone(session) : has_own_value(variables.precision, session);
+    return is_own || common_globals_differ(global);
+}
+
 // The catalog does not show a table while CREATE TABLE ... SELECT fills it.
 static bool creates_plain_table(void *session) {
     const struct statement statement = mariadb_statement(session);
@@ -69,9 +81,28 @@ static const char *setting_of_index(void *session, struct object_name table) {
         return "div_precision_increment";
     }
     // Appliers of series 11.8 compute stored columns anew, too.
-    const bool depends_on_zone = has_own_value(variables.time_zone, session) &&
-                                 table_facts_dependence(table) & (DEPENDS_ON_TIME_ZONE | STORES_LOCAL_TIME);
-    return depends_on_zone && !(is_in_utc(session, SCOPE_SESSION) && is_in_utc(session, SCOPE_GLOBAL)) ? "time_zone" : NULL;
+    return has_own_time_zone(session) && table_facts_dependence(table) & (DEPENDS_ON_TIME_ZONE | STORES_LOCAL_TIME) ? "time_zone" : NULL;
+}
+
+static bool depends_on_differing(enum common_global global, struct object_name table, int dependence) {
+    return common_globals_may_differ(global) && table_facts_dependence(table) & dependence && common_globals_differ(global);
+}
+
+// The name of a global setting in which the nodes differ, and by which each would compute its own result. NULL if there is none.
+static const char *differing_global(void *session, struct object_name table) {
+    const bool creates = mariadb_runs(session, "create_table ");
+    if (creates) {
+        const struct statement statement = mariadb_statement(session);
+        if (!statement_has(&statement, "ROW_FORMAT ") && common_globals_differ(GLOBAL_ROW_FORMAT)) {
+            return "innodb_default_row_format";
+        }
+    }
+    if (creates && creates_plain_table(session)) {
+        return NULL;
+    }
+    return depends_on_differing(GLOBAL_PRECISION, table, DEPENDS_ON_PRECISION)                       ? "div_precision_increment"
+           : depends_on_differing(GLOBAL_TIME_ZONE, table, DEPENDS_ON_TIME_ZONE | STORES_LOCAL_TIME) ? "time_zone"
+                                                                                                     : NULL;
 }
 
 static bool only_locks_rows(void *session) {
@@ -122,7 +153,8 @@ static void write_innodb(struct provider *p, void *session, struct object_name t
     const char *setting = setting_of_index(session, table);
     setting = setting && creates_plain_table(session) ? NULL : setting;
     const bool is_filtered = !mariadb.passes(*mariadb.binlog_filter, table.database) && local_tables_locality(p, table) != LOCALITY_NAMED;
-    if ((setting || is_filtered) && only_locks_rows(session)) {
+    const char *differing = p->options.strictness != STRICTNESS_OFF ? differing_global(session, table) : NULL;
+    if ((setting || differing || is_filtered) && only_locks_rows(session)) {
         return;
     }
     const char *local_time = reason_against_local_time(session, table);
@@ -132,6 +164,9 @@ static void write_innodb(struct provider *p, void *session, struct object_name t
     } else if (mariadb.moves_tablespace(session)) {
         strict_allows_write(p, session, "only this node would discard or import the tablespace. Load the rows by SQL, or do it on each "
                             "node with wsrep_on=OFF");
+    } else if (differing) {
+        strict_allows_write(p, session, "the nodes differ in their global %s, and each would store other data for %s.%s. Give all nodes "
+                            "the same value", differing, table.database, table.name);
     } else if (setting) {
         strict_allows_write(p, session, "a generated column of %s.%s depends on %s, and the other nodes have the global value. Give the "
                             "session that value", table.database, table.name, setting);
@@ -155,6 +190,26 @@ static bool is_servers_own_write(const void *session, struct object_name table) 
             token_is((struct token){TOKEN_WORD, table.name, strlen(table.name)}, TABLES_OF_EACH_SERVER));
 }
 
+// The server opens mysql.func for every DROP FUNCTION whose name has no database. The name ends the statement.
+static bool drops_loadable_function(void *session) {
+    const struct statement statement = mariadb_statement(session);
+    struct lexer lexer = lexer_begin(&statement);
+    while (lexer_advance(&lexer) && !token_is(lexer.token, "; ")) {
+    }
+    struct text name = {0};
+    token_add_name(lexer.before, &name);
+    const bool drops = !name.failed && !mariadb.lacks_on_database(session, PRIVILEGE_DELETE, "mysql", NULL, NULL, true, true) &&
+                       catalog_ask((struct object_name){"", name.at}, "SELECT COUNT(*) FROM mysql.func WHERE LOWER(name) = LOWER(%n)") > 0;
+    text_free(&name);
+    return drops;
+}
+
+// Whether the server has locked that table of its own for DDL that it does not replicate.
+static bool is_kept_back(void *session, struct object_name table) {
+    return (strcmp(table.name, "proc") == 0 && mariadb_runs(session, "alter_procedure alter_function ")) ||
+           (strcmp(table.name, "func") == 0 && mariadb_runs(session, "drop_function ") && drops_loadable_function(session));
+}
+
 static void count_write_with_wsrep_off(const struct provider *p, struct object_name table) {
     suspects_add(SUSPICION_UNREPLICATED_WRITE, table.database, table.name);
     const uint64_t count = ++writes_with_wsrep_off;
@@ -166,7 +221,8 @@ static void count_write_with_wsrep_off(const struct provider *p, struct object_n
 
 void write_rules_lock(struct provider *p, void *session, struct object_name table, bool is_for_writing) {
     // An open table keeps the precision of the session that has opened it, and then goes to the next session.
-    has_spoiled_table |= has_own_value(variables.precision, session) && table_facts_dependence(table) & DEPENDS_ON_PRECISION;
+    has_spoiled_table |= has_own_value(variables.precision, session) &&
+                         table_facts_dependence(table) & (DEPENDS_ON_PRECISION | FINDS_ROWS_BY_PRECISION);
     if (!is_for_writing) {
         // A prepared statement shows itself only now. The server locks the tables that it reads before it drops the old one.
         if (mariadb_runs(session, "create_table ") && mariadb.replicates(session) && strcmp(table.database, "mysql") != 0 &&
@@ -176,7 +232,7 @@ void write_rules_lock(struct provider *p, void *session, struct object_name tabl
         return;
     }
     if (is_servers_own_write(session, table)) {
-        if (mariadb.replicates(session) && strcmp(table.name, "proc") == 0 && mariadb_runs(session, "alter_procedure alter_function ")) {
+        if (mariadb.replicates(session) && is_kept_back(session, table)) {
             mariadb_run_on_all_nodes(session, "mysql", NULL);
         }
         return;

@@ -7,6 +7,7 @@
 #define CARILLON_GUARD_WRITE_RULES_H
 
 #include "catalog.h"
+#include "common_globals.h"
 
 #include <stdint.h>
 
@@ -21,5 +22,7 @@ bool write_rules_prepare(void);
 void write_rules_lock(struct provider *p, void *session, struct object_name table, bool is_for_writing);
 // The thread's statement has ended.
 void write_rules_close_spoiled_tables(void);
+// Whether some applier has another time zone or precision than the session.
+bool write_rules_is_unlike(void *session, enum common_global global);
 
 #endif

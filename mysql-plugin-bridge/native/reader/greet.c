@@ -223,6 +223,7 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     s->takes_health = takes_health;
     s->takes_notices = takes & FRAME_WELCOME_TAKES_NOTICES;
     s->takes_suspects = takes & FRAME_WELCOME_TAKES_SUSPECTS;
+    s->takes_facts = takes & FRAME_WELCOME_TAKES_FACTS;
     s->takes_product = takes & FRAME_WELCOME_TAKES_PRODUCT;
     s->takes_server = takes & FRAME_WELCOME_TAKES_SERVER;
     s->takes_skip_votes = takes & FRAME_WELCOME_TAKES_SKIP_VOTES;

@@ -8,6 +8,7 @@
 #include "base/frames.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "guard/guard.h"
 #include "incoming.h"
 #include "order/feed.h"
 #include "order/progress.h"
@@ -121,6 +122,16 @@ static bool on_log(struct incoming *f) {
     return true;
 }
 
+static bool on_facts_of_others(struct incoming *f) {
+    size_t length;
+    const char *lines = frame_get_str(&f->in, &length);
+    if (!frame_read(&f->in)) {
+        return false;
+    }
+    guard_hear_facts(lines, length);
+    return true;
+}
+
 static bool on_peer(struct incoming *f) {
     char *ip = frame_get_text(&f->in);
     if (!frame_read(&f->in) || strlen(ip) > PEER_IP_MAX) {
@@ -174,6 +185,7 @@ static bool act(struct incoming *f) {
     case FRAME_SUCCESS_AGREED: return on_success_agreed(f);
     case FRAME_GTID_DOMAIN: return on_gtid_domain(f);
     case FRAME_DDL_IN_GROUP: return on_ddl_in_group(f);
+    case FRAME_FACTS_OF_OTHERS: return on_facts_of_others(f);
     case FRAME_VIEW: return on_view(f);
     case FRAME_STATE_REQUEST: return on_state_request(f);
     case FRAME_DONATE: return on_donate(f);

@@ -112,6 +112,7 @@ static void tell(struct provider *p) {
     if (set & FRAME_HEALTH_ACCEPTS) { // its plugins are loaded, and not yet unloaded
         log_encryption_ask_mariadb(p);
         vouched_logins_prepare(); // the server holds the lock of its list of plugins only for moments
+        notices_send_facts(p);
     }
     frame_header(frame, sizeof frame, FRAME_HEALTH, 0);
     put_u32(frame + FRAME_HEADER_LENGTH, known);

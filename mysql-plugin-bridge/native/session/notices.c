@@ -64,3 +64,21 @@ void notices_send_suspects(struct provider *p) {
     suspects_remove(is_sent ? length : 0);
     frame_out_free(&out);
 }
+
+void notices_send_facts(struct provider *p) {
+    struct text facts = {0};
+    guard_add_facts(&facts);
+    struct frame_out out;
+    frame_begin(&out, FRAME_FACTS, 0);
+    frame_put_str(&out, facts.at ? facts.at : "", facts.length);
+
+    struct session *s = p->session;
+    pthread_mutex_lock(&s->write_lock);
+    const int fd = atomic_load_explicit(&s->fd, memory_order_relaxed);
+    if (fd >= 0 && s->takes_facts && facts.length > 0 && !facts.failed && frame_end(&out)) {
+        (void)!send(fd, out.bytes, out.length, MSG_DONTWAIT | MSG_NOSIGNAL); // as above
+    }
+    pthread_mutex_unlock(&s->write_lock);
+    frame_out_free(&out);
+    text_free(&facts);
+}

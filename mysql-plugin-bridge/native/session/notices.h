@@ -36,5 +36,7 @@ struct notices {
 void notices_send(struct provider *p, const struct notices *notices);
 // Tells the sidecar what the scrub needs: the socket at which the server takes SQL, and the new suspects.
 void notices_send_suspects(struct provider *p);
+// Tells the sidecar what the guards of the other nodes need to know. Call it only while the server takes clients.
+void notices_send_facts(struct provider *p);
 
 #endif

@@ -65,6 +65,7 @@ struct session {
     bool takes_health;        // under write_lock: the sidecar knows HEALTH
     bool takes_notices;       // under write_lock: the sidecar knows NOTICES
     bool takes_suspects;      // under write_lock: the sidecar knows SUSPECTS
+    bool takes_facts;         // under write_lock: the sidecar knows FACTS
     bool takes_product;       // under write_lock: SERVER may end with the server's kind and version
     bool takes_server;        // under write_lock: the sidecar knows SERVER
     _Atomic bool takes_skip_votes; // the sidecar answers a vote to skip a write set

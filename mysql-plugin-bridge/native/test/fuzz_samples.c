@@ -12,7 +12,7 @@ static const uint16_t types[] = {FRAME_RESULT, FRAME_LOG,   FRAME_STATUS_REPLY, 
                                  FRAME_VERDICT, FRAME_VERDICT, FRAME_WRITE_SET, FRAME_WRITE_SET, FRAME_WRITE_SET_PART, FRAME_VIEW,
                                  FRAME_STATE_REQUEST, FRAME_DONATE, FRAME_SYNCED, FRAME_STATE,  FRAME_FINAL,         FRAME_INCONSISTENT,
                                  FRAME_SKIP,   FRAME_SKIP,  FRAME_AHEAD,         FRAME_AHEAD,  FRAME_AHEAD_DROPPED,
-                                 FRAME_GTID_DOMAIN, FRAME_DDL_IN_GROUP};
+                                 FRAME_GTID_DOMAIN, FRAME_DDL_IN_GROUP, FRAME_FACTS_OF_OTHERS};
 
 static void put_bytes(struct fuzz *f, size_t length) {
     uint8_t bytes[512];
@@ -153,6 +153,7 @@ void fuzz_sample(struct fuzz *f, uint16_t type) {
         break;
     case FRAME_STATUS_REPLY: put_status_reply(f); break;
     case FRAME_PEER: frame_put_text(out, "10.0.0.7"); break;
+    case FRAME_FACTS_OF_OTHERS: frame_put_text(out, " time_zone=0\n time_zone=7\n"); break;
     case FRAME_GTID_DOMAIN: frame_put_u32(out, 5); break;
     case FRAME_DDL_IN_GROUP: frame_put(out, (const int64_t[]){7, 5, 7}, 3 * sizeof(int64_t)); break;
     case FRAME_FRAGMENT_DONE: frame_put_u32(out, 1); break;

@@ -7,20 +7,18 @@
 #include "order/trx.h"
 #include "pause.h"
 
-enum { ER_ERROR_DURING_COMMIT = 1180 };
-
 // After these errors the server has undone rows that stay in the write set, so the transaction must not commit:
 //  - the statement has sent a fragment;
 //  - InnoDB fills an empty table in bulk, and then undoes earlier statements, too;
 //  - InnoDB has rolled back by itself, as for SKIP LOCKED with innodb_lock_wait_timeout = 0.
-static bool keeps_undone_rows(struct provider *p, uint64_t transaction, uint64_t query_id, int error) {
+static bool keeps_undone_rows(struct provider *p, uint64_t transaction, uint64_t query_id, bool has_engine_rolled_back) {
     struct trx *trx = trx_pin(p, transaction);
     if (!trx) {
         return false;
     }
     pthread_mutex_lock(&trx->lock);
     const bool keeps = trx->state == TRX_EXECUTING && !trx->must_abort &&
-                       (query_id < trx->fragment_query_id || trx->fills_in_bulk || error == ER_ERROR_DURING_COMMIT);
+                       (query_id < trx->fragment_query_id || trx->fills_in_bulk || has_engine_rolled_back);
     pthread_mutex_unlock(&trx->lock);
     trx_unpin(p, trx);
     return keeps;

@@ -4,6 +4,7 @@
 #include "common_settings.h"
 
 #include "base/lexer.h"
+#include "base/system_zone.h"
 #include "base/uuid.h"
 #include "mysql/admission/strict.h"
 #include "mysql/apply/announcement.h"
@@ -13,10 +14,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
-
-#define XXH_INLINE_ALL
-#include <xxhash.h>
 
 enum { MEMBERS_MAX = 256, DEFAULT_DIVISION_DIGITS = 4 };
 
@@ -52,30 +49,14 @@ static int64_t announced_at;    // that seqno. Only the thread that announces us
 static bool has_spoken;         // ever
 static bool is_heard;           // by all members of the view
 
-static uint64_t system_zone;
-
-// Zones have several names, and many share an abbreviation. So a zone is told by its offsets in each week from 1970 to 2037. They are
-// read once, as the server does it.
-static void read_system_zone(void) {
-    enum { WEEK = 7 * 24 * 3600 };
-    for (time_t at = 0; at < INT32_MAX - WEEK; at += WEEK) {
-        struct tm parts;
-        const int64_t change[] = {at, localtime_r(&at, &parts) ? parts.tm_gmtoff : 0};
-        system_zone = change[1] ? XXH3_64bits_withSeed(change, sizeof change, system_zone) : system_zone;
-    }
-}
-
 static uint64_t global_value(enum server_variable variable) { return *(const uint64_t *)server.global_place(server.variables[variable]); }
 
 static uint64_t global_zone(void) {
     const struct server_text *name = server_time_zone_name((const void *)(uintptr_t)global_value(VARIABLE_TIME_ZONE));
-    const struct token token = {TOKEN_WORD, name->at, name->length};
-    return token_is(token, "SYSTEM ") ? system_zone : token_is(token, "+00:00 UTC ") ? 0 : XXH3_64bits(name->at, name->length);
+    return system_zone_id_of_name(name->at, name->length);
 }
 
 static struct values own_values(void) {
-    static pthread_once_t once = PTHREAD_ONCE_INIT;
-    pthread_once(&once, read_system_zone);
     const uint64_t mode = global_value(VARIABLE_SQL_MODE);
     return (struct values){{
         [COMMON_DIVISION_DIGITS] = global_value(VARIABLE_DIVISION_DIGITS) ^ DEFAULT_DIVISION_DIGITS,
@@ -83,7 +64,7 @@ static struct values own_values(void) {
         [COMMON_SUBTRACTION] = mode & MODE_NO_UNSIGNED_SUBTRACTION,
         [COMMON_BACKSLASHES] = mode & MODE_NO_BACKSLASH_ESCAPES,
         [COMMON_TIME_ZONE] = global_zone(),
-        [COMMON_SYSTEM_TIME_ZONE] = system_zone,
+        [COMMON_SYSTEM_TIME_ZONE] = system_zone_id(),
         [COMMON_MODES_OF_VALUES] = mode & (MODE_ALLOW_INVALID_DATES | MODE_PAD_CHAR_TO_FULL_LENGTH | MODE_TIME_TRUNCATE_FRACTIONAL),
         [COMMON_ENCRYPTION_MODE] = global_value(VARIABLE_ENCRYPTION_MODE),
     }};
