@@ -33,6 +33,8 @@ LEFT_OUT = {reason: re.compile(pattern, re.DOTALL) for reason, pattern in {
         r'|^drop\s+table\b.*\bmysql\.(plugin|user|db|\w+_priv)\b|\bmax_(user_)?connections\s*=',
     'can hang any MySQL that has GTIDs':
         r'^flush\s+tables?\s+.+\s(for\s+export|with\s+read\s+lock)',
+    'changes 30,000 rows without a key, for each of which an applier of MariaDB reads the whole table':
+        r'^update\s+(ignore\s+)?t1\s+set\s+a\s*=\s*unhex\(code\)',
     'only waits':
         r'\b(sleep|benchmark|master_pos_wait)\s*\(',
 }.items()}

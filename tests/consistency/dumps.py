@@ -5,9 +5,12 @@ import itertools
 import re
 import subprocess
 
+import pymysql
+from pymysql.constants import ER
+
 from rig import mysql, require
 
-from consistency.nodes import SYSTEM_SCHEMAS, Nodes, quoted
+from consistency.nodes import SYSTEM_SCHEMAS, Connection, Nodes, quoted
 from consistency.program import ENCODING
 
 # A view or trigger whose table or definer is gone gives an error, which is part of the dump.
@@ -38,11 +41,21 @@ def statements(nodes: Nodes, node: int) -> list[str]:
     return [*found, errors]
 
 
+def rows_on_account(admin: Connection, sql: str) -> list[str]:
+    """The server does not know an account that was inserted into its table until FLUSH PRIVILEGES. That answer is compared, too."""
+    try:
+        return sorted(text for text, in admin.rows(sql))
+    except pymysql.MySQLError as error:
+        if error.args[0] not in (ER.NONEXISTING_GRANT, ER.PASSWORD_NO_MATCH, ER.CANNOT_USER):
+            raise
+        return [f'error {error.args[0]}']
+
+
 def accounts(nodes: Nodes, node: int) -> list[str]:
     admin, found = nodes.admins[node], []
     for user, host, is_role in sorted(nodes.accounts(node) - nodes.first_accounts):
         name = quoted(user) if is_role == 'Y' else f'{quoted(user)}@{quoted(host)}'
-        found += [name, *sorted(grant for grant, in admin.rows(f'SHOW GRANTS FOR {name}'))]
+        found += [name, *rows_on_account(admin, f'SHOW GRANTS FOR {name}')]
         if is_role != 'Y':
-            found.append(admin.rows(f'SHOW CREATE USER {name}')[0][0])
+            found += rows_on_account(admin, f'SHOW CREATE USER {name}')
     return found

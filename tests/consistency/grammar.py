@@ -67,7 +67,6 @@ class Author:
 
     def global_settings(self) -> None:
         varies_zones = self.choices.chance(0.3)
-        self.tables.avoids_days = varies_zones and self.choices.server == 'mariadb'
         for node in NODES:
             settings = [self.choices.one(*statements.GLOBAL_SETTINGS) for _ in range(self.choices.randint(0, 2))]
             settings += [self.choices.one(statements.GLOBAL_TIME_ZONE)] if varies_zones else []

@@ -66,7 +66,7 @@ class Session:
             try:
                 self.player.nodes.admins[self.node].execute(f'KILL {what} {self.connection.link.thread_id()}')
             except pymysql.MySQLError as error:
-                if error.args[0] != ER.NO_SUCH_THREAD:
+                if error.args[0] not in (ER.NO_SUCH_THREAD, ER.KILL_DENIED_ERROR):  # MariaDB lets nobody stop DDL that has its turn
                     raise
 
     def release(self, sql: str) -> None:

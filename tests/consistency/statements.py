@@ -53,7 +53,7 @@ GLOBAL_SETTINGS = (
     'default_week_format = <1|3>',
     'default_storage_engine = MyISAM',
     '<max_heap_table_size = 16384|tmp_table_size = 1024|sort_buffer_size = 32768|table_open_cache = 10>',
-    'mysql: div_precision_increment = <0|9>',
+    'div_precision_increment = <0|9>',
     'mysql: <sql_require_primary_key|sql_generate_invisible_primary_key|binlog_rows_query_log_events> = 1',
     "mysql: <binlog_row_image = 'MINIMAL'|binlog_row_metadata = 'FULL'|binlog_row_value_options = 'PARTIAL_JSON'>",
     'mariadb: <log_bin_trust_function_creators = 1|mysql56_temporal_format = 0|old_mode = 0|check_constraint_checks = 0>',
@@ -84,7 +84,8 @@ DEFINITIONS = (
     'ALTER DATABASE other <CHARACTER SET latin1|COLLATE utf8mb4_bin>',
     'ALTER DATABASE <|test ><CHARACTER SET latin1|COLLATE utf8mb4_bin>',
     '<CREATE DATABASE IF NOT EXISTS|DROP DATABASE IF EXISTS> third',
-    'CREATE TABLE IF NOT EXISTS <third.copy|copy> <LIKE {t}|(PRIMARY KEY (id)) SELECT id, n, NOW() AS made FROM {t}|LIKE scratch>',
+    'CREATE TABLE IF NOT EXISTS <third.copy|copy> '
+    '<LIKE {t}|(PRIMARY KEY (id)) <|ROW_FORMAT = COMPACT >SELECT id, n, NOW() AS made FROM {t}|LIKE scratch>',
     'CREATE TEMPORARY TABLE IF NOT EXISTS scratch <LIKE {t}|(id INT PRIMARY KEY, n INT)<| ENGINE = MyISAM>|SELECT id, n FROM {t}>',
     'DROP <TEMPORARY TABLE IF EXISTS scratch|TABLE IF EXISTS copy, scratch|TABLE copy, missing>',
     "PREPARE ddl FROM 'ALTER TABLE {t} <ADD INDEX (n)|COMMENT \"x\"|ADD extra INT|DROP extra>'; EXECUTE ddl",
@@ -96,6 +97,7 @@ DEFINITIONS = (
     "<TIMESTAMP DEFAULT '2024-01-02 00:30:00'|DATETIME(6) DEFAULT NOW(6)|CHAR(36) DEFAULT UUID()|INT DEFAULT @@port|TEXT CHARSET utf8>",
     'mariadb: LOCK TABLES {t} <READ|WRITE>; <CREATE TABLE copy (id INT PRIMARY KEY)|ALTER TABLE <{t}|{u}> ADD extra INT|TRUNCATE TABLE {u}'
     '|DROP TABLE IF EXISTS copy|CREATE USER bob|RENAME TABLE {t} TO copy|ANALYZE TABLE {t}>; UNLOCK TABLES',
+    'mariadb: RENAME TABLE <scratch TO kept, kept TO scratch|scratch TO kept, {t} TO scratch, scratch TO {t}>',
     'mariadb: <CREATE SEQUENCE IF NOT EXISTS s NOCACHE INCREMENT BY 0|DROP SEQUENCE IF EXISTS s>',
     "mysql9: <CREATE LIBRARY <|IF NOT EXISTS >l LANGUAGE JAVASCRIPT AS <$$ export const a = \"it's\" $$|'é'>|DROP LIBRARY <|IF EXISTS >l"
     "|ALTER LIBRARY l COMMENT 'é'>",
@@ -142,6 +144,7 @@ ACCOUNTS = (
     f'mysql: SET DEFAULT ROLE <ALL|readers|NONE> TO {USER}',
     f'mysql9: <GRANT <EXECUTE ON LIBRARY l|CREATE_SPATIAL_REFERENCE_SYSTEM ON *.*|ALL ON *.*> TO {USER}'
     '|REVOKE EXECUTE ON LIBRARY l FROM app@localhost>',
+    f"mariadb: GRANT <SELECT ON test.*|readers> TO {USER} <IDENTIFIED BY 'four'|WITH ADMIN OPTION|REQUIRE NONE>",
     f'mariadb: SET DEFAULT ROLE <readers|NONE> FOR {USER}',
 )
 

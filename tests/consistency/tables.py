@@ -102,12 +102,9 @@ class Tables:
     def __init__(self, choices: Choices) -> None:
         self.choices = choices
         self.existing: dict[str, Table] = {}
-        # MariaDB's nodes must have the same global time zone if a generated column depends on it.
-        self.avoids_days = False
 
     def type_of(self, column: str) -> str:
-        definition = self.choices.one(*COLUMNS[column].types)
-        return 'INT AS (at IS NULL) STORED' if column == 'day' and self.avoids_days else definition
+        return self.choices.one(*COLUMNS[column].types)
 
     def any(self) -> Table:
         return self.choices.choice(list(self.existing.values()))
@@ -190,7 +187,7 @@ class Tables:
             copy = [f'CREATE TABLE fresh LIKE {source.name}']
         else:
             old.columns = source.written
-            options = choices.one('', 'ENGINE = InnoDB ', f'{PARTITIONS[0]} ')
+            options = choices.one('', 'ENGINE = InnoDB ', 'ROW_FORMAT = DYNAMIC ', f'{PARTITIONS[0]} ')
             copy = [f'CREATE TABLE fresh (PRIMARY KEY (id)) {options}AS SELECT id, {", ".join(old.columns)} FROM {source.name}']
         return [*copy, f'RENAME TABLE {old.name} TO retired, fresh TO {old.name}', 'DROP TABLE IF EXISTS retired, fresh']
 
