@@ -57,11 +57,15 @@ bool statement_assigns(const struct statement *statement, const char *variable) 
     return false;
 }
 
+// Those that people also give to tables, and then have to quote.
+#define RESERVED_WORDS "SELECT FROM WHERE ORDER GROUP KEY KEYS INDEX TABLE VALUES SET REFERENCES LIMIT UPDATE DELETE INSERT LIKE CASE "
+
 bool statement_names_table(const struct statement *statement, const char *current, const char *database, const char *table) {
     struct token qualifier = {.kind = TOKEN_END};
     struct lexer lexer = lexer_begin(statement);
     do {
-        if (token_is_name(lexer.token) && token_spells(lexer.token, table) &&
+        const bool is_keyword = token_is(lexer.token, RESERVED_WORDS) && !token_is(lexer.before, ". ");
+        if (token_is_name(lexer.token) && token_spells(lexer.token, table) && !is_keyword &&
             (token_is_name(qualifier) ? token_spells(qualifier, database) : !*current || strcasecmp(current, database) == 0)) {
             return true;
         }

@@ -65,7 +65,18 @@ static void writes(void) {
     CHECK(token_is(varying_find(&varying), "UUID "));
 }
 
+static bool names_order(const char *text) {
+    const struct statement statement = of_mariadb(text);
+    return statement_names_table(&statement, "shop", "shop", "order");
+}
+
+static void tables_named_by_a_keyword(void) {
+    CHECK(names_order("SELECT * FROM `order`") && names_order("SELECT * FROM shop.order"));
+    CHECK(!names_order("SELECT * FROM t ORDER BY 1"));
+}
+
 int main(void) {
+    tables_named_by_a_keyword();
     local_tables();
     settings_before_a_statement();
     defaults();
