@@ -8,6 +8,8 @@ from contextlib import suppress
 import pymysql
 from pymysql.constants import CR, ER, SERVER_STATUS
 
+from rig import until
+
 from consistency import judge
 from consistency.judge import Finding
 from consistency.ledger import Ledger
@@ -69,6 +71,15 @@ class Session:
                 if error.args[0] not in (ER.NO_SUCH_THREAD, ER.KILL_DENIED_ERROR):  # MariaDB lets nobody stop DDL that has its turn
                     raise
 
+    def await_end(self) -> None:
+        """KILL CONNECTION closes the socket at once. But MariaDB forgets a KILL that meets a commit, and a procedure then goes on."""
+        def has_ended() -> bool:
+            self.interrupt('CONNECTION')
+            return not self.player.nodes.admins[self.node].rows(f'SELECT 1 FROM information_schema.processlist WHERE id = {thread}')
+        if self.connection and not self.connection.link.open:
+            thread = self.connection.link.thread_id()
+            until(has_ended, 'the killed session has ended', 2 * ANSWER_SECONDS)
+
     def release(self, sql: str) -> None:
         if self.connection:
             with suppress(pymysql.MySQLError):  # the connection has ended already
@@ -126,6 +137,8 @@ class Player:
                 break
             session.interrupt(what)
         self.await_answers()
+        if what == 'CONNECTION':
+            session.await_end()
 
     def send_beside_others(self, index: int, step: Step) -> None:
         if not step.is_concurrent:
