@@ -18,6 +18,8 @@ pytestmark = pytest.mark.servers(OPTS='carillon.local_tables=none', EXTRA='--log
 REFUSED = 'Carillon refuses this: '
 ROWS = 'create table t (id int primary key, n int); insert into t values (1, 1), (2, 2)'
 CHILD = '(id int primary key, foreign key (id) references t (id) on delete cascade)'
+BULK = 'set unique_checks = 0, foreign_key_checks = 0, autocommit = 0'
+IN_BULK = 'set statement unique_checks = 0, foreign_key_checks = 0 for'
 KEYLESS = 'create table t (id int, n int); insert into t values (1, 1), (1, 2)'
 APP = 'create or replace user app@localhost; grant all on shop.* to app@localhost'
 VIRTUAL = 'create table t (id int primary key, n int, at timestamp null, {})'
@@ -80,6 +82,9 @@ REFUSALS = {
     'row found by a virtual day': (f"{KEYLESS}; alter table t add at timestamp null, add v date as (date(at)); set time_zone = '+13:00'; "
                                    'insert into t (id) values (3); delete from t', 'Add a primary key'),
     'row found by chance': (f'{KEYLESS}; alter table t add v double as (rand()); delete from t', 'Add a primary key'),
+    'load without checks for one statement': ('create table t (id int primary key); set statement unique_checks = 0, '
+                                              'foreign_key_checks = 0 for insert ignore into t values (1), (1)', 'unique_checks'),
+    'parameter in DDL': ("execute immediate 'create table t (id int default ?)' using 1", 'into its text'),
     'checksum': (f'{ROWS}; set binlog_format = STATEMENT; replace into t select 9, sum(n) from t', 'carillon check'),
     'system table by a variable': ("set @user = 'app'; delete from mysql.db where user = @user", 'constants'),
     'prepared replacement': (f"{ROWS}; create table u like t; execute immediate 'create or replace table u select * from t'", 'DROP TABLE'),
@@ -120,6 +125,12 @@ WORKING = {
                   "create table t (id int primary key, c text); insert into t values (1, 'bell'); "
                   "set innodb_ft_user_stopword_table = 'shop/w'; create fulltext index words on t (c); "
                   "select count(*) from t where match (c) against ('bell')", 0),
+    'duplicate in a load without checks': (f'create table t (id int primary key); {BULK}; insert ignore into t values (1), (2), (1); '
+                                           'commit; select count(*) from t', 2),
+    'duplicate in a load under a lock': (f'create table t (id int primary key); lock tables t write; {BULK}; '
+                                         'insert ignore into t values (1), (2), (1); unlock tables; select count(*) from t', 2),
+    'duplicate in a prepared load': ('create table t (id int primary key); prepare s from "insert ignore into t values (1), (2), (1)"; '
+                                     f'{BULK}; execute s; commit; select count(*) from t', 2),
     'lax table': ('set innodb_strict_mode = 0; create table t (id int primary key) key_block_size = 3; select count(*) from t', 0),
     'minimal rows': (f'{ROWS}; set binlog_row_image = MINIMAL; replace into t (id) values (1); select n from t where id = 1', None),
     'statement format': (f'{ROWS}; set binlog_format = STATEMENT; update t set n = crc32(uuid()) div 4 limit 1; select count(*) from t', 2),
@@ -146,17 +157,17 @@ WORKING = {
     'system table': (f"{APP}; update mysql.db set drop_priv = 'N' where user = 'app'; select drop_priv from mysql.db where user = 'app'",
                      'N'),
 }
-BULK = 'set unique_checks = 0, foreign_key_checks = 0, autocommit = 0'
 # One statement of each fails, and the client commits all the same.
 FAILING = {
     'after a fragment': 'create trigger z after insert on t for each row signal sqlstate "45000"; set wsrep_trx_fragment_size = 1; begin; '
                         'insert into t select 1, 1',
-    'in bulk, after another write': f'{BULK}; insert into u values (1); insert into t select seq, nullif(seq, 2000) from seq_1_to_2000',
-    'in bulk, the second statement': f'{BULK}; insert into t select seq, 1 from seq_1_to_2000; '
-                                     'insert into t values (3000, 1), (3001, null)',
-    'in bulk, by a duplicate': f'{BULK}; insert into t values (1, 1), (2, 2), (1, 3)',
-    'in bulk, to a savepoint': f'{BULK}; select * from u; savepoint s; insert into t select seq, 1 from seq_1_to_2000; rollback to s; '
-                               'no statement',
+    'in bulk, after another write': f'begin; insert into u values (1); '
+                                    f'{IN_BULK} insert into t select seq, nullif(seq, 999) from seq_1_to_999',
+    'in bulk, the second statement': f'begin; {IN_BULK} insert into t select seq, 1 from seq_1_to_2000; '
+                                     f'{IN_BULK} insert into t values (3000, 1), (3001, null)',
+    'in bulk, by a duplicate': f'begin; {IN_BULK} insert into t values (1, 1), (2, 2), (1, 3)',
+    'in bulk, to a savepoint': f'begin; select * from u; savepoint s; {IN_BULK} insert into t select seq, 1 from seq_1_to_2000; '
+                               'rollback to s; no statement',
 }
 
 

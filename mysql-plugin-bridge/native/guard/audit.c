@@ -120,8 +120,11 @@ static bool is_engines_commit_error(const struct general_event *event) {
 static void on_general(const struct guard_host *host, void *session, const struct general_event *event) {
     if (announces(event, "Query") && mariadb.is_local(session)) {
         client_statement_begin(host->provider, session);
-    } else if (announces(event, "Execute") && mariadb_runs(session, "create_table ") && mariadb.replicates(session)) {
-        client_statement_refuse_replacement(host->provider, session);
+    } else if (announces(event, "Execute")) {
+        client_statement_check_uniqueness(session);
+        if (mariadb_runs(session, "create_table ") && mariadb.replicates(session)) {
+            client_statement_refuse_replacement(host->provider, session);
+        }
     } else if (event->kind == GENERAL_ERROR) {
         has_engine_rolled_back |= is_engines_commit_error(event);
     } else if (event->kind == GENERAL_STATUS) {

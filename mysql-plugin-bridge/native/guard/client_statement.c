@@ -17,6 +17,7 @@ enum { FORMAT_STATEMENT = 1, FORMAT_ROW = 2 };
 enum { COMMAND_QUERY = 3 };
 
 static void *format_variable;
+static void *checks_variable;
 
 // Of the statement that the thread's client has sent as text. A thread runs one at a time, but the server's thread pool
 // may end a statement on another thread.
@@ -36,7 +37,8 @@ static _Thread_local struct request {
 
 bool client_statement_prepare(void) {
     format_variable = mariadb_variable("binlog_format");
-    return format_variable != NULL;
+    checks_variable = mariadb_variable("unique_checks");
+    return format_variable && checks_variable;
 }
 
 bool client_statement_is_in_row_format(void *session) { return *mariadb_choice_of(format_variable, session) == FORMAT_ROW; }
@@ -86,6 +88,24 @@ static void replicate_as_rows(void *session, const struct statement *statement) 
     }
 }
 
+// The variable is one bit of the session's options. Its place is used only if it holds what the server gives for those.
+void client_statement_check_uniqueness(void *session) {
+    if (mariadb.options(session, OPTION_NO_UNIQUE_CHECKS) && mariadb.replicates(session)) {
+        long long *options = mariadb.session_value(checks_variable, session, NULL);
+        *options &= *options == mariadb.options(session, -1) ? ~(long long)OPTION_NO_UNIQUE_CHECKS : -1;
+    }
+}
+
+// SET STATEMENT takes effect later than the guard can undo it. Without IGNORE the client gets an error, and the transaction is aborted.
+static void refuse_unchecked_load(struct provider *p, void *session, const struct statement *statement) {
+    const struct server_string *whole = mariadb.text(session);
+    const struct statement settings = {whole->at, whole->length - statement->length, 0, VERSION_OF_MARIADB};
+    if (settings.length > 0 && statement_has(&settings, "unique_checks ") && statement_begins_with(statement, "INSERT LOAD CREATE ") &&
+        statement_has(statement, "IGNORE LOCAL ")) {
+        strict_allows_write(p, session, "after a duplicate only this node would lose all rows of the statement. Leave unique_checks out");
+    }
+}
+
 void client_statement_begin(struct provider *p, void *session) {
     // The text of a stored program's statement cannot lie where that of its caller does.
     const bool is_within = outermost.session == session && outermost.text.at != mariadb.text(session)->at;
@@ -95,11 +115,13 @@ void client_statement_begin(struct provider *p, void *session) {
         request = (struct request){session, outermost.text};
     }
     outermost.open++;
+    client_statement_check_uniqueness(session);
     if (!mariadb.replicates(session) || mariadb.is_replica(session)) { // a replica logs a statement only when it has run
         return;
     }
     const struct statement statement = mariadb_statement(session);
     refuse_replacement(p, session, &statement);
+    refuse_unchecked_load(p, session, &statement);
     if (begins && statement_begins_with(&statement, "CREATE ALTER ") && current_database_is_stale(session)) {
         current_database_refresh(session);
     }

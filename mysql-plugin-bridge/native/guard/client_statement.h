@@ -21,5 +21,8 @@ bool client_statement_is_in_row_format(void *session);
 void client_statement_look_ahead(struct provider *p, void *session, bool has_succeeded);
 // For a CREATE OR REPLACE TABLE ... SELECT that client_statement_begin has not seen.
 void client_statement_refuse_replacement(struct provider *p, void *session);
+// With unique_checks and foreign_key_checks off, InnoDB fills an empty table in bulk. If it then meets a duplicate it undoes all rows, and
+// after INSERT IGNORE it tells nobody. This turns unique_checks on again. Appliers insert row by row anyway, and they set the pace.
+void client_statement_check_uniqueness(void *session);
 
 #endif

@@ -381,6 +381,10 @@ static const char *reason_against(struct subject *subject) {
     if (reason) {
         return reason;
     }
+    // The server puts the values into the text of a prepared statement only if it has a log that needs them.
+    if (!runs(subject, WRITES) && statement_has(subject->text, "? ")) {
+        return "the other nodes would not get the values of the statement's parameters. Write the values into its text";
+    }
     // An event that names a collation of the database comes from a session that has set collation_database.
     if (uses_collation_of_database(subject) && !subject->proposal->event->query.database_collation &&
         current_database_is_stale(subject->proposal->session)) {
