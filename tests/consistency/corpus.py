@@ -30,11 +30,12 @@ LEFT_OUT = {reason: re.compile(pattern, re.DOTALL) for reason, pattern in {
         r'^(drop\s+user|rename\s+user|alter\s+user|revoke|set\s+password|grant)\b.*\broot\b|^drop\s+(database|schema)\s+mysql\b'
         r'|^(delete\s+from|update|truncate|drop|rename|alter)\s+(table\s+)?(mysql\.)?(user|global_priv)\b'
         r'(?!.*\bwhere\s+user\s*(=|like)\s*.(?!root))'
-        r'|^drop\s+table\b.*\bmysql\.(plugin|user|db|\w+_priv)\b|\bmax_(user_)?connections\s*=',
+        r'|^drop\s+table\b.*\bmysql\.(plugin|proc|user|db|\w+_priv)\b|\bmax_(user_)?connections\s*='
+        r'|^rename\s+table\s+mysql\.(db|\w+_priv|roles_mapping)\b|geometrycolumn\(.., .mysql.',
     'can hang any MySQL that has GTIDs':
         r'^flush\s+tables?\s+.+\s(for\s+export|with\s+read\s+lock)',
-    'changes 30,000 rows without a key, for each of which an applier of MariaDB reads the whole table':
-        r'^update\s+(ignore\s+)?t1\s+set\s+a\s*=\s*unhex\(code\)',
+    'changes tens of thousands of rows without a key, for each of which an applier of MariaDB reads the table':
+        r'^update\s+(ignore\s+)?t1\s+set\s+a\s*=\s*unhex\(code\)|^insert\s+t1\s+select\s+0,seq\s+from\s+seq_1_to_128000',
     'only waits':
         r'\b(sleep|benchmark|master_pos_wait)\s*\(',
 }.items()}
