@@ -85,6 +85,14 @@ REFUSALS = {
     'load without checks for one statement': ('create table t (id int primary key); set statement unique_checks = 0, '
                                               'foreign_key_checks = 0 for insert ignore into t values (1), (1)', 'unique_checks'),
     'parameter in DDL': ("execute immediate 'create table t (id int default ?)' using 1", 'into its text'),
+    'function that writes in a new table': (f'{ROWS}; create procedure p() delete from t; create function f() returns int '
+                                            'begin call p();return 1;end; create table u select f()', 'then fill it'),
+    'default role with an apostrophe': (f"{APP}; create or replace role `it's`; grant `it's` to app@localhost; "
+                                        "set default role `it's` for app@localhost", 'apostrophe'),
+    'stored day and a trigger': (VIRTUAL.format('v date as (date(at)) stored') + '; create table u (id int primary key); create trigger z '
+                                 'after insert on u for each row replace t (id) values (1); insert into u values (1)', 'UPDATE and INSERT'),
+    'trigger behind a temporary table': (f'{ROWS}; create trigger z after insert on t for each row do 1; create temporary table t (n int); '
+                                         'drop trigger z', 'temporary table t first'),
     'checksum': (f'{ROWS}; set binlog_format = STATEMENT; replace into t select 9, sum(n) from t', 'carillon check'),
     'system table by a variable': ("set @user = 'app'; delete from mysql.db where user = @user", 'constants'),
     'prepared replacement': (f"{ROWS}; create table u like t; execute immediate 'create or replace table u select * from t'", 'DROP TABLE'),

@@ -3,14 +3,18 @@
 
 #include "client_statement.h"
 
+#include "created_table.h"
 #include "current_database.h"
 #include "local_tables.h"
+#include "mariadb/server_locks.h"
 #include "server.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
+#include "sql/written_tables.h"
 #include "strict.h"
 #include "system_tables.h"
 #include "table_facts.h"
+#include "write_rules.h"
 
 // Scripts may set binlog_format by these numbers, so no release of the server can change them.
 enum { FORMAT_STATEMENT = 1, FORMAT_ROW = 2 };
@@ -47,6 +51,8 @@ bool client_statement_is_outermost(void *session) {
     return outermost.session == session && (uintptr_t)mariadb.text(session)->at - (uintptr_t)outermost.text.at < outermost.text.length;
 }
 
+static const char *current_database_of(void *session) { return mariadb.database(session)->at ? mariadb.database(session)->at : ""; }
+
 // The server drops the old table at once, and tells the other nodes only if the statement commits.
 static void refuse_replacement(struct provider *p, void *session, const struct statement *statement) {
     if (!statement_begins_with(statement, "CREATE ") || !statement_is_about(statement, "OR ")) {
@@ -58,10 +64,9 @@ static void refuse_replacement(struct provider *p, void *session, const struct s
     struct statement first = *statement; // of those that the client has sent together
     first.length = (size_t)(end.token.at - first.text);
     const struct table_ddl ddl = table_ddl_read(&first);
-    const struct server_string *current = mariadb.database(session);
     struct text names = {0};
     struct object_name table = {0};
-    statement_add_tables(statement, current->at ? current->at : "", &names);
+    statement_add_tables(statement, current_database_of(session), &names);
     const bool replaces = ddl.replaces && ddl.selects && names_next(&names, &table.database, &table.name);
     const int engine = replaces ? table_facts_read_engine(table) : ENGINE_NONE;
     if (engine == ENGINE_INNODB || (engine != ENGINE_NONE && local_tables_locality(p, table) == LOCALITY_FORBIDDEN)) {
@@ -106,6 +111,46 @@ static void refuse_unchecked_load(struct provider *p, void *session, const struc
     }
 }
 
+// If CREATE TABLE ... SELECT fails, InnoDB drops the new table within the statement's transaction, and so commits that.
+static void refuse_write_within_creation(struct provider *p, void *session, const struct statement *statement) {
+    if (statement_begins_with(statement, "INSERT REPLACE UPDATE DELETE ") && created_table_is_being_filled()) {
+        strict_allows_write(p, session, "if CREATE TABLE ... SELECT fails, only this node keeps what its functions have written. Create "
+                            "the table first, and then fill it");
+    }
+}
+
+// The tables of a trigger or function are locked with the statement that calls it, whose text does not tell what is done to them.
+static void judge_nested_replacement(struct provider *p, void *session, const struct statement *statement) {
+    if (!statement_begins_with(statement, "REPLACE ") && !statement_has_pair(statement, "DUPLICATE ", "KEY ")) {
+        return;
+    }
+    struct text names = {0};
+    struct object_name table = {0};
+    written_tables_add(statement, current_database_of(session), &names);
+    if (names_next(&names, &table.database, &table.name) && server_holds_any_table_lock(table.database, table.name)) {
+        write_rules_replace(p, session, table);
+    }
+    text_free(&names);
+}
+
+// The server takes the trigger for one of the temporary table, and sends nothing. It then drops the trigger of the other table.
+static void refuse_drop_of_hidden_trigger(struct provider *p, void *session, const struct statement *statement) {
+    if (!statement_begins_with(statement, "DROP ") || !statement_is_about(statement, "TRIGGER ")) {
+        return;
+    }
+    struct text names = {0};
+    struct text table = {0};
+    struct object_name trigger = {0};
+    statement_add_objects(statement, current_database_of(session), &names);
+    if (names_next(&names, &trigger.database, &trigger.name) &&
+        catalog_read(trigger, "SELECT event_object_table FROM information_schema.triggers WHERE trigger_schema = %d AND trigger_name = %n",
+                     &table) && table.length > 0 && mariadb_has_temporary_table(session, trigger.database, table.at)) {
+        strict_allows_write(p, session, "only this node would drop the trigger. Drop the temporary table %s first", table.at);
+    }
+    text_free(&names);
+    text_free(&table);
+}
+
 void client_statement_begin(struct provider *p, void *session) {
     // The text of a stored program's statement cannot lie where that of its caller does.
     const bool is_within = outermost.session == session && outermost.text.at != mariadb.text(session)->at;
@@ -122,6 +167,11 @@ void client_statement_begin(struct provider *p, void *session) {
     const struct statement statement = mariadb_statement(session);
     refuse_replacement(p, session, &statement);
     refuse_unchecked_load(p, session, &statement);
+    refuse_write_within_creation(p, session, &statement);
+    refuse_drop_of_hidden_trigger(p, session, &statement);
+    if (!begins) {
+        judge_nested_replacement(p, session, &statement);
+    }
     if (begins && statement_begins_with(&statement, "CREATE ALTER ") && current_database_is_stale(session)) {
         current_database_refresh(session);
     }

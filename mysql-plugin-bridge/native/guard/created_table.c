@@ -24,6 +24,8 @@ void created_table_note(struct object_name table) {
     snprintf(name, sizeof name, "%s", table.name);
 }
 
+bool created_table_is_being_filled(void) { return *name && server_holds_any_table_lock(database, name); }
+
 void created_table_complete(const struct provider *p) {
     if (!*name || server_holds_any_table_lock(database, name)) {
         return;

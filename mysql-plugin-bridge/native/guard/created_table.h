@@ -14,5 +14,6 @@ struct provider;
 void created_table_note(struct object_name table);
 // The thread has ended a statement, which may be one of a function that the query calls.
 void created_table_complete(const struct provider *p);
+bool created_table_is_being_filled(void);
 
 #endif

@@ -350,6 +350,23 @@ static const char *account_rules(struct subject *subject) {
     return runs(subject, "grant ") ? missing_routine(subject) : NULL;
 }
 
+// The server writes this text anew, in UTF-8, and puts quotes around its three names without any escape.
+static const char *garbled_default_role(const struct subject *subject) {
+    const struct statement *text = subject->text;
+    size_t quotes = 0;
+    bool is_ascii = true;
+    for (size_t i = 0; i < text->length; i++) {
+        quotes += text->text[i] == '\'';
+        is_ascii &= !(text->text[i] & 0x80);
+    }
+    const char *charset = mariadb_text_of(mariadb_variable("character_set_client"), subject->proposal->session, SCOPE_SESSION);
+    if (quotes != 6 || (memchr(text->text, '\\', text->length) && !(text->sql_mode & MODE_NO_BACKSLASH_ESCAPES))) {
+        return "the server would send a name with an apostrophe or a backslash wrongly. Use another name for the role or the account";
+    }
+    return is_ascii || strncmp(charset, "utf8", strlen("utf8")) == 0 ? NULL
+                                                                     : "the other nodes would read other names. Run SET NAMES utf8mb4";
+}
+
 static bool writes_beyond_system_tables(const struct subject *subject) {
     const struct proposal *proposal = subject->proposal;
     bool is_beyond = false;
@@ -421,6 +438,13 @@ bool statement_rules_admit(const struct proposal *proposal) {
     const char *missing = late_privileges_missing(proposal);
     if (missing) {
         strict_refuse(missing);
+        return false;
+    }
+    // Also in the mode off, since such a name could make the appliers run a statement for another account.
+    const char *garbled = runs(&subject, "set_option ") && statement_has_pair(subject.text, "DEFAULT ", "ROLE ")
+                              ? garbled_default_role(&subject) : NULL;
+    if (garbled) {
+        strict_refuse(garbled);
         return false;
     }
     if (password_hashes_are_rejected(proposal->session, subject.text)) {

@@ -19,6 +19,8 @@
 enum { IMAGE_FULL = 2 };
 enum { ALWAYS_LOGGED = 16 };
 
+#define STORES_ZONE "a stored column of %s.%s depends on time_zone, and "
+#define KEEPS_OLD_VALUE "only this node could keep its old value. Use UPDATE and INSERT, a VIRTUAL column, or DATETIME"
 #define MAINTENANCE "check checksum analyze optimize repair flush assign_to_keycache preload_keys "
 #define TABLES_OF_EACH_SERVER                                                                                                              \
     "general_log slow_log table_stats column_stats index_stats innodb_table_stats innodb_index_stats gtid_slave_pos "                      \
@@ -122,7 +124,13 @@ static const char *reason_against_local_time(void *session, struct object_name t
     const struct statement statement = mariadb_statement(session);
     const bool replaces = mariadb_runs(session, "replace replace_select ") || statement_has_pair(&statement, "DUPLICATE ", "KEY ") ||
                           statement_has_pair(&statement, "REPLACE ", "INTO ");
-    return replaces ? "only this node could keep its old value. Use UPDATE and INSERT, a VIRTUAL column, or DATETIME" : NULL;
+    return replaces ? KEEPS_OLD_VALUE : NULL;
+}
+
+void write_rules_replace(struct provider *p, void *session, struct object_name table) {
+    if (table_facts_of(table).engine == ENGINE_INNODB && table_facts_dependence(table) & STORES_LOCAL_TIME) {
+        strict_allows_write(p, session, STORES_ZONE KEEPS_OLD_VALUE, table.database, table.name);
+    }
 }
 
 // A write that wsrep_mode replicates has its place in the order by now, and does not come here.
@@ -171,7 +179,7 @@ static void write_innodb(struct provider *p, void *session, struct object_name t
         strict_allows_write(p, session, "a generated column of %s.%s depends on %s, and the other nodes have the global value. Give the "
                             "session that value", table.database, table.name, setting);
     } else if (local_time) {
-        strict_allows_write(p, session, "a stored column of %s.%s depends on time_zone, and %s", table.database, table.name, local_time);
+        strict_allows_write(p, session, STORES_ZONE "%s", table.database, table.name, local_time);
     } else if (is_partitioned && mariadb_runs(session, "create_table ")) {
         strict_allows_write(p, session, "the server does not replicate CREATE TABLE ... SELECT with partitions. Create the table first, "
                             "and then fill it");

@@ -22,6 +22,8 @@ bool write_rules_prepare(void);
 void write_rules_lock(struct provider *p, void *session, struct object_name table, bool is_for_writing);
 // The thread's statement has ended.
 void write_rules_close_spoiled_tables(void);
+// A trigger or function is about to run REPLACE or ON DUPLICATE KEY UPDATE on a table that the session has locked.
+void write_rules_replace(struct provider *p, void *session, struct object_name table);
 // Whether some applier has another time zone or precision than the session.
 bool write_rules_is_unlike(void *session, enum common_global global);
 
