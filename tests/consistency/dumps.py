@@ -19,8 +19,8 @@ OPTIONS = ('--no-defaults', '--user=root', '--force', '--skip-opt', '--create-op
 MYSQL_OPTIONS = ('--set-gtid-purged=OFF', '--no-tablespaces')
 # Each node has its own next value, and only one node runs an event.
 OF_EACH_NODE = re.compile(r' AUTO_INCREMENT=\d+| (ENABLE|DISABLE ON (SLAVE|REPLICA))(?= (DO|COMMENT) )')
-# After CREATE TABLE ... SELECT the other nodes of MySQL spell out a character set that the origin only implies.
-IMPLIED = re.compile(r' CHARACTER SET (\w+)(?= COLLATE \1_)')
+# After CREATE TABLE ... SELECT one node of MySQL may spell out a column's character set or collation that another node only implies.
+CHARACTER_SET = re.compile(r' CHARACTER SET (\w+)(?: COLLATE (\w+))?')
 
 
 def statements(nodes: Nodes, node: int) -> list[str]:
@@ -35,9 +35,13 @@ def statements(nodes: Nodes, node: int) -> list[str]:
                            '--databases', '--', *sorted(schema for schema, in schemas)], capture_output=True, check=False, timeout=300)
     dump, errors = done.stdout.decode(**ENCODING), done.stderr.decode(**ENCODING)
     require('CREATE DATABASE' in dump, f'n{node} gives no dump: {errors}')
+    usual = dict(nodes.admins[node].rows('SELECT character_set_name, default_collate_name FROM information_schema.character_sets'))
+
+    def by_collation(named: re.Match[str]) -> str:
+        return f' COLLATE {named[2] or usual.get(named[1], named[1])}'
     found = []
     for are_rows, group in itertools.groupby((each.strip() for each in dump.split(';\n')), lambda each: each.startswith('INSERT INTO')):
-        found += sorted(group) if are_rows else [IMPLIED.sub('', OF_EACH_NODE.sub('', each)) for each in group]
+        found += sorted(group) if are_rows else [CHARACTER_SET.sub(by_collation, OF_EACH_NODE.sub('', each)) for each in group]
     return [*found, errors]
 
 
