@@ -93,6 +93,10 @@ REFUSALS = {
                                  'after insert on u for each row replace t (id) values (1); insert into u values (1)', 'UPDATE and INSERT'),
     'trigger behind a temporary table': (f'{ROWS}; create trigger z after insert on t for each row do 1; create temporary table t (n int); '
                                          'drop trigger z', 'temporary table t first'),
+    'row found by a week': (f'{KEYLESS}; alter table t add d date, add v int as (week(d)); delete from t', 'Add a primary key'),
+    'tablespace under a lock': (f'{ROWS}; lock tables t write; alter table t discard tablespace', 'wsrep_on=OFF'),
+    'time zone under a lock': (VIRTUAL.format('v date as (date(at)), key (v)') + "; lock tables t write; set time_zone = '+13:00'; "
+                               'insert into t (id) values (1)', 'time_zone'),
     'checksum': (f'{ROWS}; set binlog_format = STATEMENT; replace into t select 9, sum(n) from t', 'carillon check'),
     'system table by a variable': ("set @user = 'app'; delete from mysql.db where user = @user", 'constants'),
     'prepared replacement': (f"{ROWS}; create table u like t; execute immediate 'create or replace table u select * from t'", 'DROP TABLE'),
@@ -124,8 +128,8 @@ WORKING = {
                                'select count(*) from t', 1),
     'meaning of utf8': ("set old_mode = ''; create table t (id int primary key, c text charset utf8); select character_set_name from "
                         "information_schema.columns where table_schema = 'shop' and column_name = 'c'", 'utf8mb4'),
-    'row found by a virtual sum': (f"{KEYLESS}; alter table t add v int as (n + 1); set time_zone = '+13:00'; update t set id = 2; "
-                                   'select max(id) from t', 2),
+    'row found by a steady value': (f"{KEYLESS}; alter table t add d date, add v text as (concat(week(d, 3), date_format(d, '%m'))); "
+                                   "set time_zone = '+13:00'; update t set id = 2; select max(id) from t", 2),
     'new name of a temporary table': (f'{ROWS}; create temporary table u like t; rename table u to v; select count(*) from t', 2),
     'loadable function': ("create function sphinx_snippets returns string soname 'ha_sphinx.so'; drop function if exists missing; "
                           'drop function sphinx_snippets; select count(*) from mysql.func', 0),

@@ -119,18 +119,21 @@ static void refuse_write_within_creation(struct provider *p, void *session, cons
     }
 }
 
-// The tables of a trigger or function are locked with the statement that calls it, whose text does not tell what is done to them.
-static void judge_nested_replacement(struct provider *p, void *session, const struct statement *statement) {
-    if (!statement_begins_with(statement, "REPLACE ") && !statement_has_pair(statement, "DUPLICATE ", "KEY ")) {
-        return;
-    }
+// The tables were locked before this statement: by LOCK TABLES, or with the statement that has called this trigger or function. So the
+// rules that depend on the statement or on the session's settings must look again.
+static void judge_write_without_lock(struct provider *p, void *session, const struct statement *statement) {
+    const bool replaces = statement_begins_with(statement, "REPLACE ") || statement_has_pair(statement, "DUPLICATE ", "KEY ");
     struct text names = {0};
-    struct object_name table = {0};
     written_tables_add(statement, current_database_of(session), &names);
-    if (names_next(&names, &table.database, &table.name) && server_holds_any_table_lock(table.database, table.name)) {
-        write_rules_replace(p, session, table);
+    for (struct object_name table = {0}; names_next(&names, &table.database, &table.name);) {
+        if (server_holds_any_table_lock(table.database, table.name)) {
+            write_rules_look_again(p, session, table, replaces);
+        }
     }
     text_free(&names);
+    if (statement_begins_with(statement, "ALTER ") && statement_has_pair(statement, "DISCARD IMPORT ", "TABLESPACE ")) {
+        write_rules_refuse_tablespace(p, session);
+    }
 }
 
 // The server takes the trigger for one of the temporary table, and sends nothing. It then drops the trigger of the other table.
@@ -169,8 +172,8 @@ void client_statement_begin(struct provider *p, void *session) {
     refuse_unchecked_load(p, session, &statement);
     refuse_write_within_creation(p, session, &statement);
     refuse_drop_of_hidden_trigger(p, session, &statement);
-    if (!begins) {
-        judge_nested_replacement(p, session, &statement);
+    if (!begins || mariadb.options(session, OPTION_TABLE_LOCK)) {
+        judge_write_without_lock(p, session, &statement);
     }
     if (begins && statement_begins_with(&statement, "CREATE ALTER ") && current_database_is_stale(session)) {
         current_database_refresh(session);

@@ -124,7 +124,8 @@ static const char DEPENDENCE[] =
     "+ 32 * EXISTS (SELECT 1 FROM found_by, c WHERE c.type = 'timestamp' AND INSTR(expression_of_found, c.quoted) "
     "OR expression_of_found RLIKE '(unix_?time(stamp)?|cur(date|time)|current_timestamp)[(]') "
     "+ 64 * EXISTS (SELECT 1 FROM found_by WHERE expression_of_found RLIKE '(^|[( ,])(@[`@]|(rand|uuid|uuid_short|sys_guid|sysdate|"
-    "connection_id|user|current_user|current_role|database|dayname|monthname)[(])') FROM c LIMIT 1";
+    "connection_id|user|current_user|current_role|database|dayname|monthname)[(]|week[(](?![^()]*,[0-9][)])|"
+    "date_format[(].*(?-i)%%[WMab])') FROM c LIMIT 1";
 
 int table_facts_dependence(struct object_name table) {
     const unsigned facts = facts_of(table);

@@ -90,6 +90,12 @@ static bool depends_on_differing(enum common_global global, struct object_name t
     return common_globals_may_differ(global) && table_facts_dependence(table) & dependence && common_globals_differ(global);
 }
 
+static const char *differing_global_of_columns(struct object_name table) {
+    return depends_on_differing(GLOBAL_PRECISION, table, DEPENDS_ON_PRECISION)                       ? "div_precision_increment"
+           : depends_on_differing(GLOBAL_TIME_ZONE, table, DEPENDS_ON_TIME_ZONE | STORES_LOCAL_TIME) ? "time_zone"
+                                                                                                     : NULL;
+}
+
 // The name of a global setting in which the nodes differ, and by which each would compute its own result. NULL if there is none.
 static const char *differing_global(void *session, struct object_name table) {
     const bool creates = mariadb_runs(session, "create_table ");
@@ -99,12 +105,7 @@ static const char *differing_global(void *session, struct object_name table) {
             return "innodb_default_row_format";
         }
     }
-    if (creates && creates_plain_table(session)) {
-        return NULL;
-    }
-    return depends_on_differing(GLOBAL_PRECISION, table, DEPENDS_ON_PRECISION)                       ? "div_precision_increment"
-           : depends_on_differing(GLOBAL_TIME_ZONE, table, DEPENDS_ON_TIME_ZONE | STORES_LOCAL_TIME) ? "time_zone"
-                                                                                                     : NULL;
+    return creates && creates_plain_table(session) ? NULL : differing_global_of_columns(table);
 }
 
 static bool only_locks_rows(void *session) {
@@ -127,8 +128,33 @@ static const char *reason_against_local_time(void *session, struct object_name t
     return replaces ? KEEPS_OLD_VALUE : NULL;
 }
 
-void write_rules_replace(struct provider *p, void *session, struct object_name table) {
-    if (table_facts_of(table).engine == ENGINE_INNODB && table_facts_dependence(table) & STORES_LOCAL_TIME) {
+void write_rules_refuse_tablespace(struct provider *p, void *session) {
+    strict_allows_write(p, session, "only this node would discard or import the tablespace. Load the rows by SQL, or do it on each node "
+                        "with wsrep_on=OFF");
+}
+
+static void refuse_differing(struct provider *p, void *session, struct object_name table, const char *global) {
+    strict_allows_write(p, session, "the nodes differ in their global %s, and each would store other data for %s.%s. Give all nodes the "
+                        "same value", global, table.database, table.name);
+}
+
+static void refuse_setting(struct provider *p, void *session, struct object_name table, const char *setting) {
+    strict_allows_write(p, session, "a generated column of %s.%s depends on %s, and the other nodes have the global value. Give the "
+                        "session that value", table.database, table.name, setting);
+}
+
+void write_rules_look_again(struct provider *p, void *session, struct object_name table, bool replaces) {
+    if (p->options.strictness == STRICTNESS_OFF || table_facts_of(table).engine != ENGINE_INNODB) {
+        return;
+    }
+    *mariadb_choice_of(variables.row_image, session) = IMAGE_FULL;
+    const char *differing = differing_global_of_columns(table);
+    const char *setting = setting_of_index(session, table);
+    if (differing) {
+        refuse_differing(p, session, table, differing);
+    } else if (setting) {
+        refuse_setting(p, session, table, setting);
+    } else if (replaces && table_facts_dependence(table) & STORES_LOCAL_TIME) {
         strict_allows_write(p, session, STORES_ZONE KEEPS_OLD_VALUE, table.database, table.name);
     }
 }
@@ -170,14 +196,11 @@ static void write_innodb(struct provider *p, void *session, struct object_name t
         strict_allows_write(p, session, "binlog_do_db or binlog_ignore_db keeps the rows of %s.%s from the other nodes. Remove the filter, "
                             "or name the table in carillon.local_tables", table.database, table.name);
     } else if (mariadb.moves_tablespace(session)) {
-        strict_allows_write(p, session, "only this node would discard or import the tablespace. Load the rows by SQL, or do it on each "
-                            "node with wsrep_on=OFF");
+        write_rules_refuse_tablespace(p, session);
     } else if (differing) {
-        strict_allows_write(p, session, "the nodes differ in their global %s, and each would store other data for %s.%s. Give all nodes "
-                            "the same value", differing, table.database, table.name);
+        refuse_differing(p, session, table, differing);
     } else if (setting) {
-        strict_allows_write(p, session, "a generated column of %s.%s depends on %s, and the other nodes have the global value. Give the "
-                            "session that value", table.database, table.name, setting);
+        refuse_setting(p, session, table, setting);
     } else if (local_time) {
         strict_allows_write(p, session, STORES_ZONE "%s", table.database, table.name, local_time);
     } else if (is_partitioned && mariadb_runs(session, "create_table ")) {
