@@ -46,6 +46,7 @@ SETTINGS = (
 # Each node gets its own before the program's clients connect. Some have only a global value.
 GLOBAL_SETTINGS = (
     "sql_mode = '<|ANSI|TRADITIONAL|NO_BACKSLASH_ESCAPES|PAD_CHAR_TO_FULL_LENGTH>'",
+    'innodb_file_per_table = 0',
     'innodb_default_row_format = <REDUNDANT|COMPACT|DYNAMIC>',
     '<innodb_strict_mode|automatic_sp_privileges|explicit_defaults_for_timestamp|innodb_ft_enable_stopword|foreign_key_checks> = <0|1>',
     'collation_server = <latin1_german1_ci|utf8mb3_general_ci>',
@@ -89,6 +90,7 @@ DEFINITIONS = (
     'CREATE TEMPORARY TABLE IF NOT EXISTS scratch <LIKE {t}|(id INT PRIMARY KEY, n INT)<| ENGINE = MyISAM>|SELECT id, n FROM {t}>',
     'DROP <TEMPORARY TABLE IF EXISTS scratch|TABLE IF EXISTS copy, scratch|TABLE copy, missing>',
     "PREPARE ddl FROM 'ALTER TABLE {t} <ADD INDEX (n)|COMMENT \"x\"|ADD extra INT|DROP extra>'; EXECUTE ddl",
+    'ALTER TABLE {t} ADD extra INT, <ALTER extra SET|MODIFY extra INT> DEFAULT (<7|CONNECTION_ID()>)',
     '/* a tool */ /*!50001 ALTER TABLE {t} <ADD extra INT FIRST|DROP extra> */',
     f'CREATE TABLE IF NOT EXISTS `é` <|CHARSET = latin1 |COMMENT {ODD} >SELECT MAX(id) FROM {{t}} GROUP BY n ORDER BY MAX(id)',
     "<PREPARE later FROM 'ALTER TABLE {t} ADD <since TIMESTAMP COMMENT \"é\"|CHECK (id != 99)>'|EXECUTE later|EXECUTE later>",

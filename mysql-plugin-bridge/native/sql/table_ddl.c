@@ -6,6 +6,7 @@
 #include "varying.h"
 
 #include <string.h>
+#include <strings.h>
 
 // What else than a column's name may begin a part of a table's definition.
 #define NO_COLUMNS "INDEX KEY UNIQUE PRIMARY CONSTRAINT FOREIGN CHECK FULLTEXT SPATIAL PARTITION "
@@ -32,26 +33,44 @@ static void read_column(struct lexer *lexer, struct token present_name, bool is_
             !token_is(lexer->before, "AFTER REFERENCES CONSTRAINT . ")) {
             ddl->numbered = present_name;
         }
-        if (is_new && is_in_default && varying_is_called(lexer)) {
+        // The function DEFAULT() computes the default of another column anew, which the text does not show.
+        const bool takes_other_default = token_is(lexer->token, "DEFAULT ") && (depth > 0 || token_is(lexer->before, "DEFAULT "));
+        if (is_new && is_in_default && (takes_other_default || varying_is_called(lexer))) {
             ddl->varying_default = lexer->token;
         }
     }
 }
 
-// From ADD, MODIFY or CHANGE to the end of that clause.
+// Whether another clause of the statement may add the column at which the lexer stands.
+static bool is_added(const struct lexer *column) {
+    const struct token name = token_unquoted(column->token);
+    bool is_behind_add = false;
+    for (struct lexer lexer = lexer_begin(column->statement); lexer_advance(&lexer);) {
+        const struct token other = token_unquoted(lexer.token);
+        is_behind_add = token_is(lexer.before, "ADD ") || (is_behind_add && !token_is(lexer.before, "ALTER MODIFY CHANGE DROP "));
+        if (is_behind_add && token_is(lexer.before, "ADD COLUMN EXISTS ( , ") && other.length == name.length &&
+            strncasecmp(other.at, name.at, name.length) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+// From ADD, ALTER, MODIFY or CHANGE to the end of that clause.
 static void read_columns(struct lexer *lexer, struct table_ddl *ddl) {
-    const bool is_new = token_is(lexer->token, "ADD ");
+    const bool adds = token_is(lexer->token, "ADD ");
     const bool renames = token_is(lexer->token, "CHANGE ");
     lexer_advance(lexer);
     while (token_is(lexer->token, "COLUMN IF NOT EXISTS ") && lexer_advance(lexer)) {
     }
     if (token_is(lexer->token, "( ")) {
         while (!token_is(lexer->token, ") ") && lexer_advance(lexer)) {
-            read_column(lexer, lexer->token, is_new, ddl);
+            read_column(lexer, lexer->token, adds, ddl);
         }
         return;
     }
     const struct token present_name = lexer->token;
+    const bool is_new = adds || is_added(lexer);
     if (renames) {
         lexer_advance(lexer);
     }
@@ -61,7 +80,7 @@ static void read_columns(struct lexer *lexer, struct table_ddl *ddl) {
 static void read_alterations(const struct statement *statement, struct table_ddl *ddl) {
     for (struct lexer lexer = lexer_begin(statement); lexer_advance(&lexer);) {
         // MODIFY is not reserved, so a table, column or index may have that name.
-        if (token_is(lexer.token, "ADD MODIFY CHANGE ") &&
+        if (token_is(lexer.token, "ADD ALTER MODIFY CHANGE ") &&
             !token_is(lexer.before, "TABLE . ( COLUMN INDEX KEY CONSTRAINT DROP ALTER RENAME TO AS BY ")) {
             read_columns(&lexer, ddl);
         }

@@ -47,6 +47,10 @@ static void defaults(void) {
     CHECK(has_varying_default("ALTER TABLE t /*M!100500ADD a INT DEFAULT @a*/"));
     CHECK(!has_varying_default("ALTER TABLE t ADD a TEXT DEFAULT '@uuid()' COMMENT 'rand()' REFERENCES user (id)"));
     CHECK(!has_varying_default("ALTER TABLE t ADD a DATETIME DEFAULT now(), ALTER b SET DEFAULT uuid()"));
+    CHECK(has_varying_default("ALTER TABLE t ADD a TEXT, ALTER COLUMN `A` SET DEFAULT (uuid())"));
+    CHECK(has_varying_default("ALTER TABLE t MODIFY b DOUBLE DEFAULT (rand()), ADD (a INT, b DOUBLE)"));
+    CHECK(has_varying_default("ALTER TABLE t ADD a TEXT DEFAULT (DEFAULT(b))"));
+    CHECK(!has_varying_default("ALTER TABLE t ADD a TEXT DEFAULT (b), MODIFY COLUMN c TEXT DEFAULT uuid()"));
 }
 
 static void replacements(void) {
