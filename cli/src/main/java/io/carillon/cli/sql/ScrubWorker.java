@@ -64,7 +64,7 @@ final class ScrubWorker {
     }
 
     /** The connections to the members of one order. */
-    private record Sessions(Map<String, String> members, Nodes nodes, CommonSnapshot snapshot, LocalTables localTables) {
+    private record Sessions(Map<String, String> members, Nodes nodes, CommonSnapshot snapshot) {
         List<String> names() {
             return nodes.all().stream().map(Server::name).toList();
         }
@@ -105,8 +105,7 @@ final class ScrubWorker {
     private boolean attempt() throws InterruptedException {
         final Map<String, String> members = order.members();
         try (Nodes nodes = sidecar.connect(members, TIMEOUT, new Findings())) {
-            final Sessions open = new Sessions(members, nodes, new CommonSnapshot(nodes, MAX_PAUSE, pace, new Findings()),
-                LocalTables.of(nodes));
+            final Sessions open = new Sessions(members, nodes, new CommonSnapshot(nodes, MAX_PAUSE, pace, new Findings()));
             sessions = open;
             tell(new ScrubNews.Failure(""));
             notBeforeNs.clear();
@@ -241,9 +240,14 @@ final class ScrubWorker {
         }
     }
 
-    private static TableCheck.Context context(final Sessions open, final Findings findings) {
-        return new TableCheck.Context(open.nodes, open.snapshot, new Steps(open.nodes, open.snapshot, findings, TIMEOUT), findings,
-            new ProgressBar(System.err, false), 0, open.localTables);
+    /** The sessions last as long as a round, and the operator may name a local table meanwhile. */
+    private static TableCheck.Context context(final Sessions open, final Findings findings) throws Steps.Abandoned, InterruptedException {
+        try {
+            return new TableCheck.Context(open.nodes, open.snapshot, new Steps(open.nodes, open.snapshot, findings, TIMEOUT), findings,
+                new ProgressBar(System.err, false), 0, LocalTables.of(open.nodes));
+        } catch (final StepFailure failure) {
+            throw new Steps.Abandoned(String.valueOf(failure.getMessage()));
+        }
     }
 
     /** The sidecar hears of a table once, and again only if it differs on further nodes. */
