@@ -13,7 +13,8 @@ from rig.clusters import running_cluster
 
 pytestmark = pytest.mark.servers(NODES='2', EXTRA2='--log-bin=binlog --log-slave-updates --lock-wait-timeout=0 '
                                  '--innodb-lock-wait-timeout=0 --innodb-default-row-format=compact --automatic-sp-privileges=OFF '
-                                 '--old-passwords --sql-safe-updates --default-storage-engine=MyISAM --innodb-compression-default')
+                                 '--old-passwords --sql-safe-updates --default-storage-engine=MyISAM --innodb-compression-default '
+                                 '--innodb-force-primary-key --innodb-instant-alter-column-allowed=never --innodb-file-per-table=OFF')
 
 
 @pytest.fixture
@@ -48,7 +49,8 @@ def test_appliers_wait_for_locks_whatever_the_global_timeouts_are(nodes):
 
 @pytest.mark.full
 def test_definitions_follow_the_global_settings_of_their_origin(nodes):
-    nodes.sql(1, 'create table shop.wide (name varchar(300) charset utf8mb4 primary key)', 'create function shop.f() returns int return 1')
+    nodes.sql(1, 'create table shop.wide (name varchar(300) charset utf8mb4 primary key)', 'create function shop.f() returns int return 1',
+              'create table shop.packed (id int) key_block_size = 4', 'alter table shop.t add c int, algorithm = instant')
     as_app(nodes, 1, 'set sql_quote_show_create = 0', 'create procedure p() do 1')
     as_app(nodes, 2, 'create procedure q() do 1')
     nodes.drained(1)
@@ -105,8 +107,8 @@ def is_refused(nodes, node, statement, words):
 def await_facts_of_n2(nodes):
     """n1 hears of a node's settings some moments after that node has started, and then refuses this for n2's default row format."""
     nodes.drained(1)
-    names = (f'shop.copy{number}' for number in itertools.count())
-    until(lambda: is_refused(nodes, 1, f'create table {next(names)} select 1 id', 'innodb_default_row_format'), 'n1 has heard of n2')
+    probes = (f'create table shop.copy{number} (id int primary key) select 1 id' for number in itertools.count())
+    until(lambda: is_refused(nodes, 1, next(probes), 'innodb_default_row_format'), 'n1 has heard of n2')
 
 
 @pytest.mark.full

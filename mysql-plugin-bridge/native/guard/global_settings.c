@@ -19,6 +19,10 @@ static const struct setting {
     unsigned long most;
 } settings[] = {
     {"innodb_default_row_format", BUILDING, 2},
+    {"innodb_instant_alter_column_allowed", BUILDING, 2},
+    {"innodb_file_per_table", BUILDING, 1},
+    {"innodb_force_primary_key", BUILDING, 1},
+    {"innodb_read_only_compressed", BUILDING, 1},
     {"mysql56_temporal_format", BUILDING, 1},
     {"automatic_sp_privileges", "create_procedure create_function create_package create_package_body drop_procedure drop_function "
                                 "drop_package drop_package_body ", 1},
@@ -33,13 +37,14 @@ static struct {
     unsigned long own, origins;
 } changes[SETTINGS];
 
-// A choice of InnoDB is a long, and a switch of the server a byte. NULL if this series lacks the variable.
+// A choice of InnoDB is a long, and a switch is a byte. NULL if this series lacks the variable.
 static void *place_of(const struct setting *setting) {
     void *variable = mariadb_variable(setting->name);
     if (!variable) {
         return NULL;
     }
-    return setting->most > 1 ? mariadb.plugin_value(variable, NULL, SCOPE_GLOBAL) : mariadb.global_value(variable, NULL, NULL);
+    const bool is_of_plugin = strncmp(setting->name, "innodb_", strlen("innodb_")) == 0;
+    return is_of_plugin ? mariadb.plugin_value(variable, NULL, SCOPE_GLOBAL) : mariadb.global_value(variable, NULL, NULL);
 }
 
 static unsigned long value_of(const struct setting *setting) {

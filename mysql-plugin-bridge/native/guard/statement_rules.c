@@ -177,7 +177,7 @@ static const char *varying_write(const struct subject *subject) {
     if (varying_find(subject->text).kind != TOKEN_END || statement_has(subject->text, "? ") ||
         (statement_has(subject->text, "LIMIT ") && !statement_has_pair(subject->text, "ORDER ", "BY "))) {
         return "this write is replicated as text, and its variables, functions such as UUID(), or LIMIT would give other rows on each "
-               "node. Write constants, or use InnoDB";
+               "node. Write constants, and give LIMIT an ORDER BY. A table of your own can use InnoDB instead";
     }
     return NULL;
 }
