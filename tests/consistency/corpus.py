@@ -31,7 +31,7 @@ LEFT_OUT = {reason: re.compile(pattern, re.DOTALL) for reason, pattern in {
         r'|^(delete\s+from|update|truncate|drop|rename|alter)\s+(table\s+)?(mysql\.)?(user|global_priv)\b'
         r'(?!.*\bwhere\s+user\s*(=|like)\s*.(?!root))'
         r'|^drop\s+table\b.*\bmysql\.(plugin|proc|user|db|\w+_priv)\b|\bmax_(user_)?connections\s*='
-        r'|^rename\s+table\s+mysql\.(db|\w+_priv|roles_mapping)\b|geometrycolumn\(.., .mysql.',
+        r'|^(rename|alter)\s+table\s+mysql\.(db|proc|\w+_priv|roles_mapping)\b|geometrycolumn\(.., .mysql.',
     'can hang any MySQL that has GTIDs':
         r'^flush\s+tables?\s+.+\s(for\s+export|with\s+read\s+lock)',
     'changes tens of thousands of rows without a key, for each of which an applier of MariaDB reads the table':

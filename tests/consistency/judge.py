@@ -25,7 +25,7 @@ COLLATIONS = re.compile(r' AUTO_INCREMENT=\d+| CHARACTER SET \w+| COLLATE \w+')
 # MySQL 8.4 prints the conversions that a generated column's expression implies. 9.7 does not, and converts a literal's character set.
 COLLATIONS_AND_CONVERSIONS = re.compile(COLLATIONS.pattern + r"|convert\(| using \w+\)|\b_\w+(?=')")
 QUERY_OF_VIEW = re.compile(r' AS .*', re.DOTALL)
-OF_EACH_SERVER = re.compile(r'mysql`?\.`?(innodb_\w+_stats|general_log|slow_log|servers|event)\b')
+OF_EACH_SERVER = re.compile(r'mysql`?\.`?(\w+_stats|general_log|slow_log|servers|event)\b')
 OF_EACH_SERIES = re.compile(r'`?mysql`?\.`?help_')
 CLIENT_ERRORS = range(2000, 3000)
 
