@@ -97,6 +97,9 @@ REFUSALS = {
     'tablespace under a lock': (f'{ROWS}; lock tables t write; alter table t discard tablespace', 'wsrep_on=OFF'),
     'time zone under a lock': (VIRTUAL.format('v date as (date(at)), key (v)') + "; lock tables t write; set time_zone = '+13:00'; "
                                'insert into t (id) values (1)', 'time_zone'),
+    'options of a copy under ANSI': ("set sql_mode = 'ANSI'; create table t (id int primary key) charset utf8mb3 select 1 id", 'sql_mode'),
+    'attribute of a copy under ORACLE': ("create table t (id int primary key, at timestamp on update now()); set sql_mode = 'ORACLE'; "
+                                         'create table u as select * from t', 'sql_mode'),
     'checksum': (f'{ROWS}; set binlog_format = STATEMENT; replace into t select 9, sum(n) from t', 'carillon check'),
     'system table by a variable': ("set @user = 'app'; delete from mysql.db where user = @user", 'constants'),
     'prepared replacement': (f"{ROWS}; create table u like t; execute immediate 'create or replace table u select * from t'", 'DROP TABLE'),
@@ -143,6 +146,9 @@ WORKING = {
                                          'insert ignore into t values (1), (2), (1); unlock tables; select count(*) from t', 2),
     'duplicate in a prepared load': ('create table t (id int primary key); prepare s from "insert ignore into t values (1), (2), (1)"; '
                                      f'{BULK}; execute s; commit; select count(*) from t', 2),
+    'copy under ORACLE': (f"{ROWS}; set sql_mode = 'ORACLE'; create table u engine = InnoDB as select * from t; select count(*) from u", 2),
+    'mode of a routine': ("set sql_mode = 'NO_DIR_IN_CREATE'; create procedure p() do 1; select sql_mode from mysql.proc where db = 'shop'",
+                          'NO_DIR_IN_CREATE'),
     'lax table': ('set innodb_strict_mode = 0; create table t (id int primary key) key_block_size = 3; select count(*) from t', 0),
     'minimal rows': (f'{ROWS}; set binlog_row_image = MINIMAL; replace into t (id) values (1); select n from t where id = 1', None),
     'statement format': (f'{ROWS}; set binlog_format = STATEMENT; update t set n = crc32(uuid()) div 4 limit 1; select count(*) from t', 2),

@@ -7,6 +7,7 @@
 #include "completion.h"
 #include "notes.h"
 #include "server.h"
+#include "sql/statement.h"
 #include "statement_timer.h"
 
 #include <pthread.h>
@@ -83,6 +84,10 @@ void applier_settings_take_notes(void *session, const struct query_event *found)
     const char *note = completion_find_note(found, "old_mode");
     if (note) {
         override(session, "old_mode", strtoull(note, NULL, 10), sizeof(uint64_t));
+    }
+    // A stored program keeps its sql_mode. An applier takes all of that from the event but NO_DIR_IN_CREATE.
+    if (token_is(statement_object(&found->body), "PROCEDURE FUNCTION PACKAGE TRIGGER EVENT ")) {
+        override(session, "sql_mode", found->query.sql_mode, sizeof(uint64_t));
     }
     if (notes_read_name(found, STOPWORD_TABLE, stopwords)) {
         override(session, STOPWORD_TABLE, *stopwords ? (uintptr_t)stopwords : 0, sizeof(char *));

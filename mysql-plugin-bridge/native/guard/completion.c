@@ -41,7 +41,7 @@ static struct setting {
     {"innodb_default_encryption_key_id", false, ON_TABLES, NULL},
     {"innodb_ft_enable_stopword", false, ON_TABLES, NULL},
     {"sql_safe_updates", false, WRITES, NULL},
-    {"old_passwords", false, WRITES "create_user alter_user grant set_option ", NULL},
+    {"old_passwords", false, WRITES "create_user alter_user grant grant_role set_option ", NULL},
 };
 enum { SETTINGS = sizeof settings / sizeof settings[0] };
 

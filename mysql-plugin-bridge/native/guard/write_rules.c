@@ -6,6 +6,7 @@
 #include "base/suspects.h"
 #include "client_statement.h"
 #include "local_tables.h"
+#include "printed_table.h"
 #include "server.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
@@ -21,6 +22,7 @@ enum { ALWAYS_LOGGED = 16 };
 
 #define STORES_ZONE "a stored column of %s.%s depends on time_zone, and "
 #define KEEPS_OLD_VALUE "only this node could keep its old value. Use UPDATE and INSERT, a VIRTUAL column, or DATETIME"
+#define LOSES_OPTIONS "under this sql_mode the other nodes would not get all of the definition. Create the table first, and then fill it"
 #define MAINTENANCE "check checksum analyze optimize repair flush assign_to_keycache preload_keys "
 #define TABLES_OF_EACH_SERVER                                                                                                              \
     "general_log slow_log table_stats column_stats index_stats innodb_table_stats innodb_index_stats gtid_slave_pos "                      \
@@ -206,6 +208,8 @@ static void write_innodb(struct provider *p, void *session, struct object_name t
     } else if (is_partitioned && mariadb_runs(session, "create_table ")) {
         strict_allows_write(p, session, "the server does not replicate CREATE TABLE ... SELECT with partitions. Create the table first, "
                             "and then fill it");
+    } else if (mariadb_runs(session, "create_table ") && printed_table_loses_option(session)) {
+        strict_allows_write(p, session, LOSES_OPTIONS);
     } else if (creates_unchecked_child(session)) {
         strict_allows_write(p, session, "a write to the parent could miss the new foreign key on one node. Set foreign_key_checks=1, or "
                             "create the table first, and then fill it");
@@ -259,6 +263,9 @@ void write_rules_lock(struct provider *p, void *session, struct object_name tabl
         if (mariadb_runs(session, "create_table ") && mariadb.replicates(session) && strcmp(table.database, "mysql") != 0 &&
             p->options.strictness == STRICTNESS_ENFORCING) {
             client_statement_refuse_replacement(p, session);
+            if (printed_table_loses_attribute_of(session, table)) {
+                strict_allows_write(p, session, LOSES_OPTIONS);
+            }
         }
         return;
     }
