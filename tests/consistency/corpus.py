@@ -30,7 +30,8 @@ LEFT_OUT = {reason: re.compile(pattern, re.DOTALL) for reason, pattern in {
         r'^(drop\s+user|rename\s+user|alter\s+user|revoke|set\s+password|grant)\b.*\broot\b|^drop\s+(database|schema)\s+mysql\b'
         r'|^(delete\s+from|update|truncate|drop|rename|alter)\s+(table\s+)?(mysql\.)?(user|global_priv)\b'
         r'(?!.*\bwhere\s+user\s*(=|like)\s*.(?!root))'
-        r'|^drop\s+table\b.*\bmysql\.(plugin|proc|user|db|\w+_priv)\b|\bmax_(user_)?connections\s*='
+        r'|^drop\s+(table|view)\b.*\bmysql\.(plugin|proc|func|event|servers|roles_mapping|user|db|\w+_priv)\b'
+        r'|\bmax_(user_)?connections\s*='
         r'|^(rename|alter)\s+table\s+mysql\.(db|proc|\w+_priv|roles_mapping)\b|geometrycolumn\(.., .mysql.',
     'can hang any MySQL that has GTIDs':
         r'^flush\s+tables?\s+.+\s(for\s+export|with\s+read\s+lock)',

@@ -129,7 +129,8 @@ class Player:
 
     def send_alone(self, index: int, step: Step) -> None:
         session = self.sessions[step.client, step.node]
-        if not session.locks_tables:
+        if not session.locks_tables and judge.DROP.fullmatch(step.sql):
+            session.release('DO 0')  # the guard completes a table from a query just after the client has its answer
             judge.compare_before_drop(self.nodes, session.database, step.sql)
         answer = self.submit(index, step)
         for what in INTERRUPTIONS:
