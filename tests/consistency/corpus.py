@@ -28,6 +28,7 @@ LEFT_OUT = {reason: re.compile(pattern, re.DOTALL) for reason, pattern in {
         r'\bevent_scheduler\s*:?=',
     'locks the judge out':
         r'^(drop\s+user|rename\s+user|alter\s+user|revoke|set\s+password|grant)\b.*\broot\b|^drop\s+(database|schema)\s+mysql\b'
+        r'|^drop\s+view\s+user\b'
         r'|^(delete\s+from|update|truncate|drop|rename|alter)\s+(table\s+)?(mysql\.)?(user|global_priv)\b'
         r'(?!.*\bwhere\s+user\s*(=|like)\s*.(?!root))'
         r'|^drop\s+(table|view)\b.*\bmysql\.(plugin|proc|func|event|servers|roles_mapping|user|db|\w+_priv)\b'

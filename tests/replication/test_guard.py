@@ -100,6 +100,10 @@ REFUSALS = {
     'options of a copy under ANSI': ("set sql_mode = 'ANSI'; create table t (id int primary key) charset utf8mb3 select 1 id", 'sql_mode'),
     'attribute of a copy under ORACLE': ("create table t (id int primary key, at timestamp on update now()); set sql_mode = 'ORACLE'; "
                                          'create table u as select * from t', 'sql_mode'),
+    'emoji in a copy': ("create table t (id int primary key, e enum('👍', 'x') charset utf8mb4); create table u select * from t",
+                        'then fill it'),
+    'view on a temporary table': ('create temporary table t (id int); create function f() returns int return (select count(*) from t); '
+                                  'create view v as select f()', 'Drop that table'),
     'checksum': (f'{ROWS}; set binlog_format = STATEMENT; replace into t select 9, sum(n) from t', 'carillon check'),
     'system table by a variable': ("set @user = 'app'; delete from mysql.db where user = @user", 'constants'),
     'prepared replacement': (f"{ROWS}; create table u like t; execute immediate 'create or replace table u select * from t'", 'DROP TABLE'),
@@ -149,6 +153,8 @@ WORKING = {
     'copy under ORACLE': (f"{ROWS}; set sql_mode = 'ORACLE'; create table u engine = InnoDB as select * from t; select count(*) from u", 2),
     'mode of a routine': ("set sql_mode = 'NO_DIR_IN_CREATE'; create procedure p() do 1; select sql_mode from mysql.proc where db = 'shop'",
                           'NO_DIR_IN_CREATE'),
+    'copy by a client in latin1': ("create table t (e enum('ж') charset utf8mb4 primary key); insert into t values (1); set names latin1; "
+                                   'create table u select * from t; select hex(e) from u', 'D0B6'),
     'lax table': ('set innodb_strict_mode = 0; create table t (id int primary key) key_block_size = 3; select count(*) from t', 0),
     'minimal rows': (f'{ROWS}; set binlog_row_image = MINIMAL; replace into t (id) values (1); select n from t where id = 1', None),
     'statement format': (f'{ROWS}; set binlog_format = STATEMENT; update t set n = crc32(uuid()) div 4 limit 1; select count(*) from t', 2),

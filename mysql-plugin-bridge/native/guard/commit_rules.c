@@ -3,6 +3,7 @@
 
 #include "commit_rules.h"
 
+#include "printed_table.h"
 #include "server.h"
 #include "strict.h"
 #include "table_facts.h"
@@ -104,6 +105,10 @@ bool commit_rules_admit(const struct provider *p, void *session, const struct wr
     }
     if (p->options.strictness != STRICTNESS_ENFORCING) {
         return true;
+    }
+    if (printed_table_may_lose_characters(events)) {
+        return refuse_rows(p, "a default or a member of the new table has a question mark, or a character that the other nodes would get "
+                              "as one. Create the table first, and then fill it", flags);
     }
     if (cascades_into_versions(ws, flags)) {
         return refuse_rows(p, "a foreign key has cascaded into a system-versioned table, and each node would give other times to the "

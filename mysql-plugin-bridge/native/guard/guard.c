@@ -14,6 +14,7 @@
 #include "global_settings.h"
 #include "local_tables.h"
 #include "node_facts.h"
+#include "printed_table.h"
 #include "routine_grants.h"
 #include "rows_elsewhere.h"
 #include "server.h"
@@ -84,29 +85,9 @@ void guard_begin_own_statement(void) {
     }
 }
 
-static bool begins_with_statement(struct bytes events) {
-    struct bytes event = {0};
-    while (binlog_next(&events, &event) && binlog_is_remark(event)) {
-    }
-    return event.length > 0 && binlog_type(event) == BINLOG_QUERY;
-}
-
-void guard_begin_applying(struct bytes events, uint32_t flags) {
-    void *session = guarded_session();
-    if (session) {
-        applier_settings_correct(session);
-    }
-    if (session && !(flags & WSREP_FLAG_ISOLATION) && begins_with_statement(events)) {
-        applier_settings_take_no_defaults(session);
-    }
-}
-
-void guard_end_applying(void) { applier_settings_restore(); }
-
-bool guard_begin_applied_statement(struct bytes events, struct text *adapted) {
-    void *session = guarded_session();
+static bool begin_applied_statement(void *session, struct bytes events, struct text *adapted) {
     struct query_event event;
-    if (!session || !query_event_read(events, &event)) {
+    if (!query_event_read(events, &event)) {
         return false;
     }
     completion_remove_filter(&event);
@@ -116,10 +97,29 @@ bool guard_begin_applied_statement(struct bytes events, struct text *adapted) {
     return completion_reduce(session, &event, adapted);
 }
 
-void guard_end_applied_statement(void) {
-    routine_grants_give(host.provider);
-    global_settings_restore();
-    table_facts_end_change();
+bool guard_begin_applying(struct bytes events, uint32_t flags, struct text *adapted) {
+    void *session = guarded_session();
+    if (!session) {
+        return false;
+    }
+    applier_settings_correct(session);
+    if (flags & WSREP_FLAG_ISOLATION) {
+        return begin_applied_statement(session, events, adapted);
+    }
+    if (!printed_table_is_in(events)) {
+        return false;
+    }
+    applier_settings_take_no_defaults(session);
+    return printed_table_add_as_utf8(events, adapted);
+}
+
+void guard_end_applying(uint32_t flags) {
+    applier_settings_restore();
+    if (flags & WSREP_FLAG_ISOLATION) {
+        routine_grants_give(host.provider);
+        global_settings_restore();
+        table_facts_end_change();
+    }
 }
 
 bool guard_runs_statement(void) {

@@ -30,12 +30,9 @@ bool guard_admits_statement(struct bytes events, const wsrep_key_t *keys, size_t
 bool guard_withdraws_statement(struct bytes events);
 // A client is about to run its statement at that place, as all other nodes do. Neither its timeout nor a KILL so far may stop it.
 void guard_begin_own_statement(void);
-// The calling thread is an applier, and is about to apply a write set, or has done that.
-void guard_begin_applying(struct bytes events, uint32_t flags);
-void guard_end_applying(void);
-// An applier is about to run a statement. False: it takes `events` as they are, and not `adapted`.
-bool guard_begin_applied_statement(struct bytes events, struct text *adapted);
-void guard_end_applied_statement(void);
+// The calling thread is an applier, and is about to apply a write set. False: it takes `events` as they are, and not `adapted`.
+bool guard_begin_applying(struct bytes events, uint32_t flags, struct text *adapted);
+void guard_end_applying(uint32_t flags);
 // Whether the calling thread runs a statement in total order.
 bool guard_runs_statement(void);
 

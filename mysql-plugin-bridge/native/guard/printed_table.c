@@ -3,13 +3,17 @@
 
 #include "printed_table.h"
 
+#include "mariadb/query_event.h"
 #include "server.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
 
+#include <string.h>
+
 // Events of the binary log have these numbers. ORACLE and the other names of products include the three NO_..._OPTIONS.
 enum { MODE_NO_KEY_OPTIONS = 1 << 13, MODE_NO_TABLE_OPTIONS = 1 << 14, MODE_NO_FIELD_OPTIONS = 1 << 15, MODES_OF_OLD_MYSQL = 3 << 16 };
 enum { MODE_ANSI = 1 << 18 };
+enum { FIELD_CHARACTER_SETS = 4, UTF8MB3_GENERAL_CI = 33, UTF8MB4_GENERAL_CI = 45 };
 
 static uint64_t sql_mode_of(void *session) { return *(const uint64_t *)mariadb.session_value(mariadb_variable("sql_mode"), session, NULL); }
 
@@ -29,4 +33,55 @@ bool printed_table_loses_attribute_of(void *session, struct object_name source) 
     return sql_mode_of(session) & MODE_NO_FIELD_OPTIONS && ddl.creates && ddl.selects &&
            catalog_ask(source, "SELECT COUNT(*) FROM information_schema.columns WHERE table_schema = %d AND table_name = %n "
                                "AND extra LIKE '%%on update%%'") > 0;
+}
+
+// Among rows, only this statement and SAVEPOINT travel as text.
+static bool read_definition(struct bytes events, struct query_event *found) {
+    struct bytes rest = events;
+    struct bytes event = {0};
+    while (binlog_next(&rest, &event) && binlog_is_remark(event)) {
+    }
+    const bool is_read = event.length > 0 && binlog_type(event) == BINLOG_QUERY && query_event_read(event, found) &&
+                         statement_begins_with(&found->body, "CREATE ");
+    found->events = events;
+    return is_read;
+}
+
+bool printed_table_is_in(struct bytes events) { return read_definition(events, &(struct query_event){0}); }
+
+bool printed_table_may_lose_characters(struct bytes events) {
+    struct query_event found;
+    if (!read_definition(events, &found)) {
+        return false;
+    }
+    for (struct lexer lexer = lexer_begin(&found.body); lexer_advance(&lexer);) {
+        if (*lexer.token.at == '\'' && !token_is(lexer.before, "COMMENT = ") && memchr(lexer.token.at, '?', lexer.token.length)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_usual_utf8(uint32_t collation) { return collation == UTF8MB3_GENERAL_CI || collation == UTF8MB4_GENERAL_CI; }
+
+bool printed_table_add_as_utf8(struct bytes events, struct text *adapted) {
+    struct query_event found;
+    if (!read_definition(events, &found) ||
+        (is_usual_utf8(found.query.client_charset) && is_usual_utf8(found.query.connection_collation))) {
+        return false;
+    }
+    bool is_ascii = true;
+    for (size_t i = 0; i < found.whole.length; i++) {
+        is_ascii &= !(found.whole.text[i] & 0x80);
+    }
+    if (is_ascii) {
+        return false;
+    }
+    // Of two such fields the server takes the last.
+    struct query_changes changes = {0};
+    const uint16_t collations[] = {UTF8MB4_GENERAL_CI, UTF8MB4_GENERAL_CI, (uint16_t)found.query.server_collation};
+    text_add(&changes.last_settings, &(uint8_t){FIELD_CHARACTER_SETS}, 1);
+    text_add(&changes.last_settings, collations, sizeof collations);
+    text_add(&changes.text, found.whole.text, found.whole.length);
+    return query_event_rewrite(&found, &changes, adapted);
 }

@@ -7,10 +7,18 @@
 #define CARILLON_GUARD_PRINTED_TABLE_H
 
 #include "catalog.h"
+#include "write_set/binlog.h"
 
 // Whether the session's statement names such a part.
 bool printed_table_loses_option(void *session);
 // Whether a column that the statement takes from that table may have one.
 bool printed_table_loses_attribute_of(void *session, struct object_name source);
+// The server prints a question mark for a character such as an emoji. Whether the text in these events has one in a member or a default.
+bool printed_table_may_lose_characters(struct bytes events);
+// For an applier. The text is in UTF-8, but its event names the character set of the client. Adds the events with the right one, unless
+// that makes no difference. False: it has added nothing.
+bool printed_table_add_as_utf8(struct bytes events, struct text *adapted);
+// Whether the events are those of such a statement.
+bool printed_table_is_in(struct bytes events);
 
 #endif

@@ -51,6 +51,7 @@ static const struct {
     {&mariadb.lacks_on_database, SYMBOL_MARIADB_CHECK_ACCESS},
     {&mariadb.definer, SYMBOL_CREATE_DEFAULT_DEFINER},
     {&mariadb.creates_users_safely, SYMBOL_OPT_SAFE_USER_CREATE},
+    {&mariadb.has_temporary_tables, SYMBOL_THD_HAS_TEMPORARY_TABLES},
     {&mariadb.temporary_table, SYMBOL_THD_FIND_TEMPORARY_SHARE},
     {&mariadb.engine, SYMBOL_MARIADB_ENGINE_BY_NAME},
     {&mariadb.lacks_on_routine, SYMBOL_MARIADB_CHECK_ROUTINE_ACCESS},

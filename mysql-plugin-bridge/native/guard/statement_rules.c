@@ -420,6 +420,9 @@ static const char *reason_against(struct subject *subject) {
         return varying_is_in_schedule(subject->text) ? "each node would compute another schedule. Use constants and NOW()"
                                                      : system_time_zones(subject);
     }
+    if (runs(subject, "create_view ") && hidden_calls_use_temporary_table(subject->text, subject->proposal->event->query.database)) {
+        return "a function of the view uses a temporary table, so only this node would reject the view. Drop that table first";
+    }
     if (runs(subject, "create_view ")) {
         choose_first(subject, statement_add_objects);
         return definers_view_loses_attribute(subject->proposal->session, (struct object_name){subject->database, subject->name})

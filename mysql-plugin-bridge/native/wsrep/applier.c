@@ -85,19 +85,15 @@ static bool hand_to_server(struct provider *p, const struct event *event, uint32
     meta.gtid.seqno = event->seqno;
     wsrep_buf_t data = {.ptr = event->data_length ? event->data : NULL, .len = event->data_length};
     struct text adapted = {0};
-    guard_begin_applying((struct bytes){data.ptr, data.len}, flags);
-    if (flags & WSREP_FLAG_ISOLATION && guard_begin_applied_statement((struct bytes){data.ptr, data.len}, &adapted)) {
+    if (guard_begin_applying((struct bytes){data.ptr, data.len}, flags, &adapted)) {
         data = (wsrep_buf_t){adapted.at, adapted.length};
     }
     atomic_store_explicit(&applier.seqno, remote.seqno, memory_order_relaxed);
     const int64_t began = now_ns();
     wsrep_bool_t is_to_exit = false;
     const wsrep_cb_status_t result = p->args.apply_cb(recv_ctx, &handle, flags, &data, &meta, &is_to_exit);
-    guard_end_applying();
-    if (flags & WSREP_FLAG_ISOLATION) {
-        guard_end_applied_statement();
-        text_free(&adapted);
-    }
+    guard_end_applying(flags);
+    text_free(&adapted);
     // The server decides that anew with each commit, and after a write set without one repeats its last answer.
     applier.exits_asked += is_to_exit && (!applier.exits_asked || (event->certified && remote.outcome != BATCH_ROLLED_BACK));
     atomic_store_explicit(&applier.seqno, WSREP_SEQNO_UNDEFINED, memory_order_relaxed);
