@@ -27,13 +27,13 @@ LEFT_OUT = {reason: re.compile(pattern, re.DOTALL) for reason, pattern in {
     'lets events write while the judge compares':
         r'\bevent_scheduler\s*:?=',
     'locks the judge out':
-        r'^(drop\s+user|rename\s+user|alter\s+user|revoke|set\s+password|grant)\b.*\broot\b|^drop\s+(database|schema)\s+mysql\b'
-        r'|^drop\s+view\s+user\b'
+        r'^(drop\s+user|rename\s+user|alter\s+user|revoke|set\s+password|grant)\b.*\b(root|mariadb.sys)\b'
+        r'|^drop\s+(database|schema)\s+mysql\b|^drop\s+view\s+user\b'
         r'|^(delete\s+from|update|truncate|drop|rename|alter)\s+(table\s+)?(mysql\.)?(user|global_priv)\b'
         r'(?!.*\bwhere\s+user\s*(=|like)\s*.(?!root))'
         r'|^drop\s+(table|view)\b.*\bmysql\.(plugin|proc|func|event|servers|roles_mapping|user|db|\w+_priv)\b'
         r'|\bmax_(user_)?connections\s*='
-        r'|^(rename|alter)\s+table\s+mysql\.(db|proc|\w+_priv|roles_mapping)\b|geometrycolumn\(.., .mysql.',
+        r'|^(rename|alter)\s+table\s+mysql\.(db|proc|event|\w+_priv|roles_mapping)\b|geometrycolumn\(.., .mysql.',
     'can hang any MySQL that has GTIDs':
         r'^flush\s+tables?\s+.+\s(for\s+export|with\s+read\s+lock)',
     'changes tens of thousands of rows without a key, for each of which an applier of MariaDB reads the table':

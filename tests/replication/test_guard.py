@@ -136,7 +136,7 @@ WORKING = {
     'meaning of utf8': ("set old_mode = ''; create table t (id int primary key, c text charset utf8); select character_set_name from "
                         "information_schema.columns where table_schema = 'shop' and column_name = 'c'", 'utf8mb4'),
     'row found by a steady value': (f"{KEYLESS}; alter table t add d date, add v text as (concat(week(d, 3), date_format(d, '%m'))); "
-                                   "set time_zone = '+13:00'; update t set id = 2; select max(id) from t", 2),
+                                    "set time_zone = '+13:00'; update t set id = 2; select max(id) from t", 2),
     'new name of a temporary table': (f'{ROWS}; create temporary table u like t; rename table u to v; select count(*) from t', 2),
     'loadable function': ("create function sphinx_snippets returns string soname 'ha_sphinx.so'; drop function if exists missing; "
                           'drop function sphinx_snippets; select count(*) from mysql.func', 0),
