@@ -16,6 +16,9 @@
 #include "table_facts.h"
 #include "write_rules.h"
 
+#include <string.h>
+#include <strings.h>
+
 // Scripts may set binlog_format by these numbers, so no release of the server can change them.
 enum { FORMAT_STATEMENT = 1, FORMAT_ROW = 2 };
 enum { COMMAND_QUERY = 3 };
@@ -154,6 +157,19 @@ static void refuse_drop_of_hidden_trigger(struct provider *p, void *session, con
     text_free(&table);
 }
 
+// Nearly all statements are of this kind, so their text is not cut into words. Their table locks are judged all the same.
+static bool needs_no_rule(void *session) {
+    static const char *const beginnings[] = {"SELECT", "UPDATE", "INSERT", "DELETE", "COMMIT", "BEGIN"};
+    const struct server_string *text = mariadb.text(session);
+    for (size_t i = 0; i < sizeof beginnings / sizeof *beginnings; i++) {
+        if (text->length >= strlen(beginnings[i]) && strncasecmp(text->at, beginnings[i], strlen(beginnings[i])) == 0) {
+            return !mariadb.options(session, OPTION_TABLE_LOCK | OPTION_NO_FOREIGN_KEY_CHECKS) &&
+                   client_statement_is_in_row_format(session);
+        }
+    }
+    return false;
+}
+
 void client_statement_begin(struct provider *p, void *session) {
     // The text of a stored program's statement cannot lie where that of its caller does.
     const bool is_within = outermost.session == session && outermost.text.at != mariadb.text(session)->at;
@@ -165,6 +181,9 @@ void client_statement_begin(struct provider *p, void *session) {
     outermost.open++;
     client_statement_check_uniqueness(session);
     if (!mariadb.replicates(session) || mariadb.is_replica(session)) { // a replica logs a statement only when it has run
+        return;
+    }
+    if (begins && needs_no_rule(session)) {
         return;
     }
     const struct statement statement = mariadb_statement(session);

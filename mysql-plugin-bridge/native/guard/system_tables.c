@@ -22,8 +22,7 @@ static _Atomic bool has_set_flag;
 void system_tables_keep_own_state(const struct provider *p, void *session, const struct statement *statement) {
     static const char nothing[] = "DO 0";
     const char *database = mariadb.database(session)->at;
-    const bool is_as_in_dump = database && strcmp(database, "mysql") == 0 &&
-                               mariadb.options(session, OPTIONS_WITHOUT_KEY_CHECKS) == OPTIONS_WITHOUT_KEY_CHECKS;
+    const bool is_as_in_dump = database && strcmp(database, "mysql") == 0 && mariadb.options(session, OPTION_NO_FOREIGN_KEY_CHECKS);
     if (!is_as_in_dump || !statement_begins_with(statement, "DROP CREATE LOCK ALTER INSERT REPLACE ")) {
         return;
     }
