@@ -119,7 +119,9 @@ static bool is_engines_commit_error(const struct general_event *event) {
 
 static void on_general(const struct guard_host *host, void *session, const struct general_event *event) {
     if (announces(event, "Query") && mariadb.is_local(session)) {
-        client_statement_begin(host->provider, session);
+        if (client_statement_begin(host->provider, session)) {
+            write_rules_look_again(host->provider, session);
+        }
     } else if (announces(event, "Execute")) {
         client_statement_check_uniqueness(session);
         if (mariadb_runs(session, "create_table ") && mariadb.replicates(session)) {

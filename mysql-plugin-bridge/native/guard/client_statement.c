@@ -6,15 +6,12 @@
 #include "created_table.h"
 #include "current_database.h"
 #include "local_tables.h"
-#include "mariadb/server_locks.h"
 #include "server.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
-#include "sql/written_tables.h"
 #include "strict.h"
 #include "system_tables.h"
 #include "table_facts.h"
-#include "write_rules.h"
 
 #include <string.h>
 #include <strings.h>
@@ -122,23 +119,6 @@ static void refuse_write_within_creation(struct provider *p, void *session, cons
     }
 }
 
-// The tables were locked before this statement: by LOCK TABLES, or with the statement that has called this trigger or function. So the
-// rules that depend on the statement or on the session's settings must look again.
-static void judge_write_without_lock(struct provider *p, void *session, const struct statement *statement) {
-    const bool replaces = statement_begins_with(statement, "REPLACE ") || statement_has_pair(statement, "DUPLICATE ", "KEY ");
-    struct text names = {0};
-    written_tables_add(statement, current_database_of(session), &names);
-    for (struct object_name table = {0}; names_next(&names, &table.database, &table.name);) {
-        if (server_holds_any_table_lock(table.database, table.name)) {
-            write_rules_look_again(p, session, table, replaces);
-        }
-    }
-    text_free(&names);
-    if (statement_begins_with(statement, "ALTER ") && statement_has_pair(statement, "DISCARD IMPORT ", "TABLESPACE ")) {
-        write_rules_refuse_tablespace(p, session);
-    }
-}
-
 // The server takes the trigger for one of the temporary table, and sends nothing. It then drops the trigger of the other table.
 static void refuse_drop_of_hidden_trigger(struct provider *p, void *session, const struct statement *statement) {
     if (!statement_begins_with(statement, "DROP ") || !statement_is_about(statement, "TRIGGER ")) {
@@ -170,7 +150,7 @@ static bool needs_no_rule(void *session) {
     return false;
 }
 
-void client_statement_begin(struct provider *p, void *session) {
+bool client_statement_begin(struct provider *p, void *session) {
     // The text of a stored program's statement cannot lie where that of its caller does.
     const bool is_within = outermost.session == session && outermost.text.at != mariadb.text(session)->at;
     const bool begins = !is_within && mariadb.protocol_command(session) == COMMAND_QUERY;
@@ -181,19 +161,16 @@ void client_statement_begin(struct provider *p, void *session) {
     outermost.open++;
     client_statement_check_uniqueness(session);
     if (!mariadb.replicates(session) || mariadb.is_replica(session)) { // a replica logs a statement only when it has run
-        return;
+        return false;
     }
     if (begins && needs_no_rule(session)) {
-        return;
+        return false;
     }
     const struct statement statement = mariadb_statement(session);
     refuse_replacement(p, session, &statement);
     refuse_unchecked_load(p, session, &statement);
     refuse_write_within_creation(p, session, &statement);
     refuse_drop_of_hidden_trigger(p, session, &statement);
-    if (!begins || mariadb.options(session, OPTION_TABLE_LOCK)) {
-        judge_write_without_lock(p, session, &statement);
-    }
     if (begins && statement_begins_with(&statement, "CREATE ALTER ") && current_database_is_stale(session)) {
         current_database_refresh(session);
     }
@@ -203,6 +180,7 @@ void client_statement_begin(struct provider *p, void *session) {
     if (begins && p->options.strictness != STRICTNESS_OFF) {
         system_tables_keep_own_state(p, session, &statement);
     }
+    return !begins || mariadb.options(session, OPTION_TABLE_LOCK);
 }
 
 void client_statement_look_ahead(struct provider *p, void *session, bool has_succeeded) {

@@ -11,8 +11,9 @@ struct provider;
 
 // False: the server lacks a variable.
 bool client_statement_prepare(void);
-// The server calls these two also for each statement of a stored program. The second one is false for those.
-void client_statement_begin(struct provider *p, void *session);
+// The server calls these two also for each statement of a stored program. The second one is false for those. The first one is true if
+// the statement replicates, and its tables were locked before it: by LOCK TABLES or for the caller of a trigger or function.
+bool client_statement_begin(struct provider *p, void *session);
 bool client_statement_end(void *session);
 // Whether the session runs the text that its client has sent, and no prepared statement or stored program.
 bool client_statement_is_outermost(void *session);

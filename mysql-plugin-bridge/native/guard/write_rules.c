@@ -6,10 +6,12 @@
 #include "base/suspects.h"
 #include "client_statement.h"
 #include "local_tables.h"
+#include "mariadb/server_locks.h"
 #include "printed_table.h"
 #include "server.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
+#include "sql/written_tables.h"
 #include "strict.h"
 #include "system_tables.h"
 #include "table_facts.h"
@@ -130,7 +132,7 @@ static const char *reason_against_local_time(void *session, struct object_name t
     return replaces ? KEEPS_OLD_VALUE : NULL;
 }
 
-void write_rules_refuse_tablespace(struct provider *p, void *session) {
+static void refuse_tablespace(struct provider *p, void *session) {
     strict_allows_write(p, session, "only this node would discard or import the tablespace. Load the rows by SQL, or do it on each node "
                         "with wsrep_on=OFF");
 }
@@ -145,7 +147,7 @@ static void refuse_setting(struct provider *p, void *session, struct object_name
                         "session that value", table.database, table.name, setting);
 }
 
-void write_rules_look_again(struct provider *p, void *session, struct object_name table, bool replaces) {
+static void look_again(struct provider *p, void *session, struct object_name table, bool replaces) {
     if (p->options.strictness == STRICTNESS_OFF || table_facts_of(table).engine != ENGINE_INNODB) {
         return;
     }
@@ -158,6 +160,23 @@ void write_rules_look_again(struct provider *p, void *session, struct object_nam
         refuse_setting(p, session, table, setting);
     } else if (replaces && table_facts_dependence(table) & STORES_LOCAL_TIME) {
         strict_allows_write(p, session, STORES_ZONE KEEPS_OLD_VALUE, table.database, table.name);
+    }
+}
+
+void write_rules_look_again(struct provider *p, void *session) {
+    const struct statement statement = mariadb_statement(session);
+    const bool replaces = statement_begins_with(&statement, "REPLACE ") || statement_has_pair(&statement, "DUPLICATE ", "KEY ");
+    const char *current = mariadb.database(session)->at;
+    struct text names = {0};
+    written_tables_add(&statement, current ? current : "", &names);
+    for (struct object_name table = {0}; names_next(&names, &table.database, &table.name);) {
+        if (server_holds_any_table_lock(table.database, table.name)) {
+            look_again(p, session, table, replaces);
+        }
+    }
+    text_free(&names);
+    if (statement_begins_with(&statement, "ALTER ") && statement_has_pair(&statement, "DISCARD IMPORT ", "TABLESPACE ")) {
+        refuse_tablespace(p, session);
     }
 }
 
@@ -198,7 +217,7 @@ static void write_innodb(struct provider *p, void *session, struct object_name t
         strict_allows_write(p, session, "binlog_do_db or binlog_ignore_db keeps the rows of %s.%s from the other nodes. Remove the filter, "
                             "or name the table in carillon.local_tables", table.database, table.name);
     } else if (mariadb.moves_tablespace(session)) {
-        write_rules_refuse_tablespace(p, session);
+        refuse_tablespace(p, session);
     } else if (differing) {
         refuse_differing(p, session, table, differing);
     } else if (setting) {

@@ -22,9 +22,8 @@ bool write_rules_prepare(void);
 void write_rules_lock(struct provider *p, void *session, struct object_name table, bool is_for_writing);
 // The thread's statement has ended.
 void write_rules_close_spoiled_tables(void);
-// A statement is about to write a table that the session has locked earlier. `replaces`: by REPLACE or ON DUPLICATE KEY UPDATE.
-void write_rules_look_again(struct provider *p, void *session, struct object_name table, bool replaces);
-void write_rules_refuse_tablespace(struct provider *p, void *session);
+// The session's statement begins, and will get no lock of its own. The rules that depend on its text or on settings must look again.
+void write_rules_look_again(struct provider *p, void *session);
 // Whether some applier has another time zone or precision than the session.
 bool write_rules_is_unlike(void *session, enum common_global global);
 

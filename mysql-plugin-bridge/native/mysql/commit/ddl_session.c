@@ -56,8 +56,8 @@ bool ddl_session_add_table_globals(THD *thread, struct text *fields) {
     }
     if (*noted & ROW_FORMAT_BITS) {
         annotation_add(fields, GLOBALS_PREFIX "innodb_default_row_format", row_formats[*noted & ROW_FORMAT_BITS]);
+        annotation_add_number(fields, GLOBALS_PREFIX "innodb_file_per_table", !!(*noted & HAS_FILE_PER_TABLE));
     }
-    annotation_add_number(fields, GLOBALS_PREFIX "innodb_file_per_table", !!(*noted & HAS_FILE_PER_TABLE));
     *noted = 0;
     return errand_select(on_stopword_table, fields, "SELECT @@innodb_ft_server_stopword_table", NULL);
 }
