@@ -44,6 +44,7 @@ def conflict(group: Group) -> str:
         run(second, 'set @kept = 7', 'create temporary table own (id int)', 'insert into own values (1)', 'begin', 'update t set v = 2')
         run(first, 'update t set v = 1')
         require(error_of(lambda: run(second, 'commit'))[0] == DEADLOCK, 'the second commit got no 1213')
+        group.drained(2)  # the session itself waits at most a second for the winner
         require(run(second, 'select @kept, (select count(*) from own), (select v from t)') == ((7, 1, 1),), 'the session is not as it was')
     group.require_equal('g')
     group.require_same_gtids()
