@@ -47,7 +47,10 @@ static bool read_definition(struct bytes events, struct query_event *found) {
     return is_read;
 }
 
-bool printed_table_is_in(struct bytes events) { return read_definition(events, &(struct query_event){0}); }
+bool printed_table_is_in(struct bytes events) {
+    struct query_event found; // not cleared: it has a kilobyte, and appliers ask this of every write set
+    return read_definition(events, &found);
+}
 
 bool printed_table_may_lose_characters(struct bytes events) {
     struct query_event found;
