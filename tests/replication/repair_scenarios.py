@@ -164,10 +164,10 @@ class RepairScenarios:
         assert repair.differences_of_dumps(nodes, 'shop') == []
         assert nodes.sql(3, 'select name from shop.stock where id = 1') == (('right',),)
 
-    @pytest.mark.parametrize(('seeds', 'each', 'with_snapshot'), [
-        pytest.param(range(1, 2), 20, False, marks=pytest.mark.full), pytest.param(range(2, 12), 100, False, marks=pytest.mark.long),
-        pytest.param(range(12, 22), 100, True, marks=pytest.mark.long)], ids=str)
-    def test_planted_differences_are_repaired_while_clients_write(self, nodes, seeds, each, with_snapshot):
+    @pytest.mark.parametrize(('seed', 'each', 'with_snapshot'), [
+        pytest.param(1, 20, False, marks=pytest.mark.full),
+        *(pytest.param(seed, 100, seed >= 12, marks=pytest.mark.long) for seed in range(2, 22))])
+    def test_planted_differences_are_repaired_while_clients_write(self, nodes, seed, each, with_snapshot):
         restart = partial(self.restart, nodes) if with_snapshot else None
         with no_lost_write(nodes, [1, 2] if with_snapshot else [1, 2, 3]):
-            assert [error for seed in seeds for error in errors_of_repair(nodes, seed, each, restart)] == []
+            assert errors_of_repair(nodes, seed, each, restart) == []
