@@ -355,6 +355,27 @@ def test_kill_does_not_stop_a_statement_that_the_other_nodes_have_run(nodes):
     assert answers(nodes, 'select sum(c) from t') == [((15,),)] * 3
 
 
+def break_trigger(nodes, node):
+    """Parsing the long trigger takes far more time than the statement that opens its table is given."""
+    with session(nodes, node) as run:
+        run('set wsrep_sync_wait = 15; select 1 from t; flush local tables; set wsrep_sync_wait = 0')
+        assert error_of(run, 'set statement max_statement_time = 0.02 for insert into t values (3, 3)')[0] == 1969
+
+
+@pytest.mark.full
+def test_session_that_is_stopped_while_it_opens_a_table_leaves_no_broken_trigger(nodes):
+    with session(nodes) as run:
+        run(f'{ROWS}; create trigger z before insert on t for each row set new.n = 7 in ({"1, " * 1_000_000} 7)')
+        break_trigger(nodes, 1)
+        assert 'has an error in its body' in error_of(run, 'insert into t values (3, 3)')[1]
+        run('insert into t values (3, 3)')
+        for node in nodes.nodes:
+            break_trigger(nodes, node)
+        run('create trigger y before insert on t for each row set new.n = new.n + 1; insert into t values (4, 4)')
+    assert answers(nodes, 'select n from t where id > 2') == [((1,), (2,))] * 3
+    assert answers(nodes, 'select count(*) from information_schema.triggers where trigger_schema = database()') == [((2,),)] * 3
+
+
 @pytest.mark.full
 def test_row_that_is_ordered_just_before_a_random_default_withdraws_the_statement(nodes):
     with session(nodes) as run, ThreadPoolExecutor(1) as thread, option(nodes, 'repl.causal_read_timeout', '0.1', '30'):

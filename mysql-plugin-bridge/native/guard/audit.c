@@ -6,6 +6,7 @@
 #include "applier_settings.h"
 #include "base/protections.h"
 #include "base/symbols.h"
+#include "broken_triggers.h"
 #include "client_statement.h"
 #include "created_table.h"
 #include "global_settings.h"
@@ -90,6 +91,7 @@ static void on_table(const struct guard_host *host, void *session, const struct 
     }
     const struct object_name table = {tail->database.at, tail->name.at};
     if (event->kind == TABLE_LOCK) {
+        broken_triggers_note_lock();
         if (mariadb.is_local(session)) {
             write_rules_lock(host->provider, session, table, !tail->is_only_read);
         } else if (mariadb.is_applier(session)) { // also one that the server makes for a streaming transaction or a replay
@@ -138,6 +140,7 @@ static void on_general(const struct guard_host *host, void *session, const struc
         if (!event->error && mariadb_runs(session, "set_option ") && mariadb.is_local(session)) {
             global_settings_follow_set(session);
         }
+        broken_triggers_end_statement(event->error);
         table_facts_end_change();
         system_tables_look_for_unlock(session, false);
         if (client_statement_end(session)) {

@@ -6,6 +6,7 @@
 #include "applier_settings.h"
 #include "audit.h"
 #include "base/protections.h"
+#include "broken_triggers.h"
 #include "commit_rules.h"
 #include "common_globals.h"
 #include "completion.h"
@@ -82,6 +83,8 @@ void guard_begin_own_statement(void) {
     if (session) {
         statement_timer_stop(session);
         mariadb.forget_kill(session);
+        const struct statement statement = mariadb_statement(session);
+        broken_triggers_begin_ddl(&statement);
     }
 }
 
@@ -90,6 +93,7 @@ static bool begin_applied_statement(void *session, struct bytes events, struct t
     if (!query_event_read(events, &event)) {
         return false;
     }
+    broken_triggers_begin_ddl(&event.body);
     completion_remove_filter(&event);
     global_settings_adopt(&event);
     applier_settings_take_notes(session, &event);
