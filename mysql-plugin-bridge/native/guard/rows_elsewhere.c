@@ -5,6 +5,7 @@
 
 #include "base/park.h"
 #include "base/provider.h"
+#include "mariadb/local_query.h"
 #include "node_facts.h"
 #include "notes.h"
 #include "table_facts.h"
@@ -66,10 +67,14 @@ void rows_elsewhere_add_facts(struct text *facts) {
     pthread_mutex_unlock(&lock);
     struct text questions = {0};
     node_facts_add_values(ASKS, &questions);
-    for (size_t at = 0; !questions.failed && at < questions.length; at += strlen(questions.at + at) + 1) {
-        if (is_empty_here(questions.at + at)) {
-            text_format(facts, " " ANSWERS "=%s", questions.at + at);
+    // The caller reports the server's health, so it must not wait behind a slow query. The next report has the answers then.
+    if (questions.length > 0 && !questions.failed && local_query_try_to_reserve()) {
+        for (size_t at = 0; at < questions.length; at += strlen(questions.at + at) + 1) {
+            if (is_empty_here(questions.at + at)) {
+                text_format(facts, " " ANSWERS "=%s", questions.at + at);
+            }
         }
+        local_query_release();
     }
     text_free(&questions);
 }

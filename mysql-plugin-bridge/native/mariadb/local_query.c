@@ -28,7 +28,7 @@ static struct {
 static pthread_once_t looked_for = PTHREAD_ONCE_INIT;
 static bool is_found;
 // All such sessions have the number 0. Two at once would give their temporary files the same names, and the server would crash.
-static pthread_mutex_t one_at_a_time = PTHREAD_MUTEX_INITIALIZER;
+static pthread_mutex_t one_at_a_time = PTHREAD_RECURSIVE_MUTEX_INITIALIZER_NP;
 
 static _Thread_local bool runs_here;
 
@@ -87,6 +87,10 @@ static void *run(void *call) {
     }
     return NULL;
 }
+
+bool local_query_try_to_reserve(void) { return pthread_mutex_trylock(&one_at_a_time) == 0; }
+
+void local_query_release(void) { pthread_mutex_unlock(&one_at_a_time); }
 
 // In a client's thread the server would take that client's session, which is in the midst of its commit.
 bool local_query_after(const char *first, const char *query, struct text *answer) {

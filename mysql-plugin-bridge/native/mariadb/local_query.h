@@ -15,6 +15,9 @@ bool local_query_is_possible(void);
 // Runs the statement `first`, unless it is NULL. Adds the first field of the first row, if there is one. False: `answer` has the error.
 bool local_query_after(const char *first, const char *query, struct text *answer);
 static inline bool local_query(const char *query, struct text *answer) { return local_query_after(NULL, query, answer); }
+// Queries run one at a time. After true, those of the calling thread wait for no other until it calls local_query_release.
+bool local_query_try_to_reserve(void);
+void local_query_release(void);
 // Whether the server calls the provider from within such a query.
 bool local_query_runs_here(void);
 
