@@ -355,6 +355,20 @@ def test_kill_does_not_stop_a_statement_that_the_other_nodes_have_run(nodes):
     assert answers(nodes, 'select sum(c) from t') == [((15,),)] * 3
 
 
+@pytest.mark.full
+@pytest.mark.parametrize('origin', [1, 2])
+def test_ddl_is_not_the_victim_of_a_deadlock_with_lock_tables(nodes, origin):
+    """LOCK TABLES has a weak lock, and waits behind a writer for a stronger one. DDL then waits for the weak lock."""
+    waiting = "select 1 from information_schema.processlist where info = 'lock tables t read' and state like 'Waiting%'"
+    with session(nodes) as write, session(nodes) as lock, ThreadPoolExecutor(1) as thread:
+        write(f'{ROWS}; begin; insert into t values (3, 3)')
+        locked = thread.submit(error_of, lock, 'lock tables t read')
+        until(lambda: nodes.sql(1, waiting), 'LOCK TABLES waits')
+        nodes.sql(origin, 'drop table shop.t')
+        assert locked.result()[0] == 1146
+    assert answers(nodes, 'show tables') == [()] * 3
+
+
 def break_trigger(nodes, node):
     """Parsing the long trigger takes far more time than the statement that opens its table is given."""
     with session(nodes, node) as run:

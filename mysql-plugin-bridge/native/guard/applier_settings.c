@@ -5,6 +5,7 @@
 
 #include "common_globals.h"
 #include "completion.h"
+#include "deadlock_weight.h"
 #include "notes.h"
 #include "server.h"
 #include "sql/statement.h"
@@ -46,6 +47,7 @@ void applier_settings_correct(void *session) {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, find_variables);
     statement_timer_disable(session);
+    deadlock_weight_raise(session);
     if (variables.metadata_lock_timeout && variables.row_lock_timeout) {
         raise_to(mariadb.session_value(variables.metadata_lock_timeout, session, NULL), METADATA_LOCK_SECONDS);
         raise_to(mariadb.plugin_value(variables.row_lock_timeout, session, SCOPE_SESSION), ROW_LOCK_SECONDS);

@@ -10,6 +10,7 @@
 #include "commit_rules.h"
 #include "common_globals.h"
 #include "completion.h"
+#include "deadlock_weight.h"
 #include "definers.h"
 #include "empty_table.h"
 #include "global_settings.h"
@@ -83,8 +84,16 @@ void guard_begin_own_statement(void) {
     if (session) {
         statement_timer_stop(session);
         mariadb.forget_kill(session);
+        deadlock_weight_raise(session);
         const struct statement statement = mariadb_statement(session);
         broken_triggers_begin_ddl(&statement);
+    }
+}
+
+void guard_end_own_statement(void) {
+    void *session = guarded_session();
+    if (session) {
+        deadlock_weight_reset(session);
     }
 }
 

@@ -30,6 +30,7 @@ bool guard_admits_statement(struct bytes events, const wsrep_key_t *keys, size_t
 bool guard_withdraws_statement(struct bytes events);
 // A client is about to run its statement at that place, as all other nodes do. Neither its timeout nor a KILL so far may stop it.
 void guard_begin_own_statement(void);
+void guard_end_own_statement(void);
 // The calling thread is an applier, and is about to apply a write set. False: it takes `events` as they are, and not `adapted`.
 bool guard_begin_applying(struct bytes events, uint32_t flags, struct text *adapted);
 void guard_end_applying(uint32_t flags);

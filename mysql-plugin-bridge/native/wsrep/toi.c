@@ -157,6 +157,7 @@ wsrep_status_t provider_to_execute_end(wsrep_t *w, wsrep_conn_id_t connection, c
     if (error_given(error)) {
         vote(p, seqno, error->ptr, error->len);
     }
+    guard_end_own_statement();
     long_ddl_end(p, seqno);
     trx_leave_order(p, toi->trx);
     trx_release(p, toi->trx);
