@@ -99,6 +99,8 @@ DEFINITIONS = (
     "<TIMESTAMP DEFAULT '2024-01-02 00:30:00'|DATETIME(6) DEFAULT NOW(6)|CHAR(36) DEFAULT UUID()|INT DEFAULT @@port|TEXT CHARSET utf8>",
     'mariadb: LOCK TABLES {t} <READ|WRITE>; <CREATE TABLE copy (id INT PRIMARY KEY)|ALTER TABLE <{t}|{u}> ADD extra INT|TRUNCATE TABLE {u}'
     '|DROP TABLE IF EXISTS copy|CREATE USER bob|RENAME TABLE {t} TO copy|ANALYZE TABLE {t}>; UNLOCK TABLES',
+    'mariadb: <ALTER TABLE {t} <NOWAIT|WAIT 0> <ADD extra INT|DROP extra>|TRUNCATE {t} NOWAIT|DROP INDEX by_n ON {t} NOWAIT'
+    '|SET STATEMENT lock_wait_timeout = 0 FOR CREATE INDEX by_n ON {t} (n)>',
     'mariadb: RENAME TABLE <scratch TO kept, kept TO scratch|scratch TO kept, {t} TO scratch, scratch TO {t}>',
     'mariadb: <CREATE SEQUENCE IF NOT EXISTS s NOCACHE INCREMENT BY 0|DROP SEQUENCE IF EXISTS s>',
     "mysql9: <CREATE LIBRARY <|IF NOT EXISTS >l LANGUAGE JAVASCRIPT AS <$$ export const a = \"it's\" $$|'é'>|DROP LIBRARY <|IF EXISTS >l"

@@ -51,6 +51,8 @@ REFUSALS = {
                               'lock tables p write; alter table p exchange partition p0 with table t', 'UNLOCK TABLES'),
     'temporary table in a swap': (f'{ROWS}; create temporary table u like t; rename table t to old, u to t', 'ALTER TABLE'),
     'temporary table that hides one': (f'{ROWS}; create temporary table t (id int); rename table t to u', 'ALTER TABLE'),
+    'variable in a setting': (f'{ROWS}; set @w = 5; set statement lock_wait_timeout = @w for drop table t', 'into its text'),
+    'role of a session that only reads': ('set session transaction read only; create role readers', 'READ WRITE'),
     'account under a lock': (f'{ROWS}; lock tables t write; create user bob', 'UNLOCK TABLES'),
     'replacement': (f'{ROWS}; create or replace table t (primary key (n)) select 1 n union all select 1', 'DROP TABLE first'),
     'partitions with rows': ('create table p (primary key (id)) partition by hash (id) partitions 2 select 1 id', 'then fill it'),
@@ -367,6 +369,48 @@ def test_ddl_is_not_the_victim_of_a_deadlock_with_lock_tables(nodes, origin):
         nodes.sql(origin, 'drop table shop.t')
         assert locked.result()[0] == 1146
     assert answers(nodes, 'show tables') == [()] * 3
+
+
+@pytest.mark.full
+@pytest.mark.parametrize('ddl', ['alter table t nowait add key (n)', 'create index n on t (n) wait 0',
+                                 'set statement lock_wait_timeout = 0 for alter table t add key (n)'])
+def test_own_timeout_of_ddl_does_not_fail_it_on_other_nodes(nodes, ddl):
+    with session(nodes) as run, session(nodes, 2) as read:
+        run(ROWS)
+        read('set wsrep_sync_wait = 15; begin; select * from t')
+        assert run(f'set innodb_lock_wait_timeout = 3; {ddl}; select @@innodb_lock_wait_timeout') == ((3,),)
+        assert answers(nodes, 'select count(*) from t force index (n)') == [((2,),)] * 3
+
+
+@pytest.mark.full
+def test_read_only_node_lets_no_account_change_the_others(nodes):
+    nodes.sql(1, *APP.split('; '), 'set global read_only = on')
+    try:
+        with session(nodes, user='app') as run:
+            for statement in ('create procedure p() do 1', "set password = password('x')"):
+                assert 'read_only=ON' in error_of(run, statement)[1]
+        nodes.sql(1, 'create procedure shop.q() do 1')
+    finally:
+        nodes.sql(1, 'set global read_only = off')
+    assert answers(nodes, "select name from mysql.proc where db = 'shop'") == [(('q',),)] * 3
+
+
+def await_long_wait(nodes, node):
+    """The server looks for a session's client after each second of its wait for a metadata lock."""
+    query = "select 1 from information_schema.processlist where state like 'Waiting for table metadata%' and time_ms > 2500"
+    until(lambda: nodes.sql(node, 'set wsrep_sync_wait = 0', query), 'a session waits for the lock')
+
+
+@pytest.mark.full
+def test_ddl_outlasts_its_client_and_a_kill_of_its_account(nodes):
+    nodes.sql(1, *APP.split('; '))
+    with session(nodes) as lock:
+        lock(f'{ROWS}; lock tables t read')
+        with pymysql.connect(unix_socket=nodes.socket(1), user='app', read_timeout=0.5) as impatient:
+            assert error_of(impatient.query, 'alter table shop.t add c int default 5')[0] == 2013
+        await_long_wait(nodes, 1)
+        assert 'by their ids' in error_of(lock, 'kill user app')[1]
+    assert answers(nodes, 'select sum(c) from t') == [((10,),)] * 3
 
 
 def break_trigger(nodes, node):

@@ -6,6 +6,7 @@
 #include "common_globals.h"
 #include "completion.h"
 #include "deadlock_weight.h"
+#include "lock_timeouts.h"
 #include "notes.h"
 #include "server.h"
 #include "sql/statement.h"
@@ -15,9 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-// The server's defaults.
-enum { METADATA_LOCK_SECONDS = 86400, ROW_LOCK_SECONDS = 50, FIRST_KEY_ID = 1 };
-enum { OVERRIDES_MAX = 8 };
+enum { FIRST_KEY_ID = 1, OVERRIDES_MAX = 8 };
 
 #define STOPWORD_TABLE "innodb_ft_user_stopword_table"
 #define WITH_CHARACTER_SETS                                                                                                                \

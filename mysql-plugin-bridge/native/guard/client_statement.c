@@ -6,6 +6,7 @@
 #include "created_table.h"
 #include "current_database.h"
 #include "local_tables.h"
+#include "own_statement.h"
 #include "server.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
@@ -137,6 +138,13 @@ static void refuse_drop_of_hidden_trigger(struct provider *p, void *session, con
     text_free(&table);
 }
 
+// The server refuses only the other forms of KILL for a statement that all nodes run.
+static void refuse_kill_of_account(struct provider *p, void *session, const struct statement *statement) {
+    if (own_statement_is_running() && statement_begins_with(statement, "KILL ") && statement_has(statement, "USER ")) {
+        strict_allows_write(p, session, "KILL USER could stop running DDL on this node alone. Kill the account's sessions by their ids");
+    }
+}
+
 // Nearly all statements are of this kind, so their text is not cut into words. Their table locks are judged all the same.
 static bool needs_no_rule(void *session) {
     static const char *const beginnings[] = {"SELECT", "UPDATE", "INSERT", "DELETE", "COMMIT", "BEGIN"};
@@ -171,6 +179,7 @@ bool client_statement_begin(struct provider *p, void *session) {
     refuse_unchecked_load(p, session, &statement);
     refuse_write_within_creation(p, session, &statement);
     refuse_drop_of_hidden_trigger(p, session, &statement);
+    refuse_kill_of_account(p, session, &statement);
     if (begins && statement_begins_with(&statement, "CREATE ALTER ") && current_database_is_stale(session)) {
         current_database_refresh(session);
     }

@@ -4,6 +4,7 @@
 #include "completion.h"
 
 #include "catalog.h"
+#include "lock_timeouts.h"
 #include "server.h"
 #include "sql/statement.h"
 
@@ -108,7 +109,7 @@ bool completion_add(void *session, const struct query_event *found, const struct
         text_format(&changes.text, NOTES "%s */", notes->at);
     }
     text_format(&changes.text, "%s", changes.text.length ? " FOR " : "");
-    text_add(&changes.text, found->whole.text, found->whole.length);
+    lock_timeouts_add_without(&found->whole, &changes.text);
     if (!*found->query.user && mariadb_runs(session, ON_ACCOUNTS) && statement_has(&found->body, "CURRENT_USER ")) {
         add_invoker(session, &changes.first_settings);
     }

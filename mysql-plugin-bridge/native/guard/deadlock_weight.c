@@ -77,7 +77,9 @@ static void probe(void) {
                           symbol_bind(&server.find_deadlock, SYMBOL_FIND_DEADLOCK) && symbol_bind(&server.enter_node, SYMBOL_ENTER_NODE) &&
                           symbol_bind(&server.inspect_edge, SYMBOL_INSPECT_EDGE) && symbol_bind(&server.leave_node, SYMBOL_LEAVE_NODE);
     counter_index = is_bound ? find_counter() : 0;
-    protection_set(PROTECTION_DEADLOCK_VICTIMS, counter_index > 0);
+    if (!counter_index) {
+        protection_turn_off(PROTECTION_LOCK_WAITS);
+    }
 }
 
 static void set_counter(void *session, unsigned value) {

@@ -10,18 +10,17 @@
 #include "commit_rules.h"
 #include "common_globals.h"
 #include "completion.h"
-#include "deadlock_weight.h"
 #include "definers.h"
 #include "empty_table.h"
 #include "global_settings.h"
 #include "local_tables.h"
 #include "node_facts.h"
+#include "own_statement.h"
 #include "printed_table.h"
 #include "routine_grants.h"
 #include "rows_elsewhere.h"
 #include "server.h"
 #include "statement_rules.h"
-#include "statement_timer.h"
 #include "strict.h"
 #include "table_facts.h"
 
@@ -82,18 +81,21 @@ bool guard_withdraws_statement(struct bytes events) {
 void guard_begin_own_statement(void) {
     void *session = guarded_session();
     if (session) {
-        statement_timer_stop(session);
-        mariadb.forget_kill(session);
-        deadlock_weight_raise(session);
-        const struct statement statement = mariadb_statement(session);
-        broken_triggers_begin_ddl(&statement);
+        own_statement_begin(session);
     }
 }
 
 void guard_end_own_statement(void) {
     void *session = guarded_session();
     if (session) {
-        deadlock_weight_reset(session);
+        own_statement_end(session);
+    }
+}
+
+void guard_begin_replay(void) {
+    void *session = guarded_session();
+    if (session && mariadb.is_applier(session)) {
+        applier_settings_correct(session);
     }
 }
 

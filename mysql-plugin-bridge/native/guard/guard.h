@@ -28,9 +28,11 @@ void guard_stop(const struct provider *p);
 bool guard_admits_statement(struct bytes events, const wsrep_key_t *keys, size_t key_count, struct text *completed);
 // Every node asks this at the statement's place in the order, and all get the same answer. True: no node runs it. A client has the reason.
 bool guard_withdraws_statement(struct bytes events);
-// A client is about to run its statement at that place, as all other nodes do. Neither its timeout nor a KILL so far may stop it.
+// A client is about to run its statement at that place, as all other nodes do. See own_statement.h.
 void guard_begin_own_statement(void);
 void guard_end_own_statement(void);
+// The calling thread has a new session, in which it is about to replay its client's transaction.
+void guard_begin_replay(void);
 // The calling thread is an applier, and is about to apply a write set. False: it takes `events` as they are, and not `adapted`.
 bool guard_begin_applying(struct bytes events, uint32_t flags, struct text *adapted);
 void guard_end_applying(uint32_t flags);

@@ -33,6 +33,7 @@ static const struct {
     {&mariadb.query_id, SYMBOL_THD_QUERY_ID},
     {&mariadb.options, SYMBOL_THD_TEST_OPTIONS},
     {&mariadb.moves_tablespace, SYMBOL_THD_TABLESPACE_OP},
+    {&mariadb.only_reads, SYMBOL_THD_TX_IS_READ_ONLY},
     {&mariadb.replicates, SYMBOL_WSREP_IS_ON_IN_SESSION},
     {&mariadb.is_replica, SYMBOL_THD_IS_SLAVE},
     {&mariadb.is_local, SYMBOL_WSREP_THD_IS_LOCAL},

@@ -20,6 +20,7 @@ enum { OPTION_NO_FOREIGN_KEY_CHECKS = 1 << 26, OPTION_NO_UNIQUE_CHECKS = 1 << 27
 enum { PRIVILEGE_SELECT = 1, PRIVILEGE_INSERT = 2, PRIVILEGE_UPDATE = 4, PRIVILEGE_DELETE = 8, PRIVILEGE_CREATE = 16 };
 enum { PRIVILEGE_REFERENCES = 1 << 11, PRIVILEGE_SUPER = 1 << 15, PRIVILEGE_EXECUTE = 1 << 18, PRIVILEGE_ALTER_ROUTINE = 1 << 24 };
 enum { PRIVILEGE_CREATE_USER = 1 << 25, PRIVILEGE_EVENT = 1 << 26 };
+#define PRIVILEGE_READ_ONLY_ADMIN (1ULL << 33)
 enum { ER_ERROR_DURING_COMMIT = 1180 };
 enum { SCOPE_SESSION = 1, SCOPE_GLOBAL = 2, KILL_QUERY = 4, VALUE_BYTES = 256 };
 
@@ -47,6 +48,7 @@ extern struct mariadb {
     unsigned long long (*query_id)(const void *session);
     long long (*options)(const void *session, long long mask);
     int (*moves_tablespace)(const void *session);
+    int (*only_reads)(const void *session); // by the access mode of its transaction
     char (*replicates)(const void *session);
     char (*is_replica)(const void *session);
     char (*is_local)(const void *session);

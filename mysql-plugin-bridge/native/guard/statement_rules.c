@@ -393,10 +393,25 @@ static bool uses_collation_of_database(const struct subject *subject) {
             statement_has(subject->text, "CHARACTER CHAR CHARSET COLLATE "));
 }
 
+// An applier has no user variables, and SET STATEMENT takes no NULL.
+static bool has_setting_from_variable(const struct query_event *event) {
+    const struct statement settings = {event->whole.text, event->whole.length - event->body.length, event->whole.sql_mode,
+                                       VERSION_OF_MARIADB};
+    bool has = false;
+    for (struct lexer lexer = lexer_begin(&settings); lexer_advance(&lexer);) {
+        has |= token_is(lexer.token, "? ") ||
+               (token_is(lexer.token, "@ ") && !token_is(lexer.before, "@ ") && !token_is(lexer_peek(lexer), "@ "));
+    }
+    return has;
+}
+
 static const char *reason_against(struct subject *subject) {
     const char *reason = unlocked_table(subject);
     if (reason) {
         return reason;
+    }
+    if (has_setting_from_variable(subject->proposal->event)) {
+        return "the other nodes would not get the value of the variable in SET STATEMENT. Write the value into its text";
     }
     // The server puts the values into the text of a prepared statement only if it has a log that needs them.
     if (!runs(subject, WRITES) && statement_has(subject->text, "? ")) {
@@ -432,13 +447,28 @@ static const char *reason_against(struct subject *subject) {
     return runs(subject, WRITES) ? write_rules(subject) : NULL;
 }
 
+// For accounts and stored programs the server looks at these two settings only when it writes its own tables.
+static const char *read_only_session(const struct subject *subject) {
+    void *session = subject->proposal->session;
+    if (runs(subject, "flush analyze ") || mariadb.is_replica(session)) {
+        return NULL;
+    }
+    if (mariadb.only_reads(session)) {
+        return "the session's transactions are READ ONLY. Run SET SESSION TRANSACTION READ WRITE first";
+    }
+    return mariadb_is_on("read_only", session) && mariadb.lacks_privilege(session, PRIVILEGE_READ_ONLY_ADMIN, true)
+               ? "this server has read_only=ON. Use another node, or an account with READ_ONLY ADMIN"
+               : NULL;
+}
+
 bool statement_rules_admit(const struct proposal *proposal) {
     struct subject subject = {.proposal = proposal, .text = &proposal->event->body};
     if (definers_is_forbidden(proposal->session, subject.text)) {
         strict_refuse("access denied. Another account as DEFINER or ADMIN needs the privilege SET USER");
         return false;
     }
-    const char *missing = late_privileges_missing(proposal);
+    const char *missing = read_only_session(&subject);
+    missing = missing ? missing : late_privileges_missing(proposal);
     if (missing) {
         strict_refuse(missing);
         return false;

@@ -4,6 +4,7 @@
 // What the guard for MariaDB reads without a server: its option, and the text of statements.
 #include "check.h"
 #include "guard/local_tables.h"
+#include "guard/lock_timeouts.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
 #include "sql/varying.h"
@@ -33,6 +34,39 @@ static void settings_before_a_statement(void) {
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         const struct statement body = statement_without_settings(of_mariadb(cases[i][0]));
         CHECK(body.length == strlen(cases[i][1]) && memcmp(body.text, cases[i][1], body.length) == 0);
+    }
+}
+
+static bool travels_as(const char *text, const char *expected) {
+    const struct statement statement = of_mariadb(text);
+    struct text sent = {0};
+    lock_timeouts_add_without(&statement, &sent);
+    const bool is_equal = strcmp(sent.at, expected) == 0;
+    text_free(&sent);
+    return is_equal;
+}
+
+static void timeouts_for_locks(void) {
+    static const char *const changed[][2] = {
+        {"ALTER ONLINE TABLE IF EXISTS d . `t` NOWAIT ADD nowait INT", "ALTER ONLINE TABLE IF EXISTS d . `t`  ADD nowait INT"},
+        {"alter table wait wait 5 force", "alter table wait  force"},
+        {"ALTER TABLE t /*M!100300 WAIT +0.5*/ FORCE", "ALTER TABLE t /*M!100300 */ FORCE"},
+        {"CREATE UNIQUE INDEX nowait ON nowait (nowait(3)) NOWAIT", "CREATE UNIQUE INDEX nowait ON nowait (nowait(3)) "},
+        {"DROP INDEX IF EXISTS nowait ON t WAIT 1", "DROP INDEX IF EXISTS nowait ON t "},
+        {"DROP TABLE tables, nowait NOWAIT RESTRICT", "DROP TABLE tables, nowait  RESTRICT"},
+        {"TRUNCATE nowait NOWAIT", "TRUNCATE nowait "},
+        {"OPTIMIZE TABLE a, b WAIT 2", "OPTIMIZE TABLE a, b "},
+        {"RENAME TABLE a NOWAIT TO nowait, c WAIT 1 TO d", "RENAME TABLE a  TO nowait, c  TO d"},
+        {"SET STATEMENT lock_wait_timeout=0 FOR DROP VIEW v",
+         "SET STATEMENT lock_wait_timeout=0 , lock_wait_timeout=86400, innodb_lock_wait_timeout=50 FOR DROP VIEW v"}};
+    static const char *const unchanged[] = {"ALTER TABLE t ADD nowait INT, DROP nowait, CHANGE wait nowait INT", "TRUNCATE TABLE nowait",
+                                            "DROP TABLE IF EXISTS nowait, d.wait", "CREATE TABLE t (a INT, b nowait)",
+                                            "SET STATEMENT sql_mode='' FOR ALTER TABLE t ADD lock_wait_timeout INT"};
+    for (size_t i = 0; i < sizeof changed / sizeof changed[0]; i++) {
+        CHECK(travels_as(changed[i][0], changed[i][1]));
+    }
+    for (size_t i = 0; i < sizeof unchanged / sizeof unchanged[0]; i++) {
+        CHECK(travels_as(unchanged[i], unchanged[i]));
     }
 }
 
@@ -83,6 +117,7 @@ int main(void) {
     tables_named_by_a_keyword();
     local_tables();
     settings_before_a_statement();
+    timeouts_for_locks();
     defaults();
     replacements();
     writes();

@@ -6,6 +6,7 @@
 #include "base/frames.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "guard/guard.h"
 #include "commit.h"
 #include "ddl_waits.h"
 #include "mariadb/server_locks.h"
@@ -49,6 +50,7 @@ wsrep_status_t provider_replay_trx(wsrep_t *w, const wsrep_ws_handle_t *handle, 
     struct applier replayer = {0};
     watch_enter(p, &replayer);
     atomic_store(&replayer.seqno, trx->seqno);
+    guard_begin_replay();
     const wsrep_cb_status_t result = p->args.apply_cb(trx_ctx, &own, trx->flags, &data, &meta, &exit_loop);
     watch_leave(p, &replayer);
     if (result != WSREP_CB_SUCCESS) {
