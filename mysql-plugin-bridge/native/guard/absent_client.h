@@ -1,8 +1,8 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// The server ends a wait for a metadata lock after a second if the session has no client, unless that is one of its own threads. So DDL whose
-// client has disconnected would fail on its origin alone.
+// The server ends a wait for a metadata lock after a second if the session has no client, unless that is one of its own threads. So DDL
+// whose client has disconnected would fail on its origin alone.
 #ifndef CARILLON_GUARD_ABSENT_CLIENT_H
 #define CARILLON_GUARD_ABSENT_CLIENT_H
 
