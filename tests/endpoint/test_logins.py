@@ -72,6 +72,7 @@ def test_self_signed_certificate_is_proven_by_the_password(endpoint):
     assert_proof_of_certificate(endpoint)
 
 
+@pytest.mark.full
 def test_certificate_of_a_private_ca_is_proven_by_the_password(cluster, place):
     """The image and the chart make such a certificate, and most clients are not given its CA."""
     for name, signer in (('ca', ()), ('leaf', ('-CA', f'{place}/ca.crt', '-CAkey', f'{place}/ca.key'))):
@@ -108,6 +109,7 @@ def test_command_line_client_loads_a_file_with_compression(endpoint, tmp_path, t
     assert said == '1\n' + rows.read_text().strip()
 
 
+@pytest.mark.full
 @pytest.mark.parametrize('flags', ['MYSQLI_CLIENT_COMPRESS', 'MYSQLI_CLIENT_COMPRESS | MYSQLI_CLIENT_SSL_DONT_VERIFY_SERVER_CERT '
                                    '| MYSQLI_CLIENT_SSL'], ids=['clear', 'tls'])
 def test_php_works_with_compression(endpoint, flags):
@@ -179,6 +181,7 @@ def test_haproxy_checks_pass_and_block_no_host(endpoint, place):
     endpoint.connect(user='app', password=PASSWORD, bind_address=BALANCER).close()
 
 
+@pytest.mark.full
 def test_tls_can_be_turned_off(endpoint):
     endpoint.stop()
     try:

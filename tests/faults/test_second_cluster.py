@@ -101,6 +101,7 @@ def begin_empty_cluster_beside(nodes, volume):
     assert (nodes.data(2) / 'shop/t.ibd').exists()
 
 
+@pytest.mark.full
 def test_node_keeps_its_data_from_an_empty_cluster_which_then_takes_that_data(nodes):
     begin_empty_cluster_beside(nodes, 'copy')
     problems = ' '.join(problem['text'] for problem in overview(nodes.rig.http(2))['problems'])

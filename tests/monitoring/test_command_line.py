@@ -28,6 +28,7 @@ def state(cluster, node):
     return Path(cluster.socket(node)).with_name('data.carillon')
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(('node', 'option'), [(1, '--dir={}'), (2, '--state={}'), (3, '--socket={}/admin.sock')])
 def test_one_option_leads_to_a_sidecar_and_to_its_server(shared_cluster, node, option):
     choice = option.format(state(shared_cluster, node))

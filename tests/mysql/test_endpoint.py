@@ -274,6 +274,7 @@ def test_connection_that_blocks_an_applier_goes_on(shop):
         assert error_of(value, client, 'select 1') in (SESSION_ENDED, *GONE)
 
 
+@pytest.mark.full
 def test_keys_at_the_next_writer_are_others_unless_the_client_has_chosen_its_offset(shop):
     shop.everywhere(f'alter table {shop.user}.t modify id int auto_increment')
 
@@ -352,6 +353,7 @@ def test_query_attributes_of_long_and_malformed_statements(clerk):
     assert clerk.result(0) == 'error 1835'
 
 
+@pytest.mark.full
 def test_doctor_misses_the_account_of_the_endpoint(shop):
     def findings():
         directory = shop.cluster.directory(1)

@@ -274,6 +274,7 @@ def test_routine_is_the_same_after_another_node_has_altered_its_database(shared_
     assert column_on_all(group, query) == [['latin1 do 1;']] * 3
 
 
+@pytest.mark.full
 def test_uncommitted_duplicate_does_not_fail_another_nodes_unique_index(shared_mysql_group):
     group = shared_mysql_group
     fresh(group, 'd', 'create table t (id int primary key, v int)', 'set cte_max_recursion_depth = 100000',
@@ -299,6 +300,7 @@ def test_uncommitted_duplicate_does_not_fail_another_nodes_unique_index(shared_m
     group.require_equal('d')
 
 
+@pytest.mark.full
 @pytest.mark.parametrize('limit, length', [(16 << 10, None), (128 << 20, 80_000_000)])
 def test_expressions_have_the_packet_limit_of_their_origin(shared_mysql_group, limit, length):
     group = shared_mysql_group
@@ -371,6 +373,7 @@ def test_delete_before_a_new_foreign_key_cannot_commit_after_it(shared_mysql_gro
     assert column_on_all(group, 'select id from p join c using (id)') == [[1]] * 3
 
 
+@pytest.mark.full
 def test_dump_of_all_databases_loads(shared_mysql_group):
     group = shared_mysql_group
     fresh(group, 'd', 'create table t (id int primary key)', 'insert into t values (1)', 'create user app', 'grant select on d.* to app')

@@ -34,6 +34,7 @@ def reconnecting_clients(group):
             thread.join()
 
 
+@pytest.mark.full
 @pytest.mark.parametrize('starts', [1, pytest.param(20, marks=pytest.mark.long)])
 def test_node_optimizes_the_locks_of_its_observers_without_set_global(mysql_group, starts):
     """SET GLOBAL of that variable deadlocks with a client's first call of an observer, but only rarely. So the test also looks for it."""

@@ -199,6 +199,7 @@ class AlterScenarios:
         assert 'shop.t is changed on n1, n2, n3.' in said and indexed_nodes(nodes) == [1, 2, 3]
         assert {error[0] for inserter in inserters for error in inserter.errors} <= {1213}
 
+    @pytest.mark.full
     def test_other_ddl_and_a_second_command_are_refused_meanwhile(self, nodes):
         with alter.running(nodes, ADD) as first:
             with blocked(nodes, 2):

@@ -94,6 +94,7 @@ class CheckScenarios:
     def hot_table(self, sql):
         sql('create table hot (id int primary key, v int)', f'insert into hot select n, 0 from {check.numbers(100)}')
 
+    @pytest.mark.full
     def test_the_smallest_change_of_each_type_is_found(self, nodes, sql):
         for name, (columns, row, _) in VALUES.items():
             sql(f'create table {name} (id int primary key, {columns})', f'insert into {name} values (1, {row}), (2, {row}), (3, {row})')
@@ -121,6 +122,7 @@ class CheckScenarios:
                              f'select v from shop.{tables[each["name"]]} where {each["where"]}')
             assert (-1,) in rows and len(rows) == each['groups'][1]['rows'], each
 
+    @pytest.mark.full
     def test_definitions_and_accounts_are_compared_but_not_counters_or_the_status_of_events(self, nodes, sql):
         sql('create table counted (id int auto_increment primary key)', 'create table indexed (id int primary key, a int)',
             'create table lost (id int primary key)', 'create view seen as select 1 a', 'create procedure called(a int) do 1',

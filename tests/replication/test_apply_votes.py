@@ -48,6 +48,7 @@ def await_survivors(cluster, *survivors):
         cluster.sql(node, f'insert into shop.t values ({100 + node})')
 
 
+@pytest.mark.full
 def test_nodes_that_fail_alike_agree_whatever_warnings_came_first(shared_cluster):
     cluster = shared_cluster
     plant(cluster, {})
@@ -63,6 +64,7 @@ def test_nodes_that_fail_alike_agree_whatever_warnings_came_first(shared_cluster
     await_survivors(cluster, 1, 2, 3)
 
 
+@pytest.mark.full
 def test_losers_do_not_outvote_the_sound_node_at_the_next_seqno(shared_cluster):
     """This test comes last, because it leaves only one node."""
     plant(shared_cluster, {2: (1, *LATER_ROWS), 3: (2, *LATER_ROWS)})

@@ -136,6 +136,7 @@ def random_statement(chance):
         *('begin', 'commit', 'commit', 'savepoint here', 'rollback to here')))
 
 
+@pytest.mark.full
 def test_nodes_are_equal_after_generated_runs(shared_cluster):
     create_shop(shared_cluster)
     for seed in range(12):

@@ -34,6 +34,7 @@ def stream_row(connection, transaction_id, row):
     execute(connection, 'begin', f'insert into item values ({row})')
 
 
+@pytest.mark.full
 def test_truncate_aborts_both_transactions_of_one_id(cluster):
     cluster.sql(1, 'create database same', 'create table same.item (id int primary key)')
     cluster.drained(2)

@@ -22,6 +22,7 @@ def await_applier_at(cluster, point):
     until(lambda: status(cluster, 'wsrep_debug_sync_waiters') == point, f'an applier waits at {point}')
 
 
+@pytest.mark.full
 def test_client_loses_its_connection_when_its_replay_fails(cluster):
     cluster.sql(1, 'create database shop', 'create table shop.item (id int primary key, n int)',
                 'insert into shop.item values (1, 0), (2, 0)')

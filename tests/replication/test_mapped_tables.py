@@ -32,6 +32,7 @@ def status(cluster, name):
     return cluster.sql(2, 'set wsrep_sync_wait = 0', f"show global status like '{name}'")[0][1]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize('name', WRITES)
 def test_write_from_before_an_alter_of_a_mapped_table_is_aborted(shared_cluster, name):
     cluster = shared_cluster

@@ -77,6 +77,7 @@ def test_savepoint_within_the_first_statement_of_a_connection(nodes):
     assert (contents, errors) == ([[((1, 'a', 1), (2, 'b', 2)), ((1, 10), (2, 20)), ((1,),)]] * 2, [])
 
 
+@pytest.mark.full
 def test_nodes_are_equal_after_generated_transactions(nodes):
     for seed in range(PROGRAMS):
         chance = random.Random(seed)

@@ -20,6 +20,7 @@ def error_of_read(connection):
     return refusal.value.args[0]
 
 
+@pytest.mark.full
 def test_rejecting_node_ends_its_sessions_and_applies(cluster):
     cluster.sql(2, 'create database shop', 'create table shop.orders (id int primary key)')
     with cluster.connect(1) as operator, cluster.connect(1) as earlier:

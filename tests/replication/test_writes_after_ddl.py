@@ -23,6 +23,7 @@ def status(nodes, name):
     return nodes.sql(2, 'set wsrep_sync_wait = 0', f"show global status like '{name}'")[0][1]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize('kind', DDL_ON_CHILD)
 def test_insert_into_parent_waits_for_earlier_ddl_on_child(cluster, kind):
     cluster.sql(1, 'create database family', 'use family', 'create table parent (id int primary key)',
