@@ -30,6 +30,7 @@
     <module>sql-client</module>
     <module>check</module>
     <module>doctor</module>
+    <module>backup</module>
     <module>cli</module>
     <module>packaging</module>
     <module>jepsen</module>
@@ -40,6 +41,7 @@
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
     <java.release>25</java.release>
     <agrona.version>2.6.0</agrona.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <jackson.version>2.20.1</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jmh.version>1.37</jmh.version>
@@ -79,6 +81,20 @@
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-binlog</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-sql-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.carillon</groupId><artifactId>carillon-backup</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws-sdk.version}</version>
+        <!-- The client of the JDK takes the place of these. -->
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${aws-sdk.version}</version></dependency>
+      <dependency><groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId><version>1.24.0</version>
+        <!-- One primitive is used, and no keysets. -->
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
       <!-- Native libraries are named for both processors, so that our jars are the same on both. build/assemble-dist takes one kind. -->
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-28</version><classifier>linux_amd64</classifier></dependency>

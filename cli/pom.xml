@@ -16,6 +16,7 @@
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-sql-client</artifactId></dependency>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-check</artifactId></dependency>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-doctor</artifactId></dependency>
+    <dependency><groupId>io.carillon</groupId><artifactId>carillon-backup</artifactId></dependency>
   </dependencies>
 
   <build>
