@@ -183,7 +183,7 @@ final class StableCursor {
                     transfer.verdictsCame(c);
                 }
             }
-            case Control.Withdraw c -> {
+            case Control.Withdraw _, Control.Archived _ -> {
             }
             case Control.Fence c -> {
                 node.ddl.fenced(c);

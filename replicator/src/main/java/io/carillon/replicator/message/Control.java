@@ -143,6 +143,22 @@ public sealed interface Control {
         }
     }
 
+    /**
+     * The archiver's mark, which ties a time to a seqno.
+     *
+     * @param place the id of the place to which the sender archives.
+     * @param stored the last seqno that is whole in that place; -1: none is known.
+     * @param stable everything up to this seqno had been ordered at the time {@code clockMs}, in milliseconds since 1970.
+     */
+    record Archived(long place, long stored, long stable, long clockMs) implements Control {
+        public static final int SINCE = 6;
+
+        @Override
+        public int since() {
+            return SINCE;
+        }
+    }
+
     /** The sender was in sync, and its server does not keep up. */
     record Behind() implements Control {
         public static final int SINCE = 2;

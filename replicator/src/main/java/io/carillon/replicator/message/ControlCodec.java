@@ -52,6 +52,7 @@ public final class ControlCodec {
     private static final int DDL_RELEASE = 26;
     private static final int ADDRESSES = 27;
     private static final int ROUND_VOTE = 28;
+    private static final int ARCHIVED = 29;
     /** The same of a member of version 1, which does not say which life. */
     private static final int EVICT_ANY = 17;
 
@@ -77,6 +78,7 @@ public final class ControlCodec {
             case Control.ReadOnly c -> out.u8(READ_ONLY).u8(c.on() ? 1 : 0);
             case Control.Ddl c -> ddl(out.u8(DDL).i64(c.asOf()), c.ddl());
             case Control.DdlRelease c -> out.u8(DDL_RELEASE).i64(c.seqno());
+            case Control.Archived c -> out.u8(ARCHIVED).i64(c.place()).i64(c.stored()).i64(c.stable()).i64(c.clockMs());
             case Control.Desync c -> out.u8(DESYNC).u8(c.on() ? 1 : 0);
             case Control.Vote c -> out.u8(VOTE).i64(c.seqno()).i64(c.hash());
             case Control.Position c -> out.u8(POSITION).i64(c.released());
@@ -128,6 +130,7 @@ public final class ControlCodec {
             case READ_ONLY -> new Control.ReadOnly(in.u8() != 0);
             case DDL -> new Control.Ddl(in.i64(), ddl());
             case DDL_RELEASE -> new Control.DdlRelease(in.i64());
+            case ARCHIVED -> new Control.Archived(in.i64(), in.i64(), in.i64(), in.i64());
             case DESYNC -> new Control.Desync(in.u8() != 0);
             case VOTE -> new Control.Vote(in.i64(), in.i64());
             case POSITION -> new Control.Position(in.i64());

@@ -66,6 +66,7 @@ public final class Sidecar implements SessionListener {
     private final AdminService service;
     private final Monitor monitor;
     private final NodeScrub scrub;
+    private final NodeBackup backup;
     private final CompletableFuture<Integer> ended = new CompletableFuture<>();
     /** On the loop's thread. */
     private Thread adminStarter;
@@ -103,6 +104,7 @@ public final class Sidecar implements SessionListener {
         monitor.scrub(scrub::state);
         monitor.alsoHear(scrub::onPayload);
         monitor.alsoHear(host::onPayload);
+        backup = new NodeBackup(loop, host);
     }
 
     /** Runs until the end; the exit status. */
@@ -370,7 +372,7 @@ public final class Sidecar implements SessionListener {
             try {
                 Files.createDirectories(config.directory());
                 admin = AdminServer.start(AdminSocket.of(config.directory()),
-                    scrub.answering(monitor.answering(new AdminRequests(service))), this::giveWay);
+                    scrub.answering(backup.answering(monitor.answering(new AdminRequests(service)))), this::giveWay);
             } catch (final IOException e) {
                 LOG.warn("No socket for 'carillon status': {}", e.getMessage());
             }

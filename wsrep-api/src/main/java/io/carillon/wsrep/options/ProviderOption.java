@@ -25,7 +25,7 @@ record ProviderOption(String name, Type type, String defaultText, boolean atConn
     /** Forms of values. */
     enum Type {
         TEXT, BOOL, INTEGER, REAL, DURATION, BOOL_OR_INTEGER, SIZE_OR_AUTO, KEY_FORMAT, DURABILITY, STABILITY, TOKEN, LINK_MODE, TRANSPORT,
-        BOOL_OR_AUTO, STRICTNESS, TABLES
+        BOOL_OR_AUTO, STRICTNESS, TABLES, PLACE, FILE, PERIOD, TIME_OF_DAY
     }
 
     static ProviderOption fixed(final String name, final Type type, final String defaultText) {
@@ -67,6 +67,10 @@ record ProviderOption(String name, Type type, String defaultText, boolean atConn
             case LINK_MODE -> oneOf(text, "passive", "active");
             case STRICTNESS -> oneOf(text, "enforcing", "permissive", "off");
             case TABLES -> checkTables(text);
+            case PLACE -> BackupOptionText.place(text);
+            case FILE -> BackupOptionText.file(text);
+            case PERIOD -> BackupOptionText.periodMs(text);
+            case TIME_OF_DAY -> BackupOptionText.minuteOfDay(text);
         }
     }
 
@@ -86,7 +90,7 @@ record ProviderOption(String name, Type type, String defaultText, boolean atConn
             case TABLES -> lower.equals("all") || lower.equals("none");
             case SIZE_OR_AUTO, BOOL_OR_AUTO -> lower.equals("auto");
             case TEXT -> lower.equals("none") && MAY_BE_NONE.contains(name);
-            case BOOL, INTEGER, REAL, DURATION, BOOL_OR_INTEGER, KEY_FORMAT -> false;
+            case BOOL, INTEGER, REAL, DURATION, BOOL_OR_INTEGER, KEY_FORMAT, PLACE, FILE, PERIOD, TIME_OF_DAY -> false;
         };
         return isKeyword ? lower : text;
     }

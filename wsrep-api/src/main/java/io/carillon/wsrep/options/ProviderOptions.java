@@ -34,6 +34,8 @@ public final class ProviderOptions {
         Map.entry("carillon.apply.runs", "yes"),
         Map.entry("carillon.available_when_donor", "no"),
         Map.entry("carillon.available_when_readonly", "no"),
+        Map.entry("carillon.backup.every", "P1D"),
+        Map.entry("carillon.backup.keep", "P7D"),
         Map.entry("carillon.ddl.pass_after", "PT0.2S"),
         Map.entry("carillon.ddl.pass_with_binlog", "no"),
         Map.entry("carillon.ddl.passing", "yes"),
