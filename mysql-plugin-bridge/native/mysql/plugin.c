@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
 // What the server finds in libcarillon_mysql.so: the plugin "wsrep", and an audit plugin by which that one hears of statements.
+#include "base/restore_marker.h"
 #include "base/symbols.h"
 #include "mysql/admission/admission.h"
 #include "mysql/admission/persist.h"
@@ -63,6 +64,11 @@ static int start(void *plugin) {
     }
     if (is_initializing()) {
         return 0;
+    }
+    if (restore_marker_forbids_start()) {
+        server_log(WSREP_LOG_ERROR, "This node does not start on the data of an unfinished restore. Run carillon restore again, "
+                   "or carillon restore --finish for a standby");
+        refuse_start();
     }
     settings.is_on = settings.cluster_address && *settings.cluster_address;
     if (!settings.is_on) {

@@ -9,6 +9,7 @@
 #include "base/park.h"
 #include "base/protections.h"
 #include "base/provider.h"
+#include "base/restore_marker.h"
 #include "base/symbols.h"
 #include "ddl_repeat.h"
 #include "guard/guard.h"
@@ -197,6 +198,11 @@ struct provider *provider_create(const struct wsrep_init_args *args) {
 
 // A server that only reports its position replicates nothing, and may lack the options of the real start.
 static bool server_may_be_node(const struct provider *p) {
+    if (restore_marker_forbids_start()) {
+        provider_log(p, WSREP_LOG_ERROR, "This node does not start on the data of an unfinished restore. Run carillon restore again, "
+                     "or carillon restore --finish for a standby");
+        return false;
+    }
     const uint8_t *only_recovers = symbol_address(SYMBOL_WSREP_RECOVERY);
     return (only_recovers && *only_recovers) || (unsafe_settings_guard(p) && protections_allow_start(p));
 }

@@ -1,0 +1,13 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// The file by which `carillon restore` keeps servers away from data that it has not finished.
+#ifndef CARILLON_RESTORE_MARKER_H
+#define CARILLON_RESTORE_MARKER_H
+
+#include <stdbool.h>
+
+// A server works in its data directory, so the marker is looked for there. The restore's own server passes.
+bool restore_marker_forbids_start(void);
+
+#endif
