@@ -240,7 +240,8 @@ public final class Certifier implements AutoCloseable {
         }
         schemes.put(flags, reference);
         verdict.reason = Verdict.Reason.PASSED;
-        verdict.dependsOn = dependsOn(seqno, flags, writeSet);
+        verdict.needs = needs(seqno, flags, writeSet);
+        verdict.dependsOn = Math.min(Math.max(verdict.needs, committed), seqno - 1);
         if ((flags & APPLIED_ALONE) != 0) {
             lastUnsafe = seqno;
         }
@@ -255,7 +256,7 @@ public final class Certifier implements AutoCloseable {
         return writeSet.keyCount() > config.keysPerWriteSetMax() ? index.countTables(keys) : -1;
     }
 
-    private long dependsOn(final long seqno, final int flags, final WriteSetFlyweight writeSet) {
+    private long needs(final long seqno, final int flags, final WriteSetFlyweight writeSet) {
         if ((flags & APPLIED_ALONE) != 0) {
             return seqno - 1;
         }
@@ -263,7 +264,7 @@ public final class Certifier implements AutoCloseable {
         if (!optimisticApply || (flags & WriteSetFlags.IMPLICIT_DEPS) != 0) {
             highest = Math.max(highest, writeSet.lastSeen());
         }
-        return Math.min(Math.max(highest, committed), seqno - 1);
+        return Math.min(highest, seqno - 1);
     }
 
     private void fail(final long seqno, final Verdict.Reason reason, final Verdict verdict) {

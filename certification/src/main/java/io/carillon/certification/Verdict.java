@@ -33,6 +33,8 @@ public final class Verdict {
      * not commit: {@code seqno - 1}.
      */
     public long dependsOn = Seqno.UNDEFINED;
+    /** Of a write set that commits: what {@link #dependsOn} would be for a server that had committed nothing. */
+    public long needs = Seqno.UNDEFINED;
 
     /** The highest seqno that it conflicts with, or {@link Seqno#UNDEFINED}. */
     public long conflictSeqno = Seqno.UNDEFINED;

@@ -128,6 +128,15 @@ final class Ballot {
         }
     }
 
+    /** The lowest seqno on which the members vote now, or {@link VoteRounds#NONE}. */
+    long firstOpenSeqno() {
+        long lowest = rounds.seqno();
+        for (final long seqno : votes.open()) {
+            lowest = Math.min(lowest, seqno);
+        }
+        return lowest;
+    }
+
     private boolean isCountedInRounds() {
         return node.state.protocol() >= Control.RoundVote.SINCE;
     }
@@ -249,11 +258,7 @@ final class Ballot {
         }
         final long firstError = own.isEmpty() ? VoteRounds.NONE : own.firstKey();
         if (isCountedInRounds()) {
-            long lowest = Math.min(firstError, rounds.seqno());
-            for (final long seqno : votes.open()) {
-                lowest = Math.min(lowest, seqno);
-            }
-            sendRoundVote(lowest);
+            sendRoundVote(Math.min(firstError, firstOpenSeqno()));
             return;
         }
         // Older members also count the votes of a loser. So this node keeps back all that follows its first undecided error.

@@ -152,6 +152,7 @@ final class DeliveryControl implements Delivery.Listener {
             do {
                 pumpAgain = false;
                 if (delivery.isStarted() && node.application != null) {
+                    node.readable.beforeDelivery();
                     delivery.pass(limit(), node.application);
                 }
             } while (pumpAgain);
@@ -209,6 +210,7 @@ final class DeliveryControl implements Delivery.Listener {
         if (!transfer.verdicts().areRegained()) {
             return;
         }
+        node.readable.keep();
         verdictsStored = delivery.seqno();
         final VerdictWindow verdicts = delivery.certifier().verdicts();
         if (verdictFile != null && verdicts.position() >= 0) {

@@ -8,6 +8,7 @@ import io.carillon.certification.conflict.CommittedWriteSets;
 import io.carillon.certification.conflict.ConflictAttribution;
 import io.carillon.certification.conflict.ConflictJournal;
 import io.carillon.certification.log.VerdictFile;
+import io.carillon.certification.log.WriteSetLog;
 import io.carillon.group.Group;
 import io.carillon.group.GroupListener;
 import io.carillon.group.MemberId;
@@ -99,6 +100,15 @@ public final class Replicator implements ReplicationEngine {
     /** Sets where this node keeps its verdicts over a restart; before anything else. */
     public void verdictFile(final VerdictFile file) {
         feed.verdictFile(file);
+    }
+
+    /** Keeps the journal of verdicts of {@code log}, which is the group's log; before anything else. */
+    public void journalIn(final WriteSetLog log) {
+        node.readable.attach(log, feed.delivery());
+    }
+
+    public ReadableLog readableLog() {
+        return node.readable;
     }
 
     /** Sets who saves and reports a committed write set that this node skips, by its seqno; before anything else. */

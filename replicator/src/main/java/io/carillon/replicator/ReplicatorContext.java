@@ -9,11 +9,11 @@ import io.carillon.group.Group;
 import io.carillon.group.LogEntry;
 import io.carillon.group.MemberId;
 import io.carillon.group.RingLog;
-import io.carillon.group.RingMember;
 import io.carillon.group.RingView;
 import io.carillon.replicator.members.GroupState;
 import io.carillon.replicator.members.MemberInfo;
 import io.carillon.replicator.members.ServerFacts;
+import io.carillon.replicator.members.ServerViews;
 import io.carillon.replicator.message.Control;
 import io.carillon.replicator.message.ControlCodec;
 import io.carillon.replicator.message.FlatWriter;
@@ -23,28 +23,18 @@ import io.carillon.replicator.submission.RepeatableCalls;
 import io.carillon.replicator.submission.SubmissionQueue;
 import io.carillon.sst.DonorChoice;
 import io.carillon.wsrep.Gtid;
-import io.carillon.wsrep.Member;
-import io.carillon.wsrep.MySqlVersion;
 import io.carillon.wsrep.NodePhase;
 import io.carillon.wsrep.NodeState;
 import io.carillon.wsrep.ReplicatedApplication;
 import io.carillon.wsrep.View;
 import io.carillon.wsrep.WsrepStatus;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** What the parts of a replicator share. */
 public final class ReplicatorContext {
-    /** As the text of the ids sorts, which is how the server keeps them. */
-    private static final Comparator<Member> BY_SESSION = (a, b) -> {
-        final int upper = Long.compareUnsigned(a.id().getMostSignificantBits(), b.id().getMostSignificantBits());
-        return upper != 0 ? upper : Long.compareUnsigned(a.id().getLeastSignificantBits(), b.id().getLeastSignificantBits());
-    };
-
     ReplicatorConfig config;
     final LongSupplier clock;
     final Lifecycle lifecycle = new Lifecycle();
@@ -64,6 +54,7 @@ public final class ReplicatorContext {
     final LongDdls ddl = new LongDdls(this);
     final SkippedWriteSets skipped = new SkippedWriteSets(this);
     final Ballot ballot = new Ballot(this);
+    final ReadableLog readable = new ReadableLog(this);
     final LastResort lastResort = new LastResort(this);
     final MinVoters minVoters = new MinVoters(this);
     final MovingAddresses addresses = new MovingAddresses(this);
@@ -160,22 +151,7 @@ public final class ReplicatorContext {
 
     /** A view as the application sees it. */
     View toView(final RingView view, final Gtid stateId) {
-        final View.Status status = view.primary() ? View.Status.PRIMARY : View.Status.NON_PRIMARY;
-        final List<Member> members = new ArrayList<>(view.members().size());
-        for (final RingMember member : view.members()) {
-            final MemberInfo info = MemberInfo.of(member);
-            members.add(new Member(info.session(), info.name(), info.incoming()));
-        }
-        // By session: a server that came by snapshot reads the members from its tables, where they are sorted by id, and
-        // numbers its AUTO_INCREMENT by its place. Sessions grow with time, so whoever came first is first.
-        members.sort(BY_SESSION);
-        int ownIndex = members.size() - 1;
-        while (ownIndex >= 0 && !members.get(ownIndex).id().equals(local.session.session())) {
-            ownIndex--;
-        }
-        final List<MemberInfo> infos = view.members().stream().map(MemberInfo::of).toList();
-        return new View(stateId, view.primary() ? view.number() : -1, status, ownIndex, ServerFacts.protocolOf(infos), members,
-            MemberInfo.areMixed(infos), infos.stream().flatMap(info -> MySqlVersion.of(info.product()).stream()).toList());
+        return ServerViews.of(view, stateId, local.session.session());
     }
 
     /** Answers {@code call}, if somebody waits for it. */

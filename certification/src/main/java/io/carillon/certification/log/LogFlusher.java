@@ -109,6 +109,13 @@ final class LogFlusher {
         }
     }
 
+    /** Writes the entries up to {@code index} to the operating system, whatever the durability. */
+    void writeThrough(final long index) {
+        if (writtenIndex < index) {
+            writeAll(files.active().lastIndex());
+        }
+    }
+
     /** Waits until the worker has nothing left that refers to a file. */
     void quiesce() {
         sync.drain();

@@ -5,6 +5,7 @@ package io.carillon.certification.log;
 
 import java.nio.ByteBuffer;
 import javax.crypto.Cipher;
+import javax.crypto.SecretKey;
 import javax.crypto.ShortBufferException;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -41,8 +42,14 @@ public final class PayloadCipher {
     /** Writes the payload of a stored form of {@code storedLength} bytes to {@code to}. */
     public void decrypt(final LogKey key, final DirectBuffer from, final int offset, final int storedLength, final MutableDirectBuffer to,
         final int toOffset) {
+        decrypt(key.entryKey(), from, offset, storedLength, to, toOffset);
+    }
+
+    /** The same with a {@link LogKey#entryKey}. */
+    void decrypt(final SecretKey entryKey, final DirectBuffer from, final int offset, final int storedLength, final MutableDirectBuffer to,
+        final int toOffset) {
         from.getBytes(offset, nonce);
-        ChaCha20.start(cipher, Cipher.DECRYPT_MODE, key.entryKey(), nonce);
+        ChaCha20.start(cipher, Cipher.DECRYPT_MODE, entryKey, nonce);
         transform(from, offset + OVERHEAD, storedLength - OVERHEAD, to, toOffset);
     }
 

@@ -12,7 +12,11 @@ import io.carillon.group.LogEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
@@ -29,6 +33,7 @@ import org.agrona.DirectBuffer;
  * reported through the owner's executor, which must hand tasks to that thread.
  */
 public final class WriteSetLog implements DurableRingLog, AutoCloseable {
+    static final String DIRECTORY = "log";
     private static final int UNWRITTEN_FACTOR = 4;
 
     private final LogConfig config;
@@ -36,16 +41,22 @@ public final class WriteSetLog implements DurableRingLog, AutoCloseable {
     private final TailCache tail;
     private final EntryLookup lookup;
     private final LogFlusher flusher;
+    private final VerdictJournal journal;
     private final CRC32C crc = new CRC32C();
     /** Made for the first entry that is encrypted. */
     private PayloadCipher cipher;
     private long retainNs;
+    /** See {@link LogExtent#edition}. */
+    private long edition = ThreadLocalRandom.current().nextLong();
+    private long publishedIndex;
 
-    private WriteSetLog(final LogConfig config, final SegmentFiles files, final Executor owner) {
+    private WriteSetLog(final LogConfig config, final SegmentFiles files, final Executor owner) throws IOException {
         this.config = config;
         this.files = files;
         tail = new TailCache(files.storage(), config.tailLength());
         lookup = new EntryLookup(files, tail);
+        journal = new VerdictJournal(this, files, config);
+        journal.recover();
         flusher = new LogFlusher(config, files, tail, owner);
     }
 
@@ -56,7 +67,7 @@ public final class WriteSetLog implements DurableRingLog, AutoCloseable {
      * @param owner runs tasks on the owner's thread.
      */
     public static WriteSetLog open(final NodeDirectory directory, final LogConfig config, final Executor owner) {
-        final Path path = directory.path().resolve("log");
+        final Path path = directory.path().resolve(DIRECTORY);
         try {
             NodeStateFile.requireWritten(directory, path);
             final boolean lacksDisk = NodeStateFile.lacksDisk(directory, config.durability());
@@ -216,6 +227,12 @@ public final class WriteSetLog implements DurableRingLog, AutoCloseable {
             files.truncateAfter(index, crcThere, seqno, epoch);
             tail.truncateAfter(index);
             flusher.truncated(index);
+            if (index < publishedIndex) {
+                beginEdition();
+            }
+            if (index < journal.lastIndex()) {
+                journal.recover();
+            }
         } catch (final IOException e) {
             throw new UncheckedIOException("cannot cut the log after entry " + index + ": " + e.getMessage(), e);
         }
@@ -229,6 +246,8 @@ public final class WriteSetLog implements DurableRingLog, AutoCloseable {
             files.reset(index, seqno, epoch);
             tail.clear();
             flusher.reset(index);
+            beginEdition();
+            journal.clear();
         } catch (final IOException e) {
             throw new UncheckedIOException("cannot start the log anew at entry " + index + ": " + e.getMessage(), e);
         }
@@ -289,6 +308,25 @@ public final class WriteSetLog implements DurableRingLog, AutoCloseable {
         flusher.onLogged(listener);
     }
 
+    public VerdictJournal journal() {
+        return journal;
+    }
+
+    /** Lets other processes read the journal, and the entries up to {@code index}, which is stable. */
+    public LogExtent publish(final long index) {
+        flusher.writeThrough(index);
+        journal.write();
+        publishedIndex = Math.max(publishedIndex, index);
+        final Map<Integer, String> entryKeys = new HashMap<>();
+        keys().all().forEach(key -> entryKeys.put(key.id(), HexFormat.of().formatHex(key.entryKey().getEncoded())));
+        return new LogExtent(edition, files.active().generation, files.segmentOf(index).baseIndex, index, epochAt(index), entryKeys);
+    }
+
+    private void beginEdition() {
+        edition++;
+        publishedIndex = 0;
+    }
+
     /** Bytes of all segments. */
     public long fileLength() {
         return files.length();
@@ -343,6 +381,7 @@ public final class WriteSetLog implements DurableRingLog, AutoCloseable {
                 flusher.purged(files.first());
                 files.purgeFirst();
             }
+            journal.purge();
         } catch (final IOException e) {
             throw new UncheckedIOException("cannot purge the log up to entry " + index + ": " + e.getMessage(), e);
         }
@@ -356,6 +395,7 @@ public final class WriteSetLog implements DurableRingLog, AutoCloseable {
     @Override
     public void close() {
         try {
+            journal.close();
             flusher.close();
         } finally {
             files.close();
@@ -369,6 +409,7 @@ public final class WriteSetLog implements DurableRingLog, AutoCloseable {
 
     /** Ends as if the process had been killed: nothing more is written. For tests. */
     void abandon() {
+        journal.close();
         flusher.abandon();
         files.close();
     }

@@ -28,6 +28,7 @@ import io.carillon.wsrep.WriteSetLayout;
 import java.util.Map;
 import java.util.UUID;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The second cursor on the log: certifies stable entries one by one and hands them to the application, as fast as it
@@ -68,6 +69,7 @@ public final class Delivery implements CertifiedOrder {
     private final EntryCertifier entries;
     private final LogEntry entry = new LogEntry();
     private RingLog log;
+    private @Nullable JournalWriter journal;
     private long cursor = -1;
     private long seqno = -1;
     private long position = -1;
@@ -91,6 +93,11 @@ public final class Delivery implements CertifiedOrder {
     /** Sets who is told each position before the application can act upon it. */
     public void share(final SharedPositions positions) {
         shared = positions;
+    }
+
+    /** Sets who is told each view and verdict; before the first {@link #start}. */
+    public void journal(final JournalWriter writer) {
+        journal = writer;
     }
 
     private void reach(final long newPosition) {
@@ -117,6 +124,9 @@ public final class Delivery implements CertifiedOrder {
         streamTo = 0;
         isCut = false;
         entries.start(newLog, seqnoThere, verdicts, present);
+        if (journal != null) {
+            journal.start(seqnoThere, verdicts);
+        }
     }
 
     /** Goes on where it stopped, for an application that has everything delivered so far. */
@@ -223,6 +233,9 @@ public final class Delivery implements CertifiedOrder {
         final RingView view = views.read(e);
         entries.view(e.seqno, view);
         protocol = view.protocol();
+        if (journal != null) {
+            journal.view(e);
+        }
         if (e.seqno > position) {
             reach(e.seqno);
             listener.viewDelivered(view);
@@ -235,6 +248,9 @@ public final class Delivery implements CertifiedOrder {
         if (certified == null) {
             listener.undeliverable("the log does not hold the fragments of the write set " + at + "; a snapshot is needed");
             return;
+        }
+        if (journal != null) {
+            journal.writeSet(e, certified.verdict);
         }
         if (at > position) {
             hand(at, certified, application);

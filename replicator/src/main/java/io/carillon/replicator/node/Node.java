@@ -54,6 +54,7 @@ public final class Node implements AutoCloseable {
         replicator = new Replicator(settings.replicator(), Configuration::viewOf, new SegmentDonorChoice(), member,
             loop::nowNs);
         replicator.verdictFile(verdicts);
+        replicator.journalIn(member.log());
         member.losses().verdictFile(verdicts);
         replicator.reportSkippedTo(member.losses()::skipping);
         replicator.waitingDirectory(member.directory().path());
