@@ -16,6 +16,8 @@ public final class AdminRequests {
     /** Followed by the header of an encrypted file, in hexadecimal digits. */
     public static final String FILE_KEY = "file-key ";
 
+    /** Asks how far the log may be read, and for its keys. */
+    public static final String LOG_REACH = "log-reach";
     /** Followed by the UUID of a cluster, or by nothing. */
     public static final String DISCARD_DATA = "discard-data";
     private static final String DRAIN_ON = "drain on ";
@@ -41,6 +43,7 @@ public final class AdminRequests {
             return switch (request) {
                 case "status" -> service.status();
                 case "ring" -> service.ring();
+                case LOG_REACH -> service.logReach();
                 case "conflicts" -> service.conflicts();
                 case "blackbox" -> Map.of("file", service.blackBox().toString());
                 case "bootstrap" -> Map.of("said", service.bootstrap(false));

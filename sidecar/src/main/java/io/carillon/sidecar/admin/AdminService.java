@@ -6,6 +6,7 @@ package io.carillon.sidecar.admin;
 import io.carillon.certification.log.EncryptedFile;
 import io.carillon.group.blackbox.BlackBoxFiles;
 import io.carillon.group.transport.EngineLoop;
+import io.carillon.replicator.LogReach;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -99,6 +100,11 @@ public final class AdminService {
     /** Removes the node's reports of lost commits, by the operator's word; says which these were. */
     public String confirmLoss() throws RequestRefusedException {
         return ask(Report::confirmLoss);
+    }
+
+    /** How far another process may read the log. The answer has the log's keys, so only the admin socket may pass it on. */
+    LogReach logReach() throws RequestRefusedException {
+        return ask(Report::logReach);
     }
 
     /** The key of a file of saved write sets that has this header. Both are in hexadecimal digits. The key opens no other file. */

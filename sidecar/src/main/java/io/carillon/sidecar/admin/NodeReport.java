@@ -4,6 +4,8 @@
 package io.carillon.sidecar.admin;
 
 import io.carillon.mysql.ipc.ProviderSession;
+import io.carillon.replicator.CommandRefusedException;
+import io.carillon.replicator.LogReach;
 import io.carillon.replicator.ReplicationCounts;
 import io.carillon.replicator.members.MemberState;
 import io.carillon.replicator.node.Node;
@@ -13,6 +15,7 @@ import io.carillon.wsrep.NodeState;
 import io.carillon.wsrep.options.OptionException;
 import io.carillon.wsrep.options.ProviderOptions;
 import io.carillon.wsrep.tls.TlsException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,6 +86,15 @@ public final class NodeReport extends Report {
     @Override
     protected ConflictsStatus conflicts() {
         return ConflictsStatus.of(node.settings().name(), node.replicator().conflicts());
+    }
+
+    @Override
+    LogReach logReach() throws RequestRefusedException {
+        try {
+            return node.replicator().readableLog().publish();
+        } catch (final CommandRefusedException | UncheckedIOException e) {
+            throw new RequestRefusedException(String.valueOf(e.getMessage()));
+        }
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.carillon.certification.log.LogKeys;
 import io.carillon.group.RingView;
 import io.carillon.group.transport.tls.TlsSecurity;
 import io.carillon.replicator.CommandRefusedException;
+import io.carillon.replicator.LogReach;
 import io.carillon.replicator.ReplicationCounts;
 import io.carillon.replicator.loss.LossReport;
 import io.carillon.replicator.node.GroupMember;
@@ -135,6 +136,10 @@ public abstract class Report {
             return stoppedBecause() + ". This node has left the cluster: restart its server";
         }
         return Objects.requireNonNullElse(member.group().waitsFor(), "");
+    }
+
+    LogReach logReach() throws RequestRefusedException {
+        throw new RequestRefusedException("an arbitrator does not know which write sets commit: read the log of a node with a server");
     }
 
     final LogKeys logKeys() {
