@@ -55,6 +55,15 @@ public final class ConfigurationFile {
 
     /** Throws {@link IllegalArgumentException} saying why the file cannot be used. */
     public static ConfigurationFile read(final Path path, final Names names) {
+        return read(path, names, false);
+    }
+
+    /** As {@link #read(Path, Names)}, but no message shows a value, and a name may stand only once. */
+    public static ConfigurationFile readSecrets(final Path path, final Names names) {
+        return read(path, names, true);
+    }
+
+    private static ConfigurationFile read(final Path path, final Names names, final boolean hasSecrets) {
         final ConfigurationFile file = new ConfigurationFile(path);
         final SavedText saved = file.saved();
         final List<String> lines = saved.text().lines().toList();
@@ -70,10 +79,11 @@ public final class ConfigurationFile {
                 final ConfigurationLine line = ConfigurationLine.parse(whole.toString(), names.lists());
                 if (line != null) {
                     checkCertain(line, saved.isCertain());
-                    file.add(new Setting(names.others().getOrDefault(line.name(), line.name()), line.value(), number));
+                    file.add(new Setting(names.others().getOrDefault(line.name(), line.name()), line.value(), number), hasSecrets);
                 }
             } catch (final IllegalArgumentException e) {
-                throw file.bad(number, e.getMessage(), e);
+                throw hasSecrets ? file.bad(number, "write each setting once, as name = value. Put a value with special characters into "
+                    + "single quotes", null) : file.bad(number, e.getMessage(), e);
             }
         }
         return file;
@@ -103,9 +113,12 @@ public final class ConfigurationFile {
         }
     }
 
-    private void add(final Setting setting) {
+    private void add(final Setting setting, final boolean hasSecrets) {
         final Setting before = settings.put(setting.name(), setting);
         if (before != null && !before.value().equals(setting.value())) {
+            if (hasSecrets) {
+                throw new IllegalArgumentException("a name stands twice");
+            }
             LOG.warn("{}, line {}: {} = {} replaces {} of line {}", path, setting.line(), setting.name(), setting.value(), before.value(),
                 before.line());
         }
