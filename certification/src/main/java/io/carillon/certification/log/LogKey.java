@@ -20,7 +20,7 @@ public final class LogKey {
     /** Bytes of a secret. */
     public static final int LENGTH = 32;
     /** The id in the header of a segment that is not encrypted. No key has it. */
-    static final int NO_ID = 0;
+    public static final int NO_ID = 0;
 
     private static final String HMAC = "HmacSHA256";
 
@@ -51,12 +51,12 @@ public final class LogKey {
     }
 
     /** An id as messages show it. */
-    static String nameOf(final int id) {
+    public static String nameOf(final int id) {
         return HexFormat.of().toHexDigits(id);
     }
 
     /** Names the key in the files that it encrypts, and tells nothing of the secret. */
-    int id() {
+    public int id() {
         return id;
     }
 
@@ -64,7 +64,8 @@ public final class LogKey {
         return entryKey;
     }
 
-    byte[] derive(final String purpose, final byte[] salt) {
+    /** A key of 256 bits for one purpose. */
+    public byte[] derive(final String purpose, final byte[] salt) {
         try {
             final Mac mac = Mac.getInstance(HMAC);
             mac.init(secret);
