@@ -3,6 +3,7 @@
 
 package io.carillon.cli;
 
+import io.carillon.cli.backup.BackupCommand;
 import io.carillon.cli.demo.DemoCommand;
 import io.carillon.cli.node.BlackBoxCommand;
 import io.carillon.cli.node.BootstrapCommand;
@@ -51,6 +52,7 @@ record CommandGroup(String title, List<Entry> entries) {
             new Entry(DrainCommand.class, "Moves the clients of endpoints away from a server."),
             new Entry(RestartCommand.class, "Replaces a standalone sidecar while its server runs."))),
         new CommandGroup("Backup and recovery", List.of(
+            new Entry(BackupCommand.class, "Lists, takes, verifies and removes backups."),
             new Entry(RepairCommand.class, "Makes nodes that differ equal again."),
             new Entry(BootstrapCommand.class, "Makes the connected nodes primary when others never return."),
             new Entry(DecryptCommand.class, "Prints an encrypted file of saved write sets as a binary log."),
