@@ -20,7 +20,7 @@ def store(request):
 def new_site(request):
     """A rig.backups.Site of one node. The mark `site` takes the arguments of `running_site`.
 
-    The place is a directory, or a bucket if the test also asks for `store`. The first base may not be there yet: see `await_restorable`.
+    The place is a directory, or a bucket if the test also asks for `store`. The first base may not be there yet: see `await_base`.
     """
     bucket = request.getfixturevalue('store') if request.scope == 'function' and 'store' in request.fixturenames else None
     with directory(request) as path:

@@ -58,6 +58,13 @@ def descendants(pid: int) -> list[int]:
     return [each for child in map(int, found) for each in (child, *descendants(child))]
 
 
+def is_archiver(pid: int) -> bool:
+    try:
+        return b'\0archiver\0' in Path(f'/proc/{pid}/cmdline').read_bytes()
+    except (FileNotFoundError, ProcessLookupError):
+        return False
+
+
 def kill_with_descendants(*roots: int) -> None:
     """As the loss of their machine would."""
     processes = [each for root in roots for each in (root, *descendants(root))]
@@ -164,6 +171,11 @@ def plain_server(data: Path, *options: str) -> Iterator[pymysql.Connection]:
             server.kill()
 
 
+def looks_complete(data: Path) -> bool:
+    """Whether the directory has files, and lacks the marker that keeps a node from starting on them."""
+    return any(data.iterdir()) and not any(data.glob('carillon.restore*'))
+
+
 def restored_contents(data: Path, *databases: str) -> Contents:
     with plain_server(data) as connection:
         return read_contents(connection, databases)
@@ -178,6 +190,7 @@ class Site:
         # The commands start servers with the provider beside them, so they come from the copy that the servers' user can read.
         self.dist = (mysql.PLACE if IS_MYSQL else self.home(1).parent) / 'dist'
         self.numbers = itertools.count(1)
+        self.branches = ['']
 
     def home(self, node: int) -> Path:
         return Path(self.cluster.socket(node)).parent
@@ -197,6 +210,20 @@ class Site:
         else:
             self.cluster.do('start', node, *['bootstrap'] * bootstrap)
 
+    def launch(self, node: int) -> None:
+        """Starts the server, and does not wait for it."""
+        if isinstance(self.cluster, CopiedGroup):
+            self.cluster.launch(node)
+        else:
+            self.cluster.do('launch', node)
+
+    def await_synced(self, *nodes: int) -> None:
+        for node in nodes:
+            if isinstance(self.cluster, CopiedGroup):
+                self.cluster.await_up(node)
+            else:
+                self.cluster.do('synced', node)
+
     def stop(self, node: int) -> None:
         if isinstance(self.cluster, CopiedGroup):
             self.cluster.stop(node)
@@ -207,6 +234,44 @@ class Site:
         """Kills the servers with their sidecars and archivers."""
         kill_with_descendants(*filter(None, map(self.pid, nodes)))
         until(lambda: not any(map(self.pid, nodes)), 'the killed servers have exited', PATIENCE_S)
+
+    def lose(self, *nodes: int) -> None:
+        """The machines vanish with their disks."""
+        self.kill(*nodes)
+        for node in nodes:
+            shutil.rmtree(self.home(node) / 'data')
+            shutil.rmtree(self.state(node))
+            (self.home(node) / 'started').unlink(missing_ok=True)
+
+    def found_on(self, data: Path) -> None:
+        """Node 1, which was lost, begins a cluster with that data directory."""
+        data.rename(self.home(1) / 'data')
+        (self.home(1) / 'started').touch()  # so the rig recovers a position first, as galera_new_cluster does
+        self.start(1, bootstrap=True)
+
+    def force_bootstrap(self, node: int) -> None:
+        """Starts the node, and lets it continue without the others."""
+        self.launch(node)
+        until(lambda: self.on_node(node, 'bootstrap', '--force').wait() == 0, f'n{node} takes the order to bootstrap', PATIENCE_S, 1)
+        self.await_synced(node)
+
+    def configure(self, place: Place) -> None:
+        """The nodes archive there from their next start on."""
+        self.place = place
+        if isinstance(self.cluster, CopiedGroup):
+            self.cluster.common['wsrep_provider_options'] = f'{self.cluster.common["wsrep_provider_options"]};{place.provider_options()}'
+        else:
+            self.cluster.settings['OPTS'] += f';{place.provider_options()}'
+
+    def archiver(self) -> tuple[int, int]:
+        """Waits until a node runs the archiver. Returns the node and the process."""
+        found: list[tuple[int, int]] = []
+
+        def is_found() -> bool:
+            found.extend((node, pid) for node in self.nodes if (server := self.pid(node)) for pid in descendants(server) if is_archiver(pid))
+            return bool(found)
+        until(is_found, 'an archiver runs', PATIENCE_S, 0.5)
+        return found[0]
 
     def seqno(self, node: int = 1) -> int:
         """The last seqno, after the node has applied all that was committed anywhere."""
@@ -230,10 +295,25 @@ class Site:
     def listing(self) -> Any:
         return self.carillon('backup', 'list', '--json', *self.place.arguments()).json()
 
-    def await_restorable(self, seqno: int | None = None, seconds: int = PATIENCE_S) -> int:
+    def timeline(self, branch: str = '') -> Any:
+        """What `backup list` says of that branch, or else of the one that has appeared last."""
+        listed = {each['branch']: each for each in sorted(self.listing()['timelines'], key=lambda each: each['lastSeqno'])}
+        self.branches += [name for name in listed if name not in self.branches]
+        return listed.get(branch or self.branches[-1], {'branch': '', 'spans': [], 'bases': []})
+
+    def await_base(self) -> None:
+        """All later commits can be restored, once they are archived."""
+        until(lambda: self.timeline()['bases'], 'the place has a base', PATIENCE_S, 2)
+
+    def await_new_branch(self, former: str) -> str:
+        """Waits until a branch has appeared after that one, and can be restored."""
+        until(lambda: self.timeline()['spans'] and self.branches[-1] != former, f'a branch follows {former}', PATIENCE_S, 2)
+        return self.branches[-1]
+
+    def await_restorable(self, seqno: int | None = None, seconds: int = PATIENCE_S, branch: str = '') -> int:
         """Waits until `backup list` offers that seqno, or else the cluster's last one. Returns the seqno."""
         wanted = self.seqno() if seqno is None else seqno
-        until(lambda: any(offers(timeline, wanted) for timeline in self.listing()['timelines']), f'{wanted} can be restored', seconds, 2)
+        until(lambda: offers(self.timeline(branch), wanted), f'{wanted} can be restored', seconds, 2)
         return wanted
 
     def new_data_directory(self) -> Path:

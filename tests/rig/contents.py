@@ -28,8 +28,9 @@ def rows(connection: pymysql.Connection, *statements: str) -> tuple:
 
 
 def digest(connection: pymysql.Connection, database: str, table: str) -> str:
-    """The number of the table's rows, and a sum of their hashes."""
-    columns = [quoted(name) for name, *_ in rows(connection, f'show columns from {quoted(database, table)}')]
+    """The number of the table's rows, and a sum of their hashes. The value of a virtual column may depend on the session."""
+    columns = [quoted(name) for name, *_, extra in rows(connection, f'show columns from {quoted(database, table)}')
+               if 'VIRTUAL' not in extra]
     values = ', '.join(f"ifnull(crc32(cast({column} as binary)), 'null')" for column in columns)
     (count, total), = rows(connection, f"select count(*), sum(crc32(concat_ws(',', {values}))) from {quoted(database, table)}")
     return f'{count} rows, hash {total}'

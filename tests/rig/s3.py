@@ -48,8 +48,9 @@ def program() -> Path:
 def free_ports() -> dict[str, int]:
     """By SeaweedFS's options. It names sockets in /tmp after its ports, so fixed ones would collide even between network namespaces."""
     with ExitStack() as held:
-        return {f'{part}.{option}': held.enter_context(socket.create_server((HOST, 0))).getsockname()[1]
-                for part in PARTS for option in ('port', 'port.grpc')}
+        ports = {f'{part}.{option}': held.enter_context(socket.create_server((HOST, 0))).getsockname()[1]
+                 for part in PARTS for option in ('port', 'port.grpc')}
+    return ports
 
 
 class Fault(enum.Enum):
