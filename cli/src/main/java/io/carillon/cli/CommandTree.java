@@ -3,6 +3,7 @@
 
 package io.carillon.cli;
 
+import io.carillon.cli.backup.ArchiverCommand;
 import io.carillon.cli.demo.DemoNodeCommand;
 import io.carillon.cli.sql.ScrubWorkerCommand;
 import io.carillon.service.cli.RootCommand;
@@ -30,7 +31,7 @@ final class CommandTree {
     static CommandLine whole() {
         final CommandLine root = RootCommand.with(Version.text(),
             Stream.concat(entries().map(CommandGroup.Entry::commandLine),
-                Stream.of(new CommandLine(DemoNodeCommand.class), new CommandLine(ScrubWorkerCommand.class))).toList());
+                Stream.of(DemoNodeCommand.class, ScrubWorkerCommand.class, ArchiverCommand.class).map(CommandLine::new)).toList());
         root.getCommandSpec().usageMessage().commandListHeading("").footer(FOOTER);
         root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> groupedList());
         return root;

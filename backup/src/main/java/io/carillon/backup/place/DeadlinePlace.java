@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -75,6 +76,8 @@ final class DeadlinePlace implements Place {
             }).get(deadline.toNanos(), TimeUnit.NANOSECONDS);
         } catch (final TimeoutException e) {
             throw new IOException(place + " has not answered for " + deadline.toSeconds() + " seconds. Check the store and the network", e);
+        } catch (final RejectedExecutionException e) {
+            throw new IOException(place + " was closed while it was in use", e);
         } catch (final ExecutionException e) {
             throw e.getCause() instanceof IOException failure ? failure : new IOException(place + " has failed: " + e.getCause(), e);
         } catch (final InterruptedException e) {
