@@ -14,20 +14,25 @@ import java.util.HexFormat;
  * @param leftMs 0 once it has expired.
  * @param change {@link TableChange#hash} of that command.
  */
-record LeaseState(long id, long leftMs, int flags, long change, TableName table) {
+public record LeaseState(long id, long leftMs, int flags, long change, TableName table) {
     static final int GUARDS = 1;
     static final int UNFINISHED = 2;
     static final int DRAINS = 4;
     static final int REBUILT = 8;
     static final TableName NO_TABLE = new TableName("", "");
 
-    static LeaseState parse(final String status) {
+    public static LeaseState parse(final String status) {
         if (status.isEmpty()) {
             return new LeaseState(0, 0, 0, 0, NO_TABLE);
         }
         final String[] words = status.split(" ", -1);
         return new LeaseState(Long.parseLong(words[0]), Long.parseLong(words[1]), Integer.parseInt(words[2]), Long.parseLong(words[3]),
             new TableName(name(words[4]), name(words[5])));
+    }
+
+    /** Tells whether the nodes may have different definitions of the table. */
+    public boolean isUnfinished() {
+        return has(UNFINISHED);
     }
 
     boolean has(final int flag) {

@@ -44,6 +44,7 @@ public final class AdminRequests {
                 case "status" -> service.status();
                 case "ring" -> service.ring();
                 case LOG_REACH -> service.logReach();
+                case BaseConditions.REQUEST -> service.baseConditions();
                 case "conflicts" -> service.conflicts();
                 case "blackbox" -> Map.of("file", service.blackBox().toString());
                 case "bootstrap" -> Map.of("said", service.bootstrap(false));

@@ -102,6 +102,10 @@ public final class AdminService {
         return ask(Report::confirmLoss);
     }
 
+    BaseConditions baseConditions() throws RequestRefusedException {
+        return ask(report -> new BaseConditions(report.member().log().keys().encrypts(), report.counts().isDonating()));
+    }
+
     /** How far another process may read the log. The answer has the log's keys, so only the admin socket may pass it on. */
     LogReach logReach() throws RequestRefusedException {
         return ask(Report::logReach);

@@ -1,0 +1,87 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.backup.base;
+
+import io.carillon.backup.log.NodeLog;
+import io.carillon.sidecar.backup.BaseLock;
+import io.carillon.sql.Quoting;
+import io.carillon.sql.ResultRow;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Copies with {@code CLONE LOCAL}, and uploads the clone afterwards. So the server never waits for the store. */
+final class MySqlCopy implements DataCopy {
+    private final OwnServer node;
+    private final NodeLog log;
+    private final BaseLock lock;
+    private final OtherWork otherWork;
+    private final StepProgress progress;
+    private final Path tar;
+
+    MySqlCopy(final OwnServer node, final NodeLog log, final BaseLock lock, final OtherWork otherWork, final StepProgress progress)
+        throws IOException {
+        this.node = node;
+        this.log = log;
+        this.lock = lock;
+        this.otherWork = otherWork;
+        this.progress = progress;
+        tar = ServerPrograms.tar();
+        final List<ResultRow> outside = node.query("SELECT path FROM information_schema.innodb_datafiles WHERE path LIKE '/%.ibd' LIMIT 1");
+        if (!outside.isEmpty()) {
+            throw new IOException("MySQL cannot clone " + outside.getFirst().text("path") + ", which is outside of its data directory. "
+                + "Move the tables of that file with ALTER TABLE ... TABLESPACE, or copy them to new tables");
+        }
+    }
+
+    @Override
+    public BaseFormat format() {
+        return BaseFormat.CLONE;
+    }
+
+    @Override
+    public long position() throws IOException {
+        return firstRangeEnd(node.query("SELECT @@global.gtid_executed AS gtids").getFirst().text("gtids"), node.session().history());
+    }
+
+    @Override
+    public Position copyTo(final OutputStream upload) throws IOException, InterruptedException {
+        try (CloneDirectory directory = CloneDirectory.create(node, lock)) {
+            final long before = position();
+            cloneInto(directory);
+            // A transaction can be in the clone before the server lists its GTID, but not before it is certified.
+            final Position position = new Position(before, log.certifiedSeqno());
+            otherWork.requireNoAlterSince();
+            progress.begin("Storing the clone", FileTrees.size(directory.data()));
+            try (ToolProcess tool = ToolProcess.start(ServerUser.own(),
+                List.of(tar.toString(), "--create", "--file=-", "--blocking-factor=128", "--directory=" + directory.data(), "."))) {
+                tool.output().transferTo(upload);
+                tool.awaitSuccess();
+            }
+            return position;
+        }
+    }
+
+    private void cloneInto(final CloneDirectory directory) throws IOException, InterruptedException {
+        progress.begin("Cloning the data into " + directory.path(), node.dataBytes());
+        try (OwnServer cloner = OwnServer.connect(node.stateDirectory())) {
+            final String statement = "CLONE LOCAL DATA DIRECTORY = " + Quoting.literal(directory.data().toString());
+            new Background<>("base-clone", () -> cloner.query(statement)).await(() -> {
+                otherWork.requireNoDonation();
+                directory.requireRoom();
+                progress.reach(node.query("SELECT IFNULL(SUM(p.data), 0) AS bytes FROM performance_schema.clone_progress p "
+                    + "JOIN performance_schema.clone_status s WHERE s.state = 'In Progress'").getFirst().number("bytes"));
+            });
+        }
+    }
+
+    /** The position that a set of GTIDs stands for. */
+    static long firstRangeEnd(final String gtids, final String history) {
+        final Matcher range = Pattern.compile(Pattern.quote(history) + ":(?:\\d+-)?(\\d+)").matcher(gtids);
+        return range.find() ? Long.parseLong(range.group(1)) : -1;
+    }
+}

@@ -1,0 +1,91 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.backup.base;
+
+import io.carillon.backup.repository.BaseFacts;
+import io.carillon.doctor.program.Programs;
+import io.carillon.doctor.program.ServerProgram;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A database server's program and the tools that belong to it, with the user as whom they run. */
+public record ServerPrograms(ServerProgram server, ServerUser user) {
+    /**
+     * Finds the server of {@code product}, which begins with MariaDB or MySQL.
+     *
+     * @param named the program that the operator has named, if any.
+     * @param basedir where to look before the PATH; may be empty.
+     */
+    public static ServerPrograms find(final String product, final @Nullable Path named, final String basedir) throws IOException {
+        try {
+            return new ServerPrograms(named != null ? ServerProgram.at(named)
+                : ServerProgram.find(product.startsWith("MySQL"), basedir, ""), ServerUser.usual());
+        } catch (final IOException missing) {
+            throw new IOException(missing.getMessage() + ". Install the server, or name its program with --server-program", missing);
+        }
+    }
+
+    public ServerPrograms as(final ServerUser other) {
+        return new ServerPrograms(server, other);
+    }
+
+    /** Throws unless these programs can unpack and run that base. */
+    public void requireFit(final BaseFacts base) throws IOException {
+        final BaseFormat format = BaseFormat.named(base.format());
+        if (server.isMySql() != (format == BaseFormat.CLONE) || !series(server.version()).equals(series(base.serverVersion()))) {
+            throw new IOException("the base needs " + format.product() + " " + series(base.serverVersion()) + ", but " + server.path()
+                + " is " + server.product() + " " + series(server.version()) + ". Name a server of that series with --server-program");
+        }
+        if (server.isMySql()) {
+            tar();
+        } else {
+            mariabackup();
+            mbstream();
+        }
+    }
+
+    Path mariabackup() throws IOException {
+        return mariabackup(basedir(), server.version());
+    }
+
+    /** The tool reads the redo log, whose format differs between series. */
+    static Path mariabackup(final Path basedir, final String serverVersion) throws IOException {
+        final Path tool = mariaDbTool(basedir, "mariadb-backup");
+        try (ToolProcess process = ToolProcess.start(ServerUser.own(), List.of(tool.toString(), "--no-defaults", "--version"))) {
+            final String said = new String(process.output().readAllBytes(), StandardCharsets.UTF_8) + process.awaitSuccess();
+            if (!said.contains(" " + series(serverVersion) + ".")) {
+                throw new IOException("the server is MariaDB " + series(serverVersion) + ", but its backup tool is " + said.strip()
+                    + ". Install the package mariadb-backup of the server's version");
+            }
+        }
+        return tool;
+    }
+
+    Path mbstream() throws IOException {
+        return mariaDbTool(basedir(), "mbstream");
+    }
+
+    static Path tar() throws IOException {
+        return Programs.find("tar").orElseThrow(() -> new IOException("tar was not found. Install the package tar"));
+    }
+
+    private Path basedir() throws IOException {
+        return server.path().toRealPath().resolve("../..").normalize();
+    }
+
+    private static Path mariaDbTool(final Path basedir, final String name) throws IOException {
+        return Optional.of(basedir.resolve("bin").resolve(name)).filter(Files::isExecutable).or(() -> Programs.find(name))
+            .orElseThrow(() -> new IOException(name + " was not found. Install the package mariadb-backup"));
+    }
+
+    /** Such as 10.11 for 10.11.19-MariaDB. */
+    public static String series(final String version) {
+        return version.replaceFirst("^(\\d+\\.\\d+).*", "$1");
+    }
+}

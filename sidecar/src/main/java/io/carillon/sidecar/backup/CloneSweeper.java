@@ -1,0 +1,59 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.sidecar.backup;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Has the clone of a killed base removed, also after a restart. A process does that, because it needs SQL to stop the clone. */
+public final class CloneSweeper implements Runnable {
+    /** The hidden option of {@code carillon backup now}. */
+    public static final String OPTION = "--clean-up";
+    private static final Logger LOG = LoggerFactory.getLogger(CloneSweeper.class);
+    private static final Duration LOOK_PERIOD = Duration.ofSeconds(2);
+    private static final Duration RETRY_PERIOD = Duration.ofMinutes(1);
+
+    private final Path stateDirectory;
+    private final Path dataDirectory;
+
+    public CloneSweeper(final Path stateDirectory, final Path dataDirectory) {
+        this.stateDirectory = stateDirectory;
+        this.dataDirectory = dataDirectory;
+    }
+
+    /** Runs until its thread is interrupted. */
+    @Override
+    public void run() {
+        try {
+            while (true) {
+                Thread.sleep(sweep() ? LOOK_PERIOD : RETRY_PERIOD);
+            }
+        } catch (final InterruptedException exiting) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean sweep() throws InterruptedException {
+        try {
+            if (BaseLock.hasLeftover(dataDirectory)) {
+                final ProcessBuilder builder = new ProcessBuilder(System.getProperty("carillon.launcher", "carillon"), "backup", "now",
+                    OPTION, "--dir=" + stateDirectory.toAbsolutePath()).redirectErrorStream(true);
+                builder.environment().remove("CARILLON_JAVA_OPTS"); // they are the sidecar's, and may name its heap or a port
+                final Process process = builder.start();
+                final String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                if (process.waitFor() != 0) {
+                    throw new IOException(said.strip());
+                }
+            }
+            return true;
+        } catch (final IOException e) {
+            LOG.warn("The clone of an interrupted base cannot be removed yet: {}", e.getMessage());
+            return false;
+        }
+    }
+}
