@@ -8,12 +8,15 @@ import io.carillon.replicator.message.Control;
 import io.carillon.replicator.submission.SubmissionQueue;
 import io.carillon.wsrep.NodePhase;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * How far this node has committed, said to the others; and, from what all of them said, up to where nobody needs the log
  * and the certification index any more.
  */
 final class CommittedPosition {
+    private static final Logger LOG = LoggerFactory.getLogger(CommittedPosition.class);
     private static final long TELL_NS = 1_000_000_000L;
     /** Write sets released after which the position is told at once. */
     private static final int TELL_STEP = 128;
@@ -79,13 +82,29 @@ final class CommittedPosition {
 
     private void purge() {
         if (delivery.isStarted() && node.lifecycle.is(NodePhase.FEEDING)) {
-            purgeUpTo(releasedByAll());
+            // The fragments of a write set lie at most a window before it.
+            final long archived = node.archive.neededFrom() - node.config.certifier().window() - 1;
+            purgeUpTo(Math.min(releasedByAll(), archived));
             if (retention.isAlmostFull()) {
                 // What the server of another member in sync has not committed is in that member's own log.
-                purgeUpTo(Math.min(node.progress.released, node.state.releasedByLate(node.progress.released)));
+                final long released = Math.min(node.progress.released, node.state.releasedByLate(node.progress.released));
+                purgeUpTo(Math.min(released, archived));
+                if (archived < released && retention.isAlmostFull()) {
+                    purgeUnarchived(released);
+                }
             }
         }
         node.logIsAlmostFull = retention.isAlmostFull();
+    }
+
+    /** A gap in the archive is better than a node that stops on a full disk. */
+    private void purgeUnarchived(final long released) {
+        final long before = node.readable.firstSeqno();
+        purgeUpTo(released);
+        if (before <= node.archive.stored() && node.readable.firstSeqno() > node.archive.stored()) {
+            LOG.warn("The log drops write sets after seqno {} that are not archived, because its disk is almost full. Unless another node"
+                + " keeps them, the backup gets a gap", node.archive.stored());
+        }
     }
 
     private void purgeUpTo(final long released) {

@@ -85,6 +85,7 @@ final class GroupEventHandler implements GroupListener {
             node.eviction.rejected(m.control());
             node.drains.rejected(m.control());
             node.ddl.rejected(m.control());
+            node.archive.settled(m.control());
             node.answer(m.call(), WsrepStatus.TRX_FAIL, "not in a primary view");
         } else {
             sender.rejected(tag, reason);

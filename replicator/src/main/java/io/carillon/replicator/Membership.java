@@ -296,6 +296,7 @@ final class Membership {
         node.lifecycle.primarySince = entry.index;
         node.fences.entered(entry.index);
         node.ddl.entered(joinView.seqno());
+        node.archive.interrupted();
         node.groupUuid = joinView.group();
         node.lifecycle.primary = true;
         bootstrap.end();
@@ -348,6 +349,7 @@ final class Membership {
             sender.primaryLost();
             flow.clear(node.now());
             node.eviction.primaryLost();
+            node.archive.interrupted();
         }
         if (node.application == null) {
             return;

@@ -25,6 +25,8 @@ final class Progress {
     /** Last entry that {@link StableCursor} took, and the seqno there. */
     long stateCursor;
     long stableSeqno;
+    /** Index of the last entry that was certified and delivered, as of the last timer. */
+    long delivered;
 
     /** Tells whether the application has its result of {@code seqno}. */
     boolean hasEnded(final long seqno) {

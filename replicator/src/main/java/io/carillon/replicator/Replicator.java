@@ -14,6 +14,7 @@ import io.carillon.group.GroupListener;
 import io.carillon.group.MemberId;
 import io.carillon.group.ViewReader;
 import io.carillon.group.ring.RingResult;
+import io.carillon.replicator.archive.ArchiveDuty;
 import io.carillon.replicator.delivery.Delivery;
 import io.carillon.replicator.members.MemberInfo;
 import io.carillon.replicator.members.MemberState;
@@ -483,6 +484,8 @@ public final class Replicator implements ReplicationEngine {
         membership.tick(nowNs);
         sender.tick(nowNs);
         transfer.tick(nowNs);
+        node.progress.delivered = feed.delivery().isStarted() ? feed.delivery().cursor() : 0;
+        node.archive.tick(nowNs);
         commitCut.tick(nowNs);
         ownState.tick(nowNs);
         if (node.local.reach.tick(nowNs, node.progress)) {
@@ -531,6 +534,10 @@ public final class Replicator implements ReplicationEngine {
     public boolean isWeighed(final int weight) {
         final MemberState self = node.isActive() ? node.state.member(node.self()) : null;
         return self == null || self.weight() == 0 || self.weight() == weight;
+    }
+
+    public ArchiveDuty archive() {
+        return node.archive;
     }
 
     public RecoveryCommands recovery() {

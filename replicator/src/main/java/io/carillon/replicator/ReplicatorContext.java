@@ -10,6 +10,7 @@ import io.carillon.group.LogEntry;
 import io.carillon.group.MemberId;
 import io.carillon.group.RingLog;
 import io.carillon.group.RingView;
+import io.carillon.replicator.archive.ArchiveDuty;
 import io.carillon.replicator.members.GroupState;
 import io.carillon.replicator.members.MemberInfo;
 import io.carillon.replicator.members.ServerFacts;
@@ -43,6 +44,7 @@ public final class ReplicatorContext {
     final SubmissionQueue offers;
     final GroupState state;
     final Fences fences;
+    final ArchiveDuty archive;
     final ControlCodec codec = new ControlCodec();
     final OpenCalls openCalls = new OpenCalls();
     final CommitLatency commitLatency = new CommitLatency();
@@ -78,6 +80,7 @@ public final class ReplicatorContext {
         offers = new SubmissionQueue(offersListener);
         state = new GroupState(donorChoice);
         fences = new Fences(this, rejectFenced);
+        archive = new ArchiveDuty(new ArchiveSide(this), state);
     }
 
     /** Binds the group. */

@@ -98,6 +98,7 @@ final class StableCursor {
         flow.view(node.now());
         node.eviction.view(view);
         node.ddl.view(view);
+        node.archive.view();
         ownState.view();
         if (node.handover != null) {
             node.handover.view();
@@ -183,7 +184,7 @@ final class StableCursor {
                     transfer.verdictsCame(c);
                 }
             }
-            case Control.Withdraw _, Control.Archived _ -> {
+            case Control.Withdraw _ -> {
             }
             case Control.Fence c -> {
                 node.ddl.fenced(c);
@@ -191,6 +192,8 @@ final class StableCursor {
                     outcomes.holds(c, index);
                 }
             }
+            case Control.ArchiveBid c -> node.archive.ordered(from, c);
+            case Control.Archived c -> node.archive.ordered(index, c);
             case Control.Flow c -> flow.flow(from, c, node.now());
         }
         if (own && node.state.member(from) != null) {

@@ -146,7 +146,7 @@ public sealed interface Control {
     /**
      * The archiver's mark, which ties a time to a seqno.
      *
-     * @param place the id of the place to which the sender archives.
+     * @param place stands for the history, and the place to which the sender archives it.
      * @param stored the last seqno that is whole in that place; -1: none is known.
      * @param stable everything up to this seqno had been ordered at the time {@code clockMs}, in milliseconds since 1970.
      */
@@ -156,6 +156,36 @@ public sealed interface Control {
         @Override
         public int since() {
             return SINCE;
+        }
+    }
+
+    /**
+     * How well the sender could archive. It is said again after each view.
+     *
+     * @param place as in {@link Archived}; 0: the sender cannot archive.
+     * @param gaveUpAt the index at which its archiver last failed for too long; 0: it has not, or has worked since.
+     * @param claims whether the sender archives, or is about to.
+     */
+    record ArchiveBid(long place, Reach reach, long gaveUpAt, Fitness fitness, boolean claims) implements Control {
+        public static final ArchiveBid NONE = new ArchiveBid(0, Reach.UNKNOWN, 0, Fitness.NOT_SYNCED, false);
+
+        /** Whether the sender's log reaches back to the archive's end. The best comes first, and a message has the ordinal. */
+        public enum Reach {
+            ENOUGH, UNKNOWN, TOO_SHORT
+        }
+
+        /** The best comes first, and a message has the ordinal. */
+        public enum Fitness {
+            FIT, WRITER, NOT_SYNCED
+        }
+
+        public ArchiveBid claiming(final boolean on) {
+            return new ArchiveBid(place, reach, gaveUpAt, fitness, on);
+        }
+
+        @Override
+        public int since() {
+            return Archived.SINCE;
         }
     }
 

@@ -53,6 +53,7 @@ public final class ControlCodec {
     private static final int ADDRESSES = 27;
     private static final int ROUND_VOTE = 28;
     private static final int ARCHIVED = 29;
+    private static final int ARCHIVE_BID = 30;
     /** The same of a member of version 1, which does not say which life. */
     private static final int EVICT_ANY = 17;
 
@@ -79,6 +80,8 @@ public final class ControlCodec {
             case Control.Ddl c -> ddl(out.u8(DDL).i64(c.asOf()), c.ddl());
             case Control.DdlRelease c -> out.u8(DDL_RELEASE).i64(c.seqno());
             case Control.Archived c -> out.u8(ARCHIVED).i64(c.place()).i64(c.stored()).i64(c.stable()).i64(c.clockMs());
+            case Control.ArchiveBid c -> out.u8(ARCHIVE_BID).i64(c.place()).u8(c.reach().ordinal()).i64(c.gaveUpAt())
+                .u8(c.fitness().ordinal()).u8(c.claims() ? 1 : 0);
             case Control.Desync c -> out.u8(DESYNC).u8(c.on() ? 1 : 0);
             case Control.Vote c -> out.u8(VOTE).i64(c.seqno()).i64(c.hash());
             case Control.Position c -> out.u8(POSITION).i64(c.released());
@@ -125,12 +128,14 @@ public final class ControlCodec {
             case DRAIN -> new Control.Drain(member(), in.u8() != 0);
             case SERVES -> new Control.Serves(in.str(ENDPOINT_MAX), in.i32(), in.u8() != 0);
             case FENCE -> new Control.Fence(in.uuid(), connections());
-            case TERM -> new Control.Term(step(), in.i64(), in.i64());
+            case TERM -> new Control.Term(oneOf(Control.Term.Step.values()), in.i64(), in.i64());
             case ADDRESSES -> new Control.Addresses(in.i32());
             case READ_ONLY -> new Control.ReadOnly(in.u8() != 0);
             case DDL -> new Control.Ddl(in.i64(), ddl());
             case DDL_RELEASE -> new Control.DdlRelease(in.i64());
             case ARCHIVED -> new Control.Archived(in.i64(), in.i64(), in.i64(), in.i64());
+            case ARCHIVE_BID -> new Control.ArchiveBid(in.i64(), oneOf(Control.ArchiveBid.Reach.values()), in.i64(),
+                oneOf(Control.ArchiveBid.Fitness.values()), in.u8() != 0);
             case DESYNC -> new Control.Desync(in.u8() != 0);
             case VOTE -> new Control.Vote(in.i64(), in.i64());
             case POSITION -> new Control.Position(in.i64());
@@ -150,12 +155,12 @@ public final class ControlCodec {
         return out.i64(id.msb()).i64(id.lsb());
     }
 
-    private Control.Term.Step step() {
+    private <T extends Enum<T>> T oneOf(final T[] values) {
         final int code = in.u8();
-        if (code >= Control.Term.Step.values().length) {
-            throw new FlatReader.Malformed("step " + code + " of a term");
+        if (code >= values.length) {
+            throw new FlatReader.Malformed(values[0].getDeclaringClass().getSimpleName() + " " + code);
         }
-        return Control.Term.Step.values()[code];
+        return values[code];
     }
 
     private static FlatWriter ddl(final FlatWriter out, final LongDdl ddl) {

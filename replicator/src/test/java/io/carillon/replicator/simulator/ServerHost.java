@@ -261,7 +261,9 @@ final class ServerHost implements SimulatedHost, UpperLayer {
             if (healed) {
                 return; // a log keeps what is young, and who is to come back then may have to find it
             }
+            final long before = opened.baseSeqno();
             opened.purge(Math.min(index, of.reachedByVoters()));
+            nodes.archive().ifPresent(place -> place.purged(before, opened.baseSeqno()));
             of.purged();
             if (opened.baseIndex() > 0) {
                 nodes.marks().hit(NodeMark.LOG_PURGED);
@@ -270,7 +272,9 @@ final class ServerHost implements SimulatedHost, UpperLayer {
         if (nodes.bug() != NodeBug.VERDICTS_NOT_KEPT) {
             replicator.verdictFile(files.verdicts());
         }
+        nodes.archive().ifPresent(place -> replicator.journalIn(opened));
         replicator.group(nodes.seenBy(number, group, table.seqno()));
+        nodes.archive().ifPresent(place -> place.sidecarStarts(this, replicator, of));
         if (server != null) {
             server.reconnect(replicator, server.hello("n" + number));
         } else {
@@ -392,7 +396,9 @@ final class ServerHost implements SimulatedHost, UpperLayer {
 
     @Override
     public String unsettled() {
-        return server == null ? "has no server" : server.unsettled();
+        final String ofServer = server == null ? "has no server" : server.unsettled();
+        return ofServer != null ? ofServer
+            : nodes.archive().flatMap(place -> place.unsettled(member.self(), replicator.archive())).orElse(null);
     }
 
     /** A snapshot arrives, for which the server number {@code asker} of this node asked. False when nobody is there. */

@@ -24,8 +24,10 @@ import io.carillon.sst.TransferMember;
 import io.carillon.wsrep.NodeState;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Whole nodes on the simulated ring, from one seed: docs/internals/simulator.md, "Whole nodes". */
 final class SimulatedNodes implements SimulatedHosts {
@@ -62,6 +64,7 @@ final class SimulatedNodes implements SimulatedHosts {
     private final DdlWorkload ddl;
     private final ApplyFailures failures;
     private final ObservedVotes votes = new ObservedVotes(hosts.values());
+    private @Nullable SimulatedArchive archive;
     private int lastBootstrapped = -1;
     private long seqnoAtLastBootstrap = -1;
     private long sessions;
@@ -99,6 +102,15 @@ final class SimulatedNodes implements SimulatedHosts {
         if (!has(NodeTrouble.SNAPSHOT_FAILURES)) {
             snapshots.heal();
         }
+    }
+
+    /** Gives the cluster a backup; before the run. */
+    void archiveTo(final SimulatedArchive place) {
+        archive = place;
+    }
+
+    Optional<SimulatedArchive> archive() {
+        return Optional.ofNullable(archive);
     }
 
     NodeMarks marks() {
@@ -259,6 +271,7 @@ final class SimulatedNodes implements SimulatedHosts {
     @Override
     public void stable(final long index, final long seqno, final MemberId origin, final EntryKind kind, final byte[] payload) {
         order.stable(seqno, origin, kind, payload);
+        archive().ifPresent(place -> place.stable(seqno, origin, kind, payload));
         if (kind == EntryKind.CONTROL && ddl.happens()) {
             votes.stable(origin, payload, order);
         }
