@@ -169,6 +169,60 @@ groups:
           summary: 'The scrub has not compared all data for two periods, says {{ $labels.instance }}'
           description: '"carillon status" says why. "carillon check" compares the nodes now.'
 
+      - alert: CarillonBackupStopped
+        expr: max without (code) (carillon_backup_problem{code=~"backup-(failing|behind)"}) == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Commits do not reach the archive, says {{ $labels.instance }}'
+          description: '"carillon status" says why. The nodes keep the commits until their disks are almost full.'
+
+      - alert: CarillonBackupUnusable
+        expr: carillon_backup_problem{code=~"backup-(no-base|verify-failed)"} == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The backup has no base, or has failed its verification, says {{ $labels.instance }}'
+          description: '"carillon status" says why. "carillon backup now" takes a base.'
+
+      - alert: CarillonBackupGap
+        expr: carillon_backup_problem{code="backup-gap"} == 1
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The archive has a gap, says {{ $labels.instance }}'
+          description: '"carillon backup list" shows the times that can be restored.'
+
+      - alert: CarillonBackupAtRisk
+        expr: carillon_backup_problem{code=~"backup-(base-failed|base-overdue|settings)"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The backup has the problem {{ $labels.code }}, says {{ $labels.instance }}'
+          description: '"carillon status" explains it.'
+
+      - alert: CarillonBackupUnverified
+        expr: carillon_backup_configured == 1 and time() - carillon_backup_verified_timestamp_seconds > 30 * 86400
+        for: 1d
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The backup has not been verified in the last 30 days, says {{ $labels.instance }}'
+          description: 'Run "carillon backup verify", on any machine that can read the backup.'
+
+      - alert: CarillonBackupTurnedOff
+        expr: carillon_backup_configured == 0 and max_over_time(carillon_backup_configured[1d]) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The cluster had a backup, and has none now, says {{ $labels.instance }}'
+          description: 'What "carillon set" has changed ends with the server. Write carillon.backup into wsrep_provider_options.'
+
       - alert: CarillonEndpointNotReady
         expr: carillon_endpoint_ready == 0 and carillon_endpoint_draining == 0
         for: 1m

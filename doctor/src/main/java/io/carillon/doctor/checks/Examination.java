@@ -15,7 +15,8 @@ public interface Examination {
         return List.of(new GaleraMoveCheck(), new ServerSettingsCheck(), new OptionSyntaxCheck(), new ProviderOptionsCheck(),
             new ConfigurationFilesCheck(), new SnapshotToolsCheck(), new HostNameCheck(), new PortCheck(), new DiskCheck(),
             new ClockCheck(), new CertificateCheck(), new HttpAccessCheck(), new AppArmorCheck(), new VersionCheck(), new ProtectionCheck(),
-            new TableKindCheck(), new EndpointAccountsCheck(), new ReplicaCheck(), new NodeDifferenceCheck(), new RunningNodeCheck());
+            new TableKindCheck(), new EndpointAccountsCheck(), new ReplicaCheck(), new NodeDifferenceCheck(), new BackupCheck(),
+            new RunningNodeCheck());
     }
 
     /** In a word or two. */

@@ -15,4 +15,14 @@ package io.carillon.sidecar.backup;
 public record ArchiveNews(String history, long stored, long archivedMs, long restorableFromMs, long restorableUntilMs, long baseMs,
     long verifiedMs, boolean isTakingBase, String error, String baseError, String verifyError, String gap) {
     public static final ArchiveNews NONE = new ArchiveNews("", -1, 0, 0, 0, 0, 0, false, "", "", "", "");
+
+    /** An archiver that has not listed the place yet knows less than the one before it, and has not shown that the error is over. */
+    ArchiveNews after(final ArchiveNews earlier) {
+        return stored >= 0 ? this : earlier.failing(error.isEmpty() ? earlier.error : error);
+    }
+
+    ArchiveNews failing(final String why) {
+        return new ArchiveNews(history, stored, archivedMs, restorableFromMs, restorableUntilMs, baseMs, verifiedMs, false, why, baseError,
+            verifyError, gap);
+    }
 }

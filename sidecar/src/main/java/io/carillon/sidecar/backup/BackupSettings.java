@@ -22,11 +22,20 @@ public record BackupSettings(String place, String keyFile, String s3File, long e
     public static final String REQUEST = "backup-settings";
 
     public static BackupSettings of(final ProviderOptions options) {
-        return new BackupSettings(BackupOptionText.place(options.text("carillon.backup")),
+        return new BackupSettings(placeOf(options),
             BackupOptionText.file(options.text("carillon.backup.key_file")), BackupOptionText.file(options.text("carillon.backup.s3_file")),
             BackupOptionText.periodMs(options.text("carillon.backup.every")),
             BackupOptionText.minuteOfDay(options.text("carillon.backup.at")),
             BackupOptionText.periodMs(options.text("carillon.backup.keep")));
+    }
+
+    public static String placeOf(final ProviderOptions options) {
+        final String text = options.text("carillon.backup");
+        return text.isEmpty() ? "" : BackupOptionText.place(text);
+    }
+
+    public boolean isBucket() {
+        return place.startsWith("s3://");
     }
 
     /** The settings that a running node has now. */

@@ -6,6 +6,7 @@ package io.carillon.sidecar.monitor;
 import io.carillon.group.RingReport;
 import io.carillon.sidecar.admin.DdlStatus;
 import io.carillon.sidecar.admin.NodeSample;
+import io.carillon.sidecar.backup.BackupState;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.NodeState;
 import java.util.ArrayList;
@@ -16,15 +17,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /** What one node knows of its cluster at one moment, and what follows from that for writes. */
-record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMember> missing, long timeMs) {
-    /** {@code answers} are by the members' ids, and {@code locked} has the ids of those whose pulse tells of a lock. */
+record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMember> missing, Map<String, BackupState> backups,
+    long timeMs) {
+    /** Both maps are by the members' ids, and {@code locked} has the ids of those whose pulse tells of a lock. */
     static ClusterFacts of(final NodeSample sample, final MemberReport own, final Map<String, PeerReports.Answer> answers,
-        final Set<String> locked, final long timeMs) {
+        final Set<String> locked, final Map<String, BackupState> backups, final long timeMs) {
         final RingReport ring = sample.ring();
         final PeerReports.Answer itself = new PeerReports.Answer(own, 0, false);
         if (!sample.isInGroup() || ring.members().isEmpty()) {
             final RingReport.Member self = new RingReport.Member(ring.id(), ring.node(), 0, true, false, true, 0, 0, 0, 0, 0);
-            return new ClusterFacts(sample, List.of(new SeenMember(self, null, itself, -1, false)), MissingMember.of(sample), timeMs);
+            return new ClusterFacts(sample, List.of(new SeenMember(self, null, itself, -1, false)), MissingMember.of(sample), backups,
+                timeMs);
         }
         final List<SeenMember> members = new ArrayList<>();
         for (final RingReport.Member member : ring.members()) {
@@ -36,7 +39,7 @@ record ClusterFacts(NodeSample sample, List<SeenMember> members, List<MissingMem
                 : Math.max(0, sample.counts().groupSeqno() - progress.released()), locked.contains(member.id())));
         }
         members.sort(Comparator.comparing(SeenMember::name));
-        return new ClusterFacts(sample, members, MissingMember.of(sample), timeMs);
+        return new ClusterFacts(sample, members, MissingMember.of(sample), backups, timeMs);
     }
 
     /** A statement that lets no other write pass on any node. */

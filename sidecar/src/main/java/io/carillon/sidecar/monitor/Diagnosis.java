@@ -53,6 +53,7 @@ final class Diagnosis {
         diagnosis.cluster();
         diagnosis.problems.addAll(NoticeDiagnosis.of(facts));
         diagnosis.problems.addAll(ScrubDiagnosis.problems(facts));
+        diagnosis.problems.addAll(BackupDiagnosis.of(facts).problems());
         diagnosis.problems.sort(Comparator.comparing(Overview.Problem::level));
         return diagnosis.problems;
     }

@@ -19,12 +19,15 @@ import io.carillon.sidecar.admin.NodeSample;
 import io.carillon.sidecar.admin.NodeStatus;
 import io.carillon.sidecar.admin.Report;
 import io.carillon.sidecar.admin.RequestRefusedException;
+import io.carillon.sidecar.backup.BackupState;
 import io.carillon.sidecar.scrub.ScrubState;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.SessionGroup;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -35,6 +38,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +76,7 @@ public final class Monitor implements AutoCloseable {
     private final Supplier<HealthChecks> health;
     private final Curves curves = new Curves();
     private final Pulses pulses = new Pulses();
+    private final BackupPulses backups = new BackupPulses();
     private final TransferWatch transfers = new TransferWatch();
     private final History history = new History();
     private final Semaphore payloads = new Semaphore(PAYLOADS_MAX);
@@ -84,6 +89,8 @@ public final class Monitor implements AutoCloseable {
     private volatile Supplier<@Nullable List<SessionGroup>> sessions = () -> null;
     private volatile Supplier<NodeNotices> notices = () -> NodeNotices.NONE;
     private volatile Supplier<ScrubState> scrub = () -> ScrubState.NONE;
+    private volatile Supplier<@Nullable BackupState> backup = () -> null;
+    private volatile Consumer<BackupState> backupListener = state -> { };
     private volatile BiConsumer<MemberId, byte[]> listeners = (from, payload) -> { };
     private volatile String page = "";
     // On the monitor's thread:
@@ -127,6 +134,12 @@ public final class Monitor implements AutoCloseable {
     /** Sets who knows the state of the scrub. An arbitrator has none. */
     public void scrub(final Supplier<ScrubState> source) {
         scrub = source;
+    }
+
+    /** Sets who knows the state of the backup, which is null without a place, and who hears the states of the other members. */
+    public void backup(final Supplier<@Nullable BackupState> source, final Consumer<BackupState> listener) {
+        backup = source;
+        backupListener = listener;
     }
 
     /** Adds somebody who also gets the members' payloads, on the engine's thread. Call it before {@link #start}. */
@@ -213,6 +226,7 @@ public final class Monitor implements AutoCloseable {
     private void onTick(final Tick tick) {
         curves.add(tick.counts, tick.atNs, tick.timeMs);
         curves.last(1).forEach(point -> sendPulse(Pulses.encode(tick.node, notices.get().lock() != NodeNotices.Lock.NONE, point)));
+        Optional.ofNullable(backup.get()).map(BackupPulses::encode).ifPresent(this::sendPulse);
         pulses.forgetOld(tick.atNs);
         dataDirectory = tick.dataDirectory;
         if (tick.dataDirectory != null) {
@@ -237,7 +251,9 @@ public final class Monitor implements AutoCloseable {
     }
 
     private ClusterFacts facts(final NodeSample sample, final MemberReport own, final Map<String, PeerReports.Answer> answers) {
-        return ClusterFacts.of(sample, own, answers, pulses.locked(System.nanoTime()), System.currentTimeMillis());
+        final Map<String, BackupState> states = new HashMap<>(backups.states(System.nanoTime()));
+        Optional.ofNullable(backup.get()).ifPresent(state -> states.put(sample.ring().id(), state));
+        return ClusterFacts.of(sample, own, answers, pulses.locked(System.nanoTime()), states, System.currentTimeMillis());
     }
 
     private MemberReport report(final NodeSample sample, final boolean withCurve) {
@@ -322,6 +338,7 @@ public final class Monitor implements AutoCloseable {
                 payloads.release();
                 peers.onPayload(from, payload, receivedMs);
                 pulses.onPayload(from.toString(), payload, receivedMs, System.nanoTime());
+                backups.onPayload(from.toString(), payload, System.nanoTime()).ifPresent(backupListener);
             });
         }
     }

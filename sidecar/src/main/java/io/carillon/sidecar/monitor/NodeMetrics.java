@@ -48,6 +48,7 @@ final class NodeMetrics {
         resources(sample, own);
         notices(own.notices());
         scrub(own.scrub());
+        backup(BackupDiagnosis.of(facts), sample.status().node());
         links(sample.ring().links());
         return this;
     }
@@ -118,6 +119,26 @@ final class NodeMetrics {
         metrics.gauges("difference", "1 for each table, account or definition in which the nodes differ", record.differences().stream()
             .collect(Collectors.toMap(known -> Labels.of("kind", known.kind(), "name", known.name()), known -> 1)));
         metrics.flag("scrub_overdue", "Whether the scrub has not compared all data for two periods", scrub.isOverdue());
+    }
+
+    private void backup(final BackupDiagnosis diagnosis, final String node) {
+        final Overview.Backup backup = diagnosis.summary();
+        metrics.flag("backup_configured", "Whether a member has carillon.backup", !backup.place().isEmpty());
+        metrics.flag("backup_archiver", "Whether this node archives", !node.isEmpty() && backup.archiver().equals(node));
+        metrics.gauge("backup_lag_seconds", "For how long the oldest commit that the archive lacks has waited",
+            Math.max(0, backup.lagSeconds()));
+        backupTime("archived", "The time up to which the archive reaches", backup.archivedMs());
+        backupTime("restorable_from", "The earliest time to which the data can be restored", backup.restorableFromMs());
+        backupTime("restorable_until", "The latest time to which the data can be restored", backup.restorableUntilMs());
+        backupTime("base", "When the last base was taken", backup.baseMs());
+        backupTime("verified", "When the last verification ran, if it has succeeded", backup.verifiedMs());
+        final List<String> found = diagnosis.problems().stream().map(Overview.Problem::code).toList();
+        metrics.gauges("backup_problem", "1 for each problem of the backup that carillon status shows", "code",
+            BackupDiagnosis.CODES.stream().collect(Collectors.toMap(code -> code, code -> found.contains(code) ? 1 : 0)));
+    }
+
+    private void backupTime(final String name, final String help, final long ms) {
+        metrics.gauge("backup_" + name + "_timestamp_seconds", help + ", in seconds since 1970; 0 if there is none", Math.max(0, ms) / 1e3);
     }
 
     private void links(final List<RingReport.Link> links) {

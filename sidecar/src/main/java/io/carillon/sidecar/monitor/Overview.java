@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record Overview(long timeMs, String cluster, String node, String page, String sentence, Level level, boolean takesWrites,
     int failuresSurvived, List<Problem> problems, List<Member> members, List<Link> links, List<Transfer> transfers,
     List<ConflictsStatus.Conflict> conflicts, List<ConflictsStatus.Table> conflictTables, List<Sessions> sessions, List<Event> history,
-    Scrub scrub) {
+    Scrub scrub, Backup backup) {
     /**
      * Something that needs the operator, or that the operator should know.
      *
@@ -96,9 +96,27 @@ public record Overview(long timeMs, String cluster, String node, String page, St
         static final Scrub NONE = new Scrub("", -1, List.of(), List.of());
     }
 
+    /**
+     * What the archiver has last said of the backup.
+     *
+     * @param sentence to which times the data can be restored, or that there is no backup; empty if the node cannot tell.
+     * @param detail who archives, and the ages of base and verification; empty without a backup.
+     * @param place empty without a backup.
+     * @param archiver the node that archives; empty if none does.
+     * @param lagSeconds for how long the oldest commit that the archive lacks has waited.
+     * @param archivedMs the time of the last mark in the archive.
+     * @param verifiedMs the time of the last verification, if that has succeeded.
+     */
+    public record Backup(String sentence, String detail, String place, String archiver, long storedSeqno, double lagSeconds,
+        long archivedMs, long restorableFromMs, long restorableUntilMs, long baseMs, long verifiedMs, boolean takingBase) {
+        static Backup without(final String sentence) {
+            return new Backup(sentence, "", "", "", -1, -1, -1, -1, -1, -1, -1, false);
+        }
+    }
+
     /** Of a node that can say no more than one problem. */
     static Overview only(final String page, final String sentence, final Problem problem) {
         return new Overview(System.currentTimeMillis(), "", "", page, sentence, Level.ERROR, false, 0, List.of(problem), List.of(),
-            List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), Scrub.NONE);
+            List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), Scrub.NONE, Backup.without(""));
     }
 }

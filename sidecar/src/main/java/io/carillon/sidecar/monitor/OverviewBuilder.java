@@ -50,7 +50,7 @@ final class OverviewBuilder {
             facts.takesWrites(), facts.failuresSurvived(), problems, members(), links(),
             facts.members().stream().map(this::transfer).flatMap(Optional::stream).toList(), conflicts(),
             conflicts == null ? List.of() : conflicts.tables().stream().limit(TABLES_MAX).toList(), sessions(), history,
-            ScrubDiagnosis.summary(facts));
+            ScrubDiagnosis.summary(facts), BackupDiagnosis.of(facts).summary());
     }
 
     private Level worst(final Predicate<Overview.Problem> counts) {

@@ -15,16 +15,21 @@ import io.carillon.mysql.ipc.ServerSuspects;
 import io.carillon.mysql.ipc.SessionHost;
 import io.carillon.mysql.ipc.SessionRefusedException;
 import io.carillon.replicator.NodeSession;
+import io.carillon.replicator.Replicator;
 import io.carillon.replicator.node.Node;
 import io.carillon.replicator.node.NodeSettings;
 import io.carillon.replicator.node.PeerAdmission;
+import io.carillon.sidecar.admin.NodeNotices;
+import io.carillon.sidecar.admin.ServerCondition;
 import io.carillon.sidecar.admin.Version;
 import io.carillon.sidecar.admin.http.HttpOptions;
 import io.carillon.sidecar.state.DataStamp;
 import io.carillon.sidecar.state.StampedPositions;
 import io.carillon.sidecar.state.StatePlacement;
+import io.carillon.wsrep.LongDdl;
 import io.carillon.wsrep.LostTransaction;
 import io.carillon.wsrep.MetricSink;
+import io.carillon.wsrep.NodeState;
 import io.carillon.wsrep.PositionStore;
 import io.carillon.wsrep.ReplicatedApplication;
 import io.carillon.wsrep.ReplicationEngine;
@@ -107,6 +112,17 @@ final class NodeHost implements SessionHost {
     /** Whether clients may be sent to the server. */
     NodeHealth health() {
         return health;
+    }
+
+    /** Whether the server may be compared or copied. During {@code carillon alter} the definitions differ on purpose. */
+    boolean isServerSettled() {
+        final Replicator replicator = node.replicator();
+        final ServerCondition condition = health.checks().server();
+        return replicator.isPrimary()
+            && (replicator.state() == NodeState.SYNCED || (replicator.state() == NodeState.DONOR && !replicator.counts().isDonating()))
+            && (condition == ServerCondition.RUNNING || condition == ServerCondition.READ_ONLY)
+            && health.notices().lock() == NodeNotices.Lock.NONE && !health.isLeased() && health.notices().interruptedAlter().isEmpty()
+            && replicator.longDdls().values().stream().allMatch(ddl -> ddl.phase() == LongDdl.Phase.ENDED);
     }
 
     /** Sets who hears what the scrub needs of the server. */

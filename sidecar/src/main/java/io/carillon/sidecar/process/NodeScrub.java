@@ -6,12 +6,9 @@ package io.carillon.sidecar.process;
 import io.carillon.group.MemberId;
 import io.carillon.group.transport.EngineLoop;
 import io.carillon.mysql.ipc.ServerSuspects;
-import io.carillon.replicator.Replicator;
 import io.carillon.replicator.members.MemberInfo;
 import io.carillon.replicator.members.MemberState;
 import io.carillon.replicator.node.Node;
-import io.carillon.sidecar.admin.NodeNotices;
-import io.carillon.sidecar.admin.ServerCondition;
 import io.carillon.sidecar.scrub.Scrub;
 import io.carillon.sidecar.scrub.ScrubJson;
 import io.carillon.sidecar.scrub.ScrubNews;
@@ -20,8 +17,6 @@ import io.carillon.sidecar.scrub.WorkerProcess;
 import io.carillon.sidecar.tunnel.Tunnels;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
-import io.carillon.wsrep.LongDdl;
-import io.carillon.wsrep.NodeState;
 import io.carillon.wsrep.options.ProviderOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -143,7 +138,7 @@ final class NodeScrub implements Scrub.Host {
             final ProviderOptions options = node.settings().options();
             final ClusterView view = node.replicator().view();
             final Scrub.Standing standing = new Scrub.Standing(view.isPrimary() ? view.history().toString() : "",
-                node.group().self().toString(), servers(node), isFit(node), options.bool("carillon.scrub"),
+                node.group().self().toString(), servers(node), isFit(), options.bool("carillon.scrub"),
                 Math.max(1, TimeUnit.NANOSECONDS.toMillis(options.durationNs("carillon.scrub.period"))),
                 (int) options.integer("carillon.scrub.load"));
             thread.execute(() -> scrub.tick(standing));
@@ -168,16 +163,8 @@ final class NodeScrub implements Scrub.Host {
             .collect(Collectors.toUnmodifiableMap(ClusterMember::id, ClusterMember::name));
     }
 
-    /** During {@code carillon alter} the definitions differ on purpose. */
-    private boolean isFit(final Node node) {
-        final Replicator replicator = node.replicator();
-        final NodeHealth health = host.health();
-        final ServerCondition server = health.checks().server();
-        return tunnels != null && !sqlSocket.isEmpty() && replicator.isPrimary()
-            && (replicator.state() == NodeState.SYNCED || (replicator.state() == NodeState.DONOR && !replicator.counts().isDonating()))
-            && (server == ServerCondition.RUNNING || server == ServerCondition.READ_ONLY)
-            && health.notices().lock() == NodeNotices.Lock.NONE && !health.isLeased() && health.notices().interruptedAlter().isEmpty()
-            && replicator.longDdls().values().stream().allMatch(ddl -> ddl.phase() == LongDdl.Phase.ENDED);
+    private boolean isFit() {
+        return tunnels != null && !sqlSocket.isEmpty() && host.isServerSettled();
     }
 
     @Override

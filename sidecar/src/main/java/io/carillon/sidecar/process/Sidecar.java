@@ -104,7 +104,8 @@ public final class Sidecar implements SessionListener {
         monitor.scrub(scrub::state);
         monitor.alsoHear(scrub::onPayload);
         monitor.alsoHear(host::onPayload);
-        backup = new NodeBackup(loop, host);
+        backup = new NodeBackup(loop, host, config.directory());
+        monitor.backup(backup::state, backup::hear);
     }
 
     /** Runs until the end; the exit status. */
@@ -223,6 +224,7 @@ public final class Sidecar implements SessionListener {
     private void close(final int status) {
         try {
             server.close();
+            backup.close();
             closeFeed(); // before another process may have the state directory
             host.close();
         } catch (final RuntimeException e) {
@@ -328,6 +330,7 @@ public final class Sidecar implements SessionListener {
         final Hello hello = session.hello();
         LOG.info("Serving node {} (server process {}, data directory {})", hello.nodeName(), hello.pid(), hello.dataDir());
         if (adminStarter == null && !stopping) {
+            backup.start();
             startAdmin();
             loop.schedule(Sidecar::warmUp, WARM_UP_AFTER_NS);
             memory = new IdleMemory(this::seqno, Runtime.getRuntime()::totalMemory, System::gc);

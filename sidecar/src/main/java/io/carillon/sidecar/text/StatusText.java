@@ -117,6 +117,12 @@ public final class StatusText {
         if (!text(overview.path("scrub"), "sentence").isEmpty()) {
             line("scrub", text(overview.path("scrub"), "sentence"));
         }
+        if (!text(overview.path("backup"), "sentence").isEmpty()) {
+            line("backup", text(overview.path("backup"), "sentence"));
+        }
+        if (!text(overview.path("backup"), "detail").isEmpty()) {
+            line("archive", text(overview.path("backup"), "detail"));
+        }
         if (!text(overview, "page").isEmpty()) {
             line("page", text(overview, "page"));
         }

@@ -120,6 +120,7 @@ const SECTIONS = {
   ring: overview => [drawRing(overview)],
   members: overview => [memberTable(overview)],
   scrub: ({scrub}) => (scrub.sentence ? [hint(scrub.sentence)] : []),
+  backup: ({backup}) => (backup && backup.sentence ? [hint(`${backup.sentence} ${backup.detail}`)] : []),
   conflicts: conflictList,
   sessions: sessionList,
   history: ({history}) =>
