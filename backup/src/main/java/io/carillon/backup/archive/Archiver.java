@@ -105,7 +105,7 @@ public final class Archiver {
         do {
             final BackupSettings settings = order.settings();
             final List<Long> files = modificationTimes(settings);
-            try (Repository repository = Repository.open(new PlaceSettings(settings.place(), settings.keyFile(), settings.s3File()), true)) {
+            try (Repository repository = Repository.open(PlaceSettings.of(settings), true)) {
                 if (order.isLogEncrypted() && repository.keyId().isEmpty()) {
                     throw new IOException("this node encrypts its log, and does not archive it in clear. Set carillon.backup.key_file");
                 }
@@ -185,8 +185,9 @@ public final class Archiver {
         final Span span = survey.span();
         final Verification verification = survey.verification();
         final long untilMs = span == null ? 0 : survey.newest() == null ? span.toMs() : last.archivedMs();
+        final long fromMs = span == null || span.fromMs() == 0 ? untilMs : span.fromMs();
         final boolean isShort = !shortfall.isEmpty() && System.nanoTime() - shortfallNs < SHORTFALL_REPORT_NS;
-        return new ArchiveNews(last.history(), last.stored(), last.archivedMs(), span == null || span.fromMs() == 0 ? untilMs : span.fromMs(),
+        return new ArchiveNews(last.history(), last.stored(), last.archivedMs(), fromMs,
             untilMs, survey.baseMs(), verification == null ? 0 : verification.timeMs(), keeper.isTakingBase(),
             error.isEmpty() && isStalled() ? order.settings().place() + " has not answered for " + STALL_S + " seconds" : error,
             keeperError.isEmpty() ? keeper.error() : keeperError, verification == null ? "" : verification.error(),

@@ -123,7 +123,7 @@ final class BucketPlace implements Place {
 
     private static String unanswered(final Throwable failure) {
         if (failure instanceof SSLException) {
-            return "TLS has failed (" + failure.getMessage() + "). If the store's certificate is of a private CA, set ca_file in the S3 file";
+            return "TLS has failed (" + failure.getMessage() + "). If the store has a private CA, set ca_file in the S3 file";
         }
         return failure.getCause() != null ? unanswered(failure.getCause()) : "the store has not answered ("
             + failure.getClass().getSimpleName() + ": " + failure.getMessage() + "). Check the store, and endpoint in the S3 file";

@@ -3,6 +3,7 @@
 
 package io.carillon.backup.place;
 
+import io.carillon.sidecar.backup.BackupSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,10 @@ import java.util.regex.Pattern;
 public record PlaceSettings(String place, String keyFile, String s3File) {
     private static final Pattern BUCKET = Pattern.compile("(?i)s3://([\\w.-]+)(?:/+(.*?))?/*");
     private static final Duration DEADLINE = Duration.ofSeconds(90);
+
+    public static PlaceSettings of(final BackupSettings node) {
+        return new PlaceSettings(node.place(), node.keyFile(), node.s3File());
+    }
 
     /** Reads the settings for S3, but sends no request yet. */
     public Place open() throws IOException {

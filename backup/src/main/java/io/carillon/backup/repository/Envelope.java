@@ -114,7 +114,8 @@ final class Envelope {
     }
 
     static UnreadableObjectException damaged(final String name, final String how) {
-        return new UnreadableObjectException(name, "is damaged: " + how + ". Put back a copy of it, or restore a point that does not need it");
+        return new UnreadableObjectException(name,
+            "is damaged: " + how + ". Put back a copy of it, or restore a point that does not need it");
     }
 
     private static AesGcmHkdfStreaming cipher(final LogKey key) throws GeneralSecurityException {

@@ -87,7 +87,8 @@ public final class Expiry {
             final Branch branch = stage.branch();
             final FeedPosition shared = sharedLimit(branch).orElse(null);
             if (shared == null) {
-                for (final String folder : List.of(BaseManifest.folder(branch), BaseManifest.allData(branch), Verification.folder(branch))) {
+                for (final String folder : List.of(BaseManifest.folder(branch), BaseManifest.allData(branch),
+                    Verification.folder(branch))) {
                     remove(folder, _ -> true);
                 }
                 removePieces(branch, _ -> true);

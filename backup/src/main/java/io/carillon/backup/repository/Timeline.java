@@ -101,7 +101,8 @@ public final class Timeline implements FeedSupply {
     /** Visits the pieces that end after {@code position} in the order of their ends, each cut to its stage. */
     void forEachPiece(final FeedPosition position, final Consumer<Piece> visitor) throws IOException {
         for (final Stage stage : stages) {
-            List<Piece> page = position.isBefore(stage.limit()) ? Piece.listBeyond(repository.place(), stage.branch(), position) : List.of();
+            List<Piece> page = position.isBefore(stage.limit()) ? Piece.listBeyond(repository.place(), stage.branch(), position)
+                : List.of();
             while (page.stream().anyMatch(piece -> piece.after().isBefore(stage.limit()))) {
                 page.stream().filter(piece -> piece.after().isBefore(stage.limit())).map(stage::cut).forEach(visitor);
                 page = Piece.list(repository.place(), stage.branch(), page.getLast().name());

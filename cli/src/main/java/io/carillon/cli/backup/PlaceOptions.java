@@ -29,7 +29,8 @@ final class PlaceOptions {
     @Option(names = "--s3-file", paramLabel = "PATH", description = "The address and keys of the store; default: carillon.backup.s3_file.")
     private @Nullable String s3File;
 
-    @Option(names = "--branch", paramLabel = "NAME", description = "A branch that 'carillon backup list' shows, or the beginning of its name.")
+    @Option(names = "--branch", paramLabel = "NAME",
+        description = "A branch that 'carillon backup list' shows, or the beginning of its name.")
     private @Nullable String branch;
 
     @Option(names = "--allow-unencrypted", description = "Also reads what was stored before the backup had a key.")
@@ -86,7 +87,7 @@ final class PlaceOptions {
         if (settings.place().isEmpty()) {
             throw new IOException("this node has no backup. Set carillon.backup on all nodes, or name a place with --from");
         }
-        return new PlaceSettings(settings.place(), settings.keyFile(), settings.s3File());
+        return PlaceSettings.of(settings);
     }
 
     private static @Nullable BackupSettings ofOptionFiles(final IOException noNode) {
