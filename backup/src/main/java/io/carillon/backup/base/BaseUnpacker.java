@@ -3,6 +3,7 @@
 
 package io.carillon.backup.base;
 
+import io.carillon.backup.repository.BaseFacts;
 import io.carillon.backup.repository.BaseManifest;
 import io.carillon.backup.repository.Repository;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.LongConsumer;
@@ -60,6 +62,7 @@ public final class BaseUnpacker {
             write(data.resolve("carillon.state"), PLUGIN_STATE.replace("%s", history.toString()), programs.user());
         } else {
             prepare(data, programs, new GaleraInfo(history, manifest.facts().seqno()));
+            rollBackPrepared(data, programs, manifest.facts());
         }
         write(data.resolve("grastate.dat"), GRASTATE.replace("%s", history.toString()), programs.user());
         force(data);
@@ -90,6 +93,22 @@ public final class BaseUnpacker {
             for (final Path note : notes) {
                 Files.delete(note);
             }
+        }
+    }
+
+    /**
+     * A client whose commit is ordered after the base's position may have prepared its transaction already. A server refuses to start with
+     * such transactions, or commits them. The archive brings them again.
+     */
+    private static void rollBackPrepared(final Path data, final ServerPrograms programs, final BaseFacts base) throws IOException {
+        final List<String> words = new ArrayList<>(List.of(programs.server().path().toString(), "--no-defaults",
+            "--basedir=" + programs.basedir()));
+        words.addAll(DataSettings.serverOptions(base));
+        words.addAll(List.of("--datadir=" + data, "--tmpdir=" + data, "--bootstrap", "--tc-heuristic-recover=ROLLBACK",
+            "--default-time-zone=+00:00", "--innodb-log-file-size=32M", "--innodb-use-native-aio=OFF",
+            "--innodb-buffer-pool-load-at-startup=OFF", "--innodb-buffer-pool-dump-at-shutdown=OFF"));
+        try (ToolProcess server = ToolProcess.start(programs.user(), words)) {
+            server.awaitSuccess();
         }
     }
 

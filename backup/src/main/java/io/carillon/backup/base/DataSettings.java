@@ -4,6 +4,7 @@
 package io.carillon.backup.base;
 
 import io.carillon.backup.repository.BaseFacts;
+import io.carillon.sql.StepFailure;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,8 @@ import java.util.stream.Stream;
 
 /** The settings of a server without which its data cannot be opened, or with other values of which write sets have another effect. */
 public final class DataSettings {
+    /** No option of the server, but a verification must know which tables no write set changes. */
+    public static final String LOCAL_TABLES = "carillon.local_tables";
     private static final String SYSTEM_ZONE = "TZ";
     private static final String PLUGINS = "plugin_load_add";
     private static final String KEY_PASSWORD = "file_key_management_filekey";
@@ -51,6 +54,11 @@ public final class DataSettings {
         } else if (!node.query("SELECT 1 FROM information_schema.plugins WHERE plugin_name = 'mysql_native_password' "
             + "AND plugin_status = 'ACTIVE'").isEmpty()) {
             settings.put("mysql_native_password", "ON");
+        }
+        try {
+            node.session().providerOption(LOCAL_TABLES).ifPresent(tables -> settings.put(LOCAL_TABLES, tables));
+        } catch (final StepFailure failure) {
+            throw new IOException(failure.getMessage(), failure);
         }
         settings.put(SYSTEM_ZONE, node.systemZone());
         return settings;

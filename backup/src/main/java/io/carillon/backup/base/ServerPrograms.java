@@ -75,7 +75,7 @@ public record ServerPrograms(ServerProgram server, ServerUser user) {
         return Programs.find("tar").orElseThrow(() -> new IOException("tar was not found. Install the package tar"));
     }
 
-    private Path basedir() throws IOException {
+    Path basedir() throws IOException {
         return server.path().toRealPath().resolve("../..").normalize();
     }
 
