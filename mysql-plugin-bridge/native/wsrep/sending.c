@@ -9,6 +9,7 @@
 #include "ddl_waits.h"
 #include "guard/guard.h"
 #include "mariadb/mixed_mariadb.h"
+#include "mariadb/session_author.h"
 #include "order/feed.h"
 #include "order/passing.h"
 #include "order/progress.h"
@@ -290,6 +291,7 @@ static bool add_keys_of_mapped_tables(struct write_set *ws) {
 }
 
 wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags) {
+    session_author_annotate(&trx->ws);
     const uint64_t counted = ws_counted_length(&trx->ws);
     if (counted > (uint64_t)atomic_load_explicit(&p->options.max_ws_size, memory_order_relaxed) ||
         ws_sections_length(&trx->ws) > INT32_MAX) {

@@ -25,6 +25,7 @@
 #include "mysql/statements/kinds.h"
 #include "order/trx.h"
 #include "session/session.h"
+#include "write_set/author.h"
 #include "wsrep/api.h"
 #include "wsrep/commit.h"
 
@@ -119,6 +120,19 @@ static void await_earlier_seqnos(int64_t seqno) {
     monitor_wait(&node_provider()->apply, &(struct waiter){0}, seqno - SEQNOS_LEFT_MAX, now_ns() + MOMENT);
 }
 
+static wsrep_buf_t security_option(void *context, const char *name) {
+    struct server_text value = {"", 0};
+    return server.security->get_option(context, name, &value) ? (wsrep_buf_t){"", 0} : (wsrep_buf_t){value.at, value.length};
+}
+
+static void name_author(struct write_set *ws, THD *thread) {
+    void *context = NULL;
+    if (!server.security->get(thread, &context)) {
+        author_annotate(ws, &(struct author){security_option(context, "priv_user"), security_option(context, "priv_host"),
+                                             security_option(context, "ip")});
+    }
+}
+
 // True: the group has committed it, and the commit is listed. Else the client has its error.
 static bool certify(struct commit *commit, const struct observed *observed) {
     THD *thread = server.current_thread();
@@ -149,6 +163,7 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     } else if (changes.keys.is_ordered || (has_snapshot(thread) && !changes.is_maintenance)) {
         isolate(trx, (int64_t)*session_value(thread, SESSION_BEGAN_AT));
     }
+    name_author(&trx->ws, thread);
     commits_enlist(commit);
     wsrep_ws_handle_t handle = {.trx_id = trx->id, .opaque = trx};
     const wsrep_status_t status = provider_certify(node_wsrep(), commit->thread_id, &handle, flags, NULL);
