@@ -20,6 +20,11 @@ final class EventType {
     /** Also the annotations of the plugin for MySQL. */
     static final int ANNOTATE_ROWS = 160;
     static final int GTID = 162;
+    /** MariaDB writes these four with log_bin_compress. */
+    static final int QUERY_COMPRESSED = 165;
+    static final int WRITE_ROWS_COMPRESSED = 166;
+    static final int UPDATE_ROWS_COMPRESSED = 167;
+    static final int DELETE_ROWS_COMPRESSED = 168;
 
     private EventType() {
     }

@@ -51,7 +51,7 @@ public final class RowEvents {
         void absent(int column);
     }
 
-    private static final int TABLE_ID_LENGTH = 6;
+    static final int TABLE_ID_LENGTH = 6;
     private static final int COLUMNS_MAX = 4096;
 
     private static final int TINY = 1;
@@ -80,7 +80,7 @@ public final class RowEvents {
     private static final int GEOMETRY = 255;
 
     /** {@code lengths}: for each column the bytes of a value, or, below 0, the bytes of the length that stands before the value. */
-    private record TableMap(String schema, String name, int[] widths, int[] lengths) {
+    record TableMap(String schema, String name, int[] widths, int[] lengths) {
     }
 
     private final Map<Long, TableMap> maps = new HashMap<>();
@@ -107,7 +107,7 @@ public final class RowEvents {
 
     private void event(final int type, final ByteBuf body) throws UnreadableException {
         switch (type) {
-            case TABLE_MAP -> tableMap(body);
+            case TABLE_MAP -> maps.put(number(body, TABLE_ID_LENGTH), tableMap(body));
             case WRITE_ROWS, DELETE_ROWS, WRITE_ROWS_2, DELETE_ROWS_2 -> rows(body, 1, type >= WRITE_ROWS_2);
             case UPDATE_ROWS, UPDATE_ROWS_2 -> rows(body, 2, type >= WRITE_ROWS_2);
             case QUERY -> requireSavepoint(body);
@@ -127,8 +127,8 @@ public final class RowEvents {
         }
     }
 
-    private void tableMap(final ByteBuf body) throws UnreadableException {
-        final long id = number(body, TABLE_ID_LENGTH);
+    /** Reads what follows the table's id. */
+    static TableMap tableMap(final ByteBuf body) throws UnreadableException {
         final String schema = name(body.skipBytes(Short.BYTES));
         final String name = name(body);
         final ByteBuf types = take(body, packedNumber(body));
@@ -146,7 +146,7 @@ public final class RowEvents {
         if (metadata.isReadable()) {
             throw new UnreadableException("more metadata than the columns' types have");
         }
-        maps.put(id, map);
+        return map;
     }
 
     private static int integerWidth(final int type) {
@@ -237,29 +237,29 @@ public final class RowEvents {
         }
     }
 
-    private static BitSet bitmap(final ByteBuf in, final int bits) throws UnreadableException {
+    static BitSet bitmap(final ByteBuf in, final int bits) throws UnreadableException {
         return BitSet.valueOf(take(in, (bits + 7) / 8).nioBuffer()).get(0, bits);
     }
 
-    private static String name(final ByteBuf in) throws UnreadableException {
+    static String name(final ByteBuf in) throws UnreadableException {
         final String name = take(in, in.readUnsignedByte()).toString(StandardCharsets.UTF_8);
         in.skipBytes(1);
         return name;
     }
 
-    private static ByteBuf take(final ByteBuf in, final long length) throws UnreadableException {
+    static ByteBuf take(final ByteBuf in, final long length) throws UnreadableException {
         if (length < 0 || length > in.readableBytes()) {
             throw new UnreadableException("a length of " + length + " where " + in.readableBytes() + " bytes are left");
         }
         return in.readSlice((int) length);
     }
 
-    private static long packedNumber(final ByteBuf in) {
+    static long packedNumber(final ByteBuf in) {
         final int first = in.readUnsignedByte();
         return first < 252 ? first : number(in, first == 252 ? 2 : first == 253 ? 3 : Long.BYTES);
     }
 
-    private static long number(final ByteBuf in, final int length) {
+    static long number(final ByteBuf in, final int length) {
         long number = 0;
         for (int at = 0; at < length; at++) {
             number |= (long) in.readUnsignedByte() << Byte.SIZE * at;
