@@ -4,6 +4,8 @@
 package io.carillon.cli;
 
 import io.carillon.cli.backup.BackupCommand;
+import io.carillon.cli.backup.LogCommand;
+import io.carillon.cli.backup.UndoCommand;
 import io.carillon.cli.demo.DemoCommand;
 import io.carillon.cli.node.BlackBoxCommand;
 import io.carillon.cli.node.BootstrapCommand;
@@ -53,6 +55,8 @@ record CommandGroup(String title, List<Entry> entries) {
             new Entry(RestartCommand.class, "Replaces a standalone sidecar while its server runs."))),
         new CommandGroup("Backup and recovery", List.of(
             new Entry(BackupCommand.class, "Lists, takes, verifies and removes backups."),
+            new Entry(LogCommand.class, "Shows who has changed which tables, and when."),
+            new Entry(UndoCommand.class, "Reverses a transaction while the cluster runs."),
             new Entry(RepairCommand.class, "Makes nodes that differ equal again."),
             new Entry(BootstrapCommand.class, "Makes the connected nodes primary when others never return."),
             new Entry(DecryptCommand.class, "Prints an encrypted file of saved write sets as a binary log."),

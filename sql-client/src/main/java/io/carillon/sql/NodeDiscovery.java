@@ -170,7 +170,8 @@ public final class NodeDiscovery {
         }
     }
 
-    private static void requirePrivileges(final Server node) throws StepFailure {
+    /** Fails unless the catalog shows all objects to the account. */
+    public static void requirePrivileges(final Server node) throws StepFailure {
         final List<String> grants = node.query("SHOW GRANTS").stream().flatMap(row -> row.values().values().stream()).toList();
         final List<String> granted = grants.stream().map(GLOBAL_GRANT::matcher).filter(Matcher::matches)
             .flatMap(grant -> Arrays.stream(grant.group(1).split(", ?"))).toList();

@@ -71,7 +71,7 @@ final class NodeServer {
         }
     }
 
-    private JsonNode status() throws IOException {
+    JsonNode status() throws IOException {
         try {
             return AdminAnswer.of(AdminClient.ask(adminSocket, "status")).granted();
         } catch (final JsonProcessingException other) {
