@@ -158,6 +158,9 @@ public final class ReadOnlyLog implements Closeable {
         }
         scan(segment, Objects.requireNonNullElse(paths.higherKey(segment.baseIndex), extent.endIndex()));
         if (!segment.holds(index)) {
+            if (!files.storage().exists(segment.path)) {
+                throw new NoSuchFileException(segment.path.toString());
+            }
             throw damaged(segment.path, "entry " + (segment.lastIndex() + 1) + " at byte " + segment.end);
         }
         return segment;

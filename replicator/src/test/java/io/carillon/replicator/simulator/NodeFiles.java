@@ -4,7 +4,9 @@
 package io.carillon.replicator.simulator;
 
 import io.carillon.certification.log.Durability;
+import io.carillon.certification.log.JournalReader;
 import io.carillon.certification.log.LogConfig;
+import io.carillon.certification.log.LogExtent;
 import io.carillon.certification.log.NodeDirectory;
 import io.carillon.certification.log.NodeStateFile;
 import io.carillon.certification.log.VerdictFile;
@@ -77,6 +79,10 @@ final class NodeFiles {
 
     WriteSetLog log() {
         return log;
+    }
+
+    JournalReader journalReader(final LogExtent extent) {
+        return new JournalReader(disk, HOME, extent);
     }
 
     VerdictFile verdicts() {

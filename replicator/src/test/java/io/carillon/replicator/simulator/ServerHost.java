@@ -272,7 +272,9 @@ final class ServerHost implements SimulatedHost, UpperLayer {
         if (nodes.bug() != NodeBug.VERDICTS_NOT_KEPT) {
             replicator.verdictFile(files.verdicts());
         }
-        nodes.archive().ifPresent(place -> replicator.journalIn(opened));
+        if (nodes.journals() != null || nodes.archive().isPresent()) {
+            replicator.journalIn(opened);
+        }
         replicator.group(nodes.seenBy(number, group, table.seqno()));
         nodes.archive().ifPresent(place -> place.sidecarStarts(this, replicator, of));
         if (server != null) {
@@ -351,6 +353,14 @@ final class ServerHost implements SimulatedHost, UpperLayer {
     @Override
     public void onTimer(final long nowNs) {
         replicator.onTimer(nowNs);
+        if (nodes.journals() != null && replicator != null && random.chance(0.05)) {
+            auditJournal();
+        }
+    }
+
+    /** See {@link JournalAudit#check}. */
+    long auditJournal() {
+        return nodes.journals().check(replicator, files);
     }
 
     @Override

@@ -68,6 +68,8 @@ final class SimulatedNodes implements SimulatedHosts {
     private int lastBootstrapped = -1;
     private long seqnoAtLastBootstrap = -1;
     private long sessions;
+    /** Null where the nodes keep no journals. */
+    private JournalAudit journals;
     private long answeredDdl = -1;
 
     SimulatedNodes(final long seed) {
@@ -119,6 +121,16 @@ final class SimulatedNodes implements SimulatedHosts {
 
     ReferenceOrder order() {
         return order;
+    }
+
+    /** Lets the nodes keep journals of verdicts; before the run. */
+    JournalAudit keepJournals() {
+        journals = new JournalAudit(this);
+        return journals;
+    }
+
+    JournalAudit journals() {
+        return journals;
     }
 
     DdlWorkload ddl() {
@@ -295,6 +307,9 @@ final class SimulatedNodes implements SimulatedHosts {
                 throw new IllegalStateException("a node is not at rest at the end: " + host.unsettled());
             }
             host.table().compareRows(Tables.NONE);
+            if (journals != null && host.auditJournal() != order.seqno()) {
+                throw new IllegalStateException("the log of node " + host.number() + " is not readable up to its end");
+            }
         }
     }
 }
