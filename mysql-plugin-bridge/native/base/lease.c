@@ -29,20 +29,19 @@ static bool read_number(const char **at, int64_t *number) {
     return errno == 0;
 }
 
-// A name is hexadecimal, since it may have any character that ends an option.
-static bool read_name(const char **at, char name[LEASE_NAME_BYTES]) {
+bool lease_read_text(const char **at, char *text, size_t capacity) {
     if (strncmp(*at, " x", 2) != 0) {
         return false;
     }
     size_t length = 0;
     for (*at += 2; isxdigit((unsigned char)(*at)[0]) && isxdigit((unsigned char)(*at)[1]); *at += 2) {
         const long byte = strtol((const char[]){(*at)[0], (*at)[1], 0}, NULL, 16);
-        if (byte == 0 || length == LEASE_NAME_BYTES - 1) {
+        if (byte == 0 || length == capacity - 1) {
             return false;
         }
-        name[length++] = (char)byte;
+        text[length++] = (char)byte;
     }
-    name[length] = 0;
+    text[length] = 0;
     return true;
 }
 
@@ -55,8 +54,9 @@ bool lease_request(struct lease *lease, const char *request) {
     int64_t former;
     int64_t milliseconds;
     if (!read_number(&at, &former) || !read_number(&at, &terms.id) || !read_number(&at, &milliseconds) || !read_number(&at, &terms.flags) ||
-        !read_number(&at, &terms.connection) || !read_number(&at, &terms.change) || !read_name(&at, terms.database) ||
-        !read_name(&at, terms.table) || *at != 0 || terms.id == 0 || milliseconds > LONGEST_MS) {
+        !read_number(&at, &terms.connection) || !read_number(&at, &terms.change) ||
+        !lease_read_text(&at, terms.database, sizeof terms.database) || !lease_read_text(&at, terms.table, sizeof terms.table) ||
+        *at != 0 || terms.id == 0 || milliseconds > LONGEST_MS) {
         return false;
     }
     pthread_mutex_lock(&lease->lock);

@@ -61,5 +61,7 @@ void lease_add_interrupted_table(struct lease *lease, struct text *name);
 bool lease_guards(struct lease *lease, uint64_t connection, struct lease_terms *terms);
 // Whether DDL of `connection` on that table is to be refused.
 bool lease_refuses(struct lease *lease, uint64_t connection, const char *database, const char *table);
+// Reads " xDIGITS" from a request. A text is hexadecimal there, since it may have any character that ends an option.
+bool lease_read_text(const char **at, char *text, size_t capacity);
 
 #endif

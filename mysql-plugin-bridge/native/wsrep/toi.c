@@ -7,6 +7,7 @@
 #include "base/provider.h"
 #include "base/suspects.h"
 #include "commit.h"
+#include "ddl_notes.h"
 #include "ddl_waits.h"
 #include "guard/guard.h"
 #include "long_ddl.h"
@@ -162,6 +163,7 @@ wsrep_status_t provider_to_execute_end(wsrep_t *w, wsrep_conn_id_t connection, c
     trx_leave_order(p, toi->trx);
     trx_release(p, toi->trx);
     free(toi);
+    ddl_note_failure(p, seqno);
     ddl_await_release(p, seqno, connection);
     return WSREP_OK;
 }

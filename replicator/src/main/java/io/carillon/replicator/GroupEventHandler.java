@@ -86,6 +86,7 @@ final class GroupEventHandler implements GroupListener {
             node.drains.rejected(m.control());
             node.ddl.rejected(m.control());
             node.archive.settled(m.control());
+            node.notes.rejected(m.control());
             node.answer(m.call(), WsrepStatus.TRX_FAIL, "not in a primary view");
         } else {
             sender.rejected(tag, reason);
@@ -147,5 +148,6 @@ final class GroupEventHandler implements GroupListener {
         transfer.donation().announce();
         ownState.announce(feed.isCaughtUp());
         node.ddl.announce();
+        node.notes.sendWaiting();
     }
 }

@@ -382,6 +382,7 @@ final class Membership {
         feed.forgetHistory();
         transfer.missed().end();
         sender.historyDiffers();
+        node.notes.forgetHistory();
         node.progress.position = Gtid.UNDEFINED;
         // Whatever it was started for, it founds nothing any more.
         found = false;

@@ -428,6 +428,20 @@ public final class Replicator implements ReplicationEngine {
     }
 
     @Override
+    public void ddlFailed(final long call, final long seqno, final int error) {
+        if (!node.repeatable.isRepeated(call, node.application)) {
+            node.notes.failed(call, new Control.DdlFailed(seqno, error));
+        }
+    }
+
+    @Override
+    public void altered(final long call, final String database, final String statement) {
+        if (!node.repeatable.isRepeated(call, node.application)) {
+            node.notes.altered(call, new Control.Altered(database, statement));
+        }
+    }
+
+    @Override
     public void syncPoint(final long call) {
         node.syncPoints.add(call);
     }

@@ -54,6 +54,7 @@ public final class ReplicatorContext {
     final Eviction eviction = new Eviction(this);
     final Drains drains = new Drains(this);
     final LongDdls ddl = new LongDdls(this);
+    final DdlNotes notes = new DdlNotes(this);
     final SkippedWriteSets skipped = new SkippedWriteSets(this);
     final Ballot ballot = new Ballot(this);
     final ReadableLog readable = new ReadableLog(this);

@@ -162,6 +162,7 @@ final class StableCursor {
             }
             case Control.Ddl c -> node.ddl.ordered(from, c);
             case Control.DdlRelease c -> node.ddl.ordered(from, c);
+            case Control.DdlFailed _, Control.Altered _ -> node.answer(call, WsrepStatus.OK, "");
             case Control.RoundVote c -> ballot.vote(from, c);
             case Control.Vote c -> ballot.vote(from, c);
             case Control.VoteResult c -> ballot.result(c, own);

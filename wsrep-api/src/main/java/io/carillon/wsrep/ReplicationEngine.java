@@ -64,6 +64,14 @@ public interface ReplicationEngine {
     default void longDdl(final long call, final LongDdl ddl) {
     }
 
+    /** Notes in the log that the application's own DDL statement {@code seqno} has failed. {@code onResult} answers once it is ordered. */
+    default void ddlFailed(final long call, final long seqno, final int error) {
+    }
+
+    /** Notes in the log that all nodes have run {@code statement} without replication. {@code onResult} answers once it is ordered. */
+    default void altered(final long call, final String database, final String statement) {
+    }
+
     /** Asks for the seqno that a causal read must wait for. Answered by {@code onSyncPoint}. */
     void syncPoint(long call);
 

@@ -143,6 +143,8 @@ final class NodeLogReader implements FeedReader {
     private @Nullable FeedRecord control() throws FeedGapException {
         return switch (codec.decode(Objects.requireNonNull(view).protocol, entry.payload, 0, entry.payload.capacity())) {
             case Control.Archived mark -> new FeedRecord.Mark(entry.seqno, mark.stable(), mark.clockMs());
+            case Control.DdlFailed note -> new FeedRecord.FailedDdl(entry.seqno, note.seqno(), note.error());
+            case Control.Altered note -> new FeedRecord.Altered(entry.seqno, note.database(), note.statement());
             case Control.VoteResult vote when vote.result() == Votes.SKIPS && vote.seqno() >= firstSeqno
                 && !skipped.contains(vote.seqno()) -> throw new FeedGapException("the cluster has skipped write set " + vote.seqno()
                 + " after most of its servers had committed it. What was read since that seqno is not the cluster's history any more");

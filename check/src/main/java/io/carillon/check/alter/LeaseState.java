@@ -45,7 +45,7 @@ public record LeaseState(long id, long leftMs, int flags, long change, TableName
             + " " + hex(table.name());
     }
 
-    private static String hex(final String name) {
+    static String hex(final String name) {
         return "x" + HexFormat.of().formatHex(name.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -88,6 +88,19 @@ final class NodeLease {
         renew();
     }
 
+    /** Has the finished change noted in the log, for restores. Returns false if the node refuses that, as an earlier version does. */
+    synchronized boolean note(final TableChange finished) throws StepFailure {
+        try {
+            send("altered " + LeaseState.hex(finished.table().database()) + " " + LeaseState.hex(finished.statement()));
+            return true;
+        } catch (final StepFailure failure) {
+            if (!UNKNOWN_REQUEST.contains(failure.errorCode())) {
+                throw failure;
+            }
+            return false;
+        }
+    }
+
     /** Fails if a renewal has failed. */
     void requireHeld() throws StepFailure {
         final StepFailure failure = loss;
@@ -127,7 +140,10 @@ final class NodeLease {
     }
 
     private void send(final long former, final Duration term) throws StepFailure {
-        final String request = new LeaseState(id, term.toMillis(), flags, change, table).request(former, connection);
+        send(new LeaseState(id, term.toMillis(), flags, change, table).request(former, connection));
+    }
+
+    private void send(final String request) throws StepFailure {
         session.run(hasOwnVariable ? "SET GLOBAL wsrep_provider_carillon_hold = '" + request + "'"
             : "SET GLOBAL wsrep_provider_options = 'carillon.hold=" + request + "'");
     }

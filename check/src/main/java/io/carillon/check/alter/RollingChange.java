@@ -168,6 +168,9 @@ public final class RollingChange {
         }
         cluster.awaitAllSynced();
         plan.requireExpectedDefinitions();
+        if (!isReplicated(plan.change())) {
+            noteForRestores(plan.change());
+        }
         final Optional<String> replicated = plan.change().replicatedForm();
         if (isMariaDb && replicated.isPresent()) {
             replicate(replicated.get());
@@ -175,6 +178,17 @@ public final class RollingChange {
             plan.requireExpectedDefinitions();
         }
         cluster.setOnAll(LeaseState.UNFINISHED | LeaseState.REBUILT, false);
+    }
+
+    /** The leases still guard the table, so the note comes before all DDL that relies on the change. */
+    private void noteForRestores(final TableChange change) throws StepFailure {
+        for (final ClusterNode node : cluster.nodes()) {
+            if (cluster.lease(node).note(change)) {
+                return;
+            }
+        }
+        out.println("No node could note this change for restores, which needs this version of Carillon on all nodes. If the cluster has "
+            + "a backup, run carillon backup now.");
     }
 
     /** Endpoints need MariaDB, and a MySQL node goes on serving while it is changed. */

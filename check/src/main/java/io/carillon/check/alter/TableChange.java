@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -67,10 +68,18 @@ public record TableChange(TableName table, List<Drop> drops, List<Addition> addi
 
     /** The clauses of ALTER TABLE that a table of that shape still needs; empty if there are none. */
     String clausesFor(final TableShape shape) {
+        return clauses(drop -> shape.index(drop.name()).isPresent(), addition -> shape.index(addition.name()).isEmpty());
+    }
+
+    /** The whole change as a statement that {@link StatementReader} reads. */
+    String statement() {
+        return "ALTER TABLE " + table.quoted() + " " + clauses(drop -> true, addition -> true);
+    }
+
+    private String clauses(final Predicate<Drop> needsDrop, final Predicate<Addition> needsAddition) {
         final List<String> clauses = new ArrayList<>();
-        drops.stream().filter(drop -> shape.index(drop.name()).isPresent())
-            .forEach(drop -> clauses.add("DROP INDEX " + identifier(drop.name())));
-        additions.stream().filter(addition -> shape.index(addition.name()).isEmpty()).forEach(addition -> clauses.add(addition.clause()));
+        drops.stream().filter(needsDrop).forEach(drop -> clauses.add("DROP INDEX " + identifier(drop.name())));
+        additions.stream().filter(needsAddition).forEach(addition -> clauses.add(addition.clause()));
         new TreeMap<>(options).forEach((option, value) -> clauses.add(option + "=" + value));
         if (rebuilds) {
             clauses.add("FORCE");

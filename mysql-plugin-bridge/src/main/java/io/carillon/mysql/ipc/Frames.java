@@ -83,6 +83,8 @@ public final class Frames {
     public static final int SUSPECTS = 72;
     public static final int FACTS = 73;
     public static final int FACTS_OF_OTHERS = 74;
+    public static final int DDL_FAILED = 75;
+    public static final int ALTERED = 76;
 
     /** HELLO flag: the server was asked for its request, and waits for a snapshot. */
     public static final int HELLO_AWAITS_SNAPSHOT = 1;
@@ -110,6 +112,8 @@ public final class Frames {
     public static final int WELCOME_TAKES_SUSPECTS = 1024;
     /** WELCOME flag: the sidecar knows FACTS. */
     public static final int WELCOME_TAKES_FACTS = 2048;
+    /** WELCOME flag: the sidecar knows DDL_FAILED and ALTERED. */
+    public static final int WELCOME_TAKES_DDL_NOTES = 4096;
     /** SERVER flag: the provider knows RELEASED_WANTED. */
     public static final int SERVER_TAKES_WANTED = 1;
     /** SERVER flag: the provider knows OPTIONS_CHANGED. */

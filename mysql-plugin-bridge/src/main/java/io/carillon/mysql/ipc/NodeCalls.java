@@ -54,6 +54,8 @@ final class NodeCalls {
             case Frames.DESYNC -> onDesync(frame);
             case Frames.VOTE -> onVote(frame);
             case Frames.LONG_DDL -> onLongDdl(frame);
+            case Frames.DDL_FAILED -> onDdlFailed(frame);
+            case Frames.ALTERED -> onAltered(frame);
             case PAUSE -> onPause(frame);
             case Frames.PEER_ANSWER -> onPeerAnswer(frame);
             case Frames.LOST -> onLost(frame);
@@ -176,6 +178,20 @@ final class NodeCalls {
         final String error = frame.str();
         frame.end();
         engine.vote(seqno, hash, error);
+    }
+
+    private void onDdlFailed(final FrameReader frame) throws FrameFormatException {
+        final long seqno = frame.i64();
+        final int error = frame.i32();
+        frame.end();
+        engine.ddlFailed(frame.id(), seqno, error);
+    }
+
+    private void onAltered(final FrameReader frame) throws FrameFormatException {
+        final String database = frame.str();
+        final String statement = frame.str();
+        frame.end();
+        engine.altered(frame.id(), database, statement);
     }
 
     /** Several threads of the provider report, so reports may overtake each other. */

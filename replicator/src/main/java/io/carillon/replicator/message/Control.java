@@ -189,6 +189,25 @@ public sealed interface Control {
         }
     }
 
+    /** The DDL statement {@code seqno} of the sender's server has failed there with the error number {@code error}. */
+    record DdlFailed(long seqno, int error) implements Control {
+        @Override
+        public int since() {
+            return Archived.SINCE;
+        }
+    }
+
+    /** {@code carillon alter} has run {@code statement} on all nodes without replicating it. */
+    record Altered(String database, String statement) implements Control {
+        /** In bytes, for both texts together. */
+        public static final int LENGTH_MAX = 60_000;
+
+        @Override
+        public int since() {
+            return Archived.SINCE;
+        }
+    }
+
     /** The sender was in sync, and its server does not keep up. */
     record Behind() implements Control {
         public static final int SINCE = 2;

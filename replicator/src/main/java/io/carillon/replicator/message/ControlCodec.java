@@ -54,6 +54,8 @@ public final class ControlCodec {
     private static final int ROUND_VOTE = 28;
     private static final int ARCHIVED = 29;
     private static final int ARCHIVE_BID = 30;
+    private static final int DDL_FAILED = 31;
+    private static final int ALTERED = 32;
     /** The same of a member of version 1, which does not say which life. */
     private static final int EVICT_ANY = 17;
 
@@ -82,6 +84,8 @@ public final class ControlCodec {
             case Control.Archived c -> out.u8(ARCHIVED).i64(c.place()).i64(c.stored()).i64(c.stable()).i64(c.clockMs());
             case Control.ArchiveBid c -> out.u8(ARCHIVE_BID).i64(c.place()).u8(c.reach().ordinal()).i64(c.gaveUpAt())
                 .u8(c.fitness().ordinal()).u8(c.claims() ? 1 : 0);
+            case Control.DdlFailed c -> out.u8(DDL_FAILED).i64(c.seqno()).i32(c.error());
+            case Control.Altered c -> out.u8(ALTERED).str(c.database()).str(c.statement());
             case Control.Desync c -> out.u8(DESYNC).u8(c.on() ? 1 : 0);
             case Control.Vote c -> out.u8(VOTE).i64(c.seqno()).i64(c.hash());
             case Control.Position c -> out.u8(POSITION).i64(c.released());
@@ -136,6 +140,8 @@ public final class ControlCodec {
             case ARCHIVED -> new Control.Archived(in.i64(), in.i64(), in.i64(), in.i64());
             case ARCHIVE_BID -> new Control.ArchiveBid(in.i64(), oneOf(Control.ArchiveBid.Reach.values()), in.i64(),
                 oneOf(Control.ArchiveBid.Fitness.values()), in.u8() != 0);
+            case DDL_FAILED -> new Control.DdlFailed(in.i64(), in.i32());
+            case ALTERED -> new Control.Altered(in.str(Control.Altered.LENGTH_MAX), in.str(Control.Altered.LENGTH_MAX));
             case DESYNC -> new Control.Desync(in.u8() != 0);
             case VOTE -> new Control.Vote(in.i64(), in.i64());
             case POSITION -> new Control.Position(in.i64());

@@ -1,0 +1,18 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// What a restore must know about DDL, and what no write set tells. The sidecar has these notes ordered.
+#ifndef CARILLON_DDL_NOTES_H
+#define CARILLON_DDL_NOTES_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct provider;
+
+// The calling thread's client has run the statement `seqno`. If that has failed, this waits until the error's number is ordered.
+void ddl_note_failure(struct provider *p, int64_t seqno);
+// Takes "altered xDATABASE xSTATEMENT" from carillon alter, with hexadecimal texts. False: it is no such request, or was not ordered.
+bool ddl_note_request(struct provider *p, const char *request);
+
+#endif
