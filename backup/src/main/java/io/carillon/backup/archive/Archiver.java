@@ -187,7 +187,9 @@ public final class Archiver {
         final long untilMs = span == null ? 0 : survey.newest() == null ? span.toMs() : last.archivedMs();
         final long fromMs = span == null || span.fromMs() == 0 ? untilMs : span.fromMs();
         final boolean isShort = !shortfall.isEmpty() && System.nanoTime() - shortfallNs < SHORTFALL_REPORT_NS;
-        return new ArchiveNews(last.history(), last.stored(), last.archivedMs(), fromMs,
+        // With a seqno, the nodes replace the times that they remember from the previous archiver.
+        final long stored = survey == BaseKeeper.Survey.NONE && keeperError.isEmpty() ? -1 : last.stored();
+        return new ArchiveNews(last.history(), stored, last.archivedMs(), fromMs,
             untilMs, survey.baseMs(), verification == null ? 0 : verification.timeMs(), keeper.isTakingBase(),
             error.isEmpty() && isStalled() ? order.settings().place() + " has not answered for " + STALL_S + " seconds" : error,
             keeperError.isEmpty() ? keeper.error() : keeperError, verification == null ? "" : verification.error(),

@@ -125,7 +125,7 @@ final class BaseKeeper {
         final List<Span> spans = known.spans(complete);
         final List<BaseManifest> current = complete.stream().filter(base -> !chains.isEmpty() && chains.getLast().serves(base)).toList();
         // The report outlasts the base that follows a gap at once, so that somebody sees it. Later only the list of backups shows the gap.
-        final String gap = chains.size() < 2 || current.size() > 1 ? "" : "the archive has a gap between seqno "
+        final String gap = chains.size() < 2 || current.size() > 1 ? "" : "it has a gap between seqno "
             + chains.get(chains.size() - 2).lastSeqno() + " and seqno " + chains.getLast().firstSeqno();
         return new Survey(spans.isEmpty() ? null : spans.getLast(), current.isEmpty() ? null : current.getLast(),
             complete.isEmpty() ? 0 : complete.getLast().finishedMs(), known.verification(), gap);
