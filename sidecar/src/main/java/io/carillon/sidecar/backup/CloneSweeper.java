@@ -5,13 +5,14 @@ package io.carillon.sidecar.backup;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Has the clone of a killed base removed, also after a restart. A process does that, because it needs SQL to stop the clone. */
-public final class CloneSweeper implements Runnable {
+public final class CloneSweeper {
     /** The hidden option of {@code carillon backup now}. */
     public static final String OPTION = "--clean-up";
     private static final Logger LOG = LoggerFactory.getLogger(CloneSweeper.class);
@@ -21,14 +22,20 @@ public final class CloneSweeper implements Runnable {
     private final Path stateDirectory;
     private final Path dataDirectory;
 
-    public CloneSweeper(final Path stateDirectory, final Path dataDirectory) {
+    private CloneSweeper(final Path stateDirectory, final Path dataDirectory) {
         this.stateDirectory = stateDirectory;
         this.dataDirectory = dataDirectory;
     }
 
-    /** Runs until its thread is interrupted. */
-    @Override
-    public void run() {
+    /** Starts a thread that lasts as long as the process. Only MySQL makes clones, so the data of another server needs none. */
+    public static void start(final Path stateDirectory, final Path dataDirectory) {
+        Thread.ofPlatform().name("carillon-clones").daemon().start(new CloneSweeper(stateDirectory, dataDirectory)::run);
+    }
+
+    private void run() {
+        if (!Files.exists(dataDirectory.resolve("mysql.ibd"))) {
+            return;
+        }
         try {
             while (true) {
                 Thread.sleep(sweep() ? LOOK_PERIOD : RETRY_PERIOD);

@@ -21,6 +21,7 @@ import io.carillon.sidecar.admin.NodeReport;
 import io.carillon.sidecar.admin.Version;
 import io.carillon.sidecar.admin.http.HttpOptions;
 import io.carillon.sidecar.admin.http.SidecarHttp;
+import io.carillon.sidecar.backup.CloneSweeper;
 import io.carillon.sidecar.feed.FeedServer;
 import io.carillon.sidecar.monitor.Monitor;
 import io.carillon.wsrep.SharedPositions;
@@ -332,6 +333,7 @@ public final class Sidecar implements SessionListener {
         if (adminStarter == null && !stopping) {
             backup.start();
             startAdmin();
+            CloneSweeper.start(host.node().member().directory().path(), Path.of(hello.dataDir()));
             loop.schedule(Sidecar::warmUp, WARM_UP_AFTER_NS);
             memory = new IdleMemory(this::seqno, Runtime.getRuntime()::totalMemory, System::gc);
             loop.schedule(this::lookAtMemory, IdleMemory.LOOK_NS);
