@@ -5,6 +5,7 @@ package io.carillon.cli;
 
 import io.carillon.cli.backup.BackupCommand;
 import io.carillon.cli.backup.LogCommand;
+import io.carillon.cli.backup.RestoreCommand;
 import io.carillon.cli.backup.UndoCommand;
 import io.carillon.cli.demo.DemoCommand;
 import io.carillon.cli.node.BlackBoxCommand;
@@ -57,6 +58,7 @@ record CommandGroup(String title, List<Entry> entries) {
             new Entry(BackupCommand.class, "Lists, takes, verifies and removes backups."),
             new Entry(LogCommand.class, "Shows who has changed which tables, and when."),
             new Entry(UndoCommand.class, "Reverses a transaction while the cluster runs."),
+            new Entry(RestoreCommand.class, "Restores a backup to any second, or follows it as a standby."),
             new Entry(RepairCommand.class, "Makes nodes that differ equal again."),
             new Entry(BootstrapCommand.class, "Makes the connected nodes primary when others never return."),
             new Entry(DecryptCommand.class, "Prints an encrypted file of saved write sets as a binary log."),

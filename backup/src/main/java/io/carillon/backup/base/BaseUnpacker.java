@@ -64,8 +64,13 @@ public final class BaseUnpacker {
             prepare(data, programs, new GaleraInfo(history, manifest.facts().seqno()));
             rollBackPrepared(data, programs, manifest.facts());
         }
-        write(data.resolve("grastate.dat"), GRASTATE.replace("%s", history.toString()), programs.user());
+        write(data.resolve("grastate.dat"), grastate(history), programs.user());
         force(data);
+    }
+
+    /** The text of grastate.dat for data of that history. */
+    public static String grastate(final UUID history) {
+        return GRASTATE.replace("%s", history.toString());
     }
 
     private static void prepare(final Path data, final ServerPrograms programs, final GaleraInfo expected) throws IOException {

@@ -51,9 +51,18 @@ final class PlaceOptions {
 
     PlaceSettings settings(final NodeAddress node) throws IOException {
         // A node's keys are for its own place, and are sent to no other.
-        final PlaceSettings usual = from == null ? configured(node) : configuredIfFor(from, node);
+        return withNamedFiles(from == null ? configured(node) : configuredIfFor(from, node));
+    }
+
+    /** {@code usual} with the files that the command line names. */
+    PlaceSettings withNamedFiles(final PlaceSettings usual) {
         return new PlaceSettings(usual.place(), Objects.requireNonNullElse(keyFile, usual.keyFile()),
             Objects.requireNonNullElse(s3File, usual.s3File()));
+    }
+
+    /** The branch as it was typed; empty if none was. */
+    String branchText() {
+        return Objects.requireNonNullElse(branch, "");
     }
 
     /** The branch that the command line names, or null. */

@@ -96,7 +96,7 @@ public record NodeConfiguration(ServerOptions server, ProviderOptions options, M
         }
     }
 
-    private static Path dataOf(final ServerOptions server) {
+    public static Path dataOf(final ServerOptions server) {
         return Path.of(server.text("datadir", Files.isDirectory(Path.of("/var/lib/mariadb")) ? "/var/lib/mariadb" : "/var/lib/mysql"));
     }
 
