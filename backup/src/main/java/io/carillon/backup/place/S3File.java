@@ -46,10 +46,12 @@ final class S3File {
     private static final List<String> SYSTEM_CA_FILES = List.of("/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt");
     private static final Duration SILENCE = Duration.ofSeconds(10);
 
+    private final Path path;
     private final ConfigurationFile file;
 
-    private S3File(final ConfigurationFile file) {
-        this.file = file;
+    private S3File(final Path path) {
+        this.path = path;
+        file = ConfigurationFile.readSecrets(path, new ConfigurationFile.Names(OTHER_NAMES, Set.of()));
     }
 
     static S3Client client(final String path) throws IOException {
@@ -58,7 +60,7 @@ final class S3File {
                 + "Name it with carillon.backup.s3_file, or with --s3-file");
         }
         try {
-            return new S3File(ConfigurationFile.readSecrets(Path.of(path), new ConfigurationFile.Names(OTHER_NAMES, Set.of()))).build();
+            return new S3File(Path.of(path)).build();
         } catch (final IllegalArgumentException | TlsException | GeneralSecurityException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -76,7 +78,7 @@ final class S3File {
         final String authorities = file.text("ca_file",
             SYSTEM_CA_FILES.stream().filter(name -> Files.isReadable(Path.of(name))).findFirst().orElse(""));
         if (!authorities.isEmpty() && (endpoint == null || endpoint.getScheme().equalsIgnoreCase("https"))) {
-            final TrustManager[] trusted = trusting(authorities);
+            final TrustManager[] trusted = trusting(path.resolveSibling(authorities).toString());
             http.tlsTrustManagersProvider(() -> trusted);
         }
         // Without a region, credentials and a mode of defaults, the library would ask the machine's metadata service for each.
