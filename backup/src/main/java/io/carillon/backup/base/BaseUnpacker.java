@@ -63,6 +63,7 @@ public final class BaseUnpacker {
         } else {
             prepare(data, programs, new GaleraInfo(history, manifest.facts().seqno()));
             rollBackPrepared(data, programs, manifest.facts());
+            removeNotes(data);
         }
         write(data.resolve("grastate.dat"), grastate(history), programs.user());
         force(data);
@@ -92,7 +93,10 @@ public final class BaseUnpacker {
             throw new IOException("the data of the base is at " + found.history() + ":" + found.seqno() + ", but its manifest says "
                 + expected.history() + ":" + expected.seqno() + ". Choose another base with --base");
         }
-        // A node would take these files for the sign of a backup that was copied back by hand.
+    }
+
+    /** A node would take the tool's own files for the sign of a backup that was copied back by hand. */
+    private static void removeNotes(final Path data) throws IOException {
         try (DirectoryStream<Path> notes = Files.newDirectoryStream(data, file -> Files.isRegularFile(file)
             && String.valueOf(file.getFileName()).matches("(xtrabackup|mariadb_backup)_.*|donor_galera_info|backup-my\\.cnf"))) {
             for (final Path note : notes) {
@@ -106,11 +110,12 @@ public final class BaseUnpacker {
      * such transactions, or commits them. The archive brings them again.
      */
     private static void rollBackPrepared(final Path data, final ServerPrograms programs, final BaseFacts base) throws IOException {
-        final List<String> words = new ArrayList<>(List.of(programs.server().path().toString(), "--no-defaults",
-            "--basedir=" + programs.basedir()));
-        words.addAll(DataSettings.serverOptions(base));
+        // The tool's file loads the plugins for keys and compression, with all of their settings.
+        final List<String> words = new ArrayList<>(List.of(programs.server().path().toString(),
+            "--defaults-file=" + data.resolve("backup-my.cnf"), "--basedir=" + programs.basedir()));
+        DataSettings.serverOptions(base).stream().filter(option -> !option.contains("plugin_load")).forEach(words::add);
         words.addAll(List.of("--datadir=" + data, "--tmpdir=" + data, "--bootstrap", "--tc-heuristic-recover=ROLLBACK",
-            "--default-time-zone=+00:00", "--innodb-log-file-size=32M", "--innodb-use-native-aio=OFF",
+            "--innodb-undo-directory=.", "--default-time-zone=+00:00", "--innodb-log-file-size=32M", "--innodb-use-native-aio=OFF",
             "--innodb-buffer-pool-load-at-startup=OFF", "--innodb-buffer-pool-dump-at-shutdown=OFF"));
         try (ToolProcess server = ToolProcess.start(programs.user(), words)) {
             server.awaitSuccess();

@@ -6,8 +6,8 @@ package io.carillon.backup.base;
 import java.io.File;
 import java.nio.file.Path;
 
-/** How much a base may write to a disk that the node needs, too. */
-final class DiskRoom {
+/** How much a copy of the data may take of a disk that a node needs, too. */
+public final class DiskRoom {
     /** More than the level at which a node begins to purge its log and to slow its writers. */
     private static final long RESERVE_MAX = 2L << 30;
     private static final int RESERVED_PART = 8;
@@ -16,7 +16,7 @@ final class DiskRoom {
     }
 
     /** Negative once the reserve is touched. */
-    static long spare(final Path directory) {
+    public static long spare(final Path directory) {
         final File place = directory.toFile();
         return place.getUsableSpace() - Math.min(RESERVE_MAX, place.getTotalSpace() / RESERVED_PART);
     }

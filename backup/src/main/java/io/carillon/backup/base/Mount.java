@@ -29,7 +29,8 @@ record Mount(String device, String type, Path path) {
             final Path point = Path.of(fields.get(4));
             if (real.startsWith(point) && point.getNameCount() >= depth) {
                 depth = point.getNameCount();
-                found = new Mount(fields.get(2), fields.get(fields.indexOf("-") + 1), Path.of(fields.get(3)).resolve(point.relativize(real)));
+                final Path root = Path.of(fields.get(3));
+                found = new Mount(fields.get(2), fields.get(fields.indexOf("-") + 1), root.resolve(point.relativize(real)));
             }
         }
         return found;

@@ -6,6 +6,7 @@ package io.carillon.backup.base;
 import io.carillon.backup.repository.BaseFacts;
 import io.carillon.doctor.program.Programs;
 import io.carillon.doctor.program.ServerProgram;
+import io.carillon.sidecar.admin.AdminSocket;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,6 +30,13 @@ public record ServerPrograms(ServerProgram server, ServerUser user) {
         } catch (final IOException missing) {
             throw new IOException(missing.getMessage() + ". Install the server, or name its program with --server-program", missing);
         }
+    }
+
+    /** Those of a running node. On the word of a server, root runs only a program of root. */
+    public static ServerPrograms of(final OwnServer node) throws IOException {
+        final ServerUser user = ServerUser.owning(AdminSocket.of(node.stateDirectory()));
+        final String basedir = node.variable("basedir");
+        return new ServerPrograms(ServerProgram.find(!node.isMariaDb(), user.isOwn() ? basedir : "", basedir), user);
     }
 
     public ServerPrograms as(final ServerUser other) {
