@@ -124,6 +124,11 @@ public final class Server {
         }
     }
 
+    /** Gives a connected server another name in messages and reports. */
+    public void rename(final String other) {
+        name = other;
+    }
+
     void nameByAddress() {
         name = address.toString();
     }

@@ -41,7 +41,8 @@ public final class FindingsText {
         return lines.stream().map(line -> printable(line) + "\n").collect(Collectors.joining());
     }
 
-    private static void describe(final Difference difference, final List<String> lines) {
+    /** Adds the lines that show one difference. */
+    public static void describe(final Difference difference, final List<String> lines) {
         lines.add("DIFFERENT " + difference.kind() + (difference.where() == null ? " " : " of ")
             + difference.fullName() + (difference.where() == null ? "" : " WHERE " + difference.where()));
         for (final Difference.Group group : difference.groups()) {

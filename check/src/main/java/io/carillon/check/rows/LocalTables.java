@@ -15,13 +15,14 @@ import java.util.stream.Stream;
 public final class LocalTables {
     /** The rows of all tables are compared. */
     public static final LocalTables NONE = new LocalTables(List.of());
-    private static final String ALL = "all";
+    /** The value of a node that does not list the option. */
+    public static final String ALL = "all";
 
     private final boolean hasOtherEngines;
     private final List<String> names;
 
     /** Each of {@code options} is one node's value. A table is local if any node says so. */
-    LocalTables(final Collection<String> options) {
+    public LocalTables(final Collection<String> options) {
         hasOtherEngines = options.stream().anyMatch(ALL::equalsIgnoreCase);
         names = options.stream().flatMap(option -> Stream.of(option.split(","))).map(name -> name.strip().replace("`", "")).toList();
     }

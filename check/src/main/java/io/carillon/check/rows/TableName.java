@@ -12,7 +12,7 @@ public record TableName(String database, String name) {
     }
 
     /** The condition that selects this table in the information schema. */
-    String condition() {
+    public String condition() {
         return "table_schema = " + Quoting.literal(database) + " AND table_name = " + Quoting.literal(name);
     }
 

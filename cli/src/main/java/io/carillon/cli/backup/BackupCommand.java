@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "backup", mixinStandardHelpOptions = true, description = {
     "Lists, takes, verifies and removes backups.",
     "With carillon.backup set, the cluster archives every commit, and takes and expires bases by itself."},
-    subcommands = {BackupNowCommand.class, BackupListCommand.class, BackupForgetCommand.class},
+    subcommands = {BackupNowCommand.class, BackupListCommand.class, BackupVerifyCommand.class, BackupForgetCommand.class},
     footer = {"", "Examples:",
         "  $ carillon backup --help"})
 public final class BackupCommand implements Callable<Integer> {

@@ -52,6 +52,7 @@ import picocli.CommandLine.Spec;
     footer = {"", "Examples:",
         "  $ carillon restore --until '10 minutes ago' --dry-run",
         "  $ carillon restore --from /mnt/backup --before 5012 --datadir /srv/restored",
+        "  $ carillon restore --before 5012 --table shop.orders --into rescued",
         "  $ carillon restore --from /mnt/backup --follow --delay 1h",
         "  $ carillon restore --finish --before 5012"})
 public final class RestoreCommand implements Callable<Integer> {
@@ -69,6 +70,9 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Mixin
     private final TargetOptions target = new TargetOptions();
+
+    @Mixin
+    private final TableRestore table = new TableRestore();
 
     @Option(names = "--datadir", paramLabel = "DIR", description = "An empty directory for the data; default: datadir of my.cnf.")
     private @Nullable Path dataDirectory;
@@ -114,7 +118,12 @@ public final class RestoreCommand implements Callable<Integer> {
         requireSense();
         final StepProgress progress = new StepProgress(spec.commandLine().getErr(), Terminal.detect().hasColour());
         try {
-            restore(progress);
+            if (table.isGiven()) {
+                table.run(new TableRestore.Order(node, place, target.target(), base, serverProgram, serverOptions, accepted, skipped,
+                    isDryRun, isJson), progress, spec.commandLine().getOut());
+            } else {
+                restore(progress);
+            }
             return 0;
         } catch (final AccessDeniedException denied) {
             throw new IOException("this user may not use " + denied.getFile() + ". Run the command as root or as the server's user, or "
@@ -158,6 +167,9 @@ public final class RestoreCommand implements Callable<Integer> {
             refuseIf(follows && (finishes || hasTarget), "--follow has no end. Give --finish and its target to a second command");
             refuseIf(!follows && (delay != null || port != 0), "--delay and --port need --follow");
             refuseIf(isAsIs && (!finishes || hasTarget || isDryRun), "--as-is needs --finish, and goes with no target and no --dry-run");
+            refuseIf(table.isGiven() && !table.isComplete(), "restoring one table needs both --table and --into");
+            refuseIf(table.isGiven() && (follows || finishes || dataDirectory != null),
+                "--table copies into the running cluster, and goes with none of --datadir, --follow and --finish");
             refuseIf(port < 0 || port > HIGHEST_PORT, port + " is no port");
             refuseIf(serverOptions.stream().anyMatch(option -> !option.startsWith("--")),
                 "a word belongs to no option. Put quotes around a time, and write the server's options as --name=value after --");

@@ -1,0 +1,81 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.cli.backup;
+
+import io.carillon.backup.base.OwnServer;
+import io.carillon.backup.base.ServerPrograms;
+import io.carillon.backup.feed.Branch;
+import io.carillon.backup.feed.FeedReader;
+import io.carillon.backup.log.NodeLog;
+import io.carillon.backup.repository.BaseFacts;
+import io.carillon.backup.repository.BaseManifest;
+import io.carillon.backup.repository.Repository;
+import io.carillon.backup.restore.MachineSettings;
+import io.carillon.backup.restore.ScratchSpace;
+import io.carillon.cli.node.NodeAddress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Where a command puts its scratch servers. They are like the server of this machine's node, if one runs. */
+final class ScratchOptions {
+    /** The program of a scratch server, and its options. */
+    record Launch(ServerPrograms programs, List<String> options) {
+    }
+
+    @Option(names = "--scratch-dir", paramLabel = "DIR", description = "Has room for a temporary copy of all data; default: /var/tmp.")
+    private @Nullable Path parent;
+
+    boolean isGiven() {
+        return parent != null;
+    }
+
+    ScratchSpace create(final List<BaseManifest> bases) throws IOException {
+        return ScratchSpace.create(Objects.requireNonNullElse(parent, Path.of("/var/tmp")), bases);
+    }
+
+    /** Throws unless this machine can run that base. */
+    static Launch launch(final NodeAddress node, final BaseFacts base, final @Nullable Path program, final List<String> typed)
+        throws IOException {
+        final Optional<Launch> ofNode = program == null ? ofNode(node, base, typed) : Optional.empty();
+        final Launch launch = ofNode.isPresent() ? ofNode.get() : new Launch(ServerPrograms.find(base.product(), program,
+            MachineSettings.read(typed).options().text("basedir", "")), typed);
+        launch.programs.requireFit(base);
+        return launch;
+    }
+
+    private static Optional<Launch> ofNode(final NodeAddress node, final BaseFacts base, final List<String> typed) {
+        try (OwnServer server = OwnServer.connect(PlaceOptions.stateDirectory(node))) {
+            final ServerPrograms programs = ServerPrograms.of(server);
+            programs.requireFit(base);
+            return Optional.of(new Launch(programs,
+                Stream.concat(Stream.of("--plugin-dir=" + server.variable("plugin_dir")), typed.stream()).toList()));
+        } catch (final IOException noFittingNode) {
+            return Optional.empty(); // the search for an installed server says what is missing
+        }
+    }
+
+    /** The branch that the command line names, or else that of this machine's node if the place has it. Null if there is neither. */
+    static @Nullable Branch branch(final NodeAddress node, final PlaceOptions place, final Repository repository) throws IOException {
+        final Branch named = place.branch(repository);
+        final List<Branch> stored = repository.branches();
+        return named != null ? named : ownBranch(node).filter(stored::contains).orElse(null);
+    }
+
+    private static Optional<Branch> ownBranch(final NodeAddress node) {
+        try {
+            final NodeLog log = NodeLog.open(PlaceOptions.stateDirectory(node));
+            try (FeedReader reader = log.read(log.lastSeqno())) {
+                return Optional.of(reader.view().branch());
+            }
+        } catch (final IOException noNode) {
+            return Optional.empty(); // a place with several branches then demands --branch
+        }
+    }
+}
