@@ -35,6 +35,8 @@ import org.agrona.DirectBuffer;
 public final class WriteSetLog implements DurableRingLog, AutoCloseable {
     static final String DIRECTORY = "log";
     private static final int UNWRITTEN_FACTOR = 4;
+    /** Commits wait while files are deleted, and a log that was kept for the archive may fill a disk. The next purge continues. */
+    private static final long PURGE_LENGTH_MAX = 512L << 20;
 
     private final LogConfig config;
     private final SegmentFiles files;
@@ -376,7 +378,8 @@ public final class WriteSetLog implements DurableRingLog, AutoCloseable {
             }
             flusher.quiesce();
             lookup.forget();
-            while (isToGo(index, all)) {
+            final long least = all ? 0 : files.length() - PURGE_LENGTH_MAX;
+            while (files.length() > least && isToGo(index, all)) {
                 tail.forget(files.first());
                 flusher.purged(files.first());
                 files.purgeFirst();
