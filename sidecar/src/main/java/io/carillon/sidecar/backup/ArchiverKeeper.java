@@ -52,6 +52,8 @@ public final class ArchiverKeeper {
     private long killNs;
     private long orderNs;
     private long heardNs;
+    /** A start can take long on a busy machine. The group ends the turn of an archiver that never says anything. */
+    private boolean hasSpoken;
 
     ArchiverKeeper(final Starter starter) {
         this.starter = starter;
@@ -91,7 +93,7 @@ public final class ArchiverKeeper {
     private void start(final long nowNs) {
         startNs = nowNs + START_EVERY_NS;
         orderNs = nowNs;
-        heardNs = nowNs;
+        hasSpoken = false;
         try {
             running = starter.start();
         } catch (final IOException e) {
@@ -103,10 +105,11 @@ public final class ArchiverKeeper {
         final ArchiveNews said = child.takeNews();
         if (said != null) {
             heardNs = nowNs;
+            hasSpoken = true;
             news = said.after(news);
         }
         final OptionalInt status = child.exitStatus();
-        if (status.isPresent() || nowNs - heardNs >= TimeUnit.SECONDS.toNanos(SILENCE_S)) {
+        if (status.isPresent() || (hasSpoken && nowNs - heardNs >= TimeUnit.SECONDS.toNanos(SILENCE_S))) {
             news = news.failing(status.isPresent() ? "the archiver's process has exited with status " + status.getAsInt()
                 : "the archiver's process has not answered for " + SILENCE_S + " seconds, and was killed");
             end(nowNs);

@@ -115,7 +115,7 @@ public final class BackupWork {
             LOG.warn("A base for the backup has failed: {}", news.baseError());
         }
         if (!news.gap().isEmpty() && !news.gap().equals(logged.gap())) {
-            LOG.warn("The archive has a gap: {}", news.gap());
+            LOG.warn("The archive is incomplete: {}", news.gap());
         }
         logged = news;
     }

@@ -116,7 +116,8 @@ final class BackupDiagnosis {
                     : "Check the store, and the load, the clock and the server's log of " + archiver() + ". ") + kept, "");
         }
         if (!news.gap().isEmpty()) {
-            add(Level.WARNING, "backup-gap", "The archive has a gap: " + news.gap(), "This shows the times that can be restored:", LIST);
+            add(Level.WARNING, "backup-gap", "The archive is incomplete: " + news.gap(), "This shows the times that can be restored:",
+                LIST);
         }
     }
 
