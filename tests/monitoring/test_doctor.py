@@ -132,6 +132,10 @@ PLANTED = {
     'Every user of this machine can read': {'option': tls('good', 'public')},
     'User mysql cannot read': {'option': tls('good', 'roots')},
     'its first line must be the token': {'option': 'carillon.http.token_file=@/short.token'},
+    'which is no directory': {'option': 'carillon.backup=@/unmounted'},
+    'locked, so this node cannot archive': {'option': 'carillon.backup=@/locked'},
+    'carillon.backup.s3_file is not set': {'option': 'carillon.backup=s3://backups/shop'},
+    'short.token is no key': {'option': 'carillon.backup=@/state; carillon.backup.key_file=@/short.token'},
     "lacks Carillon's rules": {'before': CONFINED},
     'is older than 10.11.18': {'before': 'export PATH=@/old:$PATH'},
 }

@@ -79,7 +79,15 @@ OTHER_ALERTS = 'WritersHeldBack ManyConflicts CertificateExpires EndpointLosesSe
 # These need other servers or commands than this site has. The tests of those await the metrics.
 ALERTS_BY_METRIC = {'AlterInterrupted': 'carillon_alter_interrupted', 'ProtectionOff': 'carillon_protections_off',
                     'ReplicaNotRunning': 'carillon_replica_state{state="stopped"}',
-                    'NodesDiffer': 'carillon_difference{name="shop.stock"}', 'ScrubOverdue': 'carillon_scrub_overdue'}
+                    'NodesDiffer': 'carillon_difference{name="shop.stock"}', 'ScrubOverdue': 'carillon_scrub_overdue',
+                    'BackupStopped': 'carillon_backup_problem{code="backup-behind"}',
+                    'BackupUnusable': 'carillon_backup_problem{code="backup-no-base"}',
+                    'BackupGap': 'carillon_backup_problem{code="backup-gap"}',
+                    'BackupAtRisk': 'carillon_backup_problem{code="backup-settings"}'}
+# The minutes between two samples, and the samples of each series. The alert is silent at the tenth sample, and fires at the thirtieth.
+ALERTS_BY_COURSE = {alert: (1, {series: '0x10 1x20'}) for alert, series in ALERTS_BY_METRIC.items()} | {
+    'BackupTurnedOff': (1, {'carillon_backup_configured': '1x10 0x20'}),
+    'BackupUnverified': (2880, {'carillon_backup_configured': '1x30', 'carillon_backup_verified_timestamp_seconds': '1x30'})}
 
 
 @pytest.fixture(scope='module')
@@ -147,18 +155,21 @@ def test_promtool_accepts_names_and_rules(healthy):
 
 
 def test_every_alert_is_awaited_here():
-    awaited = ' '.join([OTHER_ALERTS, *ALERTS_BY_METRIC, *(state.alerts for state in STATES.values())]).split()
+    awaited = ' '.join([OTHER_ALERTS, *ALERTS_BY_COURSE, *(state.alerts for state in STATES.values())]).split()
     assert set(re.findall(r'alert: Carillon(\w+)', (PROMETHEUS_FILES / 'alerts.yml').read_text())) == set(awaited)
 
 
-@pytest.mark.parametrize(('alert', 'series'), ALERTS_BY_METRIC.items())
-def test_alert_follows_its_metric(tmp_path, alert, series):
+@pytest.mark.parametrize('alert', ALERTS_BY_COURSE)
+def test_alert_follows_its_metric(tmp_path, alert):
+    minutes, courses = ALERTS_BY_COURSE[alert]
     install('prometheus')
     firing = f'count(ALERTS{{alertname="Carillon{alert}", alertstate="firing"}})'
-    test = {'interval': '1m', 'input_series': [{'series': series, 'values': '0x10 1x10'}], 'promql_expr_test': [
-        {'expr': firing, 'eval_time': '10m', 'exp_samples': []},
-        {'expr': firing, 'eval_time': '20m', 'exp_samples': [{'labels': '{}', 'value': 1}]}]}
-    (tmp_path / 'test.json').write_text(json.dumps({'rule_files': [str(PROMETHEUS_FILES / 'alerts.yml')], 'tests': [test]}))
+    inputs = [{'series': series, 'values': values} for series, values in courses.items()]
+    test = {'interval': f'{minutes}m', 'input_series': inputs, 'promql_expr_test': [
+        {'expr': firing, 'eval_time': f'{10 * minutes}m', 'exp_samples': []},
+        {'expr': firing, 'eval_time': f'{30 * minutes}m', 'exp_samples': [{'labels': '{}', 'value': 1}]}]}
+    (tmp_path / 'test.json').write_text(json.dumps({'rule_files': [str(PROMETHEUS_FILES / 'alerts.yml')], 'tests': [test],
+                                                    'evaluation_interval': f'{minutes}m'}))
     subprocess.run(['promtool', 'test', 'rules', tmp_path / 'test.json'], check=True)
 
 

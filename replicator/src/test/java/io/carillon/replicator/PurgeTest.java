@@ -6,7 +6,9 @@ package io.carillon.replicator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.replicator.archive.ArchiveDuty;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** What may be dropped from the log. */
@@ -56,6 +58,37 @@ class PurgeTest {
         a.almostFull = true;
         a.tick(2 * A_SECOND_NS);
         assertTrue(a.purgeable > needed + 4 * ToyCluster.WINDOW, needed + ", " + a.purgeable);
+    }
+
+    @Test
+    void whatTheArchiveLacksIsKeptUntilTheDiskIsAlmostFullOrThePlaceIsRemoved() {
+        final ToyServer a = cluster.seed();
+        final AtomicReference<String> place = new AtomicReference<>("/backup");
+        final ArchiveDuty duty = a.replicator.archive();
+        duty.begin(place::get, () -> 0);
+        duty.recall(0);
+        final long nothing = a.purgeable;
+        assertEquals(nothing, purgeableAfterWrites(a), "the archive's end is unknown");
+
+        final long stored = 3 * ToyCluster.WINDOW;
+        duty.report(duty.turn(), stored, false, false);
+        final long kept = purgeableAfterWrites(a);
+        assertEquals(cluster.order.indexOfSeqno(stored - ToyCluster.WINDOW - 1), kept);
+
+        a.almostFull = true;
+        assertTrue(purgeableAfterWrites(a) > cluster.order.indexOfSeqno(stored));
+        a.almostFull = false;
+        assertEquals(kept, purgeableAfterWrites(a));
+        place.set("");
+        assertTrue(purgeableAfterWrites(a) > cluster.order.indexOfSeqno(stored));
+    }
+
+    private long purgeableAfterWrites(final ToyServer server) {
+        for (int nth = 0; nth < 4; nth++) {
+            server.group.promote();
+            write(server, ToyCluster.WINDOW);
+        }
+        return server.purgeable;
     }
 
     /** The origin is in the next view again, and what it said while there was none is lost. */
