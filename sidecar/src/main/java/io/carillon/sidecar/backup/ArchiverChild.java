@@ -7,7 +7,10 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -22,6 +25,8 @@ public final class ArchiverChild implements ArchiverKeeper.Child {
     public static final String COMMAND = "archiver";
 
     private static final Logger LOG = LoggerFactory.getLogger(ArchiverChild.class);
+    /** Counted from behind the thread's name, which may have blanks. */
+    private static final int NICE_FIELD = 16;
 
     private final Process process;
     private final BlockingQueue<ArchiveOrder> orders = new ArrayBlockingQueue<>(1);
@@ -29,12 +34,19 @@ public final class ArchiverChild implements ArchiverKeeper.Child {
     private final Thread writer;
 
     public ArchiverChild(final Path stateDirectory) throws IOException {
-        final ProcessBuilder builder = new ProcessBuilder(System.getProperty("carillon.launcher", "carillon"), COMMAND,
-            stateDirectory.toAbsolutePath().toString()).redirectError(ProcessBuilder.Redirect.INHERIT);
+        final List<String> command = new ArrayList<>(atUsualPriority(Files.readString(Path.of("/proc/thread-self/stat"))));
+        command.addAll(List.of(System.getProperty("carillon.launcher", "carillon"), COMMAND, stateDirectory.toAbsolutePath().toString()));
+        final ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().remove("CARILLON_JAVA_OPTS"); // they are the sidecar's, and may name its heap or a port
         process = builder.start();
         writer = Thread.ofPlatform().name("carillon-backup-orders").daemon().start(this::writeOrders);
         Thread.ofPlatform().name("carillon-backup-news").daemon().start(this::readNews);
+    }
+
+    /** The words to put before a command, given the caller's {@code stat} file. A sidecar may outrank its server, but a base must not. */
+    static List<String> atUsualPriority(final String stat) {
+        final int nice = Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[NICE_FIELD]);
+        return nice < 0 ? List.of("nice", "-n", Integer.toString(-nice)) : List.of();
     }
 
     private void writeOrders() {

@@ -112,6 +112,13 @@ class BackupWorkTest {
     }
 
     @Test
+    void theArchiverDoesNotInheritARaisedPriority() {
+        final String stat = "7 (a b) R 1 7 7 0 -1 4194304 85 0 0 0 0 0 0 0 5 -15 1 0 3";
+        assertEquals(List.of("nice", "-n", "15"), ArchiverChild.atUsualPriority(stat));
+        assertEquals(List.of(), ArchiverChild.atUsualPriority(stat.replace("-15", "0")));
+    }
+
+    @Test
     void aSlowStartIsNoFailure() {
         work = new BackupWork(directory, () -> {
             final ToyChild slow = start();
