@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 
 import pymysql
 
-from rig import Cluster, Failure, mysql, own_tmpdir, require, until
+from rig import Cluster, Failure, mysql, observers, own_tmpdir, require, until
 from rig.clusters import running_cluster
 from rig.contents import Contents, read_contents, rows
 from rig.host import SERVER_USER, give_to_server, mariadb_basedir, worker_port
@@ -173,7 +173,7 @@ def plain_server(data: Path, *options: str) -> Iterator[pymysql.Connection]:
 
 def looks_complete(data: Path) -> bool:
     """Whether the directory has files, and lacks the marker that keeps a node from starting on them."""
-    return any(data.iterdir()) and not any(data.glob('carillon.restore*'))
+    return any(data.iterdir()) and not (data / 'carillon.restore').exists()
 
 
 def restored_contents(data: Path, *databases: str) -> Contents:
@@ -191,6 +191,7 @@ class Site:
         self.dist = (mysql.PLACE if IS_MYSQL else self.home(1).parent) / 'dist'
         self.numbers = itertools.count(1)
         self.branches = ['']
+        self.http_addresses = [cluster.http(node) for node in self.nodes]
 
     def home(self, node: int) -> Path:
         return Path(self.cluster.socket(node)).parent
@@ -268,7 +269,7 @@ class Site:
         found: list[tuple[int, int]] = []
 
         def is_found() -> bool:
-            found.extend((node, pid) for node in self.nodes if (server := self.pid(node)) for pid in descendants(server) if is_archiver(pid))
+            found.extend((node, pid) for node in self.nodes if (root := self.pid(node)) for pid in descendants(root) if is_archiver(pid))
             return bool(found)
         until(is_found, 'an archiver runs', PATIENCE_S, 0.5)
         return found[0]
@@ -301,9 +302,17 @@ class Site:
         self.branches += [name for name in listed if name not in self.branches]
         return listed.get(branch or self.branches[-1], {'branch': '', 'spans': [], 'bases': []})
 
+    def is_worth_listing(self, seqno: int = 0) -> bool:
+        """False while a node says that the place lacks that seqno or a base. Asking a node costs much less than `backup list`."""
+        for address in self.http_addresses:
+            status, body = observers.get(address, '/api/status')
+            if status == 200 and (backup := json.loads(body)['overview'].get('backup')) and backup.get('archiver'):
+                return backup['storedSeqno'] >= seqno and backup['restorableUntilMs'] > 0
+        return True
+
     def await_base(self) -> None:
         """All later commits can be restored, once they are archived."""
-        until(lambda: self.timeline()['bases'], 'the place has a base', PATIENCE_S, 2)
+        until(lambda: self.is_worth_listing() and self.timeline()['bases'], 'the place has a base', PATIENCE_S, 0.5)
 
     def await_new_branch(self, former: str) -> str:
         """Waits until a branch has appeared after that one, and can be restored."""
@@ -313,7 +322,8 @@ class Site:
     def await_restorable(self, seqno: int | None = None, seconds: int = PATIENCE_S, branch: str = '') -> int:
         """Waits until `backup list` offers that seqno, or else the cluster's last one. Returns the seqno."""
         wanted = self.seqno() if seqno is None else seqno
-        until(lambda: offers(self.timeline(branch), wanted), f'{wanted} can be restored', seconds, 2)
+        until(lambda: (branch or self.is_worth_listing(wanted)) and offers(self.timeline(branch), wanted), f'{wanted} can be restored',
+              seconds, 1)
         return wanted
 
     def new_data_directory(self) -> Path:
