@@ -138,7 +138,11 @@ class Nodes:
                                     self.of_last_node)
         else:
             servers = mariadb_nodes('galera', len(self.numbers), '', self.of_last_node)
-        self.cluster = self.running.enter_context(servers)
+        self.attach(self.running.enter_context(servers))
+
+    def attach(self, cluster: Cluster) -> None:
+        """Opens the sessions, and creates the account of programs. `discard` closes the sessions."""
+        self.cluster = cluster
         for node in self.numbers:
             self.admins[node] = self.connect(node, 'root')
             self.running.callback(self.admins[node].close)

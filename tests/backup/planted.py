@@ -1,0 +1,30 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""The bugs of tests/run planted-backup-bugs."""
+from typing import NamedTuple
+
+BACKUP = 'backup/src/main/java/io/carillon/backup'
+
+
+class Bug(NamedTuple):
+    # Each has a source file, what stands there, and what stands there instead.
+    changes: tuple[tuple[str, str, str], ...]
+    # The generator's action that meets the bug, and a pattern for the finding that is expected.
+    action: str
+    finding: str
+    server: str = 'mariadb'
+
+
+BUGS = {
+    'views-are-not-restored': Bug(((f'{BACKUP}/restore/FeedEngine.java',
+                                    'server.onView(withSelf(change.view(), change.view().stateId()), ViewUse.CHANGE)',
+                                    'server.onSkip(fed)'),),
+                                  'orphaned_streaming', r'carillon restore .* (exits|still runs)|rows of shop\.item'),
+    'archiver-awaits-no-vote': Bug((('replicator/src/main/java/io/carillon/replicator/ReadableLog.java',
+                                     'Math.min(committedByMost(), node.ballot.firstOpenSeqno() - 1)', 'journal.lastSeqno()'),),
+                                   'skipped_write_set', r'rows of shop\.item: 101 rows', 'mysql'),
+    'names-have-no-branch': Bug(((f'{BACKUP}/feed/FeedRecord.java', 'forks = List.copyOf(forks);', 'forks = List.of();'),),
+                                'forced_bootstrap', r'rows of bank\.'),
+    'restore-ignores-failed-ddl': Bug(((f'{BACKUP}/restore/ServerLaunch.java', 'ignore-apply-errors=2', 'ignore-apply-errors=7'),),
+                                      'unrepeatable_ddl', r'definition of shop\.revealed: None'),
+}
