@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 final class RestoreDirectory implements Closeable {
     static final String MARKER = "carillon.restore";
     static final String SERVER_LOG = MARKER + ".log";
-    static final String BINARY_LOG = MARKER + "-binlog";
+    /** The beginning of the names of binary logs and relay logs, which a server would cut at a dot. */
+    static final String LOGS = "carillon-restore-";
     private static final String STATE = MARKER + ".json";
     private static final String FINISH = MARKER + ".finish";
     private static final String GRASTATE = "grastate.dat";
@@ -191,7 +192,7 @@ final class RestoreDirectory implements Closeable {
 
     /** Leaves only the server's data. MariaDB has saved each failed statement in a file GRA_*.log. */
     void release() throws IOException {
-        remove(name -> OF_HISTORY.contains(name) || name.matches("GRA_\\w+\\.log")
+        remove(name -> OF_HISTORY.contains(name) || name.startsWith(LOGS) || name.matches("GRA_\\w+\\.log")
             || (name.startsWith(MARKER) && !name.equals(MARKER) && !name.equals(STATE)));
         Files.delete(path.resolve(MARKER));
         remove(STATE::equals);

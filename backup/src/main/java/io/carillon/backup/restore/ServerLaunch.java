@@ -71,7 +71,7 @@ record ServerLaunch(ServerPrograms programs, MachineSettings machine, List<Strin
         words.addAll(List.of("--datadir=" + data, "--socket=" + socket, "--pid-file=" + runtime.resolve("pid"),
             "--log-error=" + data.resolve(RestoreDirectory.SERVER_LOG), "--init-file=" + runtime.resolve(INIT_FILE),
             port(data) == 0 ? "--skip-networking" : "--port=" + port(data), "--read-only", "--event-scheduler=OFF",
-            "--relay-log=" + RestoreDirectory.MARKER + "-relay",
+            "--relay-log=" + RestoreDirectory.LOGS + "relay",
             // The provider passes these addresses on to the restore, and nobody connects to them.
             "--wsrep-cluster-address=gcomm://127.0.0.1", "--wsrep-node-address=127.0.0.1", "--wsrep-node-name=restore",
             "--wsrep-provider-options=carillon.sidecar=unix:" + runtime.resolve(FEED_SOCKET)
@@ -138,7 +138,7 @@ record ServerLaunch(ServerPrograms programs, MachineSettings machine, List<Strin
     private static List<String> ofMySql(final Path data) {
         return List.of("--plugin-load-add=" + PLUGIN + ";" + CLONE, "--loose-mysqlx=OFF", "--gtid-mode=ON",
             "--enforce-gtid-consistency=ON", "--persisted-globals-load=OFF", "--skip-replica-start", "--wsrep-preserve-commit-order=ON",
-            "--log-bin=" + data.resolve(RestoreDirectory.BINARY_LOG + ".x"), "--max-binlog-size=32M", "--binlog-expire-logs-seconds=1",
-            "--log-bin-index=" + data.resolve(RestoreDirectory.BINARY_LOG + ".index"));
+            "--log-bin=" + data.resolve(RestoreDirectory.LOGS + "binlog"), "--max-binlog-size=32M", "--binlog-expire-logs-seconds=1",
+            "--log-bin-index=" + data.resolve(RestoreDirectory.LOGS + "binlog.index"));
     }
 }
