@@ -110,7 +110,7 @@ public final class BaseTaker {
         progress.begin("Waiting for the archive to reach seqno " + needed, 0);
         for (long reached = timeline.lastSeqno(); reached < needed; reached = timeline.lastSeqno()) {
             final long former = reached;
-            Waiting.until(ARCHIVE_PATIENCE, () -> timeline.lastSeqno() > former ? Optional.empty() : Optional.of(lack), _ -> { });
+            BoundedWait.until(ARCHIVE_PATIENCE, () -> timeline.lastSeqno() > former ? Optional.empty() : Optional.of(lack), _ -> { });
         }
         if (timeline.chains().stream().noneMatch(chain -> chain.serves(base))) {
             throw new IOException("the base " + base.id() + " cannot be restored, because the archive has a gap at its seqno "
@@ -120,15 +120,15 @@ public final class BaseTaker {
 
     private FeedRecord.ViewChange view() throws IOException {
         final long certified = log.certifiedSeqno();
-        Waiting.until(ARCHIVE_PATIENCE, () -> log.lastSeqno() >= Math.max(certified, log.firstSeqno()) ? Optional.empty()
+        BoundedWait.until(ARCHIVE_PATIENCE, () -> log.lastSeqno() >= Math.max(certified, log.firstSeqno()) ? Optional.empty()
             : Optional.of("the node's log cannot be read up to seqno " + certified), _ -> { });
         try (FeedReader reader = log.read(log.lastSeqno())) {
             return reader.view();
         }
     }
 
-    private void await(final Duration patience, final Waiting.Obstacle obstacle) throws IOException {
-        Waiting.until(patience, obstacle, reason -> progress.begin("Waiting, because " + reason, 0));
+    private void await(final Duration patience, final BoundedWait.Obstacle obstacle) throws IOException {
+        BoundedWait.until(patience, obstacle, reason -> progress.begin("Waiting, because " + reason, 0));
     }
 
     private static final class CountedStream extends OutputStream {

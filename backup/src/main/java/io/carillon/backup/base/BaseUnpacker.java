@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /** Makes a data directory of a base. */
 public final class BaseUnpacker {
@@ -114,11 +115,18 @@ public final class BaseUnpacker {
         final List<String> words = new ArrayList<>(List.of(programs.server().path().toString(),
             "--defaults-file=" + data.resolve("backup-my.cnf"), "--basedir=" + programs.basedir()));
         DataSettings.serverOptions(base).stream().filter(option -> !option.contains("plugin_load")).forEach(words::add);
-        words.addAll(List.of("--datadir=" + data, "--tmpdir=" + data, "--bootstrap", "--tc-heuristic-recover=ROLLBACK",
+        words.addAll(List.of("--datadir=" + data, "--tmpdir=" + data, "--bootstrap",
             "--innodb-undo-directory=.", "--default-time-zone=+00:00", "--innodb-log-file-size=32M", "--innodb-use-native-aio=OFF",
             "--innodb-buffer-pool-load-at-startup=OFF", "--innodb-buffer-pool-dump-at-shutdown=OFF"));
-        try (ToolProcess server = ToolProcess.start(programs.user(), words)) {
-            server.awaitSuccess();
+        try (ToolProcess rollback = ToolProcess.start(programs.user(),
+            Stream.concat(words.stream(), Stream.of("--tc-heuristic-recover=ROLLBACK")).toList())) {
+            if (rollback.awaitExit() == 0) {
+                return;
+            }
+        }
+        // Series 11 exits with an error after the rollback, too. An ordinary start succeeds only if no such transaction is left.
+        try (ToolProcess proof = ToolProcess.start(programs.user(), words)) {
+            proof.awaitSuccess();
         }
     }
 

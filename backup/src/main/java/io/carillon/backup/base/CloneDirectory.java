@@ -106,7 +106,8 @@ final class CloneDirectory implements Closeable {
     /** The server goes on with a clone whose client has gone, and would make the directory again. */
     @Override
     public void close() throws IOException {
-        Waiting.until(KILL_PATIENCE, () -> killClone() ? Optional.of("the server still clones into " + path) : Optional.empty(), _ -> { });
+        BoundedWait.until(KILL_PATIENCE, () -> killClone() ? Optional.of("the server still clones into " + path) : Optional.empty(),
+            _ -> { });
         FileTrees.delete(path);
         lock.note("");
     }

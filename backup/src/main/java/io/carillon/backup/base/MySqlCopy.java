@@ -9,6 +9,7 @@ import io.carillon.sql.Quoting;
 import io.carillon.sql.ResultRow;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -56,6 +57,7 @@ final class MySqlCopy implements DataCopy {
             // A transaction can be in the clone before the server lists its GTID, but not before it is certified.
             final Position position = new Position(before, log.certifiedSeqno());
             otherWork.requireNoAlterSince();
+            copyKeyringSettings(directory.data());
             progress.begin("Storing the clone", FileTrees.size(directory.data()));
             try (ToolProcess tool = ToolProcess.start(ServerUser.own(),
                 List.of(tar.toString(), "--create", "--file=-", "--blocking-factor=128", "--directory=" + directory.data(), "."))) {
@@ -79,8 +81,17 @@ final class MySqlCopy implements DataCopy {
         }
     }
 
+    /** These files say where the keys of encrypted tables are, and hold no key. A clone lacks them, and would not start. */
+    private void copyKeyringSettings(final Path clone) throws IOException {
+        for (final String name : List.of("mysqld.my", "component_keyring_file.cnf")) {
+            if (Files.exists(node.dataDirectory().resolve(name))) {
+                Files.copy(node.dataDirectory().resolve(name), clone.resolve(name));
+            }
+        }
+    }
+
     /** The position that a set of GTIDs stands for. */
-    static long firstRangeEnd(final String gtids, final String history) {
+    private static long firstRangeEnd(final String gtids, final String history) {
         final Matcher range = Pattern.compile(Pattern.quote(history) + ":(?:\\d+-)?(\\d+)").matcher(gtids);
         return range.find() ? Long.parseLong(range.group(1)) : -1;
     }

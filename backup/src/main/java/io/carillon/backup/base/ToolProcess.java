@@ -68,10 +68,15 @@ final class ToolProcess implements AutoCloseable {
         }
     }
 
-    /** Ends the tool's input, waits for its exit, and returns a summary of its messages. */
-    String awaitSuccess() throws IOException {
+    /** Ends the tool's input, and returns its exit status. */
+    int awaitExit() throws IOException {
         process.getOutputStream().close();
-        final int status = process.onExit().join().exitValue();
+        return process.onExit().join().exitValue();
+    }
+
+    /** The same, but throws unless the status is 0. Returns a summary of the tool's messages. */
+    String awaitSuccess() throws IOException {
+        final int status = awaitExit();
         if (status != 0) {
             throw new IOException(name + " has failed with status " + status + ": " + messages.join());
         }

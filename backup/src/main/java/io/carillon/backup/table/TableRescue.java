@@ -101,7 +101,7 @@ public final class TableRescue {
         }
         node.session().catchUp();
         if (describe(node.session(), target).isPresent()) {
-            throw new IOException("the table " + target + " exists, and a restore never overwrites data. Name another database with --into");
+            throw new IOException(target + " exists, and a restore never overwrites data. Name another database with --into");
         }
     }
 
@@ -118,7 +118,7 @@ public final class TableRescue {
             final ResultRow about = describe(scratch, source).orElseThrow(() -> new IOException("there was no table " + source
                 + " at that point. Check its name, or choose a point before it was dropped"));
             if (!Set.of("BASE TABLE", "SYSTEM VERSIONED").contains(about.text("table_type"))) {
-                throw new IOException(source + " is a " + about.text("table_type").toLowerCase(Locale.ROOT) + ". Only tables can be copied");
+                throw new IOException(source + " is a " + about.text("table_type").toLowerCase(Locale.ROOT) + ". Name a table");
             }
             final TableStatement definition =
                 TableStatement.parse(scratch.query("SHOW CREATE TABLE " + source.quoted()).getFirst().text("create table"));

@@ -84,7 +84,7 @@ public final class BackupVerifier {
 
     /** A restore that fails is an outcome like a difference. */
     public Outcome run(final Starter starter, final ScratchSpace space) throws InterruptedException {
-        final RestoredData data = new RestoredData();
+        final ScratchData data = new ScratchData();
         String summary = "";
         try {
             summary = bases.size() == 1 ? restoreOnlyBase(starter, space, data) : compare(starter, space, data);
@@ -105,7 +105,7 @@ public final class BackupVerifier {
             Stream.concat(details.stream(), problems.stream().skip(1)).toList());
     }
 
-    private String restoreOnlyBase(final Starter starter, final ScratchSpace space, final RestoredData data)
+    private String restoreOnlyBase(final Starter starter, final ScratchSpace space, final ScratchData data)
         throws IOException, StepFailure {
         final RestorePoint end = point(bases.getFirst(), timeline.lastSeqno());
         try (ScratchServer server = starter.start(end, space.directory("last"))) {
@@ -115,7 +115,7 @@ public final class BackupVerifier {
         }
     }
 
-    private String compare(final Starter starter, final ScratchSpace space, final RestoredData data)
+    private String compare(final Starter starter, final ScratchSpace space, final ScratchData data)
         throws IOException, StepFailure, InterruptedException {
         final BaseManifest earlier = bases.getFirst();
         final BaseManifest last = bases.getLast();

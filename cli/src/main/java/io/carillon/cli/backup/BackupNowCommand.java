@@ -21,7 +21,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -89,9 +88,9 @@ final class BackupNowCommand implements Callable<Integer> {
 
     /** Root must not open files on the word of a sidecar, and must leave no objects that the archiver cannot expire. */
     private int runAs(final ServerUser owner, final Path state) throws IOException, InterruptedException {
-        final List<String> words = new ArrayList<>(List.of(
-            Path.of(System.getProperty("carillon.launcher", "/usr/bin/carillon")).toRealPath().toString(), "backup", "now", "--dir=" + state));
-        Stream.of("--quiet", "--json", CloneSweeper.OPTION).filter(spec.commandLine().getParseResult()::hasMatchedOption).forEach(words::add);
+        final Path launcher = Path.of(System.getProperty("carillon.launcher", "/usr/bin/carillon")).toRealPath();
+        final List<String> words = Stream.concat(Stream.of(launcher.toString(), "backup", "now", "--dir=" + state),
+            Stream.of("--quiet", "--json", CloneSweeper.OPTION).filter(spec.commandLine().getParseResult()::hasMatchedOption)).toList();
         return owner.command(words).inheritIO().start().waitFor();
     }
 

@@ -4,6 +4,7 @@
 package io.carillon.cli.backup;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.carillon.backup.base.ServerPrograms;
 import io.carillon.backup.base.StepProgress;
 import io.carillon.backup.feed.Branch;
 import io.carillon.backup.repository.Repository;
@@ -100,10 +101,10 @@ final class BackupVerifyCommand implements Callable<Integer> {
         if (verifier.bases().isEmpty()) {
             return verifier.withoutRestore();
         }
-        final ScratchOptions.Launch launch = ScratchOptions.launch(node, verifier.bases().getLast().facts(), serverProgram, serverOptions);
+        final ServerPrograms programs = ScratchOptions.programs(node, verifier.bases().getLast().facts(), serverProgram, serverOptions);
         try (ScratchSpace space = scratch.create(verifier.bases())) {
             final BackupVerifier.Outcome outcome = verifier.run((point, directory) ->
-                ScratchServer.start(repository, point, launch.programs(), directory, launch.options(), accepted, Set.of(), progress), space);
+                ScratchServer.start(repository, point, programs, directory, serverOptions, accepted, Set.of(), progress), space);
             if (space.isInterrupted()) {
                 throw new IOException("the verification was interrupted");
             }

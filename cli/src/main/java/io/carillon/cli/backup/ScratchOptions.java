@@ -19,16 +19,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Where a command puts its scratch servers. They are like the server of this machine's node, if one runs. */
 final class ScratchOptions {
-    /** The program of a scratch server, and its options. */
-    record Launch(ServerPrograms programs, List<String> options) {
-    }
-
     @Option(names = "--scratch-dir", paramLabel = "DIR", description = "Has room for a temporary copy of all data; default: /var/tmp.")
     private @Nullable Path parent;
 
@@ -41,21 +36,23 @@ final class ScratchOptions {
     }
 
     /** Throws unless this machine can run that base. */
-    static Launch launch(final NodeAddress node, final BaseFacts base, final @Nullable Path program, final List<String> typed)
-        throws IOException {
-        final Optional<Launch> ofNode = program == null ? ofNode(node, base, typed) : Optional.empty();
-        final Launch launch = ofNode.isPresent() ? ofNode.get() : new Launch(ServerPrograms.find(base.product(), program,
-            MachineSettings.read(typed).options().text("basedir", "")), typed);
-        launch.programs.requireFit(base);
-        return launch;
+    static ServerPrograms programs(final NodeAddress node, final BaseFacts base, final @Nullable Path named,
+        final List<String> serverOptions) throws IOException {
+        final Optional<ServerPrograms> ofNode = named == null ? ofNode(node, base) : Optional.empty();
+        if (ofNode.isPresent()) {
+            return ofNode.get();
+        }
+        final ServerPrograms programs =
+            ServerPrograms.find(base.product(), named, MachineSettings.read(serverOptions).options().text("basedir", ""));
+        programs.requireFit(base);
+        return programs;
     }
 
-    private static Optional<Launch> ofNode(final NodeAddress node, final BaseFacts base, final List<String> typed) {
+    private static Optional<ServerPrograms> ofNode(final NodeAddress node, final BaseFacts base) {
         try (OwnServer server = OwnServer.connect(PlaceOptions.stateDirectory(node))) {
             final ServerPrograms programs = ServerPrograms.of(server);
             programs.requireFit(base);
-            return Optional.of(new Launch(programs,
-                Stream.concat(Stream.of("--plugin-dir=" + server.variable("plugin_dir")), typed.stream()).toList()));
+            return Optional.of(programs);
         } catch (final IOException noFittingNode) {
             return Optional.empty(); // the search for an installed server says what is missing
         }

@@ -4,6 +4,7 @@
 package io.carillon.cli.backup;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.carillon.backup.base.ServerPrograms;
 import io.carillon.backup.base.StepProgress;
 import io.carillon.backup.feed.Branch;
 import io.carillon.backup.repository.Repository;
@@ -35,10 +36,10 @@ final class TableRestore {
         List<String> serverOptions, Set<Long> accepted, Set<Long> skipped, boolean isDryRun, boolean isJson) {
     }
 
-    @Option(names = "--table", paramLabel = "DATABASE.TABLE", description = "Copies only this table, into the cluster of this machine's node.")
+    @Option(names = "--table", paramLabel = "DATABASE.TABLE", description = "Copies only this table, into the running cluster.")
     private @Nullable String table;
 
-    @Option(names = "--into", paramLabel = "DATABASE", description = "With --table: a database that lacks the table. It is made if need be.")
+    @Option(names = "--into", paramLabel = "DATABASE", description = "With --table: a new database, or one that lacks the table.")
     private @Nullable String into;
 
     @Mixin
@@ -59,15 +60,15 @@ final class TableRestore {
             final Branch branch = ScratchOptions.branch(order.node, order.place, repository);
             final RestorePoint point = RestorePoint.resolve(repository, branch, order.target, order.base.isEmpty() ? null : order.base);
             rescue.requireFit(point.base().facts());
-            final ScratchOptions.Launch launch =
-                ScratchOptions.launch(order.node, point.base().facts(), order.serverProgram, order.serverOptions);
+            final ServerPrograms programs =
+                ScratchOptions.programs(order.node, point.base().facts(), order.serverProgram, order.serverOptions);
             try (ScratchSpace space = scratch.create(List.of(point.base()))) {
                 if (order.isDryRun) {
                     print(order, point, new TableRescue.Rescued(rescue.target(), 0, List.of()), out);
                     return;
                 }
-                try (ScratchServer server = ScratchServer.start(repository, point, launch.programs(), space.directory("data"),
-                    launch.options(), order.accepted, order.skipped, progress)) {
+                try (ScratchServer server = ScratchServer.start(repository, point, programs, space.directory("data"),
+                    order.serverOptions, order.accepted, order.skipped, progress)) {
                     print(order, point, rescue.copyFrom(server.session(), progress), out);
                 }
             }
@@ -85,7 +86,8 @@ final class TableRestore {
         } else if (order.isDryRun) {
             out.println("All checks have passed, and nothing was changed. The restore would make " + copy.table() + state + ".");
         } else {
-            out.println("Restored " + copy.table() + state + ", with " + Units.count(copy.rows()) + (copy.rows() == 1 ? " row." : " rows."));
+            out.println("Restored " + copy.table() + state + ", with " + Units.count(copy.rows())
+                + (copy.rows() == 1 ? " row." : " rows."));
             copy.notes().stream().map(Terminal::printable).forEach(out::println);
         }
         out.flush();

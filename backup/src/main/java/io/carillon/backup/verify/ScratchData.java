@@ -30,7 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Looks at the data of scratch servers, with the code of {@code carillon check}. */
-final class RestoredData {
+final class ScratchData {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     /** No commit waits in these servers, so a hold may last as long as the provider allows. */
     private static final Duration HOLD = Duration.ofSeconds(10);
@@ -63,8 +63,9 @@ final class RestoredData {
         try (Nodes nodes = new Nodes(List.of(session(replayed, "the replayed archive"), session(copied, "the last base")))) {
             final CommonSnapshot snapshot = new CommonSnapshot(nodes, HOLD, new Pace(FULL_LOAD), findings);
             final ProgressBar bar = new ProgressBar(System.err, LoginOptions.terminal().isPresent());
-            new ClusterCheck(new TableCheck.Context(nodes, snapshot, new Steps(nodes, snapshot, findings, TIMEOUT), findings, bar, 0, local),
-                new TableLedger(), List.of(), List.of()).run();
+            final Steps steps = new Steps(nodes, snapshot, findings, TIMEOUT);
+            final TableCheck.Context context = new TableCheck.Context(nodes, snapshot, steps, findings, bar, 0, local);
+            new ClusterCheck(context, new TableLedger(), List.of(), List.of()).run();
             bar.clear();
         } catch (final Steps.Abandoned failure) {
             findings.unchecked("the data", String.valueOf(failure.getMessage()));

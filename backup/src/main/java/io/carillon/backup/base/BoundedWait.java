@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Waits for what no event announces. */
-final class Waiting {
+final class BoundedWait {
     private static final Duration PERIOD = Duration.ofMillis(500);
 
     /** Says what is still in the way, as a clause; empty if nothing is. */
@@ -18,7 +18,7 @@ final class Waiting {
         Optional<String> find() throws IOException;
     }
 
-    private Waiting() {
+    private BoundedWait() {
     }
 
     /** {@code listener} hears each new reason. After {@code patience} the exception has the last one. */
@@ -27,7 +27,8 @@ final class Waiting {
         String told = "";
         for (Optional<String> reason = obstacle.find(); reason.isPresent(); reason = obstacle.find()) {
             if (System.nanoTime() - beganNs > patience.toNanos()) {
-                throw new IOException("after " + Units.seconds((double) patience.toSeconds()) + ", " + reason.get() + ". See carillon status");
+                throw new IOException("after " + Units.seconds((double) patience.toSeconds()) + ", " + reason.get()
+                    + ". See carillon status");
             }
             if (!told.equals(reason.get())) {
                 told = reason.get();
