@@ -5,9 +5,8 @@ package io.carillon.backup.undo;
 
 import io.carillon.binlog.RowChange;
 import io.carillon.binlog.RowImage;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -52,7 +51,8 @@ final class UndoLedger {
     private final UndoTable table;
     private final MemoryBudget memory;
     private final Map<String, Row> rows = new LinkedHashMap<>();
-    private final List<Row> touchedByWriteSet = new ArrayList<>();
+    /** For each transaction that has not committed, the rows that it has written, and whether it has made them as they were left. */
+    private final Map<TransactionId, Map<Row, Boolean>> uncommitted = new HashMap<>();
 
     UndoLedger(final UndoTable table, final MemoryBudget memory) {
         this.table = table;
@@ -70,24 +70,28 @@ final class UndoLedger {
         }
     }
 
-    void addLater(final RowChange change, final long seqno) throws UndoRefusal {
+    void addLater(final RowChange change, final TransactionId transaction) throws UndoRefusal {
         requireFit(change);
         final RowImage before = change.before();
         final RowImage after = change.after();
         if (before != null) {
-            compare(before, null, seqno);
+            compare(before, null, transaction);
         }
         if (after != null) {
-            compare(after, after, seqno);
+            compare(after, after, transaction);
         }
     }
 
-    /** If the write set's rows may be rolled back, in part or later, they count as changed whatever their images say. */
-    void endLater(final long seqno, final boolean isCertain) {
-        if (!isCertain) {
-            touchedByWriteSet.forEach(row -> row.spoiledAt = seqno);
+    /**
+     * Fragments count only with their commit. Until then their locks keep the reversal away from their rows, on all nodes.
+     *
+     * @param areImagesFinal false if some rows may have been rolled back. All then count as changed.
+     */
+    void commitLater(final TransactionId transaction, final long seqno, final boolean areImagesFinal) {
+        final Map<Row, Boolean> written = uncommitted.remove(transaction);
+        if (written != null) {
+            written.forEach((row, isAsLeft) -> row.differsSince = isAsLeft && areImagesFinal ? 0 : seqno);
         }
-        touchedByWriteSet.clear();
     }
 
     /** The rows that are not as the mistakes have left them, and not skipped yet. */
@@ -127,13 +131,12 @@ final class UndoLedger {
         return row;
     }
 
-    private void compare(final RowImage keyImage, final @Nullable RowImage now, final long seqno) {
+    private void compare(final RowImage keyImage, final @Nullable RowImage now, final TransactionId transaction) {
         final Row row = rows.get(table.keyOf(keyImage));
         if (row != null) {
             final RowImage left = row.left;
             final boolean isAsLeft = left == null ? now == null : now != null && left.equalsIn(table.stored(), now);
-            row.differsSince = isAsLeft ? 0 : seqno;
-            touchedByWriteSet.add(row);
+            uncommitted.computeIfAbsent(transaction, _ -> new HashMap<>()).put(row, isAsLeft);
         }
     }
 

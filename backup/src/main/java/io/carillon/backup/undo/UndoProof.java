@@ -116,15 +116,14 @@ final class UndoProof {
     }
 
     private void addLater(final FeedRecord.WriteSet writeSet) throws IOException, UndoRefusal {
-        final int whole = WriteSetFlags.TRX_START | WriteSetFlags.TRX_END;
-        boolean isCertain = (writeSet.flags() & (whole | WriteSetFlags.ROLLBACK)) == whole;
+        boolean areImagesFinal = (writeSet.flags() & WriteSetFlags.TRX_START) != 0;
         try {
             final WriteSetEvents events = cursor.events(writeSet);
             for (ChangeEvent event = events.next(); event != null; event = events.next()) {
                 if (event instanceof final RowsEvent rows) {
-                    addLaterRows(writeSet.seqno(), rows);
+                    addLaterRows(writeSet.seqno(), TransactionId.of(writeSet), rows);
                 } else if (event instanceof ChangeEvent.Statement(String text) && LoggedStatement.isPartialRollback(text)) {
-                    isCertain = false;
+                    areImagesFinal = false;
                 } else if (event instanceof ChangeEvent.Statement(String text) && !LoggedStatement.isFraming(text)) {
                     lastStatement = writeSet.seqno();
                     statements.requireHarmless(writeSet.seqno(), text, NamedTables.of(writeSet));
@@ -135,12 +134,15 @@ final class UndoProof {
         } catch (final UnreadableException unreadable) {
             requireUnrelated(writeSet, String.valueOf(unreadable.getMessage()));
         }
-        for (final UndoLedger ledger : ledgers.values()) {
-            ledger.endLater(writeSet.seqno(), isCertain);
+        if ((writeSet.flags() & (WriteSetFlags.TRX_END | WriteSetFlags.ROLLBACK)) == WriteSetFlags.TRX_END) {
+            for (final UndoLedger ledger : ledgers.values()) {
+                ledger.commitLater(TransactionId.of(writeSet), writeSet.seqno(), areImagesFinal);
+            }
         }
     }
 
-    private void addLaterRows(final long seqno, final RowsEvent rows) throws UndoRefusal, UnreadableException {
+    private void addLaterRows(final long seqno, final TransactionId transaction, final RowsEvent rows)
+        throws UndoRefusal, UnreadableException {
         final TableName table = NamedTables.of(rows.table());
         if (!catalog.tables().containsKey(table)) {
             return;
@@ -158,7 +160,7 @@ final class UndoProof {
         final UndoLedger ledger = ledgers.get(table);
         if (ledger != null) {
             for (final RowChange change : changes) {
-                ledger.addLater(change, seqno);
+                ledger.addLater(change, transaction);
             }
         }
     }

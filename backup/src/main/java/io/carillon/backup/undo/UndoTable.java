@@ -18,7 +18,9 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -33,9 +35,22 @@ import java.util.stream.IntStream;
 record UndoTable(TableName name, String type, String engine, List<Column> columns, List<Integer> primaryKey, int hiddenColumns,
     BitSet stored) {
     private static final String ORDINARY = "BASE TABLE";
+    /** Functions whose results depend on a setting of the session. */
+    private static final Pattern DEPENDENT_CALL =
+        Pattern.compile("\\b(?:from_unixtime|unix_timestamp|date_format|dayname|monthname|aes_encrypt|aes_decrypt)\\(");
 
-    /** {@code type} is the whole type, such as "int unsigned". */
-    record Column(String name, String type, boolean isGenerated) {
+    /** {@code type} is the whole type, such as "int unsigned". {@code expression} is empty unless the column is generated. */
+    record Column(String name, String type, String expression) {
+        boolean isGenerated() {
+            return !expression.isEmpty();
+        }
+
+        boolean usesValueOf(final Column other) {
+            final String quoted = Quoting.identifier(other.name).toLowerCase(Locale.ROOT);
+            // MySQL shows an expression with further escapes, in which an unusual name cannot be found.
+            return isGenerated() && (!other.name.matches("\\w+") || expression.replace(quoted + " is ", "").contains(quoted));
+        }
+
         boolean isInteger() {
             return type.matches("(?s)(tiny|small|medium|big)?int\\b.*");
         }
@@ -60,10 +75,11 @@ record UndoTable(TableName name, String type, String engine, List<Column> column
             .orElse(new ResultRow(Map.of()));
         final List<Column> columns = new ArrayList<>();
         final BitSet stored = new BitSet();
-        for (final ResultRow row : server.query("SELECT column_name, column_type, extra FROM information_schema.columns" + where
-            + " ORDER BY ordinal_position")) {
+        for (final ResultRow row : server.query("SELECT column_name, column_type, extra, generation_expression "
+            + "FROM information_schema.columns" + where + " ORDER BY ordinal_position")) {
             stored.set(columns.size(), !row.text("extra").contains("VIRTUAL GENERATED"));
-            columns.add(new Column(row.text("column_name"), row.text("column_type"), row.text("extra").contains(" GENERATED")));
+            columns.add(new Column(row.text("column_name"), row.text("column_type"),
+                row.text("generation_expression").toLowerCase(Locale.ROOT)));
         }
         final List<Integer> primaryKey = new ArrayList<>();
         int hidden = 0;
@@ -87,6 +103,7 @@ record UndoTable(TableName name, String type, String engine, List<Column> column
         require(engine.equals("InnoDB"), "has the engine " + engine + ", not InnoDB");
         require(!primaryKey.isEmpty() && !primaryKey.contains(-1), "has no primary key, by which its rows could be followed");
         require(primaryKey.stream().noneMatch(column -> columns.get(column).isGenerated()), "has a generated column in its primary key");
+        requireRepeatableValues();
     }
 
     /** Whether the image has this table's columns at their numbers. */
@@ -123,6 +140,20 @@ record UndoTable(TableName name, String type, String engine, List<Column> column
     String showKey(final RowImage image) {
         return primaryKey.stream().map(column -> columns.get(column).name() + " = " + columns.get(column).show(image.value(column)))
             .collect(Collectors.joining(", "));
+    }
+
+    /** The server computes stored columns anew for the reversal, and the log does not say with which settings it once did. */
+    private void requireRepeatableValues() throws UndoRefusal {
+        final List<Column> dependent = new ArrayList<>(columns.stream().filter(column -> column.type().startsWith("timestamp")).toList());
+        for (int number = 0; number < columns.size(); number++) {
+            final Column column = columns.get(number);
+            if (column.isGenerated() && (dependent.contains(column) || dependent.stream().anyMatch(column::usesValueOf)
+                || DEPENDENT_CALL.matcher(column.expression()).find())) {
+                require(!stored.get(number), "stores the generated column " + column.name() + ", whose former values may depend on the "
+                    + "time zone or another setting of their writer");
+                dependent.add(column);
+            }
+        }
     }
 
     private void require(final boolean condition, final String otherwise) throws UndoRefusal {
