@@ -27,4 +27,9 @@ BUGS = {
                                 'forced_bootstrap', r'rows of bank\.'),
     'restore-ignores-failed-ddl': Bug(((f'{BACKUP}/restore/ServerLaunch.java', 'ignore-apply-errors=2', 'ignore-apply-errors=7'),),
                                       'unrepeatable_ddl', r'definition of shop\.revealed: None'),
+    'undo-follows-no-row': Bug(((f'{BACKUP}/undo/UndoLedger.java', 'Math.max(row.differsSince, row.spoiledAt)', '0'),),
+                               'undo', r'wrong undo: .* had changed since'),
+    'undo-checks-only-once': Bug(((f'{BACKUP}/undo/Undo.java', 'proof.checkUpTo(locked);', ''),),
+                                 'undo', r'wrong undo: .* had changed since'),
+    'undo-ignores-cascades': Bug(((f'{BACKUP}/undo/UndoProof.java', '!endangered.isEmpty()', 'false'),), 'undo', r'wrong undo'),
 }
