@@ -111,7 +111,8 @@ final class ArchiveCursor implements Closeable {
             throw trouble;
         }
         if (failures++ % FAILURES_PER_REPORT == 0) {
-            source.progress().say("WARNING: the archive cannot be read, so the standby falls behind. It keeps trying: " + trouble.getMessage());
+            source.progress().say("WARNING: the archive cannot be read, so the standby falls behind. It keeps trying: "
+                + trouble.getMessage());
         }
         source.idle();
     }

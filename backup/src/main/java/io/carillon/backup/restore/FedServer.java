@@ -178,8 +178,9 @@ final class FedServer implements Closeable {
         if (vote.isPresent()) {
             requireRoom();
             final long seqno = vote.get().seqno();
-            throw new RestoreHalt("the write set at seqno " + seqno + " has failed in the restore: " + Terminal.printable(vote.get().error())
-                + "\n" + server.complaints() + "\nA full disk or a change that was not replicated can be the cause. Remove the cause and "
+            throw new RestoreHalt("the write set at seqno " + seqno + " has failed in the restore: "
+                + Terminal.printable(vote.get().error()) + "\n" + server.complaints()
+                + "\nA full disk or a change that was not replicated can be the cause. Remove the cause and "
                 + "repeat the command, or add --skip " + seqno + " to leave the write set out. A later base or --before " + seqno
                 + " avoids the write set");
         }

@@ -26,12 +26,13 @@ import java.util.stream.Collectors;
  */
 public record MachineSettings(ServerOptions options) {
     static final String DEFAULTS_FILE = "--defaults-file=";
-    /** Keys, plugins, tuning, and how a standby's clients log in. None of them names a file that the server writes, but for a keyring. */
+    /** Keys, plugins and tuning. None of them names a file that the server writes, but for a keyring. */
     private static final Pattern HARMLESS = Pattern.compile(String.join("|", "plugin_dir", "plugin_maturity", "lc_messages_dir",
         "(file|hashicorp|aws)_key_management_\\w+", "keyring_\\w+", "(innodb_|aria_)?encrypt\\w*", "binlog_encryption",
         "innodb_(io_capacity(_max)?|(read|write)_io_threads|flush_method|flush_neighbors|use_native_aio|open_files|numa_interleave)",
-        "table_(open|definition)_cache", "open_files_limit", "thread_stack", "ft_stopword_file", "ssl_(ca|capath|cert|key|cipher|crl)",
-        "tls_version", "require_secure_transport", "bind_address", "skip_name_resolve", "max_connections"));
+        "table_(open|definition)_cache", "open_files_limit", "thread_stack", "ft_stopword_file"));
+    private static final Set<String> FOR_CLIENTS = Set.of("ssl_ca", "ssl_capath", "ssl_cert", "ssl_key", "ssl_cipher", "ssl_crl",
+        "tls_version", "require_secure_transport", "bind_address", "skip_name_resolve", "max_connections");
     /** Beside a running node, a second server of the same size would exhaust the machine. */
     private static final Set<String> SIZES = Set.of("innodb_buffer_pool_size", "innodb_log_file_size", "innodb_redo_log_capacity");
     private static final List<String> DIRECTORIES = List.of("innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory",
@@ -51,7 +52,8 @@ public record MachineSettings(ServerOptions options) {
     }
 
     boolean isOwn(final Path data) throws IOException {
-        return data.equals(dataDirectory()) || (Files.exists(data) && Files.exists(dataDirectory()) && Files.isSameFile(data, dataDirectory()));
+        return data.equals(dataDirectory())
+            || (Files.exists(data) && Files.exists(dataDirectory()) && Files.isSameFile(data, dataDirectory()));
     }
 
     /** Root leaves a directory to the user who has it already. */
@@ -64,10 +66,11 @@ public record MachineSettings(ServerOptions options) {
     }
 
     /** The options for a server on {@code data}. A container restores into a folder of its data directory. */
-    Map<String, String> inherited(final Path data) throws IOException {
+    Map<String, String> inherited(final Path data, final boolean hasClients) throws IOException {
         final boolean replacesNode = isOwn(data) || data.startsWith(dataDirectory());
         final Map<String, String> taken = new LinkedHashMap<>();
-        options.values().keySet().stream().filter(name -> HARMLESS.matcher(name).matches() || (replacesNode && SIZES.contains(name)))
+        options.values().keySet().stream().filter(name -> HARMLESS.matcher(name).matches() || (replacesNode && SIZES.contains(name))
+                || (hasClients && FOR_CLIENTS.contains(name)))
             .forEach(name -> taken.put(name, options.text(name, "")));
         final String keyrings = Arrays.stream(options.text("early_plugin_load", "").split(";")).filter(plugin -> plugin.contains("keyring"))
             .collect(Collectors.joining(";"));

@@ -168,9 +168,9 @@ final class Replay implements Closeable {
         });
         server.endChange();
         if (!error.isEmpty() && !state.accepted.contains(note.seqno())) {
-            throw new RestoreHalt(Terminal.printable("the change of carillon alter after seqno " + note.seqno() + " has failed in the restore: "
-                + error + ". Remove the cause and repeat the command, or add --accept " + note.seqno() + " to continue without: "
-                + note.statement()));
+            throw new RestoreHalt(Terminal.printable("the change of carillon alter after seqno " + note.seqno() + " has failed in the "
+                + "restore: " + error + ". Remove the cause and repeat the command, or add --accept " + note.seqno()
+                + " to continue without: " + note.statement()));
         }
     }
 

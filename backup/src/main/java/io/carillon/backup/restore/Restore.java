@@ -60,7 +60,7 @@ public final class Restore {
     public RestoreResult run() throws IOException {
         try (directory) {
             final RestoreState earlier = inspect();
-            if (request.mode() == Mode.FINISH_AS_IS || (earlier != null && earlier.phase == Phase.COMPLETE)) {
+            if (request.mode() == Mode.FINISH_AS_IS) {
                 return finishAsIs(Objects.requireNonNull(claim()));
             }
             try (Repository repository = request.setup().open()) {
@@ -71,11 +71,17 @@ public final class Restore {
 
     private RestoreResult run(final RestoreCourse course) throws IOException {
         // A standby that has data needs no base. A mistyped target is refused before it can stop a standby.
-        final RestorePoint point = request.mode() == Mode.FOLLOW && course.earlier() != null ? null : course.point();
-        if (point != null) {
-            check(course, point);
+        final RestorePoint checked = request.mode() == Mode.FOLLOW && course.earlier() != null ? null : course.point();
+        if (checked != null) {
+            check(course, checked);
         }
         final RestoreState earlier = claim();
+        // The standby has followed until now, perhaps beyond what was the archive's end.
+        final RestorePoint point = finishes() && request.target() instanceof RestoreTarget.End ? course.point() : checked;
+        if (earlier != null && earlier.phase == Phase.COMPLETE && point != null && point.seqno() == earlier.position
+            && point.timeline().branch().equals(earlier.branch())) {
+            return finishAsIs(earlier);
+        }
         if (earlier != null) {
             try {
                 course.requireContinuable(earlier, point);

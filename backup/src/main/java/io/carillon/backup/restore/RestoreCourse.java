@@ -99,9 +99,11 @@ record RestoreCourse(Repository repository, RestoreRequest request, @Nullable Re
     }
 
     static void requireExact(final RestoreState state) throws DataInDoubt {
-        if (state.phase == RestoreState.Phase.UNPACKING || state.phase == RestoreState.Phase.CHANGING) {
-            throw new DataInDoubt("the earlier run ended " + (state.phase == RestoreState.Phase.UNPACKING ? "while it unpacked the base"
-                : "within DDL"));
+        switch (state.phase) {
+            case UNPACKING -> throw new DataInDoubt("the earlier run ended while it unpacked the base");
+            case CHANGING -> throw new DataInDoubt("the earlier run ended within DDL");
+            case COMPLETE -> throw new DataInDoubt("the earlier run has closed the data at seqno " + state.position);
+            case STOPPED, APPLYING -> { }
         }
     }
 }

@@ -39,7 +39,7 @@ record ServerLaunch(ServerPrograms programs, MachineSettings machine, List<Strin
     /** In a file, since some of these options are secrets. */
     String optionFile(final Path data) throws IOException {
         final StringBuilder text = new StringBuilder("[mysqld]\n");
-        machine.inherited(data).forEach((name, value) -> text.append("loose_").append(name).append("=\"")
+        machine.inherited(data, isStandby).forEach((name, value) -> text.append("loose_").append(name).append("=\"")
             .append(value.replace("\\", "\\\\").replace("\"", "\\\"")).append("\"\n"));
         return text.toString();
     }

@@ -106,7 +106,8 @@ public final class TimeText {
             final ZoneId own = ZoneId.systemDefault();
             final boolean isUtc = own.getRules().getOffset(local).equals(ZoneOffset.UTC);
             throw new IllegalArgumentException("'" + text + "' lacks its time zone. Choose '" + text + " UTC', or " + (isUtc
-                ? "add an offset or a zone's name, as in '" + text + " Europe/Berlin'" : "this machine's zone: '" + text + " " + own + "'"));
+                ? "add an offset or a zone's name, as in '" + text + " Europe/Berlin'"
+                : "this machine's zone: '" + text + " " + own + "'"));
         }
         final Set<ZoneOffset> offsets = offsetsOf(zone, local);
         if (offsets.size() > 1) {

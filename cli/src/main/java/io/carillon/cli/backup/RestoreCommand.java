@@ -192,7 +192,8 @@ public final class RestoreCommand implements Callable<Integer> {
         if (!finishes) {
             return new Setup(absolute(place.settings(node)), place.allowsClear(), program, serverOptions);
         }
-        final Setup standby = earlier.orElseThrow(() -> new IOException(data + " has no standby to finish. Name its directory with --datadir"));
+        final Setup standby = earlier.orElseThrow(
+            () -> new IOException(data + " has no standby to finish. Name its directory with --datadir"));
         return new Setup(absolute(place.isGiven() ? place.settings(node) : place.withNamedFiles(standby.place())),
             place.allowsClear() || standby.allowsClear(), program.isEmpty() ? trusted(standby.serverProgram()) : program,
             serverOptions.isEmpty() ? standby.serverOptions() : serverOptions);
