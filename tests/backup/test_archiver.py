@@ -7,13 +7,13 @@ import re
 import signal
 import socket
 from contextlib import chdir
+from urllib.parse import urlsplit
 
 import pytest
 
 from rig import until
-from rig.backups import NO_PLACE, PATIENCE_S, new_place, write_key
+from rig.backups import NO_PLACE, PATIENCE_S, new_place, offers, write_key
 from rig.observers import get
-from rig.server_kind import IS_MYSQL
 
 
 def overview_of(site, node):
@@ -45,8 +45,8 @@ def await_archived(site, node, database):
 
 
 def require_metric(site, node, line):
-    if not IS_MYSQL:  # the rig gives only nodes of MariaDB a port for HTTP
-        assert line in get(site.cluster.http(node), '/metrics', seconds=30)[1]
+    page = urlsplit(site.on_node(node, 'status', '--json').json()['overview']['page'])
+    assert line in get((page.hostname, page.port), '/metrics', seconds=30)[1]
 
 
 @pytest.mark.full
@@ -69,6 +69,23 @@ def test_a_running_node_begins_and_ends_its_backup(site):
     site.on_node(1, 'set', 'carillon.backup=none').finish()
     until(lambda: not os.path.exists(f'/proc/{pid}'), 'the archiver has exited', PATIENCE_S)
     assert 'There is no backup' in site.on_node(1, 'status').finish()
+
+
+@pytest.mark.long
+def test_a_restart_while_the_place_is_away_leaves_no_gap(site):
+    await_archived(site, 1, 'shop')
+    os.rename(site.place.address, site.directory / 'away')
+    site.sql(1, 'create database meanwhile')
+    seqno = site.seqno()
+    await_problem(site, 1, 'backup-failing')
+    site.stop(1)
+    site.start(1, bootstrap=True)
+    await_problem(site, 1, 'backup-failing')
+    await_overview(site, 1, lambda overview: overview['backup']['restorableUntilMs'] > 0, 'it remembers what can be restored')
+    require_metric(site, 1, 'carillon_backup_problem{code="backup-failing"} 1')
+    os.rename(site.directory / 'away', site.place.address)
+    await_archived(site, 1, 'afterwards')
+    assert any(offers(timeline, seqno) for timeline in site.listing()['timelines'])
 
 
 @pytest.mark.long
