@@ -3,7 +3,7 @@
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.carillon.backup.feed.FeedReader;
+import io.carillon.backup.feed.RecordReader;
 import io.carillon.backup.feed.FeedRecord;
 import io.carillon.backup.log.NodeLog;
 import java.io.IOException;
@@ -24,7 +24,7 @@ public final class PrintRecords {
             while (log.lastSeqno() < last) {
                 Thread.sleep(POLL_MS);
             }
-            try (FeedReader reader = log.read(Long.parseLong(arguments[0]))) {
+            try (RecordReader reader = log.read(Long.parseLong(arguments[0]))) {
                 for (FeedRecord next = reader.next(); next != null && next.seqno() <= last; next = reader.next()) {
                     final ObjectNode line = MAPPER.valueToTree(next);
                     System.out.println(line.put("kind", next.getClass().getSimpleName()).put("seqno", next.seqno()));

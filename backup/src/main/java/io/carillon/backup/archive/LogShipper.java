@@ -4,9 +4,9 @@
 package io.carillon.backup.archive;
 
 import io.carillon.backup.feed.FeedPosition;
-import io.carillon.backup.feed.FeedReader;
 import io.carillon.backup.feed.FeedRecord;
 import io.carillon.backup.feed.FeedSupply;
+import io.carillon.backup.feed.RecordReader;
 import io.carillon.backup.repository.Piece;
 import io.carillon.backup.repository.PieceWriter;
 import io.carillon.backup.repository.Repository;
@@ -36,7 +36,7 @@ final class LogShipper implements Closeable {
     private final FeedRecord.ViewChange current;
     private final Timeline timeline;
     private final Resumption resumption;
-    private final FeedReader reader;
+    private final RecordReader reader;
     private final PieceWriter writer;
     private FeedPosition position;
     private @Nullable Piece lastPiece;
@@ -45,7 +45,7 @@ final class LogShipper implements Closeable {
     private long storeAtNs;
     private long recheckAtNs;
 
-    private LogShipper(final FeedRecord.ViewChange current, final Timeline timeline, final Resumption resumption, final FeedReader reader,
+    private LogShipper(final FeedRecord.ViewChange current, final Timeline timeline, final Resumption resumption, final RecordReader reader,
         final long nowNs) {
         this.current = current;
         this.timeline = timeline;
@@ -66,7 +66,7 @@ final class LogShipper implements Closeable {
             return null;
         }
         final FeedRecord.ViewChange current;
-        try (FeedReader end = log.read(last)) {
+        try (RecordReader end = log.read(last)) {
             current = end.view();
         }
         final boolean hasOwnPieces = repository.branches().contains(current.branch());

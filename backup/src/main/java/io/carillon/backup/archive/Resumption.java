@@ -4,8 +4,8 @@
 package io.carillon.backup.archive;
 
 import io.carillon.backup.feed.FeedPosition;
-import io.carillon.backup.feed.FeedReader;
 import io.carillon.backup.feed.FeedSupply;
+import io.carillon.backup.feed.RecordReader;
 import io.carillon.backup.place.UnreadableObjectException;
 import io.carillon.backup.repository.Chain;
 import io.carillon.backup.repository.Timeline;
@@ -46,7 +46,7 @@ record Resumption(FeedPosition after) {
         throws IOException {
         long seqno = highest;
         while (seqno >= lowest) {
-            try (FeedReader archived = timeline.read(seqno); FeedReader logged = log.read(seqno)) {
+            try (RecordReader archived = timeline.read(seqno); RecordReader logged = log.read(seqno)) {
                 if (archived.view().equals(logged.view())) {
                     return seqno;
                 }

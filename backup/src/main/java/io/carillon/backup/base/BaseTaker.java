@@ -4,8 +4,8 @@
 package io.carillon.backup.base;
 
 import io.carillon.backup.feed.Branch;
-import io.carillon.backup.feed.FeedReader;
 import io.carillon.backup.feed.FeedRecord;
+import io.carillon.backup.feed.RecordReader;
 import io.carillon.backup.log.NodeLog;
 import io.carillon.backup.place.PlaceSettings;
 import io.carillon.backup.repository.BaseFacts;
@@ -122,7 +122,7 @@ public final class BaseTaker {
         final long certified = log.certifiedSeqno();
         BoundedWait.until(ARCHIVE_PATIENCE, () -> log.lastSeqno() >= Math.max(certified, log.firstSeqno()) ? Optional.empty()
             : Optional.of("the node's log cannot be read up to seqno " + certified), _ -> { });
-        try (FeedReader reader = log.read(log.lastSeqno())) {
+        try (RecordReader reader = log.read(log.lastSeqno())) {
             return reader.view();
         }
     }

@@ -4,9 +4,9 @@
 package io.carillon.backup.changes;
 
 import io.carillon.backup.feed.FeedGapException;
-import io.carillon.backup.feed.FeedReader;
 import io.carillon.backup.feed.FeedRecord;
 import io.carillon.backup.feed.FeedSupply;
+import io.carillon.backup.feed.RecordReader;
 import io.carillon.binlog.WriteSetEvents;
 import io.carillon.wsrep.View;
 import java.io.ByteArrayInputStream;
@@ -21,7 +21,7 @@ public final class ChangeCursor implements Closeable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(20);
 
-    private final FeedReader reader;
+    private final RecordReader reader;
     private long reached;
     private @Nullable FeedRecord ahead;
 

@@ -4,9 +4,9 @@
 package io.carillon.backup.changes;
 
 import io.carillon.backup.feed.FeedGapException;
-import io.carillon.backup.feed.FeedReader;
 import io.carillon.backup.feed.FeedRecord;
 import io.carillon.backup.feed.FeedSupply;
+import io.carillon.backup.feed.RecordReader;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +48,7 @@ public final class LogAndArchive implements FeedSupply {
     }
 
     @Override
-    public FeedReader read(final long seqno) throws IOException {
+    public RecordReader read(final long seqno) throws IOException {
         if (seqno >= firstOfLog) {
             return log.read(seqno);
         }
@@ -64,7 +64,7 @@ public final class LogAndArchive implements FeedSupply {
     /** Null unless the archive has older records than the log, and no gap lies between the two. */
     private @Nullable FeedSupply archive() throws IOException {
         if (!hasLookedForArchive && firstOfLog > 1 && firstOfLog <= log.lastSeqno()) {
-            try (FeedReader reader = log.read(firstOfLog)) {
+            try (RecordReader reader = log.read(firstOfLog)) {
                 final FeedSupply found = archives.of(reader.view());
                 archive = found != null && found.firstSeqno() < firstOfLog && found.lastSeqno() >= firstOfLog - 1 ? found : null;
             }
@@ -73,11 +73,11 @@ public final class LogAndArchive implements FeedSupply {
         return archive;
     }
 
-    private final class JoinedReader implements FeedReader {
-        private FeedReader reader;
+    private final class JoinedReader implements RecordReader {
+        private RecordReader reader;
         private long reached;
 
-        JoinedReader(final FeedReader ofArchive, final long reached) {
+        JoinedReader(final RecordReader ofArchive, final long reached) {
             reader = ofArchive;
             this.reached = reached;
         }

@@ -14,5 +14,5 @@ public interface FeedSupply {
     long lastSeqno() throws IOException;
 
     /** Opens a reader whose first record is the head of {@code seqno}. Throws {@link FeedGapException} if that is not here. */
-    FeedReader read(long seqno) throws IOException;
+    RecordReader read(long seqno) throws IOException;
 }

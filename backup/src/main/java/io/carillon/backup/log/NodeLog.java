@@ -4,8 +4,8 @@
 package io.carillon.backup.log;
 
 import io.carillon.backup.feed.FeedGapException;
-import io.carillon.backup.feed.FeedReader;
 import io.carillon.backup.feed.FeedSupply;
+import io.carillon.backup.feed.RecordReader;
 import io.carillon.replicator.LogReach;
 import io.carillon.sidecar.admin.AdminSocket;
 import java.io.IOException;
@@ -60,7 +60,7 @@ public final class NodeLog implements FeedSupply {
 
     /** Also takes a seqno that is certified and not settled yet. The reader then has no record at first. */
     @Override
-    public FeedReader read(final long seqno) throws IOException {
+    public RecordReader read(final long seqno) throws IOException {
         final LogReach reach = ask();
         if (seqno < reach.firstSeqno() || seqno > reach.journaledSeqno()) {
             throw new FeedGapException("the log in " + stateDirectory + " does not have seqno " + seqno + ". It has "

@@ -4,8 +4,8 @@
 package io.carillon.backup.log;
 
 import io.carillon.backup.feed.FeedGapException;
-import io.carillon.backup.feed.FeedReader;
 import io.carillon.backup.feed.FeedRecord;
+import io.carillon.backup.feed.RecordReader;
 import io.carillon.certification.log.JournalReader;
 import io.carillon.certification.log.ReadOnlyLog;
 import io.carillon.certification.log.Storage;
@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the entries of a node's log into records. After an exception, the next call tries the same entry again. */
-final class NodeLogReader implements FeedReader {
+final class NodeLogReader implements RecordReader {
     /** A reader that has used up an answer within this time returns null once. Under load it would otherwise ask without a pause. */
     private static final long FRESH_NS = TimeUnit.MILLISECONDS.toNanos(50);
 

@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Objects in an S3 bucket. It uses only the four requests that every store has. */
-final class BucketPlace implements Place {
+final class BucketPlace implements ObjectStore {
     private final S3Client client;
     private final String bucket;
     private final String prefix;

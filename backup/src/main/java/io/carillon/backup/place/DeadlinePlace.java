@@ -17,16 +17,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Gives up on a call that hangs. Neither a write to a socket nor a network file system has a timeout of its own. */
-final class DeadlinePlace implements Place {
+final class DeadlinePlace implements ObjectStore {
     /** A call that hangs may keep its thread and its object for ever. */
     private static final int CALLS_MAX = 24;
 
-    private final Place place;
+    private final ObjectStore place;
     private final Duration deadline;
     private final Semaphore calls = new Semaphore(CALLS_MAX);
     private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().name("carillon-place").daemon().factory());
 
-    DeadlinePlace(final Place place, final Duration deadline) {
+    DeadlinePlace(final ObjectStore place, final Duration deadline) {
         this.place = place;
         this.deadline = deadline;
     }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Objects as files. The directory itself is never created, because a missing one is often a file system that is not mounted. */
-final class DirectoryPlace implements Place {
+final class DirectoryPlace implements ObjectStore {
     private static final String DRAFTS = ".drafts";
     private static final Duration DRAFT_LIFE = Duration.ofDays(1);
     private static final String USER = System.getProperty("user.name");

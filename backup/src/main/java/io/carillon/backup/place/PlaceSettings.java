@@ -26,7 +26,7 @@ public record PlaceSettings(String place, String keyFile, String s3File) {
     }
 
     /** Reads the settings for S3, but sends no request yet. */
-    public Place open() throws IOException {
+    public ObjectStore open() throws IOException {
         final Matcher bucket = BUCKET.matcher(place);
         if (bucket.matches()) {
             final String prefix = bucket.group(2) == null || bucket.group(2).isEmpty() ? "" : bucket.group(2) + "/";

@@ -18,8 +18,8 @@ public final class UnreadableObjectException extends IOException {
     }
 
     static byte[] requireSmall(final String name, final InputStream content) throws IOException {
-        final byte[] bytes = content.readNBytes(Place.OBJECT_LENGTH_MAX + 1);
-        if (bytes.length > Place.OBJECT_LENGTH_MAX) {
+        final byte[] bytes = content.readNBytes(ObjectStore.OBJECT_LENGTH_MAX + 1);
+        if (bytes.length > ObjectStore.OBJECT_LENGTH_MAX) {
             throw new UnreadableObjectException(name, "is damaged: it is larger than any object that Carillon writes");
         }
         return bytes;

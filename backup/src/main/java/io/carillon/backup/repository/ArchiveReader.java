@@ -6,8 +6,8 @@ package io.carillon.backup.repository;
 import io.carillon.backup.feed.Branch;
 import io.carillon.backup.feed.FeedGapException;
 import io.carillon.backup.feed.FeedPosition;
-import io.carillon.backup.feed.FeedReader;
 import io.carillon.backup.feed.FeedRecord;
+import io.carillon.backup.feed.RecordReader;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Reads a timeline. At its end each call of {@link #next} asks the place for more, and follows the cluster into the branch of a restart.
  * After a failure of the store, a later call continues at the same record.
  */
-public final class ArchiveReader implements FeedReader {
+public final class ArchiveReader implements RecordReader {
     /** A running cluster stores a mark each minute. */
     private static final long SILENCE_MS = 150_000;
 

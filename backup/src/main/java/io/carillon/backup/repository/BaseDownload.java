@@ -3,7 +3,7 @@
 
 package io.carillon.backup.repository;
 
-import io.carillon.backup.place.Place;
+import io.carillon.backup.place.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -41,7 +41,7 @@ final class BaseDownload extends InputStream {
 
     private boolean fill() throws IOException {
         while (!content.hasRemaining() && taken < base.objects()) {
-            while (requested < base.objects() && ahead.request(base.objectName(requested), Place.OBJECT_LENGTH_MAX)) {
+            while (requested < base.objects() && ahead.request(base.objectName(requested), ObjectStore.OBJECT_LENGTH_MAX)) {
                 requested++;
             }
             final byte[] next = ahead.take(base.objectName(taken));

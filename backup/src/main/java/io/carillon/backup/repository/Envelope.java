@@ -7,7 +7,7 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
 import com.github.luben.zstd.ZstdException;
 import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
-import io.carillon.backup.place.Place;
+import io.carillon.backup.place.ObjectStore;
 import io.carillon.backup.place.UnreadableObjectException;
 import io.carillon.certification.log.LogKey;
 import java.io.ByteArrayInputStream;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Compresses and encrypts the content of an object, and ties it to the object's name. */
 final class Envelope {
     /** It leaves room for what compression and encryption add to random bytes. */
-    static final int CONTENT_LENGTH_MAX = Place.OBJECT_LENGTH_MAX - (128 << 10);
+    static final int CONTENT_LENGTH_MAX = ObjectStore.OBJECT_LENGTH_MAX - (128 << 10);
 
     private static final byte[] MAGIC = "CARLBKUP".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION = 1;

@@ -6,7 +6,7 @@ package io.carillon.backup.repository;
 import io.carillon.backup.feed.Branch;
 import io.carillon.backup.feed.FeedPosition;
 import io.carillon.backup.feed.FeedRecord;
-import io.carillon.backup.place.Place;
+import io.carillon.backup.place.ObjectStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -27,7 +27,7 @@ public final class Expiry {
     private static final Pattern OF_A_BASE = Pattern.compile("[^/]+/(?:bases|data|verified)/(" + BaseManifest.ID + ")(?:/\\d{8})?");
 
     private final Repository repository;
-    private final Place place;
+    private final ObjectStore place;
     private final Timeline timeline;
     private final List<Timeline> others;
 
@@ -135,8 +135,8 @@ public final class Expiry {
     /** Removes the objects with the chosen ids, and returns the other ids. Files that Carillon has not named stay. */
     private Set<String> remove(final String folder, final Predicate<String> isChosen) throws IOException {
         final Set<String> left = new HashSet<>();
-        for (List<Place.Entry> page = place.list(folder, ""); !page.isEmpty(); page = place.list(folder, page.getLast().name())) {
-            for (final Place.Entry entry : page) {
+        for (List<ObjectStore.Entry> page = place.list(folder, ""); !page.isEmpty(); page = place.list(folder, page.getLast().name())) {
+            for (final ObjectStore.Entry entry : page) {
                 final Matcher name = OF_A_BASE.matcher(entry.name());
                 if (name.matches() && isChosen.test(name.group(1))) {
                     place.delete(entry.name());

@@ -5,7 +5,7 @@ package io.carillon.backup.repository;
 
 import io.carillon.backup.feed.Branch;
 import io.carillon.backup.feed.FeedPosition;
-import io.carillon.backup.place.Place;
+import io.carillon.backup.place.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,15 +42,15 @@ public record Piece(Branch branch, FeedPosition after, FeedPosition last, boolea
     }
 
     /** The next pieces whose names sort after {@code afterName}; empty only if there are none. Other files are passed over. */
-    static List<Piece> list(final Place place, final Branch branch, final String afterName) throws IOException {
+    static List<Piece> list(final ObjectStore place, final Branch branch, final String afterName) throws IOException {
         final List<Piece> pieces = new ArrayList<>();
         String from = afterName;
         while (pieces.isEmpty()) {
-            final List<Place.Entry> page = place.list(branch + "/log", from);
+            final List<ObjectStore.Entry> page = place.list(branch + "/log", from);
             if (page.isEmpty()) {
                 break;
             }
-            for (final Place.Entry entry : page) {
+            for (final ObjectStore.Entry entry : page) {
                 final Matcher name = NAME.matcher(entry.name());
                 if (name.matches()) {
                     pieces.add(new Piece(branch, position(name.group(5), name.group(6)),
@@ -64,7 +64,7 @@ public record Piece(Branch branch, FeedPosition after, FeedPosition last, boolea
     }
 
     /** The next pieces that end after {@code position}. */
-    static List<Piece> listBeyond(final Place place, final Branch branch, final FeedPosition position) throws IOException {
+    static List<Piece> listBeyond(final ObjectStore place, final Branch branch, final FeedPosition position) throws IOException {
         return list(place, branch, prefix(branch, new FeedPosition(position.seqno(), position.step() + 1)));
     }
 

@@ -3,7 +3,7 @@
 
 package io.carillon.backup.repository;
 
-import io.carillon.backup.place.Place;
+import io.carillon.backup.place.ObjectStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.HashMap;
@@ -15,7 +15,7 @@ import java.util.concurrent.FutureTask;
 /** Fetches objects in parallel before they are needed, so that the store's latency is paid once for several. For one thread. */
 final class ReadAhead {
     private static final int OBJECTS_MAX = 8;
-    private static final long BYTES_MAX = 3L * Place.OBJECT_LENGTH_MAX;
+    private static final long BYTES_MAX = 3L * ObjectStore.OBJECT_LENGTH_MAX;
 
     private record Fetch(Future<byte[]> object, long length) {
     }

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.carillon.backup.feed.Branch;
 import io.carillon.backup.feed.FeedRecord;
-import io.carillon.backup.place.Place;
+import io.carillon.backup.place.ObjectStore;
 import io.carillon.backup.place.PlaceSettings;
 import io.carillon.backup.place.UnreadableObjectException;
 import io.carillon.certification.log.LogKey;
@@ -33,11 +33,11 @@ public final class Repository implements AutoCloseable {
     private static final Pattern BRANCH = Pattern.compile("([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\\.([0-9a-f]{16})");
     private static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
-    private final Place place;
+    private final ObjectStore place;
     private final Envelope envelope;
 
     /** With {@code allowsClear} it also reads objects from before the backup had a key. */
-    public Repository(final Place place, final List<LogKey> keys, final boolean allowsClear) {
+    public Repository(final ObjectStore place, final List<LogKey> keys, final boolean allowsClear) {
         this.place = place;
         envelope = new Envelope(keys, allowsClear);
     }
@@ -110,7 +110,7 @@ public final class Repository implements AutoCloseable {
     /** The bases that were taken in {@code branch}. A manifest that cannot be read goes to {@code problems}. */
     public List<BaseManifest> bases(final Branch branch, final Consumer<String> problems) throws IOException {
         final List<BaseManifest> bases = new ArrayList<>();
-        for (final Place.Entry entry : place.listAll(BaseManifest.folder(branch))) {
+        for (final ObjectStore.Entry entry : place.listAll(BaseManifest.folder(branch))) {
             try {
                 if (BaseManifest.isManifest(entry.name())) {
                     bases.add(getJson(entry.name(), BaseManifest.class));
@@ -129,7 +129,7 @@ public final class Repository implements AutoCloseable {
 
     /** Checks by names alone that all objects of the base are there. */
     public void requireObjects(final BaseManifest base) throws IOException {
-        final Set<String> present = place.listAll(base.dataFolder()).stream().map(Place.Entry::name).collect(Collectors.toSet());
+        final Set<String> present = place.listAll(base.dataFolder()).stream().map(ObjectStore.Entry::name).collect(Collectors.toSet());
         for (int i = 0; i < base.objects(); i++) {
             if (!present.contains(base.objectName(i))) {
                 throw new UnreadableObjectException(base.objectName(i), "is missing, so the base " + base.id() + " cannot be restored");
@@ -139,14 +139,14 @@ public final class Repository implements AutoCloseable {
 
     /** Stores the result of a verification in the branch, in place of the earlier ones. */
     public void putVerification(final Branch branch, final Verification result) throws IOException {
-        final List<Place.Entry> earlier = place.listAll(Verification.folder(branch));
+        final List<ObjectStore.Entry> earlier = place.listAll(Verification.folder(branch));
         putJson(Verification.folder(branch) + "/" + BaseManifest.newId(result.timeMs()), result);
-        for (final Place.Entry entry : earlier) {
+        for (final ObjectStore.Entry entry : earlier) {
             place.delete(entry.name());
         }
     }
 
-    Place place() {
+    ObjectStore place() {
         return place;
     }
 

@@ -7,7 +7,7 @@ import io.carillon.backup.feed.Branch;
 import io.carillon.backup.feed.FeedPosition;
 import io.carillon.backup.feed.FeedRecord;
 import io.carillon.backup.feed.FeedSupply;
-import io.carillon.backup.place.Place;
+import io.carillon.backup.place.ObjectStore;
 import io.carillon.backup.place.UnreadableObjectException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -195,7 +195,7 @@ public final class Timeline implements FeedSupply {
     /** The latest result of {@code carillon backup verify}, or null. */
     public @Nullable Verification verification() throws IOException {
         for (final Stage stage : stages.reversed()) {
-            final List<Place.Entry> results = repository.place().listAll(Verification.folder(stage.branch()));
+            final List<ObjectStore.Entry> results = repository.place().listAll(Verification.folder(stage.branch()));
             if (!results.isEmpty()) {
                 try {
                     return repository.getJson(results.getLast().name(), Verification.class);

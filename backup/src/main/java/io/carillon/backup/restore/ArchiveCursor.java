@@ -5,8 +5,8 @@ package io.carillon.backup.restore;
 
 import io.carillon.backup.base.StepProgress;
 import io.carillon.backup.feed.FeedGapException;
-import io.carillon.backup.feed.FeedReader;
 import io.carillon.backup.feed.FeedRecord;
+import io.carillon.backup.feed.RecordReader;
 import io.carillon.backup.place.UnreadableObjectException;
 import io.carillon.backup.repository.ArchiveReader;
 import java.io.Closeable;
@@ -46,7 +46,7 @@ final class ArchiveCursor implements Closeable {
 
     /** Opens a reader whose first record is the head of a seqno. */
     interface Opener {
-        FeedReader read(long seqno) throws IOException;
+        RecordReader read(long seqno) throws IOException;
     }
 
     /** The records before a failure are good, and may be all that the restore needs. */
@@ -56,7 +56,7 @@ final class ArchiveCursor implements Closeable {
     private final Source source;
     private final long firstSeqno;
     private final Deque<FeedRecord> records = new ArrayDeque<>();
-    private @Nullable FeedReader reader;
+    private @Nullable RecordReader reader;
     private FeedRecord.@Nullable ViewChange firstView;
     private @Nullable IOException failure;
     private boolean isReading;
@@ -124,7 +124,7 @@ final class ArchiveCursor implements Closeable {
                 reader = source.opener().read(firstSeqno);
                 firstView = reader.view();
             }
-            for (int bytes = 0; bytes < BATCH_BYTES; bytes += ServerFeed.weight(read.getLast())) {
+            for (int bytes = 0; bytes < BATCH_BYTES; bytes += RestoreFeed.weight(read.getLast())) {
                 final FeedRecord record = !source.follows() && reader instanceof final ArchiveReader archive ? archive.nextInTimeline()
                     : reader.next();
                 if (record == null) {

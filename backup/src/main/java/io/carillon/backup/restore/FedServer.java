@@ -24,7 +24,7 @@ final class FedServer implements Closeable {
     private final RestoreDirectory directory;
     private final RestoreState state;
     private final LoneServer server;
-    private final ServerFeed feed;
+    private final RestoreFeed feed;
     private final FeedNews news;
     private final RestoreSession sql;
     private long fed;
@@ -38,7 +38,7 @@ final class FedServer implements Closeable {
         this.directory = directory;
         this.state = state;
         server = new LoneServer(launch, directory.path());
-        feed = new ServerFeed(server.runtime().resolve(ServerLaunch.FEED_SOCKET));
+        feed = new RestoreFeed(server.runtime().resolve(ServerLaunch.FEED_SOCKET));
         news = feed.news();
         sql = new RestoreSession(server.socket(), launch.isMySql());
     }

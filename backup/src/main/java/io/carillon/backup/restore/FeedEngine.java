@@ -41,7 +41,7 @@ final class FeedEngine implements ReplicationEngine, SessionHost.Attachment {
     private final Hello hello;
     private final ReplicatedApplication server;
     private final FeedNews news;
-    /** {@link ServerFeed} adds a batch only when the former one has left. */
+    /** {@link RestoreFeed} adds a batch only when the former one has left. */
     private final Deque<FeedRecord> waiting = new ArrayDeque<>();
     private final UnsafeBuffer bytes = new UnsafeBuffer();
     private UUID self;

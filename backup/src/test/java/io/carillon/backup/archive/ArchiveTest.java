@@ -4,12 +4,11 @@
 package io.carillon.backup.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.backup.feed.FeedGapException;
-import io.carillon.backup.feed.FeedReader;
+import io.carillon.backup.feed.RecordReader;
 import io.carillon.backup.repository.BaseFacts;
 import io.carillon.backup.repository.BaseManifest;
 import io.carillon.backup.repository.BaseUpload;
@@ -133,7 +132,7 @@ class ArchiveTest {
     @Test
     void aReaderFollowsRestartsAndStopsAtAForkBehindIt() throws IOException {
         ship(log.write(3));
-        final FeedReader standby = repository.timeline(log.branch()).read(1);
+        final RecordReader standby = repository.timeline(log.branch()).read(1);
         final List<String> fed = ModelLog.drain(standby);
         ship(log.write(2).mark(5).restart().restart().write(2));
         fed.addAll(ModelLog.drain(standby));

@@ -5,7 +5,7 @@ package io.carillon.backup.archive;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.carillon.backup.place.Place;
+import io.carillon.backup.place.ObjectStore;
 import io.carillon.backup.place.UnreadableObjectException;
 import java.io.IOException;
 import java.util.Collections;
@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /** A place in memory with short pages, which can fail before or after it has done what was asked. */
-final class MemoryPlace implements Place {
+final class MemoryPlace implements ObjectStore {
     final NavigableMap<String, byte[]> objects = Collections.synchronizedNavigableMap(new TreeMap<>());
     volatile BooleanSupplier fails = () -> false;
 

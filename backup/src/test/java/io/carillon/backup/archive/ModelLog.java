@@ -6,9 +6,9 @@ package io.carillon.backup.archive;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.backup.feed.Branch;
-import io.carillon.backup.feed.FeedReader;
 import io.carillon.backup.feed.FeedRecord;
 import io.carillon.backup.feed.FeedSupply;
+import io.carillon.backup.feed.RecordReader;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.Member;
 import io.carillon.wsrep.MySqlVersion;
@@ -93,7 +93,7 @@ final class ModelLog implements FeedSupply {
     }
 
     /** Everything that the reader has now, in a form that can be compared. */
-    static List<String> drain(final FeedReader reader) throws IOException {
+    static List<String> drain(final RecordReader reader) throws IOException {
         final List<String> all = new ArrayList<>();
         for (FeedRecord record = reader.next(); record != null; record = reader.next()) {
             all.add(record.toString().replaceAll("\\[B@\\w+", "") + " in view " + reader.view().seqno() + " " + switch (record) {
@@ -116,9 +116,9 @@ final class ModelLog implements FeedSupply {
     }
 
     @Override
-    public FeedReader read(final long seqno) {
+    public RecordReader read(final long seqno) {
         assertTrue(first <= seqno && seqno <= lastSeqno(), "seqno " + seqno + " is not in the log");
-        return new FeedReader() {
+        return new RecordReader() {
             private int next = (int) records.stream().filter(record -> record.seqno() < seqno).count();
 
             @Override

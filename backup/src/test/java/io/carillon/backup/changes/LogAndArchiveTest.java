@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.carillon.backup.feed.FeedGapException;
-import io.carillon.backup.feed.FeedReader;
 import io.carillon.backup.feed.FeedRecord;
 import io.carillon.backup.feed.FeedSupply;
+import io.carillon.backup.feed.RecordReader;
 import io.carillon.binlog.FramingEvents;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.View;
@@ -32,13 +32,13 @@ class LogAndArchiveTest {
     /** Has a statement without an author at each seqno, in two parts. */
     private record Statements(long firstSeqno, long lastSeqno) implements FeedSupply {
         @Override
-        public FeedReader read(final long first) {
+        public RecordReader read(final long first) {
             final UUID id = new UUID(1, 1);
             final byte[] event = FramingEvents.query("DROP TABLE t");
             final Iterator<FeedRecord> records = LongStream.rangeClosed(first, lastSeqno).boxed().<FeedRecord>flatMap(seqno -> Stream.of(
                 new FeedRecord.WriteSet(seqno, 0, WriteSetFlags.ISOLATION, true, id, 0, 0, new byte[0], new byte[0], event.length,
                     Arrays.copyOf(event, 7)), new FeedRecord.Part(seqno, Arrays.copyOfRange(event, 7, event.length), true))).iterator();
-            return new FeedReader() {
+            return new RecordReader() {
                 @Override
                 public FeedRecord.ViewChange view() {
                     return new FeedRecord.ViewChange(new View(new Gtid(id, 0), 1, View.Status.PRIMARY, -1, 1, List.of()), List.of());

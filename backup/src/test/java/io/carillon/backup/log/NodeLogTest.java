@@ -12,8 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.backup.feed.Branch;
 import io.carillon.backup.feed.FeedGapException;
-import io.carillon.backup.feed.FeedReader;
 import io.carillon.backup.feed.FeedRecord;
+import io.carillon.backup.feed.RecordReader;
 import io.carillon.certification.log.LogKey;
 import io.carillon.certification.log.LogKeys;
 import io.carillon.certification.log.VerdictJournal;
@@ -47,7 +47,7 @@ class NodeLogTest {
         node.close();
     }
 
-    private static List<FeedRecord> drain(final FeedReader reader) throws IOException {
+    private static List<FeedRecord> drain(final RecordReader reader) throws IOException {
         final List<FeedRecord> records = new ArrayList<>();
         for (FeedRecord next = reader.next(); next != null; next = reader.next()) {
             records.add(next);
@@ -56,7 +56,7 @@ class NodeLogTest {
     }
 
     private List<FeedRecord> recordsFrom(final long seqno) throws IOException {
-        try (FeedReader reader = node.reading().read(seqno)) {
+        try (RecordReader reader = node.reading().read(seqno)) {
             return drain(reader);
         }
     }
@@ -106,7 +106,7 @@ class NodeLogTest {
     @Test
     void aReaderFollowsTheLogThroughNewFilesAndKeys() throws IOException {
         final List<LogKey> keys = new ArrayList<>();
-        try (FeedReader reader = node.reading().read(1)) {
+        try (RecordReader reader = node.reading().read(1)) {
             assertEquals(1, drain(reader).size());
             for (int nth = 0; nth < 12; nth++) {
                 if (nth % 4 == 3) {
@@ -146,7 +146,7 @@ class NodeLogTest {
         assertTrue(node.files(".jnl").size() < journalFiles);
         final NodeLog log = node.reading();
         assertThrows(FeedGapException.class, () -> log.read(log.firstSeqno() - 1));
-        try (FeedReader reader = log.read(node.writeSet("a", 1))) {
+        try (RecordReader reader = log.read(node.writeSet("a", 1))) {
             assertEquals(1, reader.view().seqno());
             assertEquals(new Branch(WrittenLog.HISTORY, WrittenLog.STAMP), reader.view().branch());
         }
@@ -154,9 +154,9 @@ class NodeLogTest {
 
     @Test
     void aPurgeUnderTheReaderIsAGap() throws IOException {
-        try (FeedReader early = node.reading().read(1)) {
+        try (RecordReader early = node.reading().read(1)) {
             fill();
-            try (FeedReader late = node.reading().read(1)) {
+            try (RecordReader late = node.reading().read(1)) {
                 node.log().purgeBelow(node.log().endIndex());
                 assertThrows(FeedGapException.class, () -> drain(early));
                 assertThrows(FeedGapException.class, () -> drain(late));
@@ -168,7 +168,7 @@ class NodeLogTest {
     @ValueSource(booleans = {false, true})
     void aReaderDoesNotContinueInAnotherHistory(final boolean isReset) throws IOException {
         node.writeSet("given up", 1);
-        try (FeedReader reader = node.reading().read(1)) {
+        try (RecordReader reader = node.reading().read(1)) {
             drain(reader);
             if (isReset) {
                 node.log().reset(1, 1, 1);
@@ -230,7 +230,7 @@ class NodeLogTest {
         node.settle(1);
         node.writeSet("skipped", 1);
         node.writeSet("kept", 1);
-        try (FeedReader reader = node.reading().read(2)) {
+        try (RecordReader reader = node.reading().read(2)) {
             assertNull(reader.next());
             node.control(new Control.VoteResult(2, Votes.SKIPS));
             node.control(new Control.VoteResult(3, Votes.SUCCESS));
@@ -246,7 +246,7 @@ class NodeLogTest {
         node.control(new Control.VoteResult(node.writeSet("skipped", 1), Votes.SKIPS));
         node.settle(node.writeSet("kept", 1));
         final NodeLog log = node.reading();
-        try (FeedReader later = log.read(3); FeedReader earlier = log.read(2)) {
+        try (RecordReader later = log.read(3); RecordReader earlier = log.read(2)) {
             assertEquals(List.of("3 after 2 kept"), brief(drain(later)));
             assertEquals(List.of("2 lost", "3 after 2 kept"), brief(drain(earlier)));
         }

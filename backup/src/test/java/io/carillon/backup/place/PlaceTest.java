@@ -24,11 +24,11 @@ class PlaceTest {
 
     @Test
     void aDirectoryListsAfterANameAndLeavesNoEmptyFolder() throws IOException {
-        try (Place place = new PlaceSettings("file://" + directory + "/", "", "").open()) {
+        try (ObjectStore place = new PlaceSettings("file://" + directory + "/", "", "").open()) {
             for (final String name : List.of("a/2/1", "a/1/2", "a/1/1", "b/1")) {
                 place.put(name, new byte[2]);
             }
-            assertEquals(List.of(new Place.Entry("a/1/2", 2), new Place.Entry("a/2/1", 2)), place.list("a", "a/1/1"));
+            assertEquals(List.of(new ObjectStore.Entry("a/1/2", 2), new ObjectStore.Entry("a/2/1", 2)), place.list("a", "a/1/1"));
             place.delete("b/1");
             place.delete("b/1");
             assertFalse(Files.exists(directory.resolve("b")));
@@ -38,7 +38,7 @@ class PlaceTest {
 
     @Test
     void aMissingDirectoryIsNotCreated() throws IOException {
-        try (Place place = new PlaceSettings(directory + "/mount", "", "").open()) {
+        try (ObjectStore place = new PlaceSettings(directory + "/mount", "", "").open()) {
             assertTrue(assertThrows(IOException.class, () -> place.put("a/1", new byte[1])).getMessage().contains("does not exist"));
         }
     }
@@ -47,7 +47,7 @@ class PlaceTest {
     void aFileThatHangsGivesAnError() throws Exception {
         final Path pipe = directory.resolve("pipe");
         assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
-        try (Place place = new DeadlinePlace(new DirectoryPlace(directory), Duration.ofMillis(50))) {
+        try (ObjectStore place = new DeadlinePlace(new DirectoryPlace(directory), Duration.ofMillis(50))) {
             assertTrue(assertThrows(IOException.class, () -> place.get("pipe")).getMessage().contains("has not answered"));
         }
         FileChannel.open(pipe, StandardOpenOption.READ, StandardOpenOption.WRITE).close();

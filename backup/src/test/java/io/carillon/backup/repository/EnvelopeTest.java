@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.carillon.backup.place.Place;
+import io.carillon.backup.place.ObjectStore;
 import io.carillon.backup.place.UnreadableObjectException;
 import io.carillon.certification.log.LogKey;
 import java.io.IOException;
@@ -65,6 +65,6 @@ class EnvelopeTest {
     void theLargestRandomContentFitsIntoAnObject() throws IOException {
         final byte[] content = new byte[Envelope.CONTENT_LENGTH_MAX];
         new Random(1).nextBytes(content);
-        assertTrue(sealed.seal("a", content, content.length).length <= Place.OBJECT_LENGTH_MAX);
+        assertTrue(sealed.seal("a", content, content.length).length <= ObjectStore.OBJECT_LENGTH_MAX);
     }
 }

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.carillon.backup.base.StepProgress;
-import io.carillon.backup.feed.FeedReader;
 import io.carillon.backup.feed.FeedRecord;
+import io.carillon.backup.feed.RecordReader;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.View;
 import java.io.IOException;
@@ -33,7 +33,7 @@ class DdlOutcomesTest {
         new StepProgress(new PrintWriter(Writer.nullWriter()), false));
     private final DdlOutcomes outcomes = new DdlOutcomes(state, archive);
 
-    private record ListReader(Iterator<FeedRecord> rest) implements FeedReader {
+    private record ListReader(Iterator<FeedRecord> rest) implements RecordReader {
         @Override
         public FeedRecord.ViewChange view() {
             return new FeedRecord.ViewChange(new View(Gtid.UNDEFINED, 1, View.Status.PRIMARY, -1, 4, List.of()), List.of());

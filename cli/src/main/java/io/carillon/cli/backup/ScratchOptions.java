@@ -6,7 +6,7 @@ package io.carillon.cli.backup;
 import io.carillon.backup.base.OwnServer;
 import io.carillon.backup.base.ServerPrograms;
 import io.carillon.backup.feed.Branch;
-import io.carillon.backup.feed.FeedReader;
+import io.carillon.backup.feed.RecordReader;
 import io.carillon.backup.log.NodeLog;
 import io.carillon.backup.repository.BaseFacts;
 import io.carillon.backup.repository.BaseManifest;
@@ -68,7 +68,7 @@ final class ScratchOptions {
     private static Optional<Branch> ownBranch(final NodeAddress node) {
         try {
             final NodeLog log = NodeLog.open(PlaceOptions.stateDirectory(node));
-            try (FeedReader reader = log.read(log.lastSeqno())) {
+            try (RecordReader reader = log.read(log.lastSeqno())) {
                 return Optional.of(reader.view().branch());
             }
         } catch (final IOException noNode) {

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Listens for a server's provider in place of a sidecar, and hands records to the engine's thread in batches. For the restore's thread. */
-final class ServerFeed implements AutoCloseable {
+final class RestoreFeed implements AutoCloseable {
     private static final int BATCH_BYTES = 512 << 10;
 
     private final EngineLoop loop = EngineLoop.start("carillon-restore");
@@ -27,7 +27,7 @@ final class ServerFeed implements AutoCloseable {
     private long batchBytes;
     private long batchesSent;
 
-    ServerFeed(final Path path) {
+    RestoreFeed(final Path path) {
         loop.onFailure(news::failed);
         socket = new ProviderServer(loop.eventLoop(), loop.allocator(), loop::afterPass, path, (hello, server, allowList) -> {
             final FeedEngine attached = new FeedEngine(hello, server, news);

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A store of immutable objects, whose names have folders separated by slashes. Any thread may call it. */
-public interface Place extends AutoCloseable {
+public interface ObjectStore extends AutoCloseable {
     /** No object of Carillon is larger, so a larger one is not read. */
     int OBJECT_LENGTH_MAX = 8 << 20;
     int PAGE = 1000;

@@ -8,7 +8,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads records in their order, beginning with the head of the seqno for which it was opened. For one thread. */
-public interface FeedReader extends Closeable {
+public interface RecordReader extends Closeable {
     /** The view that is in force at the last record that was read; before the first record, the view in force at that record. */
     FeedRecord.ViewChange view();
 
