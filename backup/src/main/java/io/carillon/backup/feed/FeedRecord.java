@@ -68,6 +68,10 @@ public sealed interface FeedRecord {
     record FailedDdl(long seqno, long failedSeqno, int error) implements FeedRecord {
     }
 
+    /** A MySQL server has skipped the write set {@code skippedSeqno}, as the members had voted. */
+    record Skipped(long seqno, long skippedSeqno) implements FeedRecord {
+    }
+
     /** {@code carillon alter} has run this statement on all nodes without replicating it. */
     record Altered(long seqno, String database, String statement) implements FeedRecord {
     }

@@ -148,6 +148,7 @@ final class NodeLogReader implements RecordReader {
             case Control.VoteResult vote when vote.result() == Votes.SKIPS && vote.seqno() >= firstSeqno
                 && !skipped.contains(vote.seqno()) -> throw new FeedGapException("the cluster has skipped write set " + vote.seqno()
                 + " after most of its servers had committed it. What was read since that seqno is not the cluster's history any more");
+            case Control.VoteResult vote when vote.result() == Votes.SKIPS -> new FeedRecord.Skipped(entry.seqno, vote.seqno());
             case null, default -> null;
         };
     }

@@ -38,6 +38,7 @@ final class RecordCodec {
             case FeedRecord.Part part -> putBytes(begin(part.isLast() ? 'E' : 'P', record, out), part.data());
             case FeedRecord.Mark mark -> begin('M', record, out).putLong(mark.stable()).putLong(mark.clockMs());
             case FeedRecord.FailedDdl failed -> begin('F', record, out).putLong(failed.failedSeqno()).putInt(failed.error());
+            case FeedRecord.Skipped skip -> begin('S', record, out).putLong(skip.skippedSeqno());
             case FeedRecord.Altered altered -> {
                 putText(begin('A', record, out), altered.database());
                 putText(out, altered.statement());
@@ -56,6 +57,7 @@ final class RecordCodec {
             case 'P', 'E' -> new FeedRecord.Part(seqno, bytes(in), kind == 'E');
             case 'M' -> new FeedRecord.Mark(seqno, in.getLong(), in.getLong());
             case 'F' -> new FeedRecord.FailedDdl(seqno, in.getLong(), in.getInt());
+            case 'S' -> new FeedRecord.Skipped(seqno, in.getLong());
             case 'A' -> new FeedRecord.Altered(seqno, text(in), text(in));
             default -> throw new IllegalArgumentException("a record has the unknown kind " + kind);
         };

@@ -96,6 +96,7 @@ final class Replay implements Closeable {
         switch (record) {
             case FeedRecord.Mark mark -> outcomes.pass(mark);
             case FeedRecord.FailedDdl failed -> outcomes.requireFailed(failed);
+            case FeedRecord.Skipped skip -> LateSkips.requireLeftOut(skip, state, archive);
             case FeedRecord.Altered note -> alter(note);
             case FeedRecord.ViewChange view when view.seqno() > start -> give(view);
             case FeedRecord.WriteSet head when head.seqno() > start -> give(head);

@@ -76,6 +76,7 @@ class ArchiveTest {
             for (long step = 1; step < 150; step++) {
                 switch (random.nextInt(30)) {
                     case 0 -> source.restart();
+                    case 10 -> source.records.add(new FeedRecord.Skipped(source.lastSeqno(), step));
                     case 1, 2 -> source.changeView();
                     case 3, 4, 5, 6, 7, 8, 9 -> source.mark(step);
                     default -> source.write(random.nextInt(3));

@@ -235,7 +235,7 @@ class NodeLogTest {
             node.control(new Control.VoteResult(2, Votes.SKIPS));
             node.control(new Control.VoteResult(3, Votes.SUCCESS));
             node.settle(3);
-            assertEquals(List.of("2 lost", "3 after 2 kept"), brief(drain(reader)));
+            assertEquals(List.of("2 lost", "3 after 2 kept", "3 Skipped"), brief(drain(reader)));
             node.control(new Control.VoteResult(3, Votes.SKIPS));
             assertThrows(FeedGapException.class, reader::next, "the reader has returned that write set as committed");
         }
@@ -248,7 +248,7 @@ class NodeLogTest {
         final NodeLog log = node.reading();
         try (RecordReader later = log.read(3); RecordReader earlier = log.read(2)) {
             assertEquals(List.of("3 after 2 kept"), brief(drain(later)));
-            assertEquals(List.of("2 lost", "3 after 2 kept"), brief(drain(earlier)));
+            assertEquals(List.of("2 lost", "2 Skipped", "3 after 2 kept"), brief(drain(earlier)));
         }
     }
 }

@@ -33,7 +33,7 @@ class DdlOutcomesTest {
         new StepProgress(new PrintWriter(Writer.nullWriter()), false));
     private final DdlOutcomes outcomes = new DdlOutcomes(state, archive);
 
-    private record ListReader(Iterator<FeedRecord> rest) implements RecordReader {
+    record ListReader(Iterator<FeedRecord> rest) implements RecordReader {
         @Override
         public FeedRecord.ViewChange view() {
             return new FeedRecord.ViewChange(new View(Gtid.UNDEFINED, 1, View.Status.PRIMARY, -1, 4, List.of()), List.of());
