@@ -81,6 +81,7 @@ nav:
       - Rolling schema changes: internals/alter.md
       - Check: internals/check.md
       - Scrub: internals/scrub.md
+      - Backups: internals/backup.md
       - Repairing: internals/repair.md
       - Guard: internals/guard.md
       - Endpoint: internals/endpoint.md
