@@ -24,6 +24,13 @@ x-service: &service
     CARILLON_NODES: n1,n2,n3
     CARILLON_TLS_DIR: /etc/carillon/secrets
     CARILLON_HTTP_TOKEN_FILE: /etc/carillon/secrets/http-token
+    CARILLON_BACKUP_KEY_FILE: /etc/carillon/secrets/backup-key
+    # These come from your shell or from the file .env. The volume backups is the place /var/backups/carillon.
+    CARILLON_BACKUP:
+    CARILLON_RESTORE_FROM:
+    CARILLON_RESTORE_UNTIL:
+    CARILLON_RESTORE_SEQNO:
+    CARILLON_RESTORE_BRANCH:
     MARIADB_ROOT_PASSWORD_FILE: /etc/carillon/secrets/root-password
     MARIADB_DATABASE: app
     MARIADB_USER: app
@@ -38,15 +45,15 @@ services:
   n1:
     <<: *service
     hostname: n1
-    volumes: ['n1:/var/lib/mysql', 'secrets:/etc/carillon/secrets:ro']
+    volumes: ['n1:/var/lib/mysql', 'n1-scratch:/var/tmp', 'backups:/var/backups/carillon', 'secrets:/etc/carillon/secrets:ro']
   n2:
     <<: *service
     hostname: n2
-    volumes: ['n2:/var/lib/mysql', 'secrets:/etc/carillon/secrets:ro']
+    volumes: ['n2:/var/lib/mysql', 'n2-scratch:/var/tmp', 'backups:/var/backups/carillon', 'secrets:/etc/carillon/secrets:ro']
   n3:
     <<: *service
     hostname: n3
-    volumes: ['n3:/var/lib/mysql', 'secrets:/etc/carillon/secrets:ro']
+    volumes: ['n3:/var/lib/mysql', 'n3-scratch:/var/tmp', 'backups:/var/backups/carillon', 'secrets:/etc/carillon/secrets:ro']
   endpoint:
     <<: *service
     command: [endpoint]
@@ -58,3 +65,8 @@ volumes:
   n2:
   n3:
   secrets:
+  backups:
+  # For the clone from which MySQL's base is made, and for scratch servers. Both are too large for a tmpfs.
+  n1-scratch:
+  n2-scratch:
+  n3-scratch:

@@ -122,7 +122,7 @@ install_aside() {
 # From here on, the data in this directory is moved into place, also after a crash.
 complete_first_start() {
     sync --file-system "$1"
-    mv "$1" "$1-done"
+    mv "$1" "$datadir/$ASIDE-done"
 }
 
 # Runs in a subshell, which any failure ends.
@@ -159,6 +159,7 @@ make_first_data() {
 finish_first_start() {
     local done=$datadir/$ASIDE-done
     if [ -d "$done" ]; then
+        rm -rf "${datadir:?}/$RESTORING"
         remove_replaced_data "$done"
         find "$done" -mindepth 1 -maxdepth 1 ! -name mysql -exec mv -t "$datadir" {} +
         sync --file-system "$datadir"

@@ -8,6 +8,8 @@ MB=$((1 << 20))
 # bin/carillon lets heap and buffers grow to 896 MB in a sidecar, and to 832 MB in an endpoint. The rest is for Java itself and the server.
 ENDPOINT_MB=1024
 NODE_BESIDE_BUFFER_POOL_MB=2560
+# Any node may have to run the archiver, the command that takes a base, and the server's backup tool.
+BACKUP_MB=1024
 
 # Prints the limits in bytes of this process's control group and of those above it, for both versions of control groups.
 print_memory_limits() {
@@ -42,5 +44,9 @@ check_node_memory() {
     local size pool_mb=128 # the default of both servers
     size=$(server_option innodb_buffer_pool_size)
     [[ ! ${size^^} =~ ^[0-9]{1,15}[KMGT]? ]] || pool_mb=$(numfmt --from=iec --to-unit=$MB "${BASH_REMATCH[0]}")
-    warn_of_memory_limit $((pool_mb + NODE_BESIDE_BUFFER_POOL_MB)) "a node with a buffer pool of $pool_mb MB"
+    if [[ $(server_option wsrep_provider_options) =~ carillon\.backup\ *=\ *[/s] ]]; then
+        warn_of_memory_limit $((pool_mb + NODE_BESIDE_BUFFER_POOL_MB + BACKUP_MB)) "a node with backups and a buffer pool of $pool_mb MB"
+    else
+        warn_of_memory_limit $((pool_mb + NODE_BESIDE_BUFFER_POOL_MB)) "a node with a buffer pool of $pool_mb MB"
+    fi
 }

@@ -34,7 +34,8 @@ prepare_volume() {
     elif [ ! -d "$datadir/mysql" ] && [[ -e $datadir/mysql.ibd || -e $datadir/ibdata1 ]]; then
         fail "$datadir has files of InnoDB, but no directory mysql. Restore that directory; or empty the volume, and the node takes a" \
             "snapshot"
-    elif ! has_data && [ ! -e "$datadir/carillon.state" ] && is_told_to_begin; then
+    elif has_unfinished_restore || { ! has_data && [ ! -e "$datadir/carillon.state" ] && is_told_to_begin; }; then
+        # The placeholder's server cannot start beside a restore, since InnoDB would take the restored tablespaces for its own.
         touch "$datadir/carillon.initialise"
         first_start
     elif [ ! -d "$datadir/mysql" ]; then
@@ -49,7 +50,7 @@ is_told_to_begin() {
 
 make_placeholder() {
     local new=$datadir/$ASIDE
-    [ ${#nodes[@]} -gt 0 ] || check_first_start_variables # a single node is sure to need them
+    [ ${#nodes[@]} -gt 0 ] || is_told_to_restore || check_first_start_variables # a single node is sure to need them
     say "The volume is empty: installing system tables, with which the server can look for its cluster"
     install_aside "$new" print_placeholder
     complete_first_start "$new"

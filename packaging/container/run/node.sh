@@ -42,14 +42,20 @@ start_server() {
 
 # Exits if the first data cannot be made. Nothing may test its status, or bash would ignore the failures within.
 first_start() {
-    touch "$MAKES_FIRST_DATA"
-    make_first_data &
+    if is_told_to_restore; then
+        echo "This node restores the cluster's data, and the other nodes wait for it. Its log shows the progress." >"$MAKES_FIRST_DATA"
+        restore_first_data &
+    else
+        echo "This node makes the first data of the cluster, and the other nodes wait for it." >"$MAKES_FIRST_DATA"
+        make_first_data &
+    fi
     local making=$!
     while is_running $making && [ -z "$is_stopping" ]; do
         pause 0.1
     done
     if [ -n "$is_stopping" ]; then
         kill -TERM $making 2>/dev/null || true
+        await $making || say "The first start is interrupted"
     elif await $making; then
         finish_first_start
     else
@@ -138,10 +144,12 @@ run_node() {
     become_mysql "$@"
     read_first_start_variables
     read_stop_wait
+    check_backup_variables
     configure_node "$@"
     check_node_memory
     finish_first_start
     check_mount
+    check_volume_for_restore
     follow_certificate
     # In the image this name is a link to the runtime directory.
     mkdir -p "$(readlink -m /var/lib/carillon)"

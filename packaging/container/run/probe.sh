@@ -20,9 +20,9 @@ ask() {
 
 probe() {
     local port=$NODE_HTTP_PORT status=0
-    if [ "$1" = ready ] && [ -e "$MAKES_FIRST_DATA" ]; then
-        echo "This node makes the first data of the cluster, and the other nodes wait for it."
-        return 1
+    if cat "$MAKES_FIRST_DATA" 2>/dev/null; then # a restore may take hours
+        [ "$1" = live ]
+        return
     fi
     [ -e "$RUNTIME/my.cnf" ] || port=$ENDPOINT_HTTP_PORT
     ask "$port" "/$1" || status=$?

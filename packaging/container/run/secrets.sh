@@ -11,6 +11,7 @@ make_secrets() {
     for name in root-password password http-token; do
         [ -s $name ] || random_word >$name
     done
+    [ -s backup-key ] || openssl rand -hex 32 >backup-key
     if [ ! -s tls.crt ]; then
         # The CA signs one certificate, for all nodes. Its key is not kept, so nobody can admit another node.
         openssl req -x509 "${key[@]}" -subj '/CN=Carillon CA' -keyout ca.key -out ca.crt 2>openssl.log &&

@@ -123,7 +123,7 @@ provider_options() {
         carillon.log.durability=disk "carillon.http=0.0.0.0:$NODE_HTTP_PORT" "carillon.http.token_file=$(http_token_file)")
     [ -z "$tls" ] || options+=(socket.ssl=yes "socket.ssl_cert=$tls/tls.crt" "socket.ssl_key=$tls/tls.key" "socket.ssl_ca=$tls/ca.crt")
     [ ${#nodes[@]} -gt 0 ] || options+=(gmcast.listen_addr=tcp://127.0.0.1:4567)
-    options+=("$(print_options_of_data)" "$(server_option wsrep_provider_options)" "${CARILLON_OPTIONS:-}")
+    options+=("$(print_options_of_data)" "$(print_backup_options)" "$(server_option wsrep_provider_options)" "${CARILLON_OPTIONS:-}")
     local IFS=';'
     echo "${options[*]}"
 }
