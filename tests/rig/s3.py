@@ -108,11 +108,11 @@ class Store(ThreadingHTTPServer):
     """The relay, which is all that clients know. `names`, `get`, `put` and `delete` reach the bucket's objects behind it."""
     request_queue_size = 64
 
-    def __init__(self, directory: Path, port: int, has_tls: bool) -> None:
-        super().__init__((HOST, port), RelayedRequest)
+    def __init__(self, directory: Path, host: str, port: int, has_tls: bool) -> None:
+        super().__init__((host, port), RelayedRequest)
         self.directory = directory
         self.ports = free_ports()
-        self.settings = {'endpoint': f'{"https" if has_tls else "http"}://{HOST}:{port}', 'region': 'us-east-1', 'access_key': ACCESS_KEY,
+        self.settings = {'endpoint': f'{"https" if has_tls else "http"}://{host}:{port}', 'region': 'us-east-1', 'access_key': ACCESS_KEY,
                          'secret_key': SECRET_KEY, 'path_style': 'yes'}
         self.requests: Counter[Fault] = Counter()
         self.rule: tuple[Callable[[], Fault], threading.Event] = lambda: Fault.NONE, threading.Event()
@@ -194,11 +194,11 @@ def start_seaweed(directory: Path, ports: dict[str, int]) -> subprocess.Popen[by
 
 
 @contextmanager
-def running_store(place: str | Path, port: int = PORT, has_tls: bool = False) -> Iterator[Store]:
-    """A store with the empty bucket BUCKET."""
+def running_store(place: str | Path, port: int = PORT, has_tls: bool = False, host: str = HOST) -> Iterator[Store]:
+    """A store with the empty bucket BUCKET. Only its relay listens at `host`, for clients in the test's own network."""
     directory = Path(place, 'store')
     directory.mkdir(parents=True)
-    with Store(directory, port, has_tls) as store, start_seaweed(directory, store.ports) as seaweed:
+    with Store(directory, host, port, has_tls) as store, start_seaweed(directory, store.ports) as seaweed:
         def answers() -> bool:
             require(seaweed.poll() is None, f'SeaweedFS has ended, see {directory}/weed.log')
             try:

@@ -41,7 +41,7 @@ options: ''
 # More variables for the nodes' containers.
 env: []
 
-# Beside the buffer pool, a limit on memory must allow 2.5Gi for the server, its sidecar and its endpoint.
+# Beside the buffer pool, a limit on memory must allow 2.5Gi for the server, its sidecar and its endpoint, and 1Gi for backups.
 resources:
   requests: {cpu: 250m, memory: 1Gi}
 
@@ -52,6 +52,30 @@ storage:
   className: ''
   # The data directory within each volume; empty for the volume's root. Set it to begin from an existing volume. It cannot change later.
   subPath: mysql
+
+# The cluster archives every commit, and takes bases. Their schedule belongs in options, as in carillon.backup.keep=P30D.
+backup:
+  # s3://BUCKET/PATH, or a directory such as /backups. Empty: no backup.
+  place: ''
+  # A Secret of your own. Its entry key encrypts the backup, and s3.conf has a bucket's endpoint and keys. Keep a copy of it elsewhere.
+  existingSecret: ''
+  # For a directory: a claim that all pods can write (ReadWriteMany). It is mounted at the place.
+  existingClaim: ''
+  # With false the Secret needs no entry key, and whoever can read the place can read the data.
+  encrypted: true
+
+# The cluster begins with the data of a backup. This has no effect unless all volumes are empty.
+restoreFrom:
+  place: ''
+  # A time with its zone, such as 2027-03-14T09:26:00Z, or the last seqno to restore. Both empty: the end of the archive.
+  until: ''
+  seqno: ''
+  # Needed if several branches in the place have that target. The log of the first pod then lists them.
+  branch: ''
+  # Empty: those of backup.
+  existingSecret: ''
+  existingClaim: ''
+  encrypted: true
 
 tls:
   # generated: the chart makes a CA and a certificate. secret: existingSecret has them. cert-manager: issuerRef issues them.

@@ -5,6 +5,7 @@ SPDX-License-Identifier: Apache-2.0
 {{- $name := include "carillon.name" . }}
 {{- $server := include "carillon.server" . }}
 {{- $expect := include "carillon.expect" . }}
+{{- $backupStorage := include "carillon.backupStorage" . | fromJson }}
 {{- /* An upgrade with --reuse-values from an earlier chart lacks these values. */}}
 {{- $stopWait := int (ternary .Values.stopWaitSeconds 300 (hasKey .Values "stopWaitSeconds")) }}
 {{- $subPath := dig "subPath" "mysql" .Values.storage }}
@@ -75,6 +76,10 @@ spec:
       containers:
         - name: node
           {{- include "carillon.container" . | nindent 10 }}
+          {{- if or (.Values.backup).place (.Values.restoreFrom).place }}
+          # An older image fails at this word. It would ignore the variables, and so archive nothing, or begin with empty data.
+          args: [node-with-backups]
+          {{- end }}
           resources: {{ toJson .Values.resources }}
           ports:
             - {name: server, containerPort: 3306}
@@ -99,6 +104,7 @@ spec:
             - {name: MARIADB_USER, value: {{ replace "$" "$$" . | quote }}}
             - {name: MARIADB_PASSWORD_FILE, value: /etc/carillon/secrets/password}
             {{- end }}
+            {{- include "carillon.backupEnv" . | trim | nindent 12 }}
             {{- range .Values.env }}
             - {{ toJson . }}
             {{- end }}
@@ -110,12 +116,18 @@ spec:
             {{- if .Values.initScriptsConfigMap }}
             - {name: scripts, mountPath: /docker-entrypoint-initdb.d, readOnly: true}
             {{- end }}
+            {{- range $backupStorage.mounts }}
+            - {{ toJson . }}
+            {{- end }}
       volumes:
         {{- include "carillon.volumes" . | nindent 8 }}
         - {name: secrets, secret: {secretName: {{ include "carillon.passwords" . | quote }}, defaultMode: 288}}
         - {name: config, configMap: {name: {{ $name }}}}
         {{- with .Values.initScriptsConfigMap }}
         - {name: scripts, configMap: {name: {{ quote . }}}}
+        {{- end }}
+        {{- range $backupStorage.volumes }}
+        - {{ toJson . }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:
