@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.backup.feed.FeedGapException;
+import io.carillon.backup.feed.FeedRecord;
 import io.carillon.backup.feed.RecordReader;
 import io.carillon.backup.repository.BaseFacts;
 import io.carillon.backup.repository.BaseManifest;
