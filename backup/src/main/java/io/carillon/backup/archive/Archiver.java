@@ -109,8 +109,10 @@ public final class Archiver {
                 if (order.isLogEncrypted() && repository.keyId().isEmpty()) {
                     throw new IOException("this node encrypts its log, and does not archive it in clear. Set carillon.backup.key_file");
                 }
+                final long storedBefore = order.stored(); // another archiver may store more while the place is listed
                 try (LogShipper shipper = LogShipper.open(repository, NodeLog.open(stateDirectory), System.nanoTime())) {
                     if (shipper != null) {
+                        noteShortfall(repository, shipper.endAtStart(), storedBefore);
                         ship(repository, shipper, () -> files.equals(modificationTimes(settings)));
                     } else if (isStalled()) {
                         error = "the log of this node has not reached the end of the archive in " + repository;
@@ -127,12 +129,6 @@ public final class Archiver {
 
     private void ship(final Repository repository, final LogShipper shipper, final BooleanSupplier hasSameKeys)
         throws IOException, InterruptedException {
-        if (shipper.endAtStart() < order.stored()) {
-            shortfallNs = System.nanoTime();
-            shortfall = "the cluster had archived up to seqno " + order.stored() + ", but this node found "
-                + (shipper.endAtStart() < 0 ? "nothing" : "only seqno " + shipper.endAtStart()) + " in " + repository
-                + ". Either objects were deleted, or the nodes do not share that place";
-        }
         LogShipper.Outcome outcome;
         do {
             outcome = shipper.ship(System.nanoTime());
@@ -147,6 +143,15 @@ public final class Archiver {
             }
         } while (hasSameKeys.getAsBoolean() && !endsWithin(outcome == LogShipper.Outcome.BUSY ? 0 : POLL_MS));
         shipper.flush(System.nanoTime());
+    }
+
+    private void noteShortfall(final Repository repository, final long found, final long expected) {
+        if (found < expected) {
+            shortfallNs = System.nanoTime();
+            shortfall = "the cluster had archived up to seqno " + expected + ", but this node found "
+                + (found < 0 ? "nothing" : "only seqno " + found) + " in " + repository
+                + ". Either objects were deleted, or the nodes do not share that place";
+        }
     }
 
     private static List<Long> modificationTimes(final BackupSettings settings) {

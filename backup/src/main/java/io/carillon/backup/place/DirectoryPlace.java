@@ -88,7 +88,7 @@ final class DirectoryPlace implements ObjectStore {
     }
 
     /** What root writes by a command, the archiver must be able to read and to expire. */
-    private void giveToOwner(final Path path) throws IOException {
+    private static void giveToOwner(final Path path) throws IOException {
         if (USER.equals("root")) {
             final PosixFileAttributes model = Files.readAttributes(parent(path), PosixFileAttributes.class);
             final PosixFileAttributeView file = Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);

@@ -157,7 +157,7 @@ public final class VerdictJournal {
     private void force() {
         isForceQueued.set(false);
         try {
-            for (final Path path : unforced) {
+            for (final Path path : Set.copyOf(unforced)) {
                 unforced.remove(path);
                 try (FileChannel file = storage.open(path, StandardOpenOption.WRITE)) {
                     storage.force(file, true);

@@ -111,6 +111,7 @@ public final class RestoreCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Parameters(paramLabel = "SERVER_OPTION", description = "After --: options for the restore's server, or its --defaults-file=PATH.")
+    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     private List<String> serverOptions = new ArrayList<>();
 
     @Override

@@ -3,7 +3,6 @@
 
 package io.carillon.sidecar.process;
 
-import io.carillon.group.message.Standing;
 import io.carillon.group.transport.EngineLoop;
 import io.carillon.replicator.archive.ArchiveDuty;
 import io.carillon.replicator.node.Node;
