@@ -52,13 +52,8 @@ public record ServerUser(String name) {
 
     /** A process that runs as this user. The kernel kills it when the thread that has started it ends, also by a kill of this process. */
     public ProcessBuilder command(final List<String> words) throws IOException {
-        return command(words, "KILL");
-    }
-
-    /** The same, but the kernel sends that signal. */
-    public ProcessBuilder command(final List<String> words, final String signal) throws IOException {
         final Path setpriv = Programs.find("setpriv").orElseThrow(() -> new IOException("setpriv was not found. Install util-linux"));
-        final List<String> all = new ArrayList<>(List.of(setpriv.toString(), "--pdeathsig", signal));
+        final List<String> all = new ArrayList<>(List.of(setpriv.toString(), "--pdeathsig", "KILL"));
         if (!isOwn()) {
             all.addAll(List.of("--reuid", name, "--regid", group(), "--init-groups"));
         }

@@ -41,6 +41,9 @@ public final class StepProgress {
 
     public synchronized void reach(final long done) {
         final long nowNs = System.nanoTime();
+        if (done >= total) {
+            total = 0; // what is reported after the end of a step is not about that step
+        }
         if (done <= 0 || done >= total || nowNs - shownNs < Duration.ofMillis(isTerminal ? 250 : 10_000).toNanos()) {
             return;
         }
