@@ -19,7 +19,7 @@ ACCOUNTS = 4
 SCHEMA = ('create database bank', 'create table bank.account (id int primary key, balance bigint)',
           f'insert into bank.account values {", ".join(f"({account}, 0)" for account in range(ACCOUNTS))}',
           'create table bank.deposit (id bigint primary key, amount int)')
-PAUSE_S = 0.2
+PAUSE_S = 0.5
 HOLD_MS = 10000
 
 

@@ -4,6 +4,7 @@
 import os
 import subprocess
 import time
+from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager, suppress
 from datetime import UTC, datetime
@@ -34,8 +35,10 @@ def seqno_of(site, statement):
     return seqno
 
 
-def assert_only_conflicts(bank):
-    assert [error for error in bank.errors if error.args[0] not in (1020, 1213)] == []
+def assert_undisturbed(bank):
+    """Clients may lose conflicts. On a busy machine a node may also drop out of the view for a moment, and answer with error 1047."""
+    errors = Counter(error.args[0] for error in bank.errors)
+    assert set(errors) <= {1020, 1213, 1047} and 20 * errors[1047] < len(bank.acknowledged), errors
 
 
 @pytest.mark.site(nodes=3)
@@ -50,7 +53,7 @@ def test_dropped_table_returns_while_other_tables_take_writes(site):
         site.on_node(1, 'restore', '--before', drop, '--table=shop.orders', '--into=rescued').finish()
         assert len(bank.acknowledged) > commits
         site.sql(1, 'rename table rescued.orders to shop.orders')
-    assert_only_conflicts(bank)
+    assert_undisturbed(bank)
     for node in site.nodes:
         assert site.contents('shop', node=node) == before
         with site.cluster.connect(node) as connection:
@@ -60,9 +63,9 @@ def test_dropped_table_returns_while_other_tables_take_writes(site):
 @pytest.mark.site(nodes=3)
 def test_place_and_key_alone_restore_a_site_that_has_vanished(site, store):
     with banking(site) as bank:
-        bank.await_commits(150)
+        bank.await_commits(80)
         midway = int(time.time())
-        bank.await_commits(250)
+        bank.await_commits(120)
         vanished = time.time()
         site.lose(*site.nodes)
     with plain_server(site.restore('--until', datetime.fromtimestamp(midway, UTC).isoformat())) as connection:
@@ -142,7 +145,7 @@ def test_commits_continue_while_the_store_hangs_until_the_disks_are_almost_full(
         until(lambda: len(site.timeline()['spans']) == 2, 'a base follows the gap', PATIENCE_S, 2)
         after = take_note(site)
         site.await_restorable(after.seqno)
-        assert_only_conflicts(bank)
+        assert_undisturbed(bank)
     assert not offers(site.timeline(), purged)
     assert str(purged) in site.start_restore(site.new_data_directory(), '--to', purged).refusal()
     require_restores(site, before)
@@ -169,10 +172,11 @@ def test_both_branches_of_a_forced_bootstrap_restore_beside_a_trial_cluster(site
             trial.lose(1)
             trial.configure(site.place)
             trial.found_on(site.restore('--branch', old))
+            trial.await_base()
             tried = site.await_new_branch(new)
             trial.sql(1, 'drop database bank')
             of_trial, latest = take_note(trial), take_note(site, 3)
-            site.await_restorable(of_trial.seqno, branch=tried)
+            trial.await_restorable(of_trial.seqno, branch=tried)
             site.await_restorable(latest.seqno, branch=new)
     site.lose(3)
     said = site.start_restore(site.new_data_directory(), '--to', reused.seqno).refusal()

@@ -28,7 +28,7 @@ from rig.server_kind import IS_MYSQL
 
 BASE = worker_port(24100)
 # The longest wait for anything. A busy machine needs minutes for a base.
-PATIENCE_S = 300
+PATIENCE_S = int(os.environ.get('RIG_PATIENCE', 300))
 # Bases and restores take the processors from the nodes, which must not suspect each other for that.
 PATIENT_NODES = 'carillon.sidecar_grace=PT30S;evs.suspect_timeout=PT20S'
 FRUGAL_MYSQL = {'innodb_log_writer_threads': 'OFF', 'innodb_sync_spin_loops': 0, 'loose_innodb_redo_log_capacity': '32M'}
@@ -316,13 +316,14 @@ class Site:
 
     def await_new_branch(self, former: str) -> str:
         """Waits until a branch has appeared after that one, and can be restored."""
-        until(lambda: self.timeline()['spans'] and self.branches[-1] != former, f'a branch follows {former}', PATIENCE_S, 2)
+        until(lambda: self.is_worth_listing() and self.timeline()['spans'] and self.branches[-1] != former, f'a branch follows {former}',
+              PATIENCE_S, 2)
         return self.branches[-1]
 
     def await_restorable(self, seqno: int | None = None, seconds: int = PATIENCE_S, branch: str = '') -> int:
         """Waits until `backup list` offers that seqno, or else the cluster's last one. Returns the seqno."""
         wanted = self.seqno() if seqno is None else seqno
-        until(lambda: (branch or self.is_worth_listing(wanted)) and offers(self.timeline(branch), wanted), f'{wanted} can be restored',
+        until(lambda: self.is_worth_listing(wanted) and offers(self.timeline(branch), wanted), f'{wanted} can be restored',
               seconds, 1)
         return wanted
 

@@ -74,7 +74,9 @@ def run(seed: int, actions: Sequence[str], tally: Counter[str]) -> str:
     directory = PLACE / f'{KIND}-{seed}'
     shutil.rmtree(directory, ignore_errors=True)
     server_directory(directory)
-    options = ['pc.wait_prim_timeout=PT5M', *([] if IS_MYSQL else ['carillon.local_tables=none', 'carillon.ddl.pass_after=PT0.002S'])]
+    options = ['pc.wait_prim_timeout=PT5M', 'carillon.scrub=no']  # some actions make nodes differ on purpose
+    if not IS_MYSQL:
+        options += ['carillon.local_tables=none', 'carillon.ddl.pass_after=PT0.002S']
     if seed % 2:
         options.append(f'carillon.log.key_file={write_key(directory / "log.key")}')
     try:

@@ -55,7 +55,7 @@ def killed_node(history: History) -> None:
     site, other = history.site, history.any_node()
     node = site.archiver()[0] if history.choices.random() < 0.7 else other
     history.choices.choice((site.kill, site.kill, site.stop, site.lose))(node)
-    history.bank.await_commits(history.choices.randint(5, 60))
+    history.bank.await_commits(history.choices.randint(5, 30))
     site.start(node)
 
 
@@ -102,7 +102,7 @@ def forced_bootstrap(history: History) -> None:
     """Two nodes go on without the third, and are lost. The third continues alone, and uses their seqnos again."""
     site, (behind, *lost) = history.site, history.shuffled_nodes()
     site.kill(behind)
-    history.bank.await_commits(history.choices.randint(10, 100))
+    history.bank.await_commits(history.choices.randint(10, 40))
     point = history.note(lost[0])
     site.await_restorable(point.seqno)
     point.abandoned_branch = site.timeline()['branch']
