@@ -21,7 +21,7 @@ final class CommandTreeTest {
     private static final Pattern SHELL_WORD = Pattern.compile("'[^']*'|\\S+");
     /** These ask no running node. */
     private static final Set<String> WITHOUT_NODE =
-        Set.of("carillon", "options", "self-test", "demo", "version", "help", "arbitrator", "run");
+        Set.of("carillon", "options", "self-test", "demo", "version", "help", "arbitrator", "run", "backup");
     private static final Set<String> SERVICES_OF_A_NODE = Set.of("sidecar", "endpoint", "address");
     private static final List<CommandHelp> COMMANDS = withSubcommands(new CommandHelp(CommandTree.whole().getCommandSpec())).toList();
 
