@@ -29,7 +29,6 @@ UNDONE = {
     'zero-as-id': ("create table t (h int invisible, id int primary key auto_increment); set sql_mode = 'NO_AUTO_VALUE_ON_ZERO'; "
                    'insert into t (h, id) values (5, 0)', DELETE, ''),
     'wide': (f'create table t ({"".join(f"c{i} int, " for i in range(300))} id int primary key); insert t (id) values (1)', DELETE, ''),
-    'child-older-than-parent': (f'{FAMILY}; set foreign_key_checks = 0; insert into c values (1, 9)', 'insert into t values (9, 9)', ''),
     'json-in-place': ('create table t (id int primary key, j json); insert into t values (1, \'{"a": "long text"}\')',
                       "update t set j = json_set(j, '$.a', 'b')", ''),
 } | ({

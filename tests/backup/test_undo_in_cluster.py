@@ -42,6 +42,18 @@ def test_user_finds_and_undoes_the_delete_of_100000_rows_but_only_once(site):
         assert [site.contents('shop', node=node) for node in site.nodes] == [whole, whole]
 
 
+@pytest.mark.full
+@pytest.mark.site(nodes=2, place=NO_PLACE)
+def test_child_that_is_older_than_its_parent_stays_on_all_nodes(site):
+    site.sql(1, 'create database shop', 'use shop', 'create table parent (id int primary key)',
+             'create table child (id int primary key, foreign key (id) references parent (id) on delete cascade)',
+             'set foreign_key_checks = 0', 'insert into child values (1)')
+    before = site.contents('shop')
+    site.sql(1, 'begin', 'insert into shop.parent values (1), (2)', 'insert into shop.child values (2)', 'commit')
+    site.on_node(1, 'undo', site.seqno(), '--yes').finish()
+    assert [site.contents('shop', node=node) for node in site.nodes] == [before, before]
+
+
 @pytest.mark.long
 @pytest.mark.site(place=NO_PLACE)
 def test_update_of_a_million_rows_is_undone(site):
@@ -59,6 +71,9 @@ def test_archive_has_what_the_log_of_a_new_node_lacks(site):
     whole = fill_orders(site, 1)
     site.sql(1, 'delete from shop.orders')
     seqno = site.await_restorable()
+    # A new node fetches the write sets of the last 16,384 seqnos.
+    site.sql(1, 'create database filler', 'create table filler.t (id int primary key)',
+             *(f'insert into filler.t values ({n})' for n in range(17_000)))
     shutil.rmtree(site.state(2))
     shutil.rmtree(site.home(2) / 'data')
     site.start(2)
@@ -72,7 +87,7 @@ def test_archive_has_what_the_log_of_a_new_node_lacks(site):
     assert site.contents('shop') == whole
 
     site.kill(*site.nodes)
-    assert 'shop.orders: 1000 deleted' in site.carillon('log', *site.place.arguments()).finish()
+    assert 'shop.orders: 1000 deleted' in site.carillon('log', '--table=shop.orders', *site.place.arguments()).finish()
 
 
 @pytest.mark.long

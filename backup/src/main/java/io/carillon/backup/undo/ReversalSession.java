@@ -23,7 +23,7 @@ final class ReversalSession {
     private static final int STATEMENT_BYTES = 512 << 10;
     /** More than a table map and the headers of a statement take. */
     private static final int FRAME_BYTES = 64 << 10;
-    /** With other values the server would fire triggers, overwrite or pass over rows, or convert values. */
+    /** With other values the server would fire triggers, overwrite or pass over rows, or not replicate them. */
     private static final Map<String, String> MARIADB_NEEDS =
         Map.of("slave_run_triggers_for_rbr", "NO", "slave_exec_mode", "STRICT", "slave_skip_errors", "OFF", "wsrep_on", "ON");
     private static final Map<String, String> MYSQL_NEEDS = Map.of("replica_skip_errors", "OFF", "sql_log_bin", "ON");
