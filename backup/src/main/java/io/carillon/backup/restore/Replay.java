@@ -85,7 +85,9 @@ final class Replay implements Closeable {
             if (record.isHead()) {
                 archive.pulse().beat();
             }
-            archive.progress().reach(cursor.bytesRead());
+            if (!archive.follows() && record.seqno() > start) {
+                archive.progress().reach(cursor.bytesRead());
+            }
             cursor.next();
             take(record);
         }
