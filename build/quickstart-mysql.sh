@@ -43,12 +43,12 @@ wsrep_cluster_address     = gcomm://$(group_members)
 gtid_mode                 = ON
 enforce_gtid_consistency  = ON
 
-# Ports for three nodes on one machine, and TLS between them.
+# Ports for three nodes on one machine, TLS between them, and the directory in which every commit is archived.
 wsrep_cluster_name        = quickstart
 wsrep_node_name           = n$1
 wsrep_node_address        = 127.0.0.1:$group
 wsrep_sst_receive_address = 127.0.0.1:$((group + 5))
-wsrep_provider_options    = "$options"
+wsrep_provider_options    = "$options$(backup_options)"
 END
 }
 
@@ -98,6 +98,7 @@ explain() {
     Watch      http://127.0.0.1:$(health_port 1)/ui                  (the live page; n2: port $(health_port 2), n3: port $(health_port 3))
     Look       $dir/dist/bin/carillon status
                ./quickstart --mysql status, and each node's $dir/n1/error.log, endpoint.log and my.cnf
+    Go back    $dir/dist/bin/carillon backup list (every commit is archived in $dir/backup; see also log and undo)
     Stop       ./quickstart --mysql stop       (./quickstart --mysql starts them again; ./quickstart --mysql wipe removes all of it)
 END
 }
