@@ -135,6 +135,18 @@ def test_memory_limit_below_the_need_is_warned_of(place):
         assert 'WARNING' not in container.refusal(f'MEMORY_LIMIT={enough}')
 
 
+@pytest.mark.root
+@pytest.mark.full
+def test_first_process_of_a_container_stops_while_it_reads_its_settings(place):
+    container = Container(place, 'mariadb')
+    (container.volume / 'mysql.ibd').touch()  # so that a lost signal ends in a refusal
+    tool = Path(place, 'my_print_defaults')
+    tool.write_text('#!/bin/sh\nkill -TERM 1\n', encoding='ascii')
+    tool.chmod(0o755)
+    container.path = f'{place}:{container.path}'
+    assert subprocess.run(['unshare', '--pid', '--fork', '--mount-proc', *container.command()], check=False, timeout=300).returncode == 143
+
+
 def test_secrets_are_private_and_made_once(tmp_path):
     def make():
         subprocess.run([f'{ROOT}/dist/bin/carillon', 'run', 'secrets', tmp_path], check=True)
