@@ -137,3 +137,10 @@ def test_encrypted_log_allows_no_base_in_clear(place):
     log_key = write_key(Path(place, 'log.key'))
     with running_site(place, new_place(place)._replace(key_file=None), options=f'carillon.log.key_file={log_key}') as site:
         assert 'Set carillon.backup.key_file' in site.on_node(1, 'backup', 'now').refusal()
+
+
+def test_base_says_at_once_why_its_place_cannot_be_written(place):
+    closed = new_place(place)
+    os.chmod(closed.address, 0o500)
+    with running_site(place, closed, 1) as site:
+        assert 'permission denied' in site.on_node(1, 'backup', 'now').refusal()

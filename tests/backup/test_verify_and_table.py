@@ -44,7 +44,8 @@ def test_verify_passes_a_good_backup_and_no_other(site):
 
 def test_table_returns_with_its_exact_values(site):
     site.await_restorable()
-    site.sql(1, 'create database shop', 'use shop', 'create table parents (id int primary key)', 'insert into parents values (1)',
+    site.sql(1, 'create database shop collate utf8mb4_bin', 'use shop', 'create table parents (id int primary key)',
+             'insert into parents values (1)',
              f"""create table {TABLE} (id int primary key auto_increment, parent int, f float, bits bit(9), kind enum('2', '1'),
                  latin varchar(9) charset latin1, big longblob, at timestamp(6) null, day date, doc json, twice int as (parent * 2) stored,
                  hidden int invisible, spot point, key (parent), check (parent > 0), foreign key (parent) references parents (id))""",
@@ -63,6 +64,7 @@ def test_table_returns_with_its_exact_values(site):
     assert '2,501 rows' in said and 'FOREIGN KEY (`parent`)' in said and 'trigger marks' in said
     assert site.sql(1, f'select {VALUES} from rescued.{TABLE} order by id') == expected
     assert len(site.sql(1, 'show tables from rescued')) == 1
+    assert site.sql(1, 'use rescued', 'select @@collation_database') == (('utf8mb4_bin',),)
 
     refusal = in_scratch(site, *arguments).refusal()
     assert 'never overwrites' in refusal and 'Unpacking' not in refusal

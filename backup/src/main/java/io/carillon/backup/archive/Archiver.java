@@ -196,7 +196,7 @@ public final class Archiver {
         final long stored = survey == BaseKeeper.Survey.NONE && keeperError.isEmpty() ? -1 : last.stored();
         return new ArchiveNews(last.history(), stored, last.archivedMs(), fromMs,
             untilMs, survey.baseMs(), verification == null ? 0 : verification.timeMs(), keeper.isTakingBase(),
-            error.isEmpty() && isStalled() ? order.settings().place() + " has not answered for " + STALL_S + " seconds" : error,
+            error.isEmpty() && isStalled() ? "the store has not answered for " + STALL_S + " seconds, or the node is overloaded" : error,
             keeperError.isEmpty() ? keeper.error() : keeperError, verification == null ? "" : verification.error(),
             isShort ? shortfall : survey.gap());
     }

@@ -66,6 +66,9 @@ public final class BaseTaker {
         final DataCopy copy =
             node.isMariaDb() ? new MariaDbCopy(node, otherWork, progress) : new MySqlCopy(node, log, lock, otherWork, progress);
         final FeedRecord.ViewChange view = view();
+        if (!repository.branches().contains(view.branch())) {
+            repository.requireWritable(); // otherwise the wait for the archiver would hide the cause
+        }
         await(ARCHIVE_PATIENCE, () -> repository.branches().contains(view.branch()) ? Optional.empty()
             : Optional.of(repository + " has no archive of this cluster"));
         final Timeline timeline = repository.timeline(view);

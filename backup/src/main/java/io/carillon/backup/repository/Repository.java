@@ -56,6 +56,13 @@ public final class Repository implements AutoCloseable {
         return envelope.keyId() == LogKey.NO_ID ? "" : LogKey.nameOf(envelope.keyId());
     }
 
+    /** Stores an object and removes it again, so that the exception says why that cannot be done. */
+    public void requireWritable() throws IOException {
+        final String name = "probe-" + UUID.randomUUID();
+        place.put(name, new byte[1]);
+        place.delete(name);
+    }
+
     /** The branches that have pieces. */
     public List<Branch> branches() throws IOException {
         final List<Branch> branches = new ArrayList<>();

@@ -124,6 +124,7 @@ public final class TableRescue {
                 TableStatement.parse(scratch.query("SHOW CREATE TABLE " + source.quoted()).getFirst().text("create table"));
             final List<String> notes = notes(scratch, about, definition);
             requireWritable(node);
+            createDatabase(scratch, node.session());
             progress.begin("Copying " + source + " to " + target, about.number("estimate"));
             return new Rescued(target, fill(scratch, node, createIncomplete(node.session(), definition), progress::reach), notes);
         } catch (final StepFailure failure) {
@@ -133,13 +134,19 @@ public final class TableRescue {
         }
     }
 
+    /** A database that was dropped returns with its character set, which its later tables inherit. */
+    private void createDatabase(final Server scratch, final Server live) throws StepFailure {
+        final String collation = scratch.query("SELECT default_collation_name AS name FROM information_schema.schemata WHERE schema_name = "
+            + Quoting.literal(source.database())).getFirst().text("name");
+        live.run("CREATE DATABASE IF NOT EXISTS " + Quoting.identifier(target.database()) + " COLLATE " + Quoting.identifier(collation));
+    }
+
     /** Drops what an interrupted copy of the same table has left. A copy that is still running fails by that, and cannot mix with this. */
     private TableName createIncomplete(final Server live, final TableStatement definition) throws StepFailure {
         final String prefix = "carillon_incomplete_"
             + HexFormat.of().toHexDigits(UUID.nameUUIDFromBytes(source.name().getBytes(StandardCharsets.UTF_8)).hashCode()) + "_";
         final TableName incomplete = new TableName(target.database(), prefix + HexFormat.of().toHexDigits(UUID.randomUUID().hashCode()));
         live.run("SET SESSION " + RowLiterals.SETTINGS);
-        live.run("CREATE DATABASE IF NOT EXISTS " + Quoting.identifier(target.database()));
         for (final ResultRow left : live.query("SELECT table_name FROM information_schema.tables WHERE table_schema = "
             + Quoting.literal(target.database()))) {
             if (left.text("table_name").matches(prefix + "[0-9a-f]{8}")) {

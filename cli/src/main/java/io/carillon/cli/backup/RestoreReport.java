@@ -17,8 +17,9 @@ final class RestoreReport {
     }
 
     static List<String> ofPlan(final RestoreResult plan) {
-        return List.of("All checks have passed, and nothing was changed.", "The restore would bring " + plan.dataDirectory() + " to "
-            + state(plan) + ", from the base " + plan.base() + " of " + plan.product() + ".");
+        return List.of("Nothing was changed. The key fits and no object is missing; 'carillon backup verify' also reads the objects.",
+            "The restore would bring " + plan.dataDirectory() + " to " + state(plan) + ", from the base " + plan.base() + " of "
+                + plan.product() + ".");
     }
 
     static List<String> of(final RestoreResult result, final Path configuredData) {

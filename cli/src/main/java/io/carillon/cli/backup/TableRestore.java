@@ -84,7 +84,8 @@ final class TableRestore {
                 .put("table", copy.table().name()).put("seqno", point.seqno()).put("base", point.base().id()).put("rows", copy.rows())
                 .putPOJO("notes", copy.notes()).toPrettyString());
         } else if (order.isDryRun) {
-            out.println("All checks have passed, and nothing was changed. The restore would make " + copy.table() + state + ".");
+            out.println("Nothing was changed. The restore would make " + copy.table() + state
+                + ". Only the restore itself finds out whether the table existed then.");
         } else {
             out.println("Restored " + copy.table() + state + ", with " + Units.count(copy.rows())
                 + (copy.rows() == 1 ? " row." : " rows."));
