@@ -29,7 +29,7 @@ final class LogShipper implements Closeable {
         IDLE,
         /** A piece was full, and more records wait. */
         BUSY,
-        /** The cluster has begun another branch, or the place has lost the last piece. */
+        /** The cluster has begun another branch. */
         OUTDATED
     }
 
@@ -78,11 +78,8 @@ final class LogShipper implements Closeable {
 
     /** Reads what the log has, and stores a piece if that is full or due. */
     Outcome ship(final long nowNs) throws IOException {
-        if (lastPiece != null && nowNs - recheckAtNs >= 0) {
-            recheckAtNs = nowNs + RECHECK_NS;
-            if (!timeline.has(lastPiece)) {
-                return Outcome.OUTDATED;
-            }
+        if (nowNs - recheckAtNs >= 0) {
+            requireLastPiece(nowNs);
         }
         for (FeedRecord record = reader.next(); record != null; record = reader.next()) {
             if (record instanceof FeedRecord.ViewChange view && view.seqno() > current.seqno() && !view.branch().equals(current.branch())) {
@@ -115,10 +112,19 @@ final class LogShipper implements Closeable {
     /** Stores what has been read. */
     void flush(final long nowNs) throws IOException {
         if (!writer.isEmpty()) {
+            requireLastPiece(nowNs);
             lastPiece = writer.store();
             stored = lastPiece.lastSeqno();
             archivedMs = lastPiece.timeMs() == 0 ? archivedMs : lastPiece.timeMs();
             storeAtNs = nowNs + PIECE_NS;
+        }
+    }
+
+    /** A new piece in an emptied place would hide the loss from the next shipper, which reports it and stores the log again. */
+    private void requireLastPiece(final long nowNs) throws IOException {
+        recheckAtNs = nowNs + RECHECK_NS;
+        if (lastPiece != null && !timeline.has(lastPiece)) {
+            throw new IOException("the piece " + lastPiece.name() + " has vanished from the place");
         }
     }
 

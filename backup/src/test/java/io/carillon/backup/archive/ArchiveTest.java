@@ -179,7 +179,11 @@ class ArchiveTest {
         final LogShipper shipper = LogShipper.open(repository, log, 0);
         shipper.ship(0);
         place.objects.clear();
-        assertEquals(LogShipper.Outcome.OUTDATED, shipper.ship(LATER_NS));
+        assertThrows(IOException.class, () -> shipper.ship(LATER_NS));
+        log.write(1);
+        shipper.ship(LATER_NS);
+        assertThrows(IOException.class, () -> shipper.flush(LATER_NS));
+        assertEquals(List.of(), place.names(""));
     }
 
     @Test
