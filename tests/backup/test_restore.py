@@ -6,7 +6,6 @@ import shutil
 import signal
 import subprocess
 import time
-from contextlib import nullcontext
 from types import SimpleNamespace
 
 import pymysql
@@ -169,7 +168,7 @@ def test_only_finished_data_founds_a_cluster_beside_the_former_state(history):
         await_line(restore, 'Applying')
         restore.process.terminate()
         restore.wait()
-    with nullcontext() if IS_MYSQL else pytest.raises(Failure):  # only the start of MariaDB waits for the node
+    with pytest.raises(Failure):
         site.start(1, bootstrap=True)
     until(lambda: 'unfinished restore' in site.cluster.log_since(1, 0) and not site.pid(1), 'the node has refused to start', PATIENCE_S)
     assert 'Beginning again' not in site.start_restore(data, '--to', history.within.seqno).finish()
