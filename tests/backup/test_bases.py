@@ -144,3 +144,9 @@ def test_base_says_at_once_why_its_place_cannot_be_written(place):
     os.chmod(closed.address, 0o500)
     with running_site(place, closed, 1) as site:
         assert 'permission denied' in site.on_node(1, 'backup', 'now').refusal()
+
+
+def test_status_reports_bases_whose_key_was_overwritten(site):
+    site.await_restorable()
+    write_key(site.directory / 'other.key').replace(site.place.key_file)
+    until(lambda: 'Add that key to the key file' in site.on_node(1, 'status', '--json').finish(), 'the status names the key', PATIENCE_S, 2)

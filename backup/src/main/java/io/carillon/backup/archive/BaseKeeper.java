@@ -15,6 +15,7 @@ import io.carillon.sidecar.backup.ArchiveOrder;
 import io.carillon.sidecar.backup.BackupSettings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,8 @@ final class BaseKeeper {
     private @Nullable Timeline timeline;
     private List<BaseManifest> manifests = List.of();
     private List<BaseManifest> complete = List.of();
+    /** Why a base cannot be restored any more, as after its key was overwritten. */
+    private String lostBase = "";
     private long surveyAtNs = System.nanoTime();
     private long wholeSurveyAtNs;
     private long mayTakeAtNs = System.nanoTime();
@@ -114,7 +117,9 @@ final class BaseKeeper {
         timeline = null;
         final Timeline whole = repository.timeline(view);
         manifests = whole.bases();
-        complete = whole.completeBases(_ -> { });
+        final List<String> problems = new ArrayList<>();
+        complete = whole.completeBases(problems::add);
+        lostBase = problems.isEmpty() ? "" : problems.getLast();
         wholeSurveyAtNs = System.nanoTime() + WHOLE_SURVEY_NS;
         timeline = whole;
         return whole;
@@ -125,7 +130,7 @@ final class BaseKeeper {
         final List<Span> spans = known.spans(complete);
         final List<BaseManifest> current = complete.stream().filter(base -> !chains.isEmpty() && chains.getLast().serves(base)).toList();
         // The report outlasts the base that follows a gap at once, so that somebody sees it. Later only the list of backups shows the gap.
-        final String gap = chains.size() < 2 || current.size() > 1 ? "" : "it has a gap between seqno "
+        final String gap = chains.size() < 2 || current.size() > 1 ? lostBase : "it has a gap between seqno "
             + chains.get(chains.size() - 2).lastSeqno() + " and seqno " + chains.getLast().firstSeqno();
         return new Survey(spans.isEmpty() ? null : spans.getLast(), current.isEmpty() ? null : current.getLast(),
             complete.isEmpty() ? 0 : complete.getLast().finishedMs(), known.verification(), gap);

@@ -66,8 +66,8 @@ public record RestorePoint(Timeline timeline, BaseManifest base, long seqno, lon
         }
         final List<Timeline> having = states.values().stream().map(Choice::timeline).distinct().toList();
         if (having.isEmpty()) {
-            throw new IOException(target + " is not in the archive in " + repository + ". Choose a target within the following bounds, "
-                + "or none to restore everything." + offers(timelines));
+            throw new IOException(target + " is not in the archive of the following branches in " + repository
+                + ". Choose a target within their bounds, or none to restore everything." + offers(timelines));
         }
         if (having.size() > 1) {
             throw new IOException("several branches in " + repository + " have " + target + ". Choose one with --branch." + offers(having));
