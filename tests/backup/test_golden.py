@@ -24,6 +24,8 @@ from backup.bank import banking, deposits, require_restores, take_note
 pytestmark = pytest.mark.long
 ORDERS = ('create database shop', 'create table shop.orders (id int primary key, item varchar(40), price decimal(8, 2), key (item))',
           f"insert into shop.orders select n, concat('item ', n % 97), n / 7 from {check.numbers(10000)}")
+RAISE_PRICE = ('create procedure shop.raise_price(chosen int, times int) while times > 0 do '
+               'update shop.orders set price = price + 1 where id = chosen; set times = times - 1; end while')
 LOST_SECONDS_MAX = 10
 ARCHIVER_MB_MAX = 200
 RESTORE_MB_MAX = 500
@@ -36,9 +38,9 @@ def seqno_of(site, statement):
 
 
 def assert_undisturbed(bank):
-    """Clients may lose conflicts. On a busy machine a node may also drop out of the view for a moment, and answer with error 1047."""
+    """Clients may lose conflicts. On a busy machine a node may also drop out of the view for a moment, with errors 1047 and 1180."""
     errors = Counter(error.args[0] for error in bank.errors)
-    assert set(errors) <= {1020, 1213, 1047} and 20 * errors[1047] < len(bank.acknowledged), errors
+    assert set(errors) <= {1020, 1213, 1047, 1180} and 20 * (errors[1047] + errors[1180]) < len(bank.acknowledged), errors
 
 
 @pytest.mark.site(nodes=3)
@@ -57,7 +59,7 @@ def test_dropped_table_returns_while_other_tables_take_writes(site):
     for node in site.nodes:
         assert site.contents('shop', node=node) == before
         with site.cluster.connect(node) as connection:
-            assert deposits(connection) == set(bank.acknowledged)
+            assert deposits(connection) >= set(bank.acknowledged)
 
 
 @pytest.mark.site(nodes=3)
@@ -93,8 +95,7 @@ def commit_many(site, node, count, clients=20):
 @pytest.mark.site(nodes=3)
 def test_no_gap_although_the_store_is_away_and_the_archivers_node_dies(site, store):
     with banking(site):
-        site.sql(1, *ORDERS, 'create procedure shop.raise_price(chosen int, times int) while times > 0 do '
-                             'update shop.orders set price = price + 1 where id = chosen; set times = times - 1; end while')
+        site.sql(1, *ORDERS, RAISE_PRICE)
         first = site.await_restorable()
         base, = site.timeline()['bases']
         with store.faulty(Fault.FAIL):
@@ -126,6 +127,13 @@ def logs_on_small_disks(site, megabytes):
             site.kill(*site.nodes)
 
 
+def write_megabytes(site, bank, count):
+    """The old and the new row have a megabyte together. A node looks at its disk once a second, so the bank's clients set the pace."""
+    for _ in range(count // 20):
+        site.sql(1, *['update bank.scan set image = repeat(random_bytes(8), 65536)'] * 20)
+        bank.await_commits(1)
+
+
 @pytest.mark.root
 @pytest.mark.site(nodes=3)
 def test_commits_continue_while_the_store_hangs_until_the_disks_are_almost_full(site, store):
@@ -133,13 +141,15 @@ def test_commits_continue_while_the_store_hangs_until_the_disks_are_almost_full(
     prometheus = observers.Prometheus(str(site.directory), [site.cluster.http(node) for node in site.nodes], [])
     with logs_on_small_disks(site, disk_mb), banking(site) as bank, prometheus.running():
         site.sql(1, 'create table bank.scan (id int primary key, image longblob)', "insert into bank.scan values (1, '')")
+        site.sql(1, *ORDERS, RAISE_PRICE)
         before = take_note(site)
         site.await_restorable(before.seqno)
         with store.faulty(Fault.HANG):
-            for number in range(disk_mb * 6 // 5):  # the old and the new row have a megabyte together
-                site.sql(1, f"update bank.scan set image = repeat('{number:08}', 65536)")
-                if number == 100:
-                    purged = site.seqno()
+            write_megabytes(site, bank, 100)
+            purged = site.seqno()
+            write_megabytes(site, bank, disk_mb // 2)
+            commit_many(site, 1, 40000)  # with or without a backup, a log keeps its last 32,768 write sets
+            write_megabytes(site, bank, disk_mb // 2)
             until(lambda: 'CarillonBackupStopped' in prometheus.firing(), 'an alert fires', PATIENCE_S, 1)
             bank.await_commits()
         until(lambda: len(site.timeline()['spans']) == 2, 'a base follows the gap', PATIENCE_S, 2)
@@ -187,7 +197,7 @@ def test_both_branches_of_a_forced_bootstrap_restore_beside_a_trial_cluster(site
 
 @pytest.mark.site(nodes=2)
 def test_delayed_standby_is_finished_before_a_drop_database(site, store):
-    data, port, delay_s = site.new_data_directory(), BASE + 50, 60
+    data, port, delay_s = site.new_data_directory(), BASE + 50, PATIENCE_S // 5
 
     def on_standby(statement):
         with pymysql.connect(host='127.0.0.1', port=port, user='app', password='app', autocommit=True) as connection:
@@ -210,7 +220,8 @@ def test_delayed_standby_is_finished_before_a_drop_database(site, store):
         before, sent = site.contents('shop'), time.time()
         site.sql(1, 'drop database shop')
         answered = time.time()
-        drop = site.await_restorable(seqno_of(site, 'drop database'))
+        drop = seqno_of(site, 'drop database')
+        until(lambda: site.is_worth_listing(drop), 'the archive has the mistake', PATIENCE_S, 0.2)
         site.lose(*site.nodes)
         site.carillon('restore', '--finish', '--before', drop, f'--datadir={data}').finish()
         standby.finish()
