@@ -65,7 +65,7 @@ final class CommandTreeTest {
                 assertTrue(options.containsAll(Set.of("--dir", "--state")), command.pageName());
                 assertTrue(options.contains("--socket") || SERVICES_OF_A_NODE.contains(name), command.pageName());
             }
-            assertEquals(Set.of("check", "repair", "alter", "doctor").contains(name),
+            assertEquals(Set.of("check", "repair", "alter", "doctor", "undo").contains(name),
                 options.containsAll(Set.of("--defaults-file", "--user", "--ask-password", "--ssl-ca", "--ssl-mode")), command.pageName());
         }
     }
