@@ -296,7 +296,8 @@ def test_old_server_follows_any_node_without_its_own_transactions(move):
     with Load(move.source, 'back') as load:
         load.await_commits()
     move.require_equal('back')
-    for node in move.group.nodes:
+    active = move.replicating()
+    for node in sorted(move.group.nodes, key=lambda each: each == active):  # a node that is taking over refuses the reset
         move.group.sql(node, 'stop replica', 'reset replica all')
     until(lambda: roles(move) == ['Off'] * 3, 'no node replicates')
     assert move.group.status(1, 'wsrep_replica_state') == 'Off'
