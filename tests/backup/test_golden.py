@@ -38,9 +38,9 @@ def seqno_of(site, statement):
 
 
 def assert_undisturbed(bank):
-    """Clients may lose conflicts. On a busy machine a node may also drop out of the view for a moment, with errors 1047 and 1180."""
+    """Clients may lose conflicts, and get no other error."""
     errors = Counter(error.args[0] for error in bank.errors)
-    assert set(errors) <= {1020, 1213, 1047, 1180} and 20 * (errors[1047] + errors[1180]) < len(bank.acknowledged), errors
+    assert set(errors) <= {1020, 1213}, errors
 
 
 @pytest.mark.site(nodes=3)
