@@ -28,7 +28,7 @@ RAISE_PRICE = ('create procedure shop.raise_price(chosen int, times int) while t
                'update shop.orders set price = price + 1 where id = chosen; set times = times - 1; end while')
 LOST_SECONDS_MAX = 10
 ARCHIVER_MB_MAX = 200
-RESTORE_MB_MAX = 500
+RESTORE_MB_MAX = 400
 
 
 def seqno_of(site, statement):
