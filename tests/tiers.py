@@ -14,7 +14,7 @@ NEEDS_ROOT = 'it needs root'
 
 
 def is_chosen(item):
-    if IS_MYSQL and item.get_closest_marker('mariadb'):
+    if item.get_closest_marker('mariadb' if IS_MYSQL else 'needs_mysql'):
         return False
     mark = next(filter(item.get_closest_marker, ('long', 'full')), 'default')
     return 'VERIFY_TIER' not in os.environ or mark in RUNS[os.environ['VERIFY_TIER']]

@@ -22,7 +22,7 @@ BUGS = {
                                   'orphaned_streaming', r'carillon restore .* (exits|still runs)|rows of shop\.item'),
     'archiver-awaits-no-vote': Bug((('replicator/src/main/java/io/carillon/replicator/ReadableLog.java',
                                      'Math.min(committedByMost(), node.ballot.firstOpenSeqno() - 1)', 'journal.lastSeqno()'),),
-                                   'skipped_write_set', r'rows of shop\.item: 101 rows', 'mysql'),
+                                   'skipped_write_set', r'skipped the write set at seqno \d+ after it was archived', 'mysql'),
     'names-have-no-branch': Bug(((f'{BACKUP}/feed/FeedRecord.java', 'forks = List.copyOf(forks);', 'forks = List.of();'),),
                                 'forced_bootstrap', r'rows of bank\.'),
     'restore-ignores-failed-ddl': Bug(((f'{BACKUP}/restore/ServerLaunch.java', 'ignore-apply-errors=2', 'ignore-apply-errors=7'),),

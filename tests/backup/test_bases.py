@@ -47,7 +47,7 @@ def inserting(site):
 
 
 @pytest.mark.parametrize('_', [pytest.param('batches', marks=pytest.mark.site(nodes=2)), pytest.param(
-    'binary log', marks=[pytest.mark.site(log_bin='bin', log_slave_updates='ON'), pytest.mark.skipif(IS_MYSQL, reason='always on')])])
+    'binary log', marks=[pytest.mark.site(log_bin='bin', log_slave_updates='ON'), pytest.mark.mariadb])])
 def test_base_under_load_has_its_exact_position(site, _):
     site.sql(1, 'create database shop', 'create table shop.t (id int primary key auto_increment, writer int)')
     empty_at = site.await_restorable()
@@ -107,7 +107,7 @@ def test_base_waits_for_carillon_alter(archiving):
     lease(7, 0, 0)
 
 
-@pytest.mark.skipif(IS_MYSQL, reason='a clone cannot have such tables')
+@pytest.mark.mariadb  # a clone cannot have such tables
 def test_table_outside_of_the_data_directory_is_restored_within_it(archiving):
     outside = server_directory(archiving.directory / 'outside')
     archiving.sql(1, 'create database far', f"create table far.t (id int primary key) data directory = '{outside}'",
@@ -119,7 +119,7 @@ def test_table_outside_of_the_data_directory_is_restored_within_it(archiving):
     assert restored_contents(data, 'far')['rows of far.t'] == archiving.contents('far')['rows of far.t']
 
 
-@pytest.mark.skipif(IS_MYSQL, reason="the key plugin is MariaDB's")
+@pytest.mark.mariadb  # the key plugin is MariaDB's
 def test_encrypted_tables_are_restored_with_their_key_file(place):
     keys = Path(place, 'table.keys')
     keys.write_text(f'1;{"5a" * 32}\n', encoding='ascii')

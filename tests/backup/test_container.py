@@ -15,7 +15,7 @@ from deployment.image_like import Container
 from rig import until
 from rig.host import give_to_server
 
-pytestmark = pytest.mark.root
+pytestmark = [pytest.mark.root, pytest.mark.mariadb]
 NEW_PASSWORD = 'it\'s "$HOME" \\ `id` ; ä'
 
 

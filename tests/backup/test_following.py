@@ -107,7 +107,7 @@ def test_failed_write_set_stops_the_restore_until_it_is_skipped(shop):
         assert rows(server, 'select count(*) from shop.t')[0][0] == 2
 
 
-@pytest.mark.skipif(IS_MYSQL, reason='MySQL replicates only DDL that has succeeded')
+@pytest.mark.mariadb  # MySQL replicates only DDL that has succeeded
 def test_ddl_that_ends_differently_needs_a_decision(shop):
     shop.sql(1, UNREPLICATED, 'create table shop.local (id int primary key)')
     shop.sql(1, 'alter table shop.local add n int')
@@ -125,7 +125,7 @@ def test_ddl_that_ends_differently_needs_a_decision(shop):
         assert len(rows(server, 'show tables from shop')) == 1
 
 
-@pytest.mark.skipif(IS_MYSQL, reason='DDL of MySQL commits together with its position')
+@pytest.mark.mariadb  # DDL of MySQL commits together with its position
 def test_kill_within_ddl_begins_again(shop):
     data = shop.new_data_directory()
     with shop.start_restore(data, '--follow') as standby:

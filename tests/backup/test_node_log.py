@@ -82,7 +82,7 @@ def test_failed_ddl_and_unreplicated_changes_are_noted(site):
         ('notes', "ALTER TABLE `notes`.`t` ADD INDEX `by;v` (v), COMMENT='für=alle', ROW_FORMAT=compact")]
 
 
-@pytest.mark.skipif(not IS_MYSQL, reason='only MySQL skips write sets')
+@pytest.mark.needs_mysql  # only MySQL skips write sets
 def test_a_write_set_that_the_majority_skips_is_read_as_lost(site):
     """This test comes last, because n1 leaves."""
     site.sql(1, 'create database skips', 'create table skips.t (id int primary key)')

@@ -42,6 +42,7 @@ def await_rows(machine, *rows):
 
 
 @pytest.mark.long
+@pytest.mark.mariadb
 def test_standby_service_takes_over_and_both_kinds_of_sidecar_back_up(machines):
     machine = machines()
     shutil.copy(package(), machine.path('/root'))

@@ -70,7 +70,7 @@ def test_table_returns_with_its_exact_values(site):
     assert 'never overwrites' in refusal and 'Unpacking' not in refusal
 
 
-@pytest.mark.skipif(IS_MYSQL, reason="the limit that stops the copy is MariaDB's")
+@pytest.mark.mariadb  # the limit that stops the copy is MariaDB's
 def test_stopped_copy_does_not_look_complete(site):
     site.await_restorable()
     site.sql(1, 'create database shop', 'use shop', 'create table t (id int primary key, big longblob)',

@@ -37,11 +37,14 @@ def retention(history: History) -> None:
     """The cluster takes a base by itself, and then removes old ones."""
     def bases() -> set[str]:
         return {each['id'] for each in history.site.timeline()['bases']}
+    history.site.await_base()
+    base(history)  # two bases always stay
     former = bases()
     history.keep_s = KEEP_S
     set_everywhere(history, f'carillon.backup.keep={KEEP_S}s', f'carillon.backup.every={KEEP_S}s')
     until(lambda: bases() - former, 'the cluster takes the base that is due', 3 * PATIENCE_S, 5)
-    history.last(5, 10)
+    if not any(point.abandoned_branch for point in history.points):  # an abandoned branch keeps the bases that it shares
+        until(lambda: former - bases(), 'a base expires', 3 * PATIENCE_S, 5)
     set_everywhere(history, 'carillon.backup.every=1d')
     history.tally['expired bases'] += len(former - bases())
 
@@ -119,8 +122,9 @@ def forced_bootstrap(history: History) -> None:
 def moved_clock(history: History) -> None:
     """For a while, on the archiver's node. S3 refuses the requests of a clock that is wrong by 15 minutes."""
     state = history.site.state(history.site.archiver()[0])
-    history.clock_moved_at = time.time()
-    move_clock(state, history.choices.choice((-600, -20, 20, CLOCK_AHEAD_S)))
+    step_s = history.choices.choice((-600, -20, 20, CLOCK_AHEAD_S))
+    history.clock_moved_at, history.clock_behind_s = time.time(), max(0, -step_s)
+    move_clock(state, step_s)
     history.last(3, 12)
     move_clock(state, 0)
 

@@ -50,6 +50,7 @@ class History:
         self.keep_s = float('inf')
         # Clocks have been right until this time.
         self.clock_moved_at = float('inf')
+        self.clock_behind_s = 0
         # The seqnos before and after DDL that needs an unreplicated table, and so must fail in a restore.
         self.unrepeatable: tuple[int, int] | None = None
 

@@ -117,8 +117,8 @@ class Judge:
     def require_nothing_later_than_a_time(self) -> None:
         span, = self.timeline['spans']
         first, last = (datetime.fromisoformat(span[end]).timestamp() for end in ('from', 'to'))
-        # A slow clock gives later commits the time of the last mark before it was moved.
-        last = min(last, self.history.clock_moved_at - 60, self.history.points[-1].time)
+        # A slow clock gives later commits the time of the last mark before it was moved, or makes the times that it repeats ambiguous.
+        last = min(last, self.history.clock_moved_at - 60 - self.history.clock_behind_s, self.history.points[-1].time)
         if first + 1 < last and not self.history.unrepeatable:
             moment = int(self.choices.uniform(first + 1, last))
             text = datetime.fromtimestamp(moment, UTC).isoformat()
