@@ -175,10 +175,9 @@ class UndoCases:
         node, streams = self.dice.choice(self.site.nodes), self.dice.random() < 0.15 and not IS_MYSQL
         try:
             self.run(node, *['SET wsrep_trx_fragment_size = 1'] * streams, 'BEGIN')
-            for number in range(self.dice.randint(1, 3)):
+            for _ in range(self.dice.randint(1, 3)):
                 text = self.statement(self.dice.choice(self.family))
-                # A later savepoint of a streaming transaction can make the nodes differ by itself (docs/guard.md).
-                is_taken_back = self.dice.random() < 0.1 and (not streams or (number == 0 and self.family in RARE_FAMILIES))
+                is_taken_back = self.dice.random() < 0.1 and (not streams or self.family in RARE_FAMILIES)
                 self.run(node, *(['SAVEPOINT s', text, 'ROLLBACK TO s'] if is_taken_back else [text]))
             self.run(node, 'COMMIT')
         except pymysql.Error as error:

@@ -19,10 +19,13 @@ SCHEMA = (
     ' rollback to own; end',
     'create procedure goes_on() begin declare continue handler for sqlexception do 0;'
     " replace into item (name) values ('b'), ('p'), ('much too long'); update account set n = n + 5; end",
+    "create procedure takes_back() begin start transaction; select count(*) into @n from account; savepoint one;"
+    " insert into item (name) values ('x'); rollback to one; update account set n = 0; commit; end",
 )
 FIRST_ROWS = ('delete from item', 'delete from account', 'delete from notes', "insert into item values (1, 'a', 1), (2, 'b', 2)",
               'insert into account values (1, 10), (2, 20)')
 READ, INSERT, UPDATE = 'select * from account', "insert into item (name) values ('x')", 'update account set n = n + 1 where id = 2'
+STREAM = 'set wsrep_trx_fragment_size = 1'
 SAVEPOINT_IN_TRIGGER = 'insert into notes values (1)'
 # Each of these has written row events to the cache when it fails: those of another type than its last one, or more than 8 KB.
 FAILURES = {
@@ -34,6 +37,7 @@ CASES = {
     **{f'failed {name}': ('begin', failure, UPDATE, 'commit') for name, failure in FAILURES.items()},
     **{f'failed {name} at the end': ('begin', UPDATE, failure, 'commit') for name, failure in FAILURES.items()},
     'savepoint after a read': ('begin', READ, 'savepoint one', INSERT, 'rollback to one', UPDATE, 'commit'),
+    'savepoint between fragments': (STREAM, 'begin', UPDATE, 'savepoint one', INSERT, 'rollback to one', 'commit'),
     'savepoint twice': ('set autocommit = 0', READ, 'savepoint one', *(INSERT, 'rollback to one') * 2, UPDATE, 'commit'),
 }
 STATEMENTS = (READ, INSERT, UPDATE, *FAILURES.values(), 'begin', 'commit', 'rollback', 'set autocommit = 0', 'call goes_on()',
@@ -75,6 +79,26 @@ def test_other_node_gets_only_what_was_committed(nodes, name):
 def test_savepoint_within_the_first_statement_of_a_connection(nodes):
     contents, errors = contents_after(nodes, [SAVEPOINT_IN_TRIGGER])
     assert (contents, errors) == ([[((1, 'a', 1), (2, 'b', 2)), ((1, 10), (2, 20)), ((1,),)]] * 2, [])
+
+
+@pytest.mark.parametrize('statements', [
+    (STREAM, 'begin', READ, 'savepoint one', INSERT, 'rollback to one', 'commit'),
+    (STREAM, 'begin', 'delete from notes', 'savepoint one', INSERT, 'rollback to one', UPDATE, 'commit'),
+    ('begin', READ, 'savepoint one', STREAM, INSERT, 'rollback to one', 'commit'), (STREAM, 'call takes_back()')])
+def test_fragments_after_a_savepoint_that_other_nodes_lack_do_not_commit(nodes, statements):
+    assert contents_after(nodes, statements) == ([[((1, 'a', 1), (2, 'b', 2)), ((1, 10), (2, 20)), ()]] * 2, [1213])
+
+
+@pytest.mark.full
+@pytest.mark.parametrize('unit', ['bytes', 'rows', 'statements'])
+def test_nodes_are_equal_after_generated_savepoints_between_fragments(nodes, unit):
+    for seed in range(PROGRAMS // 4):
+        chance = random.Random(seed)
+        statements = [f"set wsrep_trx_fragment_unit = '{unit}'", STREAM, 'begin']
+        for step in ('savepoint one', 'savepoint two', f'rollback to {chance.choice(("one", "two"))}', 'commit'):
+            statements += [*chance.choices((READ, INSERT, UPDATE, 'delete from notes'), k=chance.randint(0, 2)), step]
+        (first, second), _ = contents_after(nodes, statements)
+        assert first == second, f'seed {seed}: {statements}'
 
 
 @pytest.mark.full

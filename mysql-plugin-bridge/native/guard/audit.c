@@ -119,6 +119,21 @@ static bool is_engines_commit_error(const struct general_event *event) {
     return event->error == ER_ERROR_DURING_COMMIT && memmem(event->command, event->command_length, "COMMIT", strlen("COMMIT"));
 }
 
+// A rollback to a savepoint from before the first row empties the cache, and adds no event that would undo the fragments on other nodes.
+static bool has_undone_fragments_silently(const struct guard_host *host, void *session) {
+    if (!mariadb.has_sent_fragments(session) || mariadb.has_cached_rows(session)) {
+        return false;
+    }
+    provider_log(host->provider, WSREP_LOG_WARN, "A streaming transaction is aborted: it has rolled back to a savepoint from before its "
+                 "first write, which the other nodes do not have. Use ROLLBACK, or no wsrep_trx_fragment_size");
+    return true;
+}
+
+static bool would_commit_undone_rows(const struct guard_host *host, void *session, int error) {
+    return error ? host->keeps_undone_rows(host->provider, mariadb.transaction(session), mariadb.query_id(session), has_engine_rolled_back)
+                 : has_undone_fragments_silently(host, session);
+}
+
 static void on_general(const struct guard_host *host, void *session, const struct general_event *event) {
     if (announces(event, "Query") && mariadb.is_local(session)) {
         if (client_statement_begin(host->provider, session)) {
@@ -132,8 +147,7 @@ static void on_general(const struct guard_host *host, void *session, const struc
     } else if (event->kind == GENERAL_ERROR) {
         has_engine_rolled_back |= is_engines_commit_error(event);
     } else if (event->kind == GENERAL_STATUS) {
-        if (event->error && mariadb.is_local(session) &&
-            host->keeps_undone_rows(host->provider, mariadb.transaction(session), mariadb.query_id(session), has_engine_rolled_back)) {
+        if (mariadb.is_local(session) && would_commit_undone_rows(host, session, event->error)) {
             mariadb.abort_transaction(session); // the client's next statement gets error 1213, as after a conflict
         }
         has_engine_rolled_back = false;

@@ -40,6 +40,8 @@ static const struct {
     {&mariadb.is_applier, SYMBOL_WSREP_THD_IS_APPLYING},
     {&mariadb.is_isolated, SYMBOL_WSREP_THD_IS_TOI},
     {&mariadb.transaction, SYMBOL_WSREP_THD_TRANSACTION_ID},
+    {&mariadb.has_sent_fragments, SYMBOL_WSREP_THD_IS_SR},
+    {&mariadb.has_cached_rows, SYMBOL_TRANS_HAS_UPDATED_TRANS_TABLE},
     {&mariadb.abort_transaction, SYMBOL_WSREP_THD_SELF_ABORT},
     {&mariadb.raise_error, SYMBOL_MY_PRINTF_ERROR},
     {&mariadb.warn, SYMBOL_MARIADB_PUSH_WARNING},

@@ -55,6 +55,8 @@ extern struct mariadb {
     char (*is_applier)(const void *session);
     char (*is_isolated)(const void *session);
     uint64_t (*transaction)(const void *session);
+    bool (*has_sent_fragments)(const void *session);
+    bool (*has_cached_rows)(const void *session); // in the binary log's cache, which also keeps those of sent fragments
     void (*abort_transaction)(void *session);
     void (*raise_error)(unsigned error, const char *format, unsigned long flags, ...);
     void (*warn)(void *session, int level, unsigned error, const char *message);
