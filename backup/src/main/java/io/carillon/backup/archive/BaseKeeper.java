@@ -118,7 +118,7 @@ final class BaseKeeper {
         final Timeline whole = repository.timeline(view);
         manifests = whole.bases();
         final List<String> problems = new ArrayList<>();
-        complete = whole.completeBases(problems::add);
+        complete = whole.completeBases(unreadable -> problems.add(String.valueOf(unreadable.getMessage())));
         lostBase = problems.isEmpty() ? "" : problems.getLast();
         wholeSurveyAtNs = System.nanoTime() + WHOLE_SURVEY_NS;
         timeline = whole;

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /** The place answers, but an object is missing, damaged, foreign, or encrypted with another key. A retry does not help. */
-public final class UnreadableObjectException extends IOException {
+public class UnreadableObjectException extends IOException {
     /** {@code trouble} continues a sentence that begins with the object. */
     public UnreadableObjectException(final String name, final String trouble) {
         super("the backup's object " + name + " " + trouble);

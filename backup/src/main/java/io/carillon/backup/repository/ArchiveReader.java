@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * After a failure of the store, a later call continues at the same record.
  */
 public final class ArchiveReader implements RecordReader {
-    /** A running cluster stores a mark each minute. */
-    private static final long SILENCE_MS = 150_000;
-
     private final Repository repository;
     private final ReadAhead ahead;
     private final Deque<Piece> planned = new ArrayDeque<>();
@@ -139,7 +136,7 @@ public final class ArchiveReader implements RecordReader {
         final Set<Branch> relatives = repository.folders().stream().filter(other -> other.history().equals(timeline.branch().history())
             && timeline.stageOf(other).isEmpty()).collect(Collectors.toSet());
         if (relatives.isEmpty() || (relatives.equals(branchesSeen)
-            && System.nanoTime() - branchesSeenNs < TimeUnit.MILLISECONDS.toNanos(SILENCE_MS))) {
+            && System.nanoTime() - branchesSeenNs < TimeUnit.MILLISECONDS.toNanos(Timeline.SILENCE_MS))) {
             return false;
         }
         final List<Branch> withPieces = repository.branches();
@@ -151,7 +148,7 @@ public final class ArchiveReader implements RecordReader {
             }
             if (other.continues(timeline)) {
                 successors.add(other);
-            } else if (!branchesAtStart.contains(other.branch()) || other.lastTimeMs() > timeline.lastTimeMs() + SILENCE_MS) {
+            } else if (!branchesAtStart.contains(other.branch()) || other.lastTimeMs() > timeline.lastTimeMs() + Timeline.SILENCE_MS) {
                 throw new FeedGapException(!other.problem().isEmpty() ? other.problem() : "the cluster continues in the branch "
                     + other.branch() + ", whose fork is before seqno " + position.seqno() + " of the branch " + timeline.branch());
             }

@@ -103,12 +103,12 @@ final class Envelope {
     private @Nullable LogKey key(final String name, final int id) throws UnreadableObjectException {
         if (id == LogKey.NO_ID) {
             if (!allowsClear) { // whoever can write to the place could have made it
-                throw new UnreadableObjectException(name, "is not encrypted, although there is a key. "
+                throw new UnfitKeyException(name, "is not encrypted, although there is a key. "
                     + "If the cluster had no key at that time, add --allow-unencrypted");
             }
             return null;
         }
-        return keys.stream().filter(key -> key.id() == id).findAny().orElseThrow(() -> new UnreadableObjectException(name,
+        return keys.stream().filter(key -> key.id() == id).findAny().orElseThrow(() -> new UnfitKeyException(name,
             "is encrypted with the key " + LogKey.nameOf(id) + (keys.isEmpty() ? ". Name the file that has this key with --key-file, or "
                 + "with carillon.backup.key_file" : ", and the key file has only " + keys + ". Add that key to the key file")));
     }

@@ -20,7 +20,7 @@ public record Inventory(List<BaseManifest> bases, List<Span> spans, List<String>
             return new Inventory(List.of(), List.of(), List.of(timeline.problem()));
         }
         final List<String> problems = new ArrayList<>();
-        final List<BaseManifest> bases = timeline.completeBases(problems::add);
+        final List<BaseManifest> bases = timeline.completeBases(unreadable -> problems.add(String.valueOf(unreadable.getMessage())));
         final List<Chain> chains = timeline.chains();
         for (int i = 1; i < chains.size(); i++) {
             problems.add("the archive has a gap: pieces are missing between seqno " + chains.get(i - 1).lastSeqno() + " and seqno "
@@ -29,6 +29,7 @@ public record Inventory(List<BaseManifest> bases, List<Span> spans, List<String>
         bases.stream().filter(base -> chains.isEmpty() || base.facts().seqno() < chains.getFirst().firstSeqno())
             .forEach(base -> problems.add("the piece with seqno " + base.facts().seqno() + " is missing, which the base " + base.id()
                 + " needs"));
+        timeline.missingEnd(bases).ifPresent(problems::add);
         return new Inventory(bases, timeline.spans(bases), problems);
     }
 

@@ -115,7 +115,7 @@ public final class Repository implements AutoCloseable {
     }
 
     /** The bases that were taken in {@code branch}. A manifest that cannot be read goes to {@code problems}. */
-    public List<BaseManifest> bases(final Branch branch, final Consumer<String> problems) throws IOException {
+    public List<BaseManifest> bases(final Branch branch, final Consumer<IOException> problems) throws IOException {
         final List<BaseManifest> bases = new ArrayList<>();
         for (final ObjectStore.Entry entry : place.listAll(BaseManifest.folder(branch))) {
             try {
@@ -123,7 +123,7 @@ public final class Repository implements AutoCloseable {
                     bases.add(getJson(entry.name(), BaseManifest.class));
                 }
             } catch (final UnreadableObjectException e) {
-                problems.accept(String.valueOf(e.getMessage()));
+                problems.accept(e);
             }
         }
         return bases;

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,12 @@ public record RestorePoint(Timeline timeline, BaseManifest base, long seqno, lon
     /** The same from the base {@code baseId}, if that is given. */
     public static RestorePoint resolve(final Repository repository, final @Nullable Branch branch, final RestoreTarget target,
         final @Nullable String baseId) throws IOException {
-        final Choice choice = choose(repository, branch == null ? repository.timelines() : List.of(repository.timeline(branch)), target);
+        final Choice choice = choose(repository, candidates(repository, branch, target), target);
         final Timeline timeline = choice.timeline();
+        final Optional<String> loss = target instanceof RestoreTarget.End ? timeline.missingEnd(timeline.bases()) : Optional.empty();
+        if (loss.isPresent()) {
+            throw new IOException(loss.get() + ". Put the pieces back, or restore what is there with --to " + choice.seqno());
+        }
         for (final BaseManifest base : timeline.completeBases(_ -> { }).reversed()) {
             if ((baseId == null || baseId.equals(base.id())) && base.facts().consistentSeqno() <= choice.seqno()
                 && timeline.chains().stream().anyMatch(chain -> chain.serves(base) && chain.has(choice.seqno()))) {
@@ -46,6 +51,20 @@ public record RestorePoint(Timeline timeline, BaseManifest base, long seqno, lon
         }
         throw new IOException(target + " cannot be restored, because " + repository + " has no base " + (baseId == null ? "" : baseId + " ")
             + "from which the archive leads there." + offers(List.of(timeline)));
+    }
+
+    /** Each restart of a whole cluster begins a branch. The name that a script has kept must still lead to that cluster's end. */
+    private static List<Timeline> candidates(final Repository repository, final @Nullable Branch branch, final RestoreTarget target)
+        throws IOException {
+        if (branch == null) {
+            return repository.timelines();
+        }
+        final Timeline named = repository.timeline(branch);
+        if (target instanceof RestoreTarget.Seqno(long seqno) && seqno <= named.lastSeqno()) {
+            return List.of(named);
+        }
+        final List<Timeline> successors = repository.timelines().stream().filter(other -> other.continues(named)).toList();
+        return successors.isEmpty() ? List.of(named) : successors;
     }
 
     private static Choice choose(final Repository repository, final List<Timeline> timelines, final RestoreTarget target)

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Timeline implements FeedSupply {
     static final FeedPosition NO_LIMIT = FeedPosition.before(Long.MAX_VALUE);
+    /** A running cluster stores a mark each minute. */
+    static final long SILENCE_MS = 150_000;
 
     /**
      * One branch's share of the timeline.
@@ -162,7 +164,7 @@ public final class Timeline implements FeedSupply {
     }
 
     /** The same; {@code problems} hears of the other manifests. */
-    public List<BaseManifest> bases(final Consumer<String> problems) throws IOException {
+    public List<BaseManifest> bases(final Consumer<IOException> problems) throws IOException {
         final List<BaseManifest> bases = new ArrayList<>();
         for (final Stage stage : stages) {
             repository.bases(stage.branch(), problems).stream()
@@ -174,17 +176,25 @@ public final class Timeline implements FeedSupply {
     }
 
     /** The bases that also have all of their objects, the oldest first; {@code problems} hears of the others. */
-    public List<BaseManifest> completeBases(final Consumer<String> problems) throws IOException {
+    public List<BaseManifest> completeBases(final Consumer<IOException> problems) throws IOException {
         final List<BaseManifest> complete = new ArrayList<>();
         for (final BaseManifest base : bases(problems)) {
             try {
                 repository.requireObjects(base);
                 complete.add(base);
             } catch (final UnreadableObjectException e) {
-                problems.accept(String.valueOf(e.getMessage()));
+                problems.accept(e);
             }
         }
         return complete;
+    }
+
+    /** Says so if one of these bases proves that the cluster went on after the last piece, as in a copy of the place that was cut off. */
+    public Optional<String> missingEnd(final List<BaseManifest> bases) {
+        return bases.reversed().stream().filter(base -> base.facts().consistentSeqno() > knownSeqno() && lastTimeMs() > 0
+            && base.finishedMs() > lastTimeMs() + SILENCE_MS).findFirst()
+            .map(base -> "the last pieces are missing: the archive ends at seqno " + knownSeqno() + ", but the base " + base.id()
+                + " has seqno " + base.facts().consistentSeqno());
     }
 
     /** What can be restored from these bases, of which the oldest is the first. */

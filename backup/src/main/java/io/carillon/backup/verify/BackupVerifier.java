@@ -13,6 +13,7 @@ import io.carillon.backup.repository.Repository;
 import io.carillon.backup.repository.RestorePoint;
 import io.carillon.backup.repository.RestoreTarget;
 import io.carillon.backup.repository.Timeline;
+import io.carillon.backup.repository.UnfitKeyException;
 import io.carillon.backup.repository.Verification;
 import io.carillon.backup.restore.ScratchServer;
 import io.carillon.backup.restore.ScratchSpace;
@@ -54,10 +55,18 @@ public final class BackupVerifier {
         if (!timeline.problem().isEmpty()) {
             throw new IOException(timeline.problem());
         }
+        final List<IOException> unreadable = new ArrayList<>();
+        final List<BaseManifest> complete = timeline.completeBases(unreadable::add);
+        for (final IOException trouble : unreadable) {
+            if (trouble instanceof UnfitKeyException) {
+                throw trouble;
+            }
+            problems.add(String.valueOf(trouble.getMessage()));
+        }
         // The archive reaches a new base a few seconds after its manifest.
         final long end = timeline.lastSeqno();
-        final List<BaseManifest> all = timeline.completeBases(problems::add).stream()
-            .filter(base -> base.facts().consistentSeqno() <= end).toList();
+        timeline.missingEnd(complete).ifPresent(problems::add);
+        final List<BaseManifest> all = complete.stream().filter(base -> base.facts().consistentSeqno() <= end).toList();
         if (!all.isEmpty()) {
             if (all.size() > 1 && leadsTo(all.get(all.size() - 2), all.getLast())) {
                 bases.add(all.get(all.size() - 2));

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.backup.base.StepProgress;
+import io.carillon.backup.feed.Branch;
 import io.carillon.backup.feed.FeedGapException;
 import io.carillon.backup.feed.FeedRecord;
 import io.carillon.backup.feed.RecordReader;
@@ -18,7 +20,10 @@ import io.carillon.backup.repository.Inventory;
 import io.carillon.backup.repository.Repository;
 import io.carillon.backup.repository.RestorePoint;
 import io.carillon.backup.repository.RestoreTarget;
+import io.carillon.backup.verify.BackupVerifier;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -161,6 +166,26 @@ class ArchiveTest {
             }
             place.objects.put(name, object);
         }
+    }
+
+    @Test
+    void aLaterBaseShowsThatTheLastPiecesAreMissing() throws IOException {
+        base(log.write(2).mark(1000));
+        final List<String> copied = place.names("/log/");
+        base(log.write(2));
+        place.names("/log/").stream().filter(name -> !copied.contains(name)).forEach(place.objects::remove);
+        assertRefused(END, "--to 3");
+        assertEquals(3, RestorePoint.resolve(repository, null, new RestoreTarget.Seqno(3)).seqno());
+        final BackupVerifier verifier = new BackupVerifier(repository, repository.timeline(log.branch()),
+            new StepProgress(new PrintWriter(Writer.nullWriter()), false));
+        assertTrue(verifier.withoutRestore().verification().error().startsWith("the last pieces are missing"));
+    }
+
+    @Test
+    void theNameOfABranchLeadsBeyondARestartOfItsCluster() throws IOException {
+        final Branch first = base(log.write(2)).branch();
+        ship(log.restart().write(2));
+        assertEquals(log.lastSeqno(), RestorePoint.resolve(repository, first, END).seqno());
     }
 
     @Test

@@ -61,8 +61,18 @@ final class ScratchOptions {
     /** The branch that the command line names, or else that of this machine's node if the place has it. Null if there is neither. */
     static @Nullable Branch branch(final NodeAddress node, final PlaceOptions place, final Repository repository) throws IOException {
         final Branch named = place.branch(repository);
-        final List<Branch> stored = repository.branches();
-        return named != null ? named : ownBranch(node).filter(stored::contains).orElse(null);
+        if (named != null) {
+            return named;
+        }
+        final Branch own = ownBranch(node).orElse(null);
+        if (own == null || repository.branches().contains(own)) {
+            return own;
+        }
+        if (!place.isGiven()) { // another branch has other transactions under this cluster's seqnos
+            throw new IOException(repository + " has nothing of this cluster's branch " + own + " yet. See carillon status for the "
+                + "reason, or name another branch with --branch");
+        }
+        return null;
     }
 
     private static Optional<Branch> ownBranch(final NodeAddress node) {
