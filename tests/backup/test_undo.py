@@ -180,7 +180,7 @@ def test_log_tells_who_has_changed_what(shop):
         rows(clerk, 'update shop.t set n = 4711 where id = 2')
     seqno = shop.site.seqno()
     shop.run('create table other (id int primary key)')
-    said = shop.log('--table=shop.t', '--since=1h', '--limit=1', '--rows').finish()
+    said = shop.log('--table=shop.`t`', '--since=1h', '--limit=1', '--rows').finish()
     assert re.search(rf'\n{seqno}  \S+Z  n1  connection {clerk.thread_id()}  clerk@% from 127.0.0.1\n    shop.t: 1 updated\n', said), said
     assert '@2=4711' in said
     assert shop.log('--until=1d', '--json').json()['entries'] == []
@@ -199,3 +199,12 @@ def test_log_shows_no_password_and_no_control_character(shop):
         said = shop.log(form, *range(first + 1, last + 1)).finish()
         assert re.search('(?i)create user .?ali', said) and '[2J' in said
         assert not re.search(r'sesame|\*[0-9A-F]{40}|\$A\$|[\x1b\x9b]', said), said
+
+
+@pytest.mark.mariadb  # MySQL replicates only DDL that has succeeded
+def test_log_of_one_seqno_says_that_its_ddl_has_failed(shop):
+    seqno = shop.run('create table t (id int primary key, n int); insert into t values (1, 1), (2, 1)') + 1
+    with pytest.raises(pymysql.IntegrityError):
+        shop.run('alter table t add unique (n)')
+    shop.run('delete from t')
+    assert 'has failed with error 1062' in shop.log(seqno).finish()

@@ -46,9 +46,10 @@ def test_table_returns_with_its_exact_values(site):
     site.await_restorable()
     site.sql(1, 'create database shop collate utf8mb4_bin', 'use shop', 'create table parents (id int primary key)',
              'insert into parents values (1)',
-             f"""create table {TABLE} (id int primary key auto_increment, parent int, f float, bits bit(9), kind enum('2', '1'),
-                 latin varchar(9) charset latin1, big longblob, at timestamp(6) null, day date, doc json, twice int as (parent * 2) stored,
-                 hidden int invisible, spot point, key (parent), check (parent > 0), foreign key (parent) references parents (id))""",
+             f"""create table {TABLE} (id int primary key auto_increment, parent int, f float default 1.2345678, bits bit(9),
+                 kind enum('2', '1'), latin varchar(9) charset latin1, big longblob, at timestamp(6) null, day date, doc json,
+                 twice int as (parent * 2) stored, hidden int invisible, spot point, key (parent), check (parent > 0),
+                 foreign key (parent) references parents (id))""",
              f'create trigger marks before insert on {TABLE} for each row set new.hidden = new.hidden + 1',
              f'insert into {TABLE} (id, parent) select seq, 1 from {numbers(1, 2500)}', "set sql_mode = 'NO_AUTO_VALUE_ON_ZERO'",
              f"""insert into {TABLE} (id, f, bits, kind, latin, big, at, day, doc, hidden, spot) values (0, 1.2345678, 300, '1', x'e45c27',
@@ -61,7 +62,7 @@ def test_table_returns_with_its_exact_values(site):
     in_scratch(site, *arguments, '--dry-run').finish()
     assert not site.sql(1, "show databases like 'rescued'")
     said = in_scratch(site, *arguments).finish()
-    assert '2,501 rows' in said and 'FOREIGN KEY (`parent`)' in said and 'trigger marks' in said
+    assert '2,501 rows' in said and 'FOREIGN KEY (`parent`)' in said and 'trigger marks' in said and '`f` is 1.234567' in said
     assert site.sql(1, f'select {VALUES} from rescued.{TABLE} order by id') == expected
     assert len(site.sql(1, 'show tables from rescued')) == 1
     assert site.sql(1, 'use rescued', 'select @@collation_database') == (('utf8mb4_bin',),)
@@ -83,3 +84,22 @@ def test_stopped_copy_does_not_look_complete(site):
     site.sql(1, 'set global wsrep_max_ws_size = default')
     assert in_scratch(site, *arguments, '--json').json()['rows'] == 1500
     assert site.sql(1, 'show tables from rescued') == (('t',),)
+
+
+@pytest.mark.mariadb  # a clone has no such table
+@pytest.mark.site(options='carillon.strict_mode=off')
+def test_table_that_points_at_live_rows_is_not_copied(site):
+    site.await_restorable()
+    site.sql(1, 'create database shop', 'use shop', 'create table part (id int) engine=MyISAM',
+             'create table whole (id int) engine=MERGE union=(part) insert_method=last')
+    said = in_scratch(site, 'restore', '--to', site.await_restorable(), '--table=shop.whole', '--into=rescued').refusal()
+    assert 'may keep its rows elsewhere' in said and not site.sql(1, "show databases like 'rescued'")
+
+
+def test_backup_of_the_former_cluster_does_not_pass_for_that_of_a_restored_one(site):
+    site.await_restorable()
+    site.lose(1)
+    Path(site.place.address).chmod(0o555)
+    site.found_on(site.restore())
+    assert "has nothing of this cluster's branch" in in_scratch(site, 'backup', 'verify').finish(3)
+    Path(site.place.address).chmod(0o755)

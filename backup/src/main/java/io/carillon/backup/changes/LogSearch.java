@@ -3,8 +3,10 @@
 
 package io.carillon.backup.changes;
 
+import io.carillon.backup.feed.FeedGapException;
 import io.carillon.backup.feed.FeedRecord;
 import io.carillon.backup.feed.FeedSupply;
+import io.carillon.backup.feed.RecordReader;
 import io.carillon.check.rows.TableName;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -21,6 +23,9 @@ import java.util.stream.Collectors;
 
 /** Finds the newest entries that a filter lets through. */
 public final class LogSearch {
+    /** The record of a failure follows its DDL by the seqnos that were ordered while that DDL ran. */
+    private static final long FAILURE_DISTANCE_MAX = 1_000_000;
+
     /**
      * The entries, oldest first, and the seqnos among which they are all that match.
      *
@@ -70,7 +75,29 @@ public final class LogSearch {
         for (final long seqno : sorted) {
             entries.addAll(read(new SeqnoWindow(seqno, seqno), Integer.MAX_VALUE));
         }
+        long searched = 0;
+        for (final LoggedChange entry : entries) {
+            if (entry.kind().equals("ddl") && searched < lastSeqno) {
+                searched = findFailures(Math.max(searched, entry.seqno()), Math.min(lastSeqno, entry.seqno() + FAILURE_DISTANCE_MAX));
+            }
+        }
         return new Found(sorted.first(), sorted.last(), entries.stream().map(this::withFailure).toList(), "");
+    }
+
+    /** Returns the last seqno that it has read. */
+    private long findFailures(final long first, final long last) throws IOException {
+        long reached = first;
+        try (RecordReader reader = supply.read(first)) {
+            for (FeedRecord record = reader.next(); record != null && record.seqno() <= last; record = reader.next()) {
+                reached = record.seqno();
+                if (record instanceof final FeedRecord.FailedDdl failed) {
+                    ddlErrors.put(failed.failedSeqno(), failed.error());
+                }
+            }
+            return reached;
+        } catch (final FeedGapException laterRecordsAreGone) {
+            return reached;
+        }
     }
 
     private Deque<LoggedChange> read(final SeqnoWindow window, final int limit) throws IOException {

@@ -19,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 
 /** Prints the rows of a write set. The server's own tool decodes their values. It gets no statement, and no row of a system table. */
 public final class RowPrinter {
@@ -27,12 +26,16 @@ public final class RowPrinter {
     /** The tool is started anew after so many bytes, which bounds the memory for a write set of any size. */
     private static final int BATCH_BYTES = 8 << 20;
 
-    private final UnaryOperator<String> programs;
+    /** Gives the command for a tool's name. */
+    public interface ToolFinder {
+        String commandOf(String tool) throws IOException;
+    }
+
+    private final ToolFinder programs;
     private final ChangeFilter filter;
     private final Consumer<String> out;
 
-    /** {@code programs} gives the command for a tool's name. */
-    public RowPrinter(final UnaryOperator<String> programs, final ChangeFilter filter, final Consumer<String> out) {
+    public RowPrinter(final ToolFinder programs, final ChangeFilter filter, final Consumer<String> out) {
         this.programs = programs;
         this.filter = filter;
         this.out = out;
@@ -75,7 +78,7 @@ public final class RowPrinter {
     }
 
     private void decode(final ByteArrayOutputStream events, final boolean isOfMySql) throws IOException, InterruptedException {
-        final String program = programs.apply(isOfMySql ? "mysqlbinlog" : "mariadb-binlog");
+        final String program = programs.commandOf(isOfMySql ? "mysqlbinlog" : "mariadb-binlog");
         final Process tool = start(program);
         final FutureTask<Boolean> feeding = new FutureTask<>(() -> {
             try (OutputStream in = tool.getOutputStream()) {

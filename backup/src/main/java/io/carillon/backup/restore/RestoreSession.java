@@ -36,7 +36,7 @@ final class RestoreSession {
         session = another();
     }
 
-    SqlAccount account() {
+    private SqlAccount account() {
         return new SqlAccount(USER, password, new ClientTls(ClientTls.Mode.DISABLED, null, null, null), Duration.ofMinutes(1));
     }
 

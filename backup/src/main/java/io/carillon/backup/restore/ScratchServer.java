@@ -8,11 +8,9 @@ import io.carillon.backup.base.StepProgress;
 import io.carillon.backup.repository.Repository;
 import io.carillon.backup.repository.RestorePoint;
 import io.carillon.sql.Server;
-import io.carillon.sql.SqlAccount;
 import io.carillon.sql.StepFailure;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,12 +37,6 @@ public final class ScratchServer implements Closeable {
     }
 
     /** {@code directory} is empty or absent, and is so again after a failure and after {@link #close}. */
-    public static ScratchServer start(final Repository repository, final RestorePoint point, final ServerPrograms programs,
-        final Path directory, final List<String> serverOptions, final PrintWriter progress) throws IOException {
-        return start(repository, point, programs, directory, serverOptions, Set.of(), Set.of(), new StepProgress(progress, false));
-    }
-
-    /** The same with the operator's decisions on write sets, as in {@link RestoreRequest}. */
     public static ScratchServer start(final Repository repository, final RestorePoint point, final ServerPrograms programs,
         final Path directory, final List<String> serverOptions, final Set<Long> accepted, final Set<Long> skipped,
         final StepProgress progress) throws IOException {
@@ -84,14 +76,6 @@ public final class ScratchServer implements Closeable {
             replay.reach(point, false);
         }
         progress.clear();
-    }
-
-    public Path socket() {
-        return Objects.requireNonNull(server).process().socket();
-    }
-
-    public SqlAccount account() {
-        return Objects.requireNonNull(server).sql().account();
     }
 
     /** A new session. The server is a ready node, which rejects replicated writes. */

@@ -7,6 +7,7 @@ import io.carillon.backup.base.OwnServer;
 import io.carillon.backup.base.StepProgress;
 import io.carillon.backup.repository.BaseFacts;
 import io.carillon.check.rows.RowLiterals;
+import io.carillon.check.rows.StoredConstants;
 import io.carillon.check.rows.TableDigest;
 import io.carillon.check.rows.TableName;
 import io.carillon.sql.Quoting;
@@ -25,17 +26,15 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Copies a table into a database of the live cluster. The copy has a name that says "incomplete" until its rows have the digest of the
  * source's. It gets its own name by RENAME TABLE, which never replaces a table.
  */
 public final class TableRescue {
-    private static final String PART = "((?:`[^`]*+`)++|[^.`]+)";
-    private static final Pattern QUALIFIED = Pattern.compile(PART + "\\." + PART);
     private static final Set<String> SYSTEM_DATABASES = Set.of("mysql", "sys", "information_schema", "performance_schema");
+    /** A copy with another engine, such as MERGE or FEDERATED, could write its rows into the live tables at which it points. */
+    private static final Set<String> ENGINES_WITH_OWN_ROWS = Set.of("InnoDB", "MyISAM", "Aria", "ARCHIVE", "CSV", "MEMORY", "ROCKSDB");
     private static final int NAME_LENGTH_MAX = 64;
 
     /** {@code notes} say what the copy lacks. */
@@ -54,8 +53,9 @@ public final class TableRescue {
 
     /** Checks all that can be checked before the restore, and changes nothing. */
     public static TableRescue prepare(final Path stateDirectory, final String table, final String database) throws IOException {
-        final TableName source = parse(table);
-        final TableRescue rescue = new TableRescue(stateDirectory, source, new TableName(unquoted(database), source.name()));
+        final TableName source = TypedNames.table(table).orElseThrow(() -> new IOException("--table is '" + table
+            + "'. Write DATABASE.TABLE, with backticks around a name that has a dot"));
+        final TableRescue rescue = new TableRescue(stateDirectory, source, new TableName(TypedNames.unquoted(database), source.name()));
         final String name = rescue.target.database();
         if (name.isEmpty() || name.endsWith(" ") || name.length() > NAME_LENGTH_MAX
             || SYSTEM_DATABASES.contains(name.toLowerCase(Locale.ROOT))) {
@@ -77,18 +77,6 @@ public final class TableRescue {
                     + ". Restore into a directory with --datadir, and dump the table there");
             }
         }
-    }
-
-    static TableName parse(final String table) throws IOException {
-        final Matcher parts = QUALIFIED.matcher(table);
-        if (!parts.matches()) {
-            throw new IOException("--table is '" + table + "'. Write DATABASE.TABLE, with backticks around a name that has a dot");
-        }
-        return new TableName(unquoted(parts.group(1)), unquoted(parts.group(2)));
-    }
-
-    private static String unquoted(final String name) {
-        return name.matches("(?:`[^`]*+`)++") ? name.substring(1, name.length() - 1).replace("``", "`") : name;
     }
 
     public TableName target() {
@@ -120,13 +108,19 @@ public final class TableRescue {
             if (!Set.of("BASE TABLE", "SYSTEM VERSIONED").contains(about.text("table_type"))) {
                 throw new IOException(source + " is a " + about.text("table_type").toLowerCase(Locale.ROOT) + ". Name a table");
             }
+            if (!ENGINES_WITH_OWN_ROWS.contains(about.text("engine"))) {
+                throw new IOException(source + " has the engine " + about.text("engine") + ", which may keep its rows elsewhere. Name the "
+                    + "table that has the rows, or restore into a directory with --datadir");
+            }
             final TableStatement definition =
                 TableStatement.parse(scratch.query("SHOW CREATE TABLE " + source.quoted()).getFirst().text("create table"));
             final List<String> notes = notes(scratch, about, definition);
             requireWritable(node);
             createDatabase(scratch, node.session());
             progress.begin("Copying " + source + " to " + target, about.number("estimate"));
-            return new Rescued(target, fill(scratch, node, createIncomplete(node.session(), definition), progress::reach), notes);
+            final TableName incomplete = createIncomplete(node.session(), definition);
+            notes.addAll(inexactConstants(scratch, node.session(), incomplete, definition));
+            return new Rescued(target, fill(scratch, node, incomplete, progress::reach), notes);
         } catch (final StepFailure failure) {
             throw new IOException("the table " + source + " was not copied: " + failure.getMessage(), failure);
         } finally {
@@ -181,12 +175,23 @@ public final class TableRescue {
         }
     }
 
+    private List<String> inexactConstants(final Server scratch, final Server live, final TableName copy, final TableStatement definition)
+        throws StepFailure {
+        final List<String> ofCopy = StoredConstants.read(live, copy, definition.body()).lines().toList();
+        return StoredConstants.read(scratch, source, definition.body()).lines().filter(line -> !line.isEmpty() && !ofCopy.contains(line))
+            .map(line -> "The copy's definition differs, so correct it by ALTER TABLE. In the backup " + line.replaceFirst("^-- ", ""))
+            .toList();
+    }
+
     private List<String> notes(final Server scratch, final ResultRow about, final TableStatement definition) throws StepFailure {
         final List<String> notes = new ArrayList<>();
         definition.foreignKeys().forEach(key -> notes.add("The copy lacks this foreign key: " + key));
         scratch.query("SELECT trigger_name FROM information_schema.triggers WHERE event_object_schema = "
             + Quoting.literal(source.database()) + " AND event_object_table = " + Quoting.literal(source.name()))
             .forEach(trigger -> notes.add("The copy lacks the trigger " + trigger.text("trigger_name") + "."));
+        if (StoredConstants.hidesMembers(scratch, definition.body())) {
+            notes.add("A member of an ENUM or SET has a question mark in the copy, which may have been another character.");
+        }
         if (about.text("table_type").equals("SYSTEM VERSIONED")) {
             notes.add("The copy has the rows that were current at that point, without their history.");
         }

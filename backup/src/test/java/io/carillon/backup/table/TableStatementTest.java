@@ -4,11 +4,11 @@
 package io.carillon.backup.table;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.carillon.check.rows.TableName;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class TableStatementTest {
@@ -29,8 +29,10 @@ class TableStatementTest {
 
     @Test
     void readsANameAsTyped() throws IOException {
-        assertEquals(new TableName("my shop", "a.b`"), TableRescue.parse("my shop.`a.b```"));
-        assertThrows(IOException.class, () -> TableRescue.parse("orders"));
-        assertThrows(IOException.class, () -> TableRescue.parse("a.b.c"));
+        assertEquals(new TableName("my shop", "a.b`"), TypedNames.table("my shop.`a.b```").orElseThrow());
+        assertEquals("`shop`.`a.b`", TypedNames.textOf(new TableName("shop", "a.b")));
+        assertEquals("my shop.a", TypedNames.textOf(new TableName("my shop", "a")));
+        assertEquals(Optional.empty(), TypedNames.table("orders"));
+        assertEquals(Optional.empty(), TypedNames.table("a.b.c"));
     }
 }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * The constants of a table's definition that SHOW CREATE TABLE does not print exactly. It prints six digits of a FLOAT, and a question
  * mark for a character beyond utf8mb3 in a default or in a member of an ENUM or SET.
  */
-final class StoredConstants {
+public final class StoredConstants {
     private static final String LITERAL = "'(?:[^']++|'')*+'";
     private static final Pattern MEMBER = Pattern.compile(LITERAL);
     private static final Pattern MEMBERS_WITH_MARK = Pattern.compile("` (?:enum|set)\\((?:x?'(?:[^'?]++|'')*+',)*+'(?:[^'?]++|'')*+\\?");
@@ -25,7 +25,7 @@ final class StoredConstants {
     }
 
     /** Lines to be added to {@code statement}, which is the table's SHOW CREATE TABLE. */
-    static String read(final Server node, final TableName table, final String statement) throws StepFailure {
+    public static String read(final Server node, final TableName table, final String statement) throws StepFailure {
         if (!statement.contains("?") && !statement.contains("` float")) {
             return "";
         }
@@ -47,7 +47,7 @@ final class StoredConstants {
     }
 
     /** MySQL shows a member's bytes only in a row that has it. */
-    static boolean hidesMembers(final Server node, final String statement) {
+    public static boolean hidesMembers(final Server node, final String statement) {
         return !node.isMariaDb() && MEMBERS_WITH_MARK.matcher(statement).find();
     }
 

@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -49,6 +50,9 @@ final class BackupForgetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (!place.branchText().isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "name the branch to remove only once, without --branch");
+        }
         final PrintWriter out = spec.commandLine().getOut();
         try (Repository repository = place.open(node)) {
             final Timeline timeline = repository.timeline(repository.branch(name));

@@ -9,9 +9,12 @@ import io.carillon.backup.changes.LoggedChange;
 import io.carillon.backup.changes.RowPrinter;
 import io.carillon.backup.feed.FeedSupply;
 import io.carillon.backup.log.NodeLog;
+import io.carillon.backup.table.TypedNames;
 import io.carillon.backup.time.TimeText;
+import io.carillon.check.rows.TableName;
 import io.carillon.cli.node.NodeAddress;
 import io.carillon.cli.sql.OwnServerLogin;
+import io.carillon.doctor.setup.FileTrust;
 import io.carillon.service.cli.Terminal;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -117,10 +120,7 @@ public final class LogCommand implements Callable<Integer> {
         } else if (seqnos.isEmpty()) {
             System.out.println("Changes among the " + range + (found.entries().size() == limit ? " (--limit shows older ones):" : ":"));
         }
-        final Optional<Path> tools = showsRows && needsNode() ? new OwnServerLogin(PlaceOptions.stateDirectory(node)).programDirectory()
-            : Optional.empty();
-        final RowPrinter rows = new RowPrinter(tool -> tools.map(directory -> directory.resolve(tool)).filter(Files::isExecutable)
-            .map(Path::toString).orElse(tool), filter, line -> System.out.println("      " + line));
+        final RowPrinter rows = new RowPrinter(this::commandOf, filter, line -> System.out.println("      " + line));
         for (final LoggedChange entry : found.entries()) {
             entry.lines().forEach(System.out::println);
             if (showsRows && entry.tables().stream().anyMatch(table -> table.total() > 0)) {
@@ -129,15 +129,24 @@ public final class LogCommand implements Callable<Integer> {
         }
     }
 
+    /** The tool beside the node's server, or else that of the PATH. Root must not run a file that the server's user could replace. */
+    private String commandOf(final String tool) throws IOException {
+        final Optional<Path> beside = needsNode() ? new OwnServerLogin(PlaceOptions.stateDirectory(node)).programDirectory()
+            .map(directory -> directory.resolve(tool)).filter(Files::isExecutable) : Optional.empty();
+        return beside.isPresent() && FileTrust.isSafeFromOtherUsers(beside.get()) ? beside.get().toString() : tool;
+    }
+
     private ChangeFilter filter() {
         require(limit >= 1 && limit <= LIMIT_MAX, "--limit must be from 1 to " + LIMIT_MAX);
         require(!showsRows || !printsJson, "--rows cannot be printed as JSON");
         seqnos.forEach(seqno -> require(seqno > 0, "seqnos begin with 1, so there is no " + seqno));
         tables.forEach(table -> require(table.contains("."), "--table needs the database too, as in shop." + table));
+        final List<String> plain = tables.stream().map(table -> TypedNames.table(table).map(TableName::toString).orElse(table)).toList();
         try {
             final Instant now = Instant.now();
             // Entries are shown with their second, so that second counts whole.
-            return new ChangeFilter(tables, databases, since == null ? Long.MIN_VALUE : TimeText.parse(since, now).toEpochMilli(),
+            return new ChangeFilter(plain, databases.stream().map(TypedNames::unquoted).toList(),
+                since == null ? Long.MIN_VALUE : TimeText.parse(since, now).toEpochMilli(),
                 until == null ? Long.MAX_VALUE : TimeUnit.SECONDS.toMillis(TimeText.parse(until, now).getEpochSecond() + 1) - 1, leastRows);
         } catch (final IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);

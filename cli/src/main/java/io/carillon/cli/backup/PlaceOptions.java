@@ -36,6 +36,13 @@ final class PlaceOptions {
     @Option(names = "--allow-unencrypted", description = "Also reads what was stored before the backup had a key.")
     private boolean allowsClear;
 
+    /** For a command that can use only its node's own backup. */
+    static PlaceOptions ofNode(final boolean allowsClear) {
+        final PlaceOptions options = new PlaceOptions();
+        options.allowsClear = allowsClear;
+        return options;
+    }
+
     /** Whether the command line names a place. */
     boolean isGiven() {
         return from != null;

@@ -5,6 +5,7 @@ package io.carillon.cli.backup;
 
 import io.carillon.backup.changes.RowCounts;
 import io.carillon.backup.log.NodeLog;
+import io.carillon.backup.table.TypedNames;
 import io.carillon.backup.undo.Undo;
 import io.carillon.backup.undo.UndoReport;
 import io.carillon.cli.node.NodeAddress;
@@ -57,6 +58,9 @@ public final class UndoCommand implements Callable<Integer> {
     @Option(names = "--skip-changed", description = "Leave the rows that have changed since as they are, and list them.")
     private boolean skipsChanged;
 
+    @Option(names = "--allow-unencrypted", description = "Also read what was archived before the backup had a key.")
+    private boolean allowsClear;
+
     @Option(names = "--json", description = "Print JSON.")
     private boolean printsJson;
 
@@ -97,7 +101,7 @@ public final class UndoCommand implements Callable<Integer> {
     }
 
     private UndoReport undo() {
-        try (ChangeSources sources = new ChangeSources(new PlaceOptions(), node)) {
+        try (ChangeSources sources = new ChangeSources(PlaceOptions.ofNode(allowsClear), node)) {
             final Path state = PlaceOptions.stateDirectory(node);
             final NodeLog log = NodeLog.open(state);
             hasArchive = sources.hasArchive();
@@ -123,7 +127,7 @@ public final class UndoCommand implements Callable<Integer> {
         }
         return report.tablesToRestore().isEmpty() ? List.of(restore + " --datadir NEW_DIRECTORY" + nodeArgument)
             : report.tablesToRestore().stream()
-                .map(table -> restore + " --table " + ShellWord.of(table.toString()) + " --into rescued" + nodeArgument).toList();
+                .map(table -> restore + " --table " + ShellWord.of(TypedNames.textOf(table)) + " --into rescued" + nodeArgument).toList();
     }
 
     private static void printRows(final UndoReport report) {

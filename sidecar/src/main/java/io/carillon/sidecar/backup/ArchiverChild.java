@@ -100,7 +100,7 @@ public final class ArchiverChild implements ArchiverKeeper.Child {
         writer.interrupt();
     }
 
-    /** A base that the archiver has started gets the chance to resync the server. */
+    /** A base that the archiver has started gets the chance to remove its files. */
     @Override
     public void kill() {
         process.children().forEach(ProcessHandle::destroy);
