@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * mean. {@code -Dcarillon.journals.seeds=N} and {@code -Dcarillon.journals.first=N} choose how many seeds run from where.
  */
 @Tag("simulation")
+@Tag("full")
 class JournalSeedsTest {
     private static final long USUAL = 8;
 
