@@ -43,8 +43,7 @@ def retention(history: History) -> None:
     history.keep_s = KEEP_S
     set_everywhere(history, f'carillon.backup.keep={KEEP_S}s', f'carillon.backup.every={KEEP_S}s')
     until(lambda: bases() - former, 'the cluster takes the base that is due', 3 * PATIENCE_S, 5)
-    if not any(point.abandoned_branch for point in history.points):  # an abandoned branch keeps the bases that it shares
-        until(lambda: former - bases(), 'a base expires', 3 * PATIENCE_S, 5)
+    until(lambda: former - bases(), 'a base expires', 3 * PATIENCE_S, 5)
     set_everywhere(history, 'carillon.backup.every=1d')
     history.tally['expired bases'] += len(former - bases())
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
 public final class Expiry {
     private static final int BASES_KEPT_AT_LEAST = 2;
     private static final long UPLOAD_MS_MAX = Duration.ofDays(2).toMillis();
-    private static final Pattern OF_A_BASE = Pattern.compile("[^/]+/(?:bases|data|verified)/(" + BaseManifest.ID + ")(?:/\\d{8})?");
+    private static final Pattern OF_A_BASE = Pattern.compile("[^/]+/(?:bases|data|detached|verified)/(" + BaseManifest.ID + ")(?:/\\d{8})?");
 
     private final Repository repository;
     private final ObjectStore place;
@@ -60,6 +61,9 @@ public final class Expiry {
         final Predicate<String> isExpired = id -> expiredIds.contains(id)
             || (isCovered && !keptIds.contains(id) && id.compareTo(kept.getFirst().id()) < 0);
         final String abandoned = BaseManifest.idPrefix(kept.getLast().facts().startedMs() - UPLOAD_MS_MAX);
+        if (isCovered) {
+            detachFromSharedAncestors(needed, kept.getFirst());
+        }
         for (final Timeline.Stage stage : timeline.stages()) {
             final Branch branch = stage.branch();
             if (branch.equals(timeline.branch()) || sharedLimit(branch).isEmpty()) {
@@ -68,6 +72,19 @@ public final class Expiry {
                 if (isCovered) {
                     removePieces(branch, piece -> stage.cut(piece).last().isBefore(needed));
                 }
+            }
+        }
+    }
+
+    /** Otherwise the expired pieces between those ancestors and the oldest base would look like a gap. */
+    private void detachFromSharedAncestors(final FeedPosition needed, final BaseManifest oldest) throws IOException {
+        final List<Timeline.Stage> stages = timeline.stages();
+        for (int i = stages.size() - 2; i >= 0; i--) {
+            if (sharedLimit(stages.get(i).branch()).isPresent()) {
+                if (stages.get(i).limit().isBefore(needed)) {
+                    repository.putJson(Timeline.detachedFolder(stages.get(i + 1).branch()) + "/" + oldest.id(), Map.of());
+                }
+                return;
             }
         }
     }
@@ -92,6 +109,7 @@ public final class Expiry {
                     remove(folder, _ -> true);
                 }
                 removePieces(branch, _ -> true);
+                remove(Timeline.detachedFolder(branch), _ -> true);
             } else if (!shared.equals(Timeline.NO_LIMIT)) {
                 cutAfter(branch, shared);
             }

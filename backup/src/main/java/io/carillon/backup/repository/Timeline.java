@@ -86,13 +86,21 @@ public final class Timeline implements FeedSupply {
         for (int i = forks.size() - 1; i >= 0; i--) {
             final Branch ancestor = new Branch(branch.history(), i == 0 ? Branch.NO_STAMP : forks.get(i - 1).stamp());
             if (present.contains(ancestor)) {
-                // A branch's pieces begin where its cluster's log last agreed with the ancestor, which may be before the fork.
                 final Stage child = stages.getFirst();
+                if (!repository.place().list(detachedFolder(child.branch()), "").isEmpty()) {
+                    return;
+                }
+                // A branch's pieces begin where its cluster's log last agreed with the ancestor, which may be before the fork.
                 final List<FeedPosition> limits = new ArrayList<>(List.of(child.limit(), FeedPosition.before(forks.get(i).firstSeqno())));
                 Piece.list(repository.place(), child.branch(), "").forEach(piece -> limits.add(piece.after()));
                 stages.addFirst(new Stage(ancestor, Collections.min(limits), forks.get(i).firstSeqno() - 1));
             }
         }
+    }
+
+    /** An object in this folder says that the branch's ancestors have expired for it, although another timeline keeps them. */
+    static String detachedFolder(final Branch branch) {
+        return branch + "/detached";
     }
 
     /** Looks for pieces after the last one that it knows. */

@@ -257,5 +257,9 @@ class ArchiveTest {
         new Expiry(repository.timeline(trial.branch())).expire(Long.MAX_VALUE);
         assertEquals(original, place.names(log.branch().toString()));
         assertEquals(2, place.names(trial.branch() + "/bases").size());
+        assertEquals(List.of(), Inventory.of(repository.timeline(trial.branch())).problems());
+        assertEquals(1, repository.timeline(trial.branch()).chains().size());
+        new Expiry(repository.timeline(trial.branch())).forget();
+        assertEquals(original, place.names(""));
     }
 }
