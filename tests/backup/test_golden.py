@@ -127,9 +127,17 @@ def logs_on_small_disks(site, megabytes):
             site.kill(*site.nodes)
 
 
+def await_applied(site):
+    """A backlog fills a small disk with or without a backup."""
+    seqno = site.seqno()
+    until(lambda: all(int(site.cluster.status(node, 'wsrep_last_committed')) >= seqno for node in site.nodes),
+          f'all nodes have applied {seqno}', PATIENCE_S, 0.2)
+
+
 def write_megabytes(site, bank, count):
     """The old and the new row have a megabyte together. A node looks at its disk once a second, so the bank's clients set the pace."""
     for _ in range(count // 20):
+        await_applied(site)
         site.sql(1, *['update bank.scan set image = repeat(random_bytes(8), 65536)'] * 20)
         bank.await_commits(1)
 

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 public final class Expiry {
     private static final int BASES_KEPT_AT_LEAST = 2;
     private static final long UPLOAD_MS_MAX = Duration.ofDays(2).toMillis();
-    private static final Pattern OF_A_BASE = Pattern.compile("[^/]+/(?:bases|data|detached|verified)/(" + BaseManifest.ID + ")(?:/\\d{8})?");
+    private static final Pattern OF_A_BASE =
+        Pattern.compile("[^/]+/(?:bases|data|detached|verified)/(" + BaseManifest.ID + ")(?:/\\d{8})?");
 
     private final Repository repository;
     private final ObjectStore place;
