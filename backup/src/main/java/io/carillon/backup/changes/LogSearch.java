@@ -7,6 +7,7 @@ import io.carillon.backup.feed.FeedGapException;
 import io.carillon.backup.feed.FeedRecord;
 import io.carillon.backup.feed.FeedSupply;
 import io.carillon.backup.feed.RecordReader;
+import io.carillon.backup.place.UnreadableObjectException;
 import io.carillon.check.rows.TableName;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -95,8 +96,8 @@ public final class LogSearch {
                 }
             }
             return reached;
-        } catch (final FeedGapException laterRecordsAreGone) {
-            return reached;
+        } catch (final FeedGapException | UnreadableObjectException laterRecordsAreGone) {
+            return reached; // the entries themselves were read, and carillon backup verify reports such a loss
         }
     }
 

@@ -34,11 +34,10 @@ public record RestorePoint(Timeline timeline, BaseManifest base, long seqno, lon
     /** The same from the base {@code baseId}, if that is given. */
     public static RestorePoint resolve(final Repository repository, final @Nullable Branch branch, final RestoreTarget target,
         final @Nullable String baseId) throws IOException {
-        final Choice choice = choose(repository, candidates(repository, branch, target), target);
+        final Choice choice = choose(repository, branch == null ? repository.timelines() : List.of(repository.timeline(branch)), target);
         final Timeline timeline = choice.timeline();
-        final Optional<String> loss = target instanceof RestoreTarget.End ? timeline.missingEnd(timeline.bases()) : Optional.empty();
-        if (loss.isPresent()) {
-            throw new IOException(loss.get() + ". Put the pieces back, or restore what is there with --to " + choice.seqno());
+        if (target instanceof RestoreTarget.End) {
+            requireTrueEnd(timeline, branch == null ? List.of() : repository.timelines(), choice.seqno());
         }
         for (final BaseManifest base : timeline.completeBases(_ -> { }).reversed()) {
             if ((baseId == null || baseId.equals(base.id())) && base.facts().consistentSeqno() <= choice.seqno()
@@ -53,18 +52,18 @@ public record RestorePoint(Timeline timeline, BaseManifest base, long seqno, lon
             + "from which the archive leads there." + offers(List.of(timeline)));
     }
 
-    /** Each restart of a whole cluster begins a branch. The name that a script has kept must still lead to that cluster's end. */
-    private static List<Timeline> candidates(final Repository repository, final @Nullable Branch branch, final RestoreTarget target)
-        throws IOException {
-        if (branch == null) {
-            return repository.timelines();
+    /** Each restart of a whole cluster begins a branch, so the name that a script has kept may end long before that cluster did. */
+    private static void requireTrueEnd(final Timeline timeline, final List<Timeline> others, final long end) throws IOException {
+        final Optional<String> loss = timeline.missingEnd(timeline.bases());
+        if (loss.isPresent()) {
+            throw new IOException(loss.get() + ". Put the pieces back, or restore what is there with --to " + end);
         }
-        final Timeline named = repository.timeline(branch);
-        if (target instanceof RestoreTarget.Seqno(long seqno) && seqno <= named.lastSeqno()) {
-            return List.of(named);
+        for (final Timeline other : others) {
+            if (other.mayContinue(timeline)) {
+                throw new IOException("the branch " + timeline.branch() + " ends at seqno " + end + ", and the branch " + other.branch()
+                    + " follows it. Name that branch with --branch, or restore the earlier end with --to " + end);
+            }
         }
-        final List<Timeline> successors = repository.timelines().stream().filter(other -> other.continues(named)).toList();
-        return successors.isEmpty() ? List.of(named) : successors;
     }
 
     private static Choice choose(final Repository repository, final List<Timeline> timelines, final RestoreTarget target)
@@ -102,7 +101,7 @@ public record RestorePoint(Timeline timeline, BaseManifest base, long seqno, lon
         return switch (target) {
             case RestoreTarget.End _ -> List.of(new Choice(timeline, timeline.lastSeqno(), timeline.lastTimeMs()));
             // A timeline with a gap at the seqno counts, too. Otherwise a lost piece would select another branch without a word.
-            case RestoreTarget.Seqno(long seqno) -> !timeline.chains().isEmpty() && timeline.chains().getFirst().firstSeqno() <= seqno
+            case RestoreTarget.Seqno(long seqno) -> timeline.hadBegunAt(seqno)
                 && seqno <= timeline.lastSeqno() ? List.of(new Choice(timeline, seqno, 0)) : List.of();
             case RestoreTarget.Time(Instant time) -> MarkSearch.find(timeline, time.toEpochMilli()).stream()
                 .map(mark -> new Choice(timeline, mark.stable(), mark.clockMs())).toList();

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -228,6 +229,19 @@ public final class Timeline implements FeedSupply {
     /** Tells whether {@code other} is an ancestor that has ended at its fork. */
     boolean continues(final Timeline other) {
         return !branch.equals(other.branch) && stageOf(other.branch).filter(stage -> other.knownSeqno() <= stage.forkSeqno()).isPresent();
+    }
+
+    /** The same, also if that ancestor has expired for this timeline, or if this later timeline cannot be read. */
+    boolean mayContinue(final Timeline other) {
+        return continues(other) || (branch.history().equals(other.branch.history()) && (problem.isEmpty()
+            ? IntStream.range(1, forks.size())
+                .anyMatch(i -> forks.get(i - 1).stamp() == other.branch.stamp() && other.knownSeqno() < forks.get(i).firstSeqno())
+            : lastTimeMs() > other.lastTimeMs()));
+    }
+
+    /** After a fork, an expired seqno counts too, since the other side may have another transaction there. */
+    boolean hadBegunAt(final long seqno) {
+        return !chains.isEmpty() && (chains.getFirst().firstSeqno() <= seqno || (forks.size() > 1 && forks.get(1).firstSeqno() <= seqno));
     }
 
     Optional<Stage> stageOf(final Branch wanted) {

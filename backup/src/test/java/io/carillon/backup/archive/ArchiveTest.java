@@ -182,10 +182,11 @@ class ArchiveTest {
     }
 
     @Test
-    void theNameOfABranchLeadsBeyondARestartOfItsCluster() throws IOException {
+    void theEndOfABranchIsRefusedAfterARestartOfItsCluster() throws IOException {
         final Branch first = base(log.write(2)).branch();
         ship(log.restart().write(2));
-        assertEquals(log.lastSeqno(), RestorePoint.resolve(repository, first, END).seqno());
+        final String said = assertThrows(IOException.class, () -> RestorePoint.resolve(repository, first, END)).getMessage();
+        assertTrue(said.contains(log.branch() + " follows it"), said);
     }
 
     @Test
@@ -259,6 +260,7 @@ class ArchiveTest {
         assertEquals(2, place.names(trial.branch() + "/bases").size());
         assertEquals(List.of(), Inventory.of(repository.timeline(trial.branch())).problems());
         assertEquals(1, repository.timeline(trial.branch()).chains().size());
+        assertRefused(new RestoreTarget.Seqno(4), "--branch");
         new Expiry(repository.timeline(trial.branch())).forget();
         assertEquals(original, place.names(""));
     }
