@@ -17,6 +17,7 @@ from rig import check, observers, until
 from rig.backups import BASE, NO_PLACE, PATIENCE_S, offers, plain_server, restored_contents, running_site
 from rig.contents import rows
 from rig.disk import Disk
+from rig.mysql_groups import is_running
 from rig.s3 import Fault
 
 from backup.bank import banking, deposits, require_restores, take_note
@@ -241,12 +242,13 @@ def test_delayed_standby_is_finished_before_a_drop_database(site, store):
     site.sql(2, 'delete from shop.orders where id = 1')
 
 
-def peak_megabytes(site, pid, work):
-    """The most memory that the process has while `work` runs."""
-    peak = 0
+def peak_megabytes(site, find_process, work):
+    """The most memory that the process has while `work` runs. An archiver that needs minutes for one seqno gets a successor."""
+    peak, pid = 0, find_process()
     with ThreadPoolExecutor(1) as pool:
         done = pool.submit(work)
         while not done.done():
+            pid = pid if is_running(pid) else find_process()
             with suppress(FileNotFoundError, ProcessLookupError):  # a command has just exited
                 peak = max(peak, site.cluster.anonymous_memory(pid))
             time.sleep(0.1)
@@ -259,14 +261,14 @@ def test_write_set_of_two_gigabytes_is_archived_and_restored_in_little_memory(si
     with banking(site), site.cluster.connect(1, read_timeout=seconds) as client:
         rows(client, 'use bank', 'create table noise (id int primary key, bytes longblob)', 'create table large like noise',
              *(f"insert into noise values ({key}, x'{os.urandom(10 ** 6).hex()}')" for key in range(20)))
-        archiver, (base,) = site.archiver(), site.timeline()['bases']
+        base, = site.timeline()['bases']
 
         def write():  # equal rows are 20 MB apart, so they cannot be compressed
             rows(client, f'insert into large select n, (select bytes from noise where id = n % 20) '
                          f'from (select n from {check.numbers(10000)} order by n limit 2000) chosen')
             site.await_restorable(seconds=seconds)
-        assert 0 < peak_megabytes(site, archiver[1], write) < ARCHIVER_MB_MAX
-        assert site.archiver() == archiver
+        assert 0 < peak_megabytes(site, lambda: site.archiver()[1], write) < ARCHIVER_MB_MAX
+        assert 'OutOfMemory' not in (log := site.cluster.log_since(1, 0)) and "the archiver's process has exited" not in log
         note = take_note(site)
         site.await_restorable(note.seqno)
     site.lose(1)
@@ -275,5 +277,5 @@ def test_write_set_of_two_gigabytes_is_archived_and_restored_in_little_memory(si
 
     data = site.new_data_directory()
     with site.start_restore(data, '--to', note.seqno, '--base', base['id']) as restore:
-        assert 0 < peak_megabytes(site, restore.process.pid, lambda: restore.finish(seconds=seconds)) < RESTORE_MB_MAX
+        assert 0 < peak_megabytes(site, lambda: restore.process.pid, lambda: restore.finish(seconds=seconds)) < RESTORE_MB_MAX
     assert restored_contents(data) == note.contents
