@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -38,6 +39,8 @@ public final class LogSearch {
     private final FeedSupply supply;
     private final ChangeFilter filter;
     private final Map<Long, Integer> ddlErrors = new HashMap<>();
+    /** Why the search for failures of DDL could not go on after these seqnos. */
+    private final TreeMap<Long, String> losses = new TreeMap<>();
     private long newestMsOfWindow;
 
     public LogSearch(final FeedSupply supply, final ChangeFilter filter) {
@@ -97,7 +100,8 @@ public final class LogSearch {
             }
             return reached;
         } catch (final FeedGapException | UnreadableObjectException laterRecordsAreGone) {
-            return reached; // the entries themselves were read, and carillon backup verify reports such a loss
+            losses.put(reached, String.valueOf(laterRecordsAreGone.getMessage()));
+            return reached;
         }
     }
 
@@ -138,7 +142,15 @@ public final class LogSearch {
     }
 
     private LoggedChange withFailure(final LoggedChange entry) {
-        final Integer error = entry.kind().equals("ddl") ? ddlErrors.get(entry.seqno()) : null;
-        return error == null ? entry : entry.withNote("The statement has failed with error " + error + ".");
+        if (!entry.kind().equals("ddl")) {
+            return entry;
+        }
+        final Integer error = ddlErrors.get(entry.seqno());
+        if (error != null) {
+            return entry.withNote("The statement has failed with error " + error + ".");
+        }
+        final Map.Entry<Long, String> loss = losses.ceilingEntry(entry.seqno());
+        return loss == null || loss.getKey() >= entry.seqno() + FAILURE_DISTANCE_MAX ? entry
+            : entry.withNote("It is unknown whether the statement has succeeded: " + loss.getValue());
     }
 }

@@ -30,7 +30,11 @@ class LogAndArchiveTest {
     private static final ChangeFilter ALL = new ChangeFilter(List.of(), List.of(), Long.MIN_VALUE, Long.MAX_VALUE, 0);
 
     /** Has a statement without an author at each seqno, in two parts. */
-    private record Statements(long firstSeqno, long lastSeqno) implements FeedSupply {
+    private record Statements(long firstSeqno, long lastSeqno, boolean endsWithGap) implements FeedSupply {
+        Statements(final long firstSeqno, final long lastSeqno) {
+            this(firstSeqno, lastSeqno, false);
+        }
+
         @Override
         public RecordReader read(final long first) {
             final UUID id = new UUID(1, 1);
@@ -45,7 +49,10 @@ class LogAndArchiveTest {
                 }
 
                 @Override
-                public @Nullable FeedRecord next() {
+                public @Nullable FeedRecord next() throws IOException {
+                    if (endsWithGap && !records.hasNext()) {
+                        throw new FeedGapException("a piece is missing");
+                    }
                     return records.hasNext() ? records.next() : null;
                 }
 
@@ -80,6 +87,13 @@ class LogAndArchiveTest {
         final List<LoggedChange> entries = new LogSearch(both, ALL).newest(1150, 1200).entries();
         assertEquals(LongStream.rangeClosed(51, 1200).boxed().toList(), entries.stream().map(LoggedChange::seqno).toList());
         assertEquals(List.of("DROP TABLE t"), entries.getFirst().statements());
+    }
+
+    @Test
+    void outcomeOfDdlBeforeAGapIsUnknown() throws IOException {
+        assertEquals("", new LogSearch(new Statements(1, 9), ALL).at(List.of(2L), 9).entries().getFirst().note());
+        assertEquals("It is unknown whether the statement has succeeded: a piece is missing",
+            new LogSearch(new Statements(1, 5, true), ALL).at(List.of(2L), 9).entries().getFirst().note());
     }
 
     @Test
