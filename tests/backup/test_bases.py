@@ -150,3 +150,16 @@ def test_status_reports_bases_whose_key_was_overwritten(site):
     site.await_restorable()
     write_key(site.directory / 'other.key').replace(site.place.key_file)
     until(lambda: 'Add that key to the key file' in site.on_node(1, 'status', '--json').finish(), 'the status names the key', PATIENCE_S, 2)
+
+
+def test_forget_removes_a_branch_only_if_all_its_words_agree(site):
+    branch = site.on_node(1, 'backup', 'now', '--json').json()['branch']
+    site.await_restorable()
+    site.kill(*site.nodes)
+    forget = ('backup', 'forget', branch, *site.place.arguments())
+    assert 'only once' in site.carillon(*forget, '--yes', '--force', '--branch=0').finish(2)
+    assert 'add --force' in site.carillon(*forget, '--yes').refusal()
+    assert 'Nothing was removed' in site.carillon(*forget, '--force').finish()
+    assert site.timeline()['spans']
+    site.carillon(*forget, '--yes', '--force').finish()
+    assert not [path for path in Path(site.place.address, branch).rglob('*') if path.is_file()]

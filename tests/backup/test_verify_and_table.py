@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from rig.backups import server_directory
+from rig.backups import server_directory, write_key
 from rig.server_kind import IS_MYSQL, numbers
 
 pytestmark = [pytest.mark.full, pytest.mark.site(max_allowed_packet='2M')]
@@ -103,3 +103,14 @@ def test_backup_of_the_former_cluster_does_not_pass_for_that_of_a_restored_one(s
     site.found_on(site.restore())
     assert "has nothing of this cluster's branch" in in_scratch(site, 'backup', 'verify').finish(3)
     Path(site.place.address).chmod(0o755)
+
+
+def test_verify_without_the_key_of_one_base_gives_no_verdict(site):
+    site.await_restorable()
+    keys = write_key(Path(site.place.key_file))
+    site.on_node(1, 'backup', 'now').finish()
+    site.await_restorable()
+    last_key = write_key(site.directory / 'last.key')
+    last_key.write_text(keys.read_text().split()[-1])
+    assert 'Add that key' in in_scratch(site, 'backup', 'verify', *site.place._replace(key_file=str(last_key)).arguments()).refusal()
+    assert not site.timeline().get('verification')
