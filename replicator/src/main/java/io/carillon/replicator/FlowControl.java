@@ -19,7 +19,7 @@ import java.util.Map;
  */
 final class FlowControl {
     /** The longest lease that counts. */
-    static final int LEASE_MS = SlowServer.PERIOD_MS;
+    static final int LEASE_MS = SlowServer.STOP_MS;
     private static final long MS = 1_000_000L;
 
     private final ReplicatorContext node;
@@ -69,7 +69,7 @@ final class FlowControl {
     void measure(final long backlog, final long nowNs) {
         receiveQueue.sample(backlog);
         final int leaseMs = slowServer.measure(backlog, nowNs);
-        if (leaseMs > 0) {
+        if (leaseMs != SlowServer.NO_LEASE) {
             sent++;
             node.send(new Control.Flow((int) Math.min(backlog, Integer.MAX_VALUE), leaseMs), SubmissionQueue.NOBODY);
         }

@@ -10,7 +10,7 @@ import io.carillon.wsrep.NodeState;
 /**
  * What this node asks of those who write while its server is behind (docs/internals/replication.md, section 6): to wait for a part of each
  * {@link #PERIOD_MS}, the larger the more write sets wait here. Where half of the time is not enough, it gives up being in sync instead,
- * if enough others are; if not, it asks for more.
+ * if enough others are; if not, it asks for more. Above its {@link BacklogCeiling} it gives up at once, or else stops the writers.
  *
  * <p>Nobody waits for a server that commits nothing, be it stopped, locked or busy with one huge write set: it would come no nearer,
  * and what it misses stays in the log.
@@ -26,15 +26,28 @@ final class SlowServer {
     static final int JOINER_MS = 17;
     /** Long against a period; writers wait that long for a server that stands. */
     static final long STANDSTILL_NS = 100_000_000L;
+    /**
+     * The lease that stops the writers. It outlasts several periods, since all writers that wait would pass in a gap between two leases.
+     * A shorter lease ends it.
+     */
+    static final int STOP_MS = 100;
+    static final int NO_LEASE = -1;
+    /** In place of {@link #STANDSTILL_NS} above the ceiling, which must also hold for write sets that take longer than that. */
+    static final long LONG_STANDSTILL_NS = 1_000_000_000L;
+
     private static final long MS = 1_000_000L;
     /** Of what it applies, at least this part brings it nearer; with less it might not arrive. */
     private static final int NEARER_PART = 10;
 
     private final ReplicatorContext node;
     private final CatchingUp catchingUp;
+    private final BacklogCeiling ceiling = new BacklogCeiling();
     private int most = HALF_MS;
     private long nextNs;
     private boolean asks;
+    private long askedNs;
+    private boolean stops;
+    private boolean isAboveCeiling;
     private long released;
     /** When the server last committed something, or had nothing to commit. */
     private long movedNs;
@@ -51,35 +64,57 @@ final class SlowServer {
         movedNs = nowNs;
     }
 
-    /** {@code backlog} write sets wait to be applied here. For how many milliseconds the others are to be asked to wait now; 0 for none. */
+    /** {@code backlog} write sets wait to be applied here. Returns the milliseconds of the lease to send now, or {@link #NO_LEASE}. */
     int measure(final long backlog, final long nowNs) {
         if (node.progress.released != released || backlog == 0) {
             released = node.progress.released;
             movedNs = nowNs;
         }
+        final boolean wasAboveCeiling = isAboveCeiling;
         final int part = part(backlog, nowNs);
         asks = part > 0;
-        press(part >= most && node.local.state() == NodeState.SYNCED, nowNs);
-        if (part == 0 || nowNs - nextNs < 0) {
-            return 0;
+        if (asks) {
+            askedNs = nowNs;
+        } else if (nowNs - askedNs >= CatchingUp.WINDOW_NS) {
+            most = HALF_MS; // the next overload may find enough other nodes in sync
+        }
+        final boolean isSynced = node.local.state() == NodeState.SYNCED;
+        if (isSynced && isAboveCeiling && !wasAboveCeiling) {
+            giveUp();
+        }
+        press(part >= most && isSynced, nowNs);
+        return lease(part, nowNs);
+    }
+
+    private int lease(final int part, final long nowNs) {
+        final boolean stopped = stops;
+        stops = part == PERIOD_MS;
+        if (stops == stopped && (part == 0 || nowNs - nextNs < 0)) {
+            return NO_LEASE;
         }
         nextNs = nowNs + PERIOD_MS * MS;
-        return part;
+        return stops ? STOP_MS : part;
     }
 
     private int part(final long backlog, final long nowNs) {
         final boolean needsHelp = catchingUp.needsHelp(nowNs);
-        if (!node.isActive() || nowNs - movedNs >= STANDSTILL_NS) {
+        if (!node.isActive() || nowNs - movedNs >= (isAboveCeiling ? LONG_STANDSTILL_NS : STANDSTILL_NS)) {
+            ceiling.standsStill(backlog, nowNs - movedNs);
+            isAboveCeiling = false;
             return 0;
         }
         final ReplicatorConfig.FlowLimits limits = node.config.flow();
         // As Galera: the more members write, the more each has to take.
         final double scale = limits.grows() ? Math.sqrt(Math.max(1, node.state.members().size())) : 1;
         final double upper = limits.limit() * scale + 0.5;
+        final boolean isInStep = node.local.state() == NodeState.SYNCED || node.local.state() == NodeState.DONOR && limits.syncDonor();
+        isAboveCeiling = ceiling.isExceededBy(backlog, upper) && isInStep;
+        if (isAboveCeiling) {
+            return PERIOD_MS;
+        }
         if (node.logIsAlmostFull && node.local.state() != NodeState.DONOR) {
             return backlog > 0 ? PERIOD_MS : 0; // what waits here cannot be purged
         }
-        final boolean isInStep = node.local.state() == NodeState.SYNCED || node.local.state() == NodeState.DONOR && limits.syncDonor();
         final double over = backlog - upper * limits.factor();
         if (over <= 0 || !isInStep && !needsHelp) {
             return 0;
