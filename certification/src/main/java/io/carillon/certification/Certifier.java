@@ -31,12 +31,25 @@ public final class Certifier implements AutoCloseable {
      */
     private static final int APPLIED_ALONE = WriteSetFlags.ISOLATION | WriteSetFlags.PA_UNSAFE;
 
-    private final CertifierConfig config;
+    private enum Stage { ADMISSION, TEST, PUT, CLEAN_UP, DONE }
+
+    /** The write set at {@link #position}, while its verdict is open. */
+    private static final class Work {
+        private Stage stage = Stage.DONE;
+        private WriteSetFlyweight writeSet = new WriteSetFlyweight();
+        private Verdict verdict = new Verdict();
+        private long originMsb;
+        private long originLsb;
+        private boolean isKnown;
+        private long reference;
+    }
+
+    private final Work work = new Work();
     private final KeyIndex index;
     private final OriginIds origins = new OriginIds();
     private final KeySchemes schemes = new KeySchemes();
     private final KeyProbe probe = new KeyProbe();
-    private final LargeKeySet large;
+    private final KeySteps steps;
     private final VerdictWindow verdicts;
     private final CertifierStatistics statistics = new CertifierStatistics();
     private long position;
@@ -55,9 +68,8 @@ public final class Certifier implements AutoCloseable {
     Certifier(final CertifierConfig config, final boolean helped, final int batchMax) {
         Check.that(config.keysPerWriteSetMax() <= config.keysMax(), "one write set's keys, all keys", config.keysPerWriteSetMax(),
             config.keysMax());
-        this.config = config;
         index = new KeyIndex(config);
-        large = new LargeKeySet(index, helped, batchMax);
+        steps = new KeySteps(config, index, new LargeKeySet(index, helped, batchMax));
         verdicts = new VerdictWindow(config.window());
         reset(0);
     }
@@ -68,6 +80,7 @@ public final class Certifier implements AutoCloseable {
      */
     public void reset(final long seqno) {
         Check.that(seqno >= 0, "reset to no seqno", seqno, 0);
+        work.stage = Stage.DONE;
         index.reset(seqno);
         origins.clear();
         schemes.clear();
@@ -95,34 +108,50 @@ public final class Certifier implements AutoCloseable {
     public void certify(final long seqno, final long originMsb, final long originLsb, final WriteSetFlyweight writeSet,
         final KeySource keys,
         final Verdict verdict) {
+        start(seqno, originMsb, originLsb, writeSet, keys, false, verdict);
+        finish();
+    }
+
+    /**
+     * Begins what {@link #certify} does, or with {@code isKnownToCommit} what {@link #preload} does. Until {@link #step} has returned true,
+     * the arguments must stay valid, {@link #verdicts} lacks the write set, and no other seqno may be given.
+     */
+    public void start(final long seqno, final long originMsb, final long originLsb, final WriteSetFlyweight writeSet, final KeySource keys,
+        final boolean isKnownToCommit, final Verdict verdict) {
         begin(seqno, verdict);
-        final long lastSeen = writeSet.lastSeen();
-        final int tables = tables(writeSet, keys);
-        final boolean exempt = (writeSet.flags() & (WriteSetFlags.ISOLATION | WriteSetFlags.ROLLBACK)) != 0;
-        if (lastSeen >= seqno || writeSet.previousSeqno() >= seqno) {
-            fail(seqno, Verdict.Reason.MALFORMED, verdict);
-        } else if (tables > config.keysPerWriteSetMax()) {
-            fail(seqno, Verdict.Reason.MALFORMED, verdict);
-        } else if (!exempt && lastSeen < index.floor()) {
-            fail(seqno, Verdict.Reason.BEHIND_INDEX, verdict);
-        } else {
-            final int origin = origins.of(originMsb, originLsb, seqno, index.floor());
-            final boolean shielded = (writeSet.flags() & WriteSetFlags.UNSHIELDED) == 0;
-            test(shielded ? origin : KeyProbe.NOBODY, exempt ? Long.MAX_VALUE : lastSeen, writeSet, keys);
-            if (probe.conflictSeqno >= 0) {
-                large.forget();
-                describeConflict(verdict);
-                fail(seqno, Verdict.Reason.KEY_CONFLICT, verdict);
-            } else {
-                pass(seqno, origin, writeSet, keys, tables, verdict);
-                statistics.averaged++;
-                statistics.distanceSum += seqno - verdict.dependsOn;
-                statistics.intervalSum += seqno - 1 - lastSeen;
-            }
+        steps.begin(keys, writeSet.keyCount());
+        work.stage = Stage.ADMISSION;
+        work.writeSet = writeSet;
+        work.verdict = verdict;
+        work.originMsb = originMsb;
+        work.originLsb = originLsb;
+        work.isKnown = isKnownToCommit;
+    }
+
+    /** Works for a short time, and tells whether the verdict is there. A write set with few keys needs one step. */
+    public boolean step() {
+        if (work.stage == Stage.ADMISSION && steps.countTables()) {
+            work.stage = admits() ? Stage.TEST : Stage.CLEAN_UP;
         }
-        statistics.certified++;
-        statistics.conflicts += verdict.commits() ? 0 : 1;
-        index.expire(writeSet.keyCount());
+        if (work.stage == Stage.TEST && steps.test(probe)) {
+            work.stage = conflicts() ? Stage.CLEAN_UP : Stage.PUT;
+        }
+        if (work.stage == Stage.PUT && steps.put(work.reference)) {
+            pass();
+            work.stage = Stage.CLEAN_UP;
+        }
+        if (work.stage == Stage.CLEAN_UP && steps.cleanUp()) {
+            conclude();
+            work.stage = Stage.DONE;
+        }
+        return work.stage == Stage.DONE;
+    }
+
+    /** Takes all remaining steps. */
+    public void finish() {
+        while (work.stage != Stage.DONE) {
+            step();
+        }
     }
 
     /**
@@ -132,15 +161,14 @@ public final class Certifier implements AutoCloseable {
     public void preload(final long seqno, final long originMsb, final long originLsb, final WriteSetFlyweight writeSet,
         final KeySource keys,
         final boolean commits, final Verdict verdict) {
-        begin(seqno, verdict);
         if (commits) {
-            final int origin = origins.of(originMsb, originLsb, seqno, index.floor());
-            test(origin, Long.MAX_VALUE, writeSet, keys);
-            pass(seqno, origin, writeSet, keys, tables(writeSet, keys), verdict);
+            start(seqno, originMsb, originLsb, writeSet, keys, true, verdict);
+            finish();
         } else {
+            begin(seqno, verdict);
             fail(seqno, Verdict.Reason.REFUSED, verdict);
+            index.expire(writeSet.keyCount());
         }
-        index.expire(writeSet.keyCount());
     }
 
     /**
@@ -203,10 +231,11 @@ public final class Certifier implements AutoCloseable {
     /** Ends the helper thread. */
     @Override
     public void close() {
-        large.close();
+        steps.close();
     }
 
     private void begin(final long seqno, final Verdict verdict) {
+        Check.that(work.stage == Stage.DONE, "certified before the last verdict: seqno, position", seqno, position);
         Check.that(seqno == position + 1 && seqno <= Reference.SEQNO_MAX, "certified out of order: seqno, position", seqno, position);
         position = seqno;
         index.advance(seqno);
@@ -215,45 +244,61 @@ public final class Certifier implements AutoCloseable {
         verdict.conflictSeqno = Seqno.UNDEFINED;
     }
 
-    /** A {@code lastSeen} of {@code Long.MAX_VALUE} conflicts with nothing. */
-    private void test(final int origin, final long lastSeen, final WriteSetFlyweight writeSet, final KeySource keys) {
-        probe.begin(origin, lastSeen);
-        if (writeSet.keyCount() >= config.parallelKeysMin()) {
-            large.test(keys, writeSet.keyCount(), probe);
-        } else {
-            index.test(keys, probe);
-        }
-        schemes.test(writeSet.flags(), index.floor(), probe);
-    }
-
-    private void pass(final long seqno, final int origin, final WriteSetFlyweight writeSet, final KeySource keys, final int tables,
-        final Verdict verdict) {
+    /** Begins the test of the keys, unless the write set fails whatever they are. */
+    private boolean admits() {
+        final WriteSetFlyweight writeSet = work.writeSet;
         final int flags = writeSet.flags();
-        final long reference = Reference.pack(seqno, (flags & WriteSetFlags.ISOLATION) != 0 ? Reference.ISOLATED : origin);
-        if (tables >= 0) {
-            large.forget();
-            index.putTables(keys, tables, reference);
-        } else if (writeSet.keyCount() >= config.parallelKeysMin()) {
-            large.put(keys, writeSet.keyCount(), reference);
-        } else {
-            index.put(keys, writeSet.keyCount(), reference);
+        final boolean exempt = work.isKnown || (flags & (WriteSetFlags.ISOLATION | WriteSetFlags.ROLLBACK)) != 0;
+        if (!work.isKnown && (writeSet.lastSeen() >= position || writeSet.previousSeqno() >= position || steps.hasTooManyTables())) {
+            work.verdict.reason = Verdict.Reason.MALFORMED;
+            return false;
         }
-        schemes.put(flags, reference);
-        verdict.reason = Verdict.Reason.PASSED;
-        verdict.needs = needs(seqno, flags, writeSet);
-        verdict.dependsOn = Math.min(Math.max(verdict.needs, committed), seqno - 1);
-        if ((flags & APPLIED_ALONE) != 0) {
-            lastUnsafe = seqno;
+        if (!exempt && writeSet.lastSeen() < index.floor()) {
+            work.verdict.reason = Verdict.Reason.BEHIND_INDEX;
+            return false;
         }
-        verdicts.add(seqno, true);
+        final int origin = origins.of(work.originMsb, work.originLsb, position, index.floor());
+        work.reference = Reference.pack(position, (flags & WriteSetFlags.ISOLATION) != 0 ? Reference.ISOLATED : origin);
+        // A lastSeen of Long.MAX_VALUE conflicts with nothing.
+        probe.begin((flags & WriteSetFlags.UNSHIELDED) == 0 ? origin : KeyProbe.NOBODY, exempt ? Long.MAX_VALUE : writeSet.lastSeen());
+        steps.beginTest(probe);
+        return true;
     }
 
-    /**
-     * Databases and tables of a write set whose rows would take more memory than a member is sure to have, so that the
-     * index gets these instead; more of them than of keys allowed are no server's transaction. Negative: it has few rows.
-     */
-    private int tables(final WriteSetFlyweight writeSet, final KeySource keys) {
-        return writeSet.keyCount() > config.keysPerWriteSetMax() ? index.countTables(keys) : -1;
+    private boolean conflicts() {
+        schemes.test(work.writeSet.flags(), index.floor(), probe);
+        if (probe.conflictSeqno >= 0) {
+            describeConflict(work.verdict);
+            work.verdict.reason = Verdict.Reason.KEY_CONFLICT;
+        }
+        return probe.conflictSeqno >= 0;
+    }
+
+    private void pass() {
+        final Verdict verdict = work.verdict;
+        final int flags = work.writeSet.flags();
+        schemes.put(flags, work.reference);
+        verdict.reason = Verdict.Reason.PASSED;
+        verdict.needs = needs(position, flags, work.writeSet);
+        verdict.dependsOn = Math.min(Math.max(verdict.needs, committed), position - 1);
+        if ((flags & APPLIED_ALONE) != 0) {
+            lastUnsafe = position;
+        }
+    }
+
+    private void conclude() {
+        verdicts.add(position, work.verdict.commits());
+        if (work.isKnown) {
+            return;
+        }
+        statistics.certified++;
+        if (work.verdict.commits()) {
+            statistics.averaged++;
+            statistics.distanceSum += position - work.verdict.dependsOn;
+            statistics.intervalSum += position - 1 - work.writeSet.lastSeen();
+        } else {
+            statistics.conflicts++;
+        }
     }
 
     private long needs(final long seqno, final int flags, final WriteSetFlyweight writeSet) {

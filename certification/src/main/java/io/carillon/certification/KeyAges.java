@@ -41,7 +41,7 @@ final class KeyAges {
     }
 
     /** Makes room for {@code count} more keys. */
-    void reserve(final int count) {
+    private void reserve(final int count) {
         final long needed = tail - head + count;
         if (needed > hashes.length) {
             resize(BitUtil.findNextPositivePowerOfTwo(needed));

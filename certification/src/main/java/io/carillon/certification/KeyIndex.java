@@ -13,7 +13,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * one partition is a short pause, and two threads can work on different ones.
  */
 final class KeyIndex {
+    @FunctionalInterface
+    interface TableSink {
+        void take(long hash, int meta);
+    }
+
     static final int PARTITIONS = 64;
+    /** About so many keys are worked on before the engine's thread attends to its peers again. */
+    static final int STEP_KEYS = 1 << 16;
     private static final int PARTITION_SHIFT = 58;
     private static final int EXPIRE_MIN = 32;
     /** Parts of a table's key: database, table. */
@@ -87,12 +94,8 @@ final class KeyIndex {
         }
     }
 
-    /**
-     * Adds every key of {@code keys}, {@code count} of them, as referred to by {@code reference}, whose seqno {@link
-     * #advance} was told.
-     */
-    void put(final KeySource keys, final int count, final long reference) {
-        makeRoom(count);
+    /** Adds every key of {@code keys} as referred to by {@code reference}, after {@link #makeRoom}. */
+    void put(final KeySource keys, final long reference) {
         keys.rewind();
         while (keys.next(block)) {
             final UnsafeBuffer buffer = block.buffer;
@@ -105,55 +108,44 @@ final class KeyIndex {
         }
     }
 
-    /** Keys of {@code keys} that are no rows: databases and tables. */
-    int countTables(final KeySource keys) {
-        int count = 0;
-        keys.rewind();
-        while (keys.next(block)) {
-            for (int i = 0; i < block.count; i++) {
-                count += depth(meta(i)) <= TABLE_DEPTH ? 1 : 0;
+    /** Gives the next keys that are no rows, but databases and tables, to {@code sink}. Returns false if more steps are needed. */
+    boolean readTables(final KeySource keys, final TableSink sink) {
+        for (int read = 0; read < STEP_KEYS; read += block.count) {
+            if (!keys.next(block)) {
+                return true;
             }
-        }
-        return count;
-    }
-
-    /**
-     * Adds the databases and tables of {@code keys}, {@code count} of them, the tables as if each row of them had
-     * changed: every row key comes with its table's.
-     */
-    void putTables(final KeySource keys, final int count, final long reference) {
-        makeRoom(count);
-        keys.rewind();
-        while (keys.next(block)) {
             for (int i = 0; i < block.count; i++) {
-                final int meta = meta(i);
-                if (depth(meta) <= TABLE_DEPTH) {
-                    final long hash = block.buffer.getLong(i * WriteSetLayout.KEY_LENGTH + WriteSetLayout.KEY_HASH_OFFSET, LITTLE_ENDIAN);
-                    final int type = depth(meta) == TABLE_DEPTH ? Reference.EXCLUSIVE : meta & WriteSetLayout.KEY_TYPE_MASK;
-                    ages.add(hash);
-                    partitions[partitionOf(hash)].put(hash, type, reference, floor);
+                if (depth(meta(i)) <= TABLE_DEPTH) {
+                    sink.take(block.buffer.getLong(i * WriteSetLayout.KEY_LENGTH + WriteSetLayout.KEY_HASH_OFFSET, LITTLE_ENDIAN), meta(i));
                 }
             }
         }
+        return false;
+    }
+
+    /** Adds a database, or a table as if each row of it had changed: every row key comes with its table's. */
+    void putTable(final long hash, final int meta, final long reference) {
+        final int type = depth(meta) == TABLE_DEPTH ? Reference.EXCLUSIVE : meta & WriteSetLayout.KEY_TYPE_MASK;
+        ages.add(hash);
+        partitions[partitionOf(hash)].put(hash, type, reference, floor);
     }
 
     /**
      * The write set at the current seqno will put {@code count} keys in: older ones go until the bound holds. Those that
-     * went may stay in memory for a while, half as many as the bound allows to count.
+     * went may stay in memory for a while, half as many as the bound allows to count. Returns false if more steps are needed.
      */
-    void makeRoom(final int count) {
+    boolean makeRoom(final int count) {
         while (ages.liveCount() + count > config.keysMax() && floor < position - 1) {
             ages.pass(++floor);
         }
-        while (ages.count() + count > config.keysMax() / 2 * 3L && ages.hasPassed()) {
+        for (int expired = 0; ages.count() + count > config.keysMax() / 2 * 3L && ages.hasPassed(); expired++) {
+            if (expired == STEP_KEYS) {
+                return false;
+            }
             expireOldest();
         }
         ages.begin(position, count);
-    }
-
-    /** Memory for {@code count} keys that will perhaps be put in; to be had beside other work. */
-    void reserveAges(final int count) {
-        ages.reserve(count);
+        return true;
     }
 
     /**
@@ -169,11 +161,16 @@ final class KeyIndex {
         ages.addSet(count);
     }
 
-    /** Takes keys below the floor out, somewhat more than one write set of {@code count} keys puts in. */
-    void expire(final int count) {
-        for (long budget = EXPIRE_MIN + 2L * count; budget > 0 && ages.hasPassed(); budget--) {
+    /**
+     * Takes keys below the floor out, somewhat more than one write set of {@code count} keys puts in. Returns the part of {@code count}
+     * that is left for further steps.
+     */
+    int expire(final int count) {
+        final int part = Math.min(count, STEP_KEYS / 2);
+        for (int budget = EXPIRE_MIN + 2 * part; budget > 0 && ages.hasPassed(); budget--) {
             expireOldest();
         }
+        return ages.hasPassed() ? count - part : 0;
     }
 
     private void expireOldest() {

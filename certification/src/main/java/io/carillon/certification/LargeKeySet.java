@@ -25,7 +25,9 @@ final class LargeKeySet implements AutoCloseable {
     static final int HELPED_MIN = 200_000;
     /** Keys for which the memory is kept from one write set to the next. */
     private static final int KEPT_MAX = 1 << 16;
-    private static final int ALLOCATIONS = 3;
+    /** All partitions grow at about the same time, and new memory is slow, so a step takes few of them however few keys they get. */
+    private static final int STEP_PARTITIONS = 4;
+    private static final int ALLOCATIONS = 2;
     /** Pieces of a batch that are sorted independently. */
     private static final int STRIPES = 16;
     /** Keys at once that are worth waking the second thread for, to read them. */
@@ -50,6 +52,9 @@ final class LargeKeySet implements AutoCloseable {
     private int batchCount;
     private int ordinal;
     private int blockAt;
+    /** Keys of the batch that are read so far, and its partitions that are done. */
+    private int readCount;
+    private int partitionsDone;
 
     LargeKeySet(final KeyIndex index, final boolean helped, final int batchMax) {
         this.index = index;
@@ -57,32 +62,50 @@ final class LargeKeySet implements AutoCloseable {
         this.batchMax = batchMax;
     }
 
-    /** Asks about all keys, {@code count} of them. {@link #put} or {@link #forget} follows. */
-    void test(final KeySource keys, final int count, final KeyProbe probe) {
+    /** Begins to ask about {@code count} keys. After the last {@link #testStep}, {@link #beginPut} or {@link #forget} follows. */
+    void beginTest(final KeySource keys, final int count, final KeyProbe probe) {
         secondProbe.beginAs(probe);
         begin(keys, count);
-        while (readBatch(keys)) {
-            share(PARTITIONS, probe, this::test);
-        }
-        probe.merge(secondProbe);
     }
 
-    /** Adds the keys that {@link #test} was given. */
-    void put(final KeySource keys, final int count, final long reference) {
-        index.makeRoom(count);
-        final long floor = index.floor();
-        final SecondThread.Share put = (partition, ignored) -> put(partition, reference, floor);
-        if (batchCount == 1) {
-            share(PARTITIONS, secondProbe, put);
-            index.aged(batchLength);
-        } else {
-            begin(keys, count);
-            while (readBatch(keys)) {
-                share(PARTITIONS, secondProbe, put);
-                index.aged(batchLength);
-            }
+    /** Returns false if more steps are needed. */
+    boolean testStep(final KeySource keys, final KeyProbe probe) {
+        if (!stepOfBatch(keys, probe, this::test) || ordinal < keyCount) {
+            return false;
         }
-        forget();
+        probe.merge(secondProbe);
+        return true;
+    }
+
+    /** Begins to add the keys that were tested, for which the index has made room. A single batch is still sorted. */
+    void beginPut(final KeySource keys) {
+        if (batchCount == 1) {
+            partitionsDone = 0;
+        } else {
+            begin(keys, keyCount);
+        }
+    }
+
+    /** Returns false if more steps are needed. */
+    boolean putStep(final KeySource keys, final long reference) {
+        final long floor = index.floor();
+        if (!stepOfBatch(keys, secondProbe, (partition, ignored) -> put(partition, reference, floor))) {
+            return false;
+        }
+        index.aged(batchLength);
+        return ordinal == keyCount;
+    }
+
+    /** Reads some keys of the next batch, or works on some partitions of the batch that is read. Returns whether that batch is done. */
+    private boolean stepOfBatch(final KeySource keys, final KeyProbe probe, final SecondThread.Share work) {
+        if (partitionsDone == PARTITIONS) {
+            readStep(keys);
+            return false;
+        }
+        final int first = partitionsDone;
+        partitionsDone += STEP_PARTITIONS;
+        share(STEP_PARTITIONS, probe, (number, own) -> work.run(first + number, own));
+        return partitionsDone == PARTITIONS;
     }
 
     /** Gives back memory that is not worth keeping. */
@@ -120,8 +143,10 @@ final class LargeKeySet implements AutoCloseable {
         keyCount = count;
         final int length = 2 * Math.min(count, batchMax);
         if (unsorted.length < length) {
-            share(ALLOCATIONS, secondProbe, (number, ignored) -> allocate(number, length, count));
+            share(ALLOCATIONS, secondProbe, (number, ignored) -> allocate(number, length));
         }
+        partitionsDone = PARTITIONS;
+        readCount = 0;
         batchCount = 0;
         ordinal = 0;
         blockAt = 0;
@@ -129,42 +154,52 @@ final class LargeKeySet implements AutoCloseable {
         keys.rewind();
     }
 
-    /** All at once: to clear that much memory takes as long as to read the keys. */
-    private void allocate(final int number, final int length, final int count) {
-        switch (number) {
-            case 0 -> unsorted = new long[length];
-            case 1 -> sorted = new long[length];
-            default -> index.reserveAges(count);
+    /** Both at once: to clear that much memory takes as long as to read the keys. */
+    private void allocate(final int number, final int length) {
+        if (number == 0) {
+            unsorted = new long[length];
+        } else {
+            sorted = new long[length];
         }
     }
 
-    /**
-     * Reads and sorts the next keys. False when there are none; then {@link #batchCount} says how many times there
-     * were.
-     */
-    private boolean readBatch(final KeySource keys) {
-        if (ordinal == keyCount) {
-            return false;
+    /** Reads the next keys of a batch, and sorts the batch when it is whole. */
+    private void readStep(final KeySource keys) {
+        if (readCount == 0) {
+            batchLength = Math.min(keyCount - ordinal, unsorted.length / 2);
+            for (final int[] counts : ends) {
+                Arrays.fill(counts, 0);
+            }
         }
-        batchLength = Math.min(keyCount - ordinal, unsorted.length / 2);
-        for (final int[] counts : ends) {
-            Arrays.fill(counts, 0);
-        }
-        int n = 0;
-        while (n < batchLength) {
+        for (final int enough = Math.min(batchLength, readCount + KeyIndex.STEP_KEYS); readCount < enough;) {
             if (blockAt == block.count) {
                 blockAt = 0;
-                Check.that(keys.next(block), "fewer keys than the header says: read, promised", ordinal + n, keyCount);
+                Check.that(keys.next(block), "fewer keys than the header says: read, promised", ordinal + readCount, keyCount);
             }
-            final int to = n + Math.min(block.count - blockAt, batchLength - n);
-            read(n, to);
-            blockAt += to - n;
-            n = to;
+            final int to = readCount + Math.min(block.count - blockAt, batchLength - readCount);
+            read(readCount, to);
+            blockAt += to - readCount;
+            readCount = to;
         }
-        ordinal += n;
-        batchCount++;
-        sort();
-        return true;
+        if (readCount == batchLength) {
+            keepRestOfBlock();
+            ordinal += batchLength;
+            readCount = 0;
+            batchCount++;
+            partitionsDone = 0;
+            sort();
+        }
+    }
+
+    /** The block is a view of the log, which others read between two steps. */
+    private void keepRestOfBlock() {
+        final byte[] rest = new byte[(block.count - blockAt) * WriteSetLayout.KEY_LENGTH];
+        if (rest.length > 0) {
+            block.buffer.getBytes(blockAt * WriteSetLayout.KEY_LENGTH, rest);
+            block.buffer.wrap(rest);
+            block.count -= blockAt;
+            blockAt = 0;
+        }
     }
 
     /** Reads the keys from {@link #blockAt} on to places {@code from} up to {@code to} of the batch. */

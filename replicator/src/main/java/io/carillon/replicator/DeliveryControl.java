@@ -181,12 +181,14 @@ final class DeliveryControl implements Delivery.Listener {
 
     /**
      * Certifies on without the server, for those who ask what became of its write sets; not so far that the verdicts which its data will
-     * need are not kept any more.
+     * need are not kept any more. Tells whether the next pass should come at once, for a large write set.
      */
-    void passAlone() {
+    boolean passAlone() {
         if (delivery.isStarted() && delivery.seqno() - endedAt < node.config.certifier().window() / 2) {
             delivery.pass(limit(), absent);
+            return delivery.isCertifying() && !delivery.isComplete(limit());
         }
+        return false;
     }
 
     /**

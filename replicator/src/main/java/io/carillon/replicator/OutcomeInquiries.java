@@ -63,6 +63,7 @@ final class OutcomeInquiries {
     private final WriteSetFlyweight writeSet = new WriteSetFlyweight();
     /** Entries that this pass may still read. */
     private int left;
+    private boolean isCertifying;
 
     OutcomeInquiries(final ReplicatorContext node, final DeliveryControl feed) {
         this.node = node;
@@ -94,7 +95,7 @@ final class OutcomeInquiries {
 
     /** Tells whether the last {@link #step} left something to do. */
     boolean canGoOn() {
-        return !open.isEmpty() && left == 0;
+        return !open.isEmpty() && (left == 0 || isCertifying);
     }
 
     /** A pass of the engine ends. */
@@ -102,9 +103,7 @@ final class OutcomeInquiries {
         if (open.isEmpty()) {
             return;
         }
-        if (node.application == null && node.local.reach.hasEnded() && node.isActive()) {
-            feed.passAlone();
-        }
+        isCertifying = node.application == null && node.local.reach.hasEnded() && node.isActive() && feed.passAlone();
         left = STEP;
         for (final Iterator<Inquiry> all = open.iterator(); all.hasNext() && left > 0;) {
             final Inquiry inquiry = all.next();

@@ -12,6 +12,7 @@ import io.carillon.certification.VerdictWindow;
 import io.carillon.certification.WriteSetFlyweight;
 import io.carillon.certification.conflict.ConflictJournal;
 import io.carillon.group.Check;
+import io.carillon.group.EntryKind;
 import io.carillon.group.LogEntry;
 import io.carillon.group.MemberId;
 import io.carillon.group.ProtocolRange;
@@ -199,16 +200,21 @@ public final class Delivery implements CertifiedOrder {
 
     private void deliver(final LogEntry e, final ReplicatedApplication application) {
         passBytes += e.payload.capacity();
+        entries.reached(e.seqno);
+        final CertifiedEntry certified = e.kind == EntryKind.WRITE_SET ? entries.certify(e) : null;
+        if (entries.isOpen()) {
+            passBytes = PASS_BYTES; // the peers are answered first, and the next pass reads this entry again
+            return;
+        }
         cursor = e.index;
         seqno = e.seqno;
-        entries.reached(e.seqno);
         switch (e.kind) {
             case VIEW -> view(e);
             case CONFIG -> {
             }
             case FRAGMENT -> fragment(e);
             case WRITE_SET -> {
-                writeSet(e, application);
+                writeSet(e, certified, application);
                 entries.noteConflict();
             }
             case CONTROL -> {
@@ -242,9 +248,8 @@ public final class Delivery implements CertifiedOrder {
         }
     }
 
-    private void writeSet(final LogEntry e, final ReplicatedApplication application) {
+    private void writeSet(final LogEntry e, final @Nullable CertifiedEntry certified, final ReplicatedApplication application) {
         final long at = e.seqno;
-        final CertifiedEntry certified = entries.certify(e);
         if (certified == null) {
             listener.undeliverable("the log does not hold the fragments of the write set " + at + "; a snapshot is needed");
             return;
@@ -319,6 +324,11 @@ public final class Delivery implements CertifiedOrder {
             passBytes += length;
         }
         return true;
+    }
+
+    /** Tells whether the next entry is a large write set whose certification has begun, and needs more passes. */
+    public boolean isCertifying() {
+        return entries.isOpen();
     }
 
     /** Index of the last entry taken. */

@@ -46,6 +46,7 @@ final class EntryCertifier {
     private ConflictJournal.Party failed;
     private long failedLastSeen;
     private String failedTable;
+    private boolean isOpen;
 
     EntryCertifier(final CertifierConfig config, final EarlyData ahead) {
         window = config.window();
@@ -62,7 +63,7 @@ final class EntryCertifier {
     void start(final RingLog newLog, final long seqno, final VerdictWindow verdicts, final Map<MemberId, Long> present) {
         log = newLog;
         known = verdicts;
-        fragments.clear();
+        reset();
         presence.start(seqno, present);
         certifier.reset(seqno);
     }
@@ -74,6 +75,10 @@ final class EntryCertifier {
 
     /** Forgets what is incomplete: the log does not continue this history. */
     void reset() {
+        if (isOpen) {
+            isOpen = false;
+            fragments.forget(result.closed);
+        }
         fragments.clear();
     }
 
@@ -102,8 +107,17 @@ final class EntryCertifier {
         }
     }
 
+    /** Tells whether the latest entry needs more calls of {@link #certify}, until which its result is not valid. */
+    boolean isOpen() {
+        return isOpen;
+    }
+
     /** What becomes of the entry; null: the log does not hold the fragments of one that is known to commit. */
     @Nullable CertifiedEntry certify(final LogEntry e) {
+        if (isOpen) {
+            step(e.seqno);
+            return result;
+        }
         result.closed = null;
         failed = null;
         origin.sessionMsb = 0;
@@ -124,17 +138,25 @@ final class EntryCertifier {
             certifier.refuse(e.seqno, Verdict.Reason.REFUSED, verdict);
         } else if (!isKnown && keys == null) {
             certifier.refuse(e.seqno, refusal, verdict);
-        } else if (!isKnown) {
-            certifier.certify(e.seqno, origin.sessionMsb, origin.sessionLsb, writeSet, keys, verdict);
-            keepForJournal(e.seqno);
-        } else if (e.seqno < known.first() || !known.commits(e.seqno)) {
+        } else if (isKnown && (e.seqno < known.first() || !known.commits(e.seqno))) {
             certifier.preload(e.seqno, origin.sessionMsb, origin.sessionLsb, writeSet, KeySource.EMPTY, false, verdict);
         } else if (keys != null) {
-            certifier.preload(e.seqno, origin.sessionMsb, origin.sessionLsb, writeSet, keys, true, verdict);
+            certifier.start(e.seqno, origin.sessionMsb, origin.sessionLsb, writeSet, keys, isKnown, verdict);
+            if (writeSet.fragmentCount() == 0) {
+                certifier.finish(); // its keys are few, and valid only until the log is read again
+            }
+            step(e.seqno);
         } else {
             return null;
         }
         return result;
+    }
+
+    private void step(final long seqno) {
+        isOpen = !certifier.step();
+        if (!isOpen) {
+            keepForJournal(seqno);
+        }
     }
 
     /** A fragment of a streaming transaction that the servers rolled back when its origin was absent. */

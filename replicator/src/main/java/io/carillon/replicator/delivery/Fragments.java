@@ -68,7 +68,7 @@ public final class Fragments {
         return run;
     }
 
-    private void forget(final Run run) {
+    void forget(final Run run) {
         if (run != null) {
             ahead.drop(run);
         }

@@ -89,7 +89,9 @@ final class SimulatedNodes implements SimulatedHosts {
         this.seed = seed;
         final Xoshiro256 random = Xoshiro256.stream(seed, "whole nodes");
         final int window = WINDOW_MIN << random.below(3);
-        final CertifierConfig certifier = new CertifierConfig(window, random.chance(0.2) ? 200 : 1 << 20, 200, Integer.MAX_VALUE);
+        // With the small index every write set in fragments counts as large, so faults also come between the steps of its certification.
+        final CertifierConfig certifier = random.chance(0.2) ? new CertifierConfig(window, 200, 200, 1)
+            : new CertifierConfig(window, 1 << 20, 200, Integer.MAX_VALUE);
         final long fateNs = Xoshiro256.stream(seed, "fates").chance(0.5) ? 0 : 10 * SECOND;
         config = new ReplicatorConfig(certifier, 0, Integer.MAX_VALUE, FOR_EVER_NS, fateNs, failures.votePolicy(),
             ReplicatorConfig.FlowLimits.of(random.chance(0.5) ? 16 : 200));
