@@ -77,6 +77,7 @@ nav:
       - Certification: internals/certification.md
       - Log: internals/log.md
       - Speed under load: internals/speed.md
+      - MariaDB's binary log: internals/binary-log.md
       - Long DDL: internals/long-ddl.md
       - Rolling schema changes: internals/alter.md
       - Check: internals/check.md

@@ -206,6 +206,8 @@ void options_keep(struct options *options, const char *text, size_t length) {
     atomic_store(&options->wakes_once, options_bool(copy, "carillon.wake_once", true));
     atomic_store(&options->takes_runs, options_bool(copy, "carillon.apply.runs", true));
     atomic_store(&options->batches, options_bool(copy, "carillon.apply.batches", true));
+    atomic_store(&options->logged_batches, options_bool(copy, "carillon.apply.logged_batches", true));
+    atomic_store(&options->adds_appliers, options_bool(copy, "carillon.apply.more_threads", true));
     atomic_store(&options->ddl_passing, options_bool(copy, "carillon.ddl.passing", true));
     atomic_store(&options->ddl_pass_with_binlog, options_bool(copy, "carillon.ddl.pass_with_binlog", false));
     atomic_store(&options->ddl_pass_after, duration_option(copy, "carillon.ddl.pass_after", DDL_PASS_AFTER));

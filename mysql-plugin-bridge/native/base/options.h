@@ -30,6 +30,8 @@ struct options {
     _Atomic bool wakes_once;
     _Atomic bool takes_runs;
     _Atomic bool batches;
+    _Atomic bool logged_batches;
+    _Atomic bool adds_appliers;
     _Atomic bool ddl_passing;
     _Atomic bool ddl_pass_with_binlog;
     _Atomic int64_t ddl_pass_after;

@@ -70,6 +70,8 @@ struct provider {
     struct counters *counters;
     struct status *status;
     struct batch_proof *batch_proof;
+    struct log_once *log_once;
+    struct logged_batches *logged_batches;
     struct debug_sync debug_sync;
 
     pthread_mutex_t lock; // what follows, up to the next comment

@@ -28,16 +28,12 @@ static void find_symbols(void) {
     *(void **)&server.current_session = symbol_address(SYMBOL_CURRENT_THD);
     *(void **)&server.state_of = symbol_address(SYMBOL_WSREP_THD_TRANSACTION_STATE_STR);
     *(void **)&server.has_changed_for_good = symbol_address(SYMBOL_THD_NON_TRANSACTIONAL_UPDATE);
-    const char *has_binary_log = symbol_address(SYMBOL_OPT_BIN_LOG);
-    const char *logs_applied = symbol_address(SYMBOL_OPT_LOG_SLAVE_UPDATES);
     server.gtid_words = symbol_address(SYMBOL_WSREP_GTID_SERVER);
     server.gtid_word_count = symbol_size(SYMBOL_WSREP_GTID_SERVER) / sizeof(uint64_t);
-    if (!server.current_session || !server.state_of || !server.has_changed_for_good || !has_binary_log || !logs_applied ||
+    if (!server.current_session || !server.state_of || !server.has_changed_for_good || !symbol_address(SYMBOL_OPT_BIN_LOG) ||
         server.gtid_word_count == 0 || server.gtid_word_count > GTID_SERVER_WORDS_MAX) {
         protection_turn_off(PROTECTION_BATCHES);
         server.obstacle = "this server does not show what a batch needs";
-    } else if (*has_binary_log && *logs_applied) {
-        server.obstacle = "with log_bin and log_slave_updates each write set needs its own transaction in the binary log";
     }
 }
 

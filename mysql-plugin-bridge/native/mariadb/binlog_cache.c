@@ -65,3 +65,16 @@ void binlog_cache_follow_rollbacks(void) {
     }
     server.join(session, false, participant, 0);
 }
+
+bool binlog_cache_replace(const void *events, size_t length) {
+    enum { FOR_WRITING = 2 };
+    void *(*cache_of)(void *session, bool is_transactional);
+    char (*fails_to_reset)(void *cache, int use, unsigned long long offset, char is_asynchronous, char drops_content);
+    int (*fails_to_append)(void *cache, const void *bytes, size_t length);
+    if (!server.current_session || !symbol_bind(&cache_of, SYMBOL_WSREP_GET_CACHE) ||
+        !symbol_bind(&fails_to_reset, SYMBOL_REINIT_IO_CACHE) || !symbol_bind(&fails_to_append, SYMBOL_MY_B_SAFE_WRITE)) {
+        return false;
+    }
+    void *cache = cache_of(server.current_session(), true);
+    return cache && !fails_to_reset(cache, FOR_WRITING, 0, false, true) && (length == 0 || !fails_to_append(cache, events, length));
+}

@@ -94,14 +94,16 @@ static bool probe(_Atomic(engine_function *) *slot, int candidate) {
     return is_hit;
 }
 
+static bool find_functions(void) {
+    return symbol_bind(&server.get, SYMBOL_WSREP_GET_SE_CHECKPOINT) && symbol_bind(&server.set, SYMBOL_WSREP_SET_SE_CHECKPOINT) &&
+           symbol_bind(&server.restore_count, SYMBOL_WSREP_INIT_GTID);
+}
+
 static void find_slot(void) {
     void **(*engine)(void *thread, int type);
     *(void **)&engine = symbol_address(SYMBOL_HA_RESOLVE_BY_LEGACY_TYPE);
-    *(void **)&server.get = symbol_address(SYMBOL_WSREP_GET_SE_CHECKPOINT);
-    *(void **)&server.set = symbol_address(SYMBOL_WSREP_SET_SE_CHECKPOINT);
     *(void **)&server.flush = symbol_address(SYMBOL_HA_FLUSH_LOGS);
-    *(void **)&server.restore_count = symbol_address(SYMBOL_WSREP_INIT_GTID);
-    if (!engine || !server.get || !server.set || !server.flush || !server.restore_count) {
+    if (!find_functions() || !engine || !server.flush) {
         return;
     }
     void **innodb = engine(NULL, ENGINE_INNODB);
@@ -160,3 +162,19 @@ bool checkpoint_advance(const wsrep_gtid_t *position) {
 bool checkpoint_flush(void) { return !server.flush || !server.flush(); }
 
 void checkpoint_restore_count(void) { server.restore_count(); }
+
+bool checkpoint_set_count(uint32_t server_id, uint64_t count) {
+    struct xid xid = {.format = -1};
+    if (find_functions()) {
+        server.get(&xid);
+    }
+    uint8_t *data = (uint8_t *)xid.data;
+    if (!xid_is_position(&xid) || data[XID_VERSION] != 'f') {
+        return false;
+    }
+    put_u32(data + XID_SERVER_ID, server_id);
+    put_u64(data + XID_COUNT, count);
+    server.set(&xid);
+    server.restore_count();
+    return true;
+}

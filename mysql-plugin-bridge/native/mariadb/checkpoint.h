@@ -20,5 +20,7 @@ int64_t checkpoint_seqno(void);
 bool checkpoint_flush(void);
 // Takes the server's count of commits, which numbers its GTIDs, back to the one in the position.
 void checkpoint_restore_count(void);
+// Sets that count and its server id, in the position and in the server. It needs no guard, but nothing may commit meanwhile.
+bool checkpoint_set_count(uint32_t server_id, uint64_t count);
 
 #endif

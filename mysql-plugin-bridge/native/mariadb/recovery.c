@@ -29,6 +29,7 @@ struct saved {
 };
 
 static const char CLOSED[] = "# closed\n";
+static bool follows_crash;
 static char *saved_path; // of a server whose data is known to be what the file says, or newer
 static long long doubted = WSREP_SEQNO_UNDEFINED; // but for this seqno, which was there when the data had less
 
@@ -126,6 +127,7 @@ void recovery_find(struct provider *p) {
         return;
     }
     const struct saved saved = read_saved(path);
+    follows_crash = !saved.nameless && !saved.closed;
     const bool told = uuid_defined(&p->start.uuid) && p->start.seqno >= 0;
     free(saved_path);
     saved_path = NULL;
@@ -137,3 +139,5 @@ void recovery_find(struct provider *p) {
         free(path);
     }
 }
+
+bool recovery_follows_crash(void) { return follows_crash; }

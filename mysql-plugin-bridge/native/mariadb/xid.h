@@ -16,7 +16,7 @@ struct xid {
     char data[128];
 };
 
-enum { XID_VERSION = 7, XID_UUID = 8, XID_SEQNO = 24, XID_DOMAIN = 32, XID_COUNT = 40 };
+enum { XID_VERSION = 7, XID_UUID = 8, XID_SEQNO = 24, XID_DOMAIN = 32, XID_SERVER_ID = 36, XID_COUNT = 40 };
 
 static inline bool xid_is_position(const struct xid *xid) { return xid->format > 0 && memcmp(xid->data, "WSREPXi", XID_VERSION) == 0; }
 

@@ -35,6 +35,7 @@ struct event {
     bool certified;
     bool joins_runs; // feed_pop gives such events as a run, linked by `next`
     bool was_batched; // the server has only seen a copy of its rows
+    bool was_logged;  // before a crash, so its commit must write nothing to the binary log
     uint32_t members; // not 0: it is a batch of so many write sets, of which `seqno` is the last
     uint32_t commits; // of those members
     wsrep_stid_t stid;

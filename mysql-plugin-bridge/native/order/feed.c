@@ -13,6 +13,7 @@
 #include <stdlib.h>
 
 enum { QUEUE_LONG = 12, QUEUE_SHORT = 4, PLACES_MAX = 1 << 26 };
+enum { TAKES_MIN = 32, APPLIERS_GROWTH = 4, APPLIERS_WANTED_MAX = 48 };
 
 bool feed_init(struct feed *feed) {
     memset(feed, 0, sizeof *feed);
@@ -262,7 +263,7 @@ static struct event *take_run(struct feed *feed) {
     const uint32_t length = runs_length(&feed->runs, feed->head, feed->length);
     struct event *last = feed->head;
     if (last->joins_runs) {
-        runs_begin(&feed->runs);
+        runs_begin(&feed->runs, length);
     }
     for (uint32_t i = 1; i < length; i++) {
         last = last->next;
@@ -304,6 +305,8 @@ struct event *feed_pop(struct provider *p) {
     feed->starting = event->starts;
     if (event->type == EVENT_WRITE_SET) {
         feed->popped = last->seqno;
+        feed->takes++;
+        feed->starved_takes += feed->head && feed->idle == 0;
     }
     // Writers elsewhere may be held because of this queue.
     const bool tell = feed->length_told >= QUEUE_LONG && runs_backlog(&feed->runs, feed->length) <= QUEUE_SHORT;
@@ -316,6 +319,19 @@ struct event *feed_pop(struct provider *p) {
         session_progress(p, true);
     }
     return event;
+}
+
+uint32_t feed_appliers_wanted(struct provider *p) {
+    struct feed *feed = p->feed;
+    pthread_mutex_lock(&feed->lock);
+    const bool starves = feed->takes >= TAKES_MIN && feed->starved_takes >= feed->takes / 4 && !feed->closed && !feed->final_queued;
+    const uint32_t present = feed->receivers;
+    feed->takes = feed->starved_takes = 0;
+    pthread_mutex_unlock(&feed->lock);
+    if (!starves || !p->options.adds_appliers || present >= APPLIERS_WANTED_MAX) {
+        return 0;
+    }
+    return present * APPLIERS_GROWTH < APPLIERS_WANTED_MAX ? present * APPLIERS_GROWTH : APPLIERS_WANTED_MAX;
 }
 
 void feed_done(struct provider *p, struct event *event) {
@@ -339,10 +355,12 @@ void feed_done(struct provider *p, struct event *event) {
 void feed_run_done(struct provider *p, const struct event *run, int64_t pace_ns, bool are_batches) {
     struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
+    uint32_t length = 0;
     for (const struct event *member = run; member; member = member->next) {
+        length++;
         count_consumed(feed, member->bytes, member->epoch);
     }
-    runs_end(&feed->runs, pace_ns, are_batches);
+    runs_end(&feed->runs, length, pace_ns, are_batches);
     pthread_mutex_unlock(&feed->lock);
 }
 

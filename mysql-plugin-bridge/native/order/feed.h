@@ -28,6 +28,8 @@ struct feed {
     _Atomic uint32_t exits_owed; // appliers that the server wants gone, and has not asked themselves
     _Atomic uint32_t spare_appliers; // started in place of one that ran long DDL, and now too many
     struct runs runs;
+    uint32_t takes;         // of write sets or runs, since feed_appliers_wanted
+    uint32_t starved_takes; // those that have left work in the queue, and no idle applier
     uint64_t orders;         // of the reader: how often the order began anew
     int64_t isolated;        // of the reader: the latest statement of an own client that is executed alone,
     uint64_t isolated_order; // in the order that began as this one
@@ -77,6 +79,8 @@ void feed_leave(struct provider *p, int64_t seqno, uint64_t order);
 void feed_push_final(struct provider *p);
 // Takes the next event, or the next run; NULL when the feed is closed and empty.
 struct event *feed_pop(struct provider *p);
+// How many appliers the feed should have if commits wait for the disk, or 0 if those that it has were enough since the last call.
+uint32_t feed_appliers_wanted(struct provider *p);
 // The event is worked off; it is the caller's from now on.
 void feed_done(struct provider *p, struct event *event);
 // The same for a run. The other arguments are those of runs_end.

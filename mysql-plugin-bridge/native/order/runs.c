@@ -15,7 +15,7 @@
 #define PATIENCE (10 * MS)
 #define QUIET_TIME (100 * MS)
 
-enum { PACE_MIN_NS = 1000, PACE_STEPS = 8 };
+enum { PACE_MIN_NS = 1000, PACE_STEPS = 8, UNCOUNTED_MEMBERS = 4 * RUN_LENGTH_MAX };
 
 void runs_init(struct runs *runs) { *runs = (struct runs){.pace_ns = BATCH_TIME}; }
 
@@ -62,16 +62,18 @@ bool runs_is_forming(const struct runs *runs, const struct event *first, uint32_
 
 uint32_t runs_backlog(const struct runs *runs, uint32_t queued) {
     const uint32_t next_run = queued > 0 && are_moving(runs) ? longest(runs) - 1 : 0;
-    return queued > next_run ? queued - next_run : 0;
+    return (queued > next_run ? queued - next_run : 0) + (runs->members > UNCOUNTED_MEMBERS ? runs->members - UNCOUNTED_MEMBERS : 0);
 }
 
-void runs_begin(struct runs *runs) {
+void runs_begin(struct runs *runs, uint32_t length) {
+    runs->members += length;
     runs->at_work++;
     runs->began_at = now_ns();
 }
 
 // A step towards each sample finds the median, which an applier that lost its processor for a while does not move far.
-void runs_end(struct runs *runs, int64_t pace_ns, bool are_batches) {
+void runs_end(struct runs *runs, uint32_t length, int64_t pace_ns, bool are_batches) {
+    runs->members -= length;
     runs->at_work--;
     runs->are_batches = are_batches;
     if (pace_ns > runs->pace_ns && runs->pace_ns < BATCH_TIME) {

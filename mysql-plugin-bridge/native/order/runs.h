@@ -17,6 +17,7 @@ struct runs {
     int64_t pace_ns;  // the median time that the server takes for one member
     bool are_batches; // the server commits a run as one transaction
     uint32_t at_work; // appliers that have a run
+    uint32_t members; // of their runs
     int64_t began_at; // when the latest run was taken
     uint32_t load;    // write sets that have come since the last quiet time, up to RUN_LOAD
     int64_t came_at;  // the latest of them
@@ -32,9 +33,10 @@ uint32_t runs_length(const struct runs *runs, const struct event *first, uint32_
 // Whether that run may still grow, and is left to the applier that is at work.
 bool runs_is_forming(const struct runs *runs, const struct event *first, uint32_t queued);
 // The length of the queue for flow control, which must not slow the writers for a run that the appliers are about to take.
+// Many appliers could hide a long queue in their runs, so members beyond four full runs count as queued.
 uint32_t runs_backlog(const struct runs *runs, uint32_t queued);
-void runs_begin(struct runs *runs);
+void runs_begin(struct runs *runs, uint32_t length);
 // `pace_ns` is the time that the run has taken for each member, without its waits for other write sets.
-void runs_end(struct runs *runs, int64_t pace_ns, bool are_batches);
+void runs_end(struct runs *runs, uint32_t length, int64_t pace_ns, bool are_batches);
 
 #endif

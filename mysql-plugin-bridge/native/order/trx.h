@@ -68,6 +68,7 @@ struct remote {
     const struct event *event; // of a batch: one that stands for all members
     bool is_sampled;           // for the proof that batches need
     enum { BATCH_OPEN, BATCH_ROLLED_BACK, BATCH_COMMITTING, BATCH_COMMITTED } outcome;
+    int64_t applied_at; // before the prepare for a binary log; 0: there was none
     int64_t arrived_at; // at the commit order; 0: it has not
     int64_t entered_at;
 };

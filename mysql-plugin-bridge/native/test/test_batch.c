@@ -14,7 +14,6 @@ enum { COMMITS = 40, NO_FOREIGN_KEY_CHECKS = 2, HAS_TRIGGERS = 0x40, NO_WORD = 1
 
 // What a MariaDB exports.
 EXPORT char opt_bin_log;
-EXPORT char opt_log_slave_updates;
 EXPORT uint64_t wsrep_gtid_server[NO_WORD + 1];
 static int is_myisam;
 

@@ -28,8 +28,8 @@ static struct runs at_pace(int64_t pace_ns, bool are_batches) {
     struct runs runs;
     runs_init(&runs);
     for (int i = 0; i < SAMPLES; i++) {
-        runs_begin(&runs);
-        runs_end(&runs, i % 10 == 0 ? SECOND : pace_ns, are_batches); // now and then the applier loses its processor
+        runs_begin(&runs, 1);
+        runs_end(&runs, 1, i % 10 == 0 ? SECOND : pace_ns, are_batches); // now and then the applier loses its processor
     }
     runs.load = RUN_LOAD;
     return runs;
@@ -70,7 +70,7 @@ static void a_few_write_sets_after_a_quiet_time_are_applied_in_parallel(void) {
 static void slow_write_sets_are_applied_in_parallel(void) {
     struct runs runs = at_pace(5 * MS, true);
     fill_queue(QUEUED);
-    runs_begin(&runs);
+    runs_begin(&runs, 1);
     CHECK(runs_length(&runs, queue, QUEUED) == 1 && !runs_is_forming(&runs, &queue[QUEUED - 1], 1) && runs_backlog(&runs, 20) == 20);
 }
 
@@ -84,7 +84,7 @@ static void a_run_is_left_only_to_an_applier_that_moves(void) {
     struct runs runs = at_pace(QUICK_NS, true);
     fill_queue(30);
     CHECK(!runs_is_forming(&runs, queue, 30));
-    runs_begin(&runs);
+    runs_begin(&runs, 1);
     runs.began_at += 3600 * SECOND; // however slowly this test runs
     CHECK(runs_is_forming(&runs, queue, 30) && runs_backlog(&runs, 30) == 0);
     runs.began_at = now_ns() - SECOND;

@@ -12,12 +12,15 @@
 struct text;
 
 enum { EVENT_TYPE_OFFSET = 4, EVENT_LENGTH_OFFSET = 9, EVENT_HEADER = 19, ROWS_FLAGS_OFFSET = 25, ROWS_END_STATEMENT = 1 };
+enum { EVENT_SERVER_ID_OFFSET = 5, EVENT_END_OFFSET = 13, EVENT_FLAGS_OFFSET = 17, EVENT_CHECKSUM_BYTES = 4 };
+enum { GTID_NUMBER_OFFSET = 19, GTID_DOMAIN_OFFSET = 27, GTID_FLAGS_OFFSET = 31 }; // of MariaDB's event
 // Further flags of rows. With the last one the server itself has seen to the foreign keys, and has logged the rows of their cascades.
 enum { ROWS_NO_FOREIGN_KEY_CHECKS = 2, ROWS_NO_UNIQUE_CHECKS = 4, ROWS_CASCADES_ARE_LOGGED = 16 };
 enum { NAME_BYTES = 256, COLUMNS_MAX = 4096 };
 
 enum binlog_type {
     BINLOG_QUERY = 2,
+    BINLOG_STOP = 3,
     BINLOG_FORMAT = 15,
     BINLOG_XID = 16,
     BINLOG_TABLE_MAP = 19,
@@ -33,8 +36,16 @@ enum binlog_type {
     BINLOG_XA_PREPARE = 38,
     BINLOG_PARTIAL_UPDATE = 39,
     BINLOG_COMPRESSED = 40,
-    BINLOG_ANNOTATION = 160, // and these two
-    BINLOG_MARIADB_GTID = 162
+    BINLOG_ANNOTATION = 160, // and these three
+    BINLOG_MARIADB_GTID = 162,
+    BINLOG_START_ENCRYPTION = 164
+};
+
+// As MariaDB has it in memory.
+struct mariadb_gtid {
+    uint32_t domain;
+    uint32_t server_id;
+    uint64_t number;
 };
 
 struct bytes {

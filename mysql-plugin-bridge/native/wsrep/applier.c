@@ -8,6 +8,7 @@
 #include "batch_turn.h"
 #include "ddl_waits.h"
 #include "guard/guard.h"
+#include "log_once.h"
 #include "long_ddl.h"
 #include "mariadb/batch_proof.h"
 #include "mariadb/saved_state.h"
@@ -17,6 +18,7 @@
 #include "order/progress.h"
 #include "order/trx.h"
 #include "order/votes.h"
+#include "prepare_order.h"
 #include "session/status.h"
 #include "skip_vote.h"
 #include "watch.h"
@@ -73,7 +75,8 @@ static void count_work(struct provider *p, int64_t began) {
     if (!remote.arrived_at) {
         applier.worked_ns += ended - began;
     } else {
-        applier.worked_ns += remote.arrived_at - began + (batches_are_on(p) ? 0 : ended - remote.entered_at);
+        const int64_t applied_at = remote.applied_at ? remote.applied_at : remote.arrived_at;
+        applier.worked_ns += applied_at - began + (batches_are_on(p) ? 0 : ended - remote.entered_at);
     }
 }
 
@@ -91,7 +94,9 @@ static bool hand_to_server(struct provider *p, const struct event *event, uint32
     atomic_store_explicit(&applier.seqno, remote.seqno, memory_order_relaxed);
     const int64_t began = now_ns();
     wsrep_bool_t is_to_exit = false;
+    prepare_order_follow(p, &remote);
     const wsrep_cb_status_t result = p->args.apply_cb(recv_ctx, &handle, flags, &data, &meta, &is_to_exit);
+    prepare_order_follow(p, NULL);
     guard_end_applying(flags);
     text_free(&adapted);
     // The server decides that anew with each commit, and after a write set without one repeats its last answer.
@@ -137,6 +142,17 @@ static bool hand_to_plugin(struct provider *p, const struct event *event, uint32
     return outcome == SKIP_UNDECIDED;
 }
 
+// A commit that logs nothing is rolled back by a recovery if it is only prepared. So no later write set may be prepared beside it.
+static void await_logged_write_sets(struct provider *p, struct event *event, void *recv_ctx) {
+    const int64_t last_known = log_once_last_known(p, event->seqno);
+    if (last_known == event->seqno) {
+        applier_await(p, event->seqno - 1, recv_ctx);
+        event->was_logged = log_once_begin(p, event);
+    } else if (last_known >= 0) {
+        applier_await(p, last_known, recv_ctx);
+    }
+}
+
 static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     debug_sync(&p->debug_sync, DEBUG_SYNC_LOCAL_MONITOR_SLAVE_ENTER);
     debug_sync(&p->debug_sync, DEBUG_SYNC_APPLY_MONITOR_SLAVE_ENTER);
@@ -146,6 +162,7 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     if (event->seqno <= monitor_reached(&p->apply)) {
         return true; // already in the state that came with a snapshot
     }
+    await_logged_write_sets(p, event, recv_ctx);
     ddl_await_as_applier(p, event);
     await_hold(p, event->seqno, recv_ctx);
     monitor_entered(&p->apply, event->seqno);
@@ -162,6 +179,9 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     const uint32_t flags = event->certified ? event->flags : dummy_flags(event->flags);
     const int64_t began = event->data_length >= LARGE_WRITE_SET || ends_fragments(flags) ? now_ns() : 0;
     const bool is_done = (has_plugin() ? hand_to_plugin : hand_to_server)(p, event, flags, recv_ctx);
+    if (event->was_logged) {
+        log_once_end(p);
+    }
     if (began) {
         say_how_long(p, event, now_ns() - began);
     }

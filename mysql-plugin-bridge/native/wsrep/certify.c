@@ -12,6 +12,7 @@
 #include "order/shield.h"
 #include "order/trx.h"
 #include "pause.h"
+#include "prepare_order.h"
 #include "sending.h"
 #include "session/identity.h"
 #include "session/status.h"
@@ -19,10 +20,11 @@
 enum { CROWD = 4 }; // of open transactions that write
 
 // A client that is woken by its verdict mostly sleeps again until its turn to commit. It can sleep through if the server does nothing
-// between the two. With a binary log the server prepares there, and the prepares' forced writes would run one after the other.
+// between the two. With a binary log the server prepares there, and forced prepares must not run one after the other.
 static bool may_wake_once(struct provider *p, uint32_t flags, bool is_ticketed) {
     const uint32_t whole = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
-    return p->options.wakes_once && (flags & whole) == whole && !is_ticketed && is_mariadb_without_binlog() &&
+    return p->options.wakes_once && (flags & whole) == whole && !is_ticketed &&
+           (is_mariadb_without_binlog() || prepare_order_is_needed(p)) &&
            atomic_load_explicit(&p->trxs->count, memory_order_relaxed) >= CROWD && !debug_sync_holds_appliers(&p->debug_sync);
 }
 
@@ -36,7 +38,20 @@ static void pass_ticket(struct provider *p, struct trx *trx, const wsrep_seq_cb_
     monitor_leave(&p->tickets, (int64_t)trx->ticket);
 }
 
+static bool is_to_commit(struct trx *trx) {
+    pthread_mutex_lock(&trx->lock);
+    const bool commits = trx->state != TRX_FAILED && !trx->must_abort;
+    pthread_mutex_unlock(&trx->lock);
+    return commits;
+}
+
 static wsrep_status_t ordered_result(struct provider *p, struct trx *trx, const wsrep_seq_cb_t *sequence) {
+    if (sequence) {
+        pass_ticket(p, trx, sequence, is_to_commit(trx));
+    }
+    if (trx->flags & WSREP_FLAG_TRX_END && prepare_order_is_needed(p) && is_to_commit(trx)) {
+        monitor_wait(&p->commit, &trx->commit_waiter, trx->seqno - 1, PARK_FOREVER); // brute force ends this wait
+    }
     pthread_mutex_lock(&trx->lock);
     const bool negative = trx->state == TRX_FAILED;
     const bool end = trx->flags & WSREP_FLAG_TRX_END;
@@ -46,9 +61,6 @@ static wsrep_status_t ordered_result(struct provider *p, struct trx *trx, const 
         trx->state = end ? TRX_MUST_REPLAY : TRX_FAILED;
     }
     pthread_mutex_unlock(&trx->lock);
-    if (sequence) {
-        pass_ticket(p, trx, sequence, !negative && !aborted);
-    }
     if (negative) {
         order_await_turn(p, trx->seqno); // a paused server tells its client nothing of what comes behind the pause
         atomic_fetch_add_explicit(&p->counters->local_cert_failures, 1, memory_order_relaxed);

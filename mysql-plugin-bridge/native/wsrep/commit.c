@@ -9,6 +9,7 @@
 #include "batch_turn.h"
 #include "conflicts.h"
 #include "ddl_waits.h"
+#include "log_once.h"
 #include "long_ddl.h"
 #include "order/event.h"
 #include "order/feed.h"
@@ -85,7 +86,11 @@ wsrep_status_t provider_commit_order_enter(wsrep_t *w, const wsrep_ws_handle_t *
     if (remote && remote->kind == HANDLE_REMOTE && remote->event && !remote->arrived_at) {
         remote->arrived_at = arrived_at;
         remote->entered_at = now_ns();
-        batch_turn_begins(p, remote);
+        if (remote->event->was_logged) {
+            log_once_omit(p);
+        } else {
+            batch_turn_begins(p, remote);
+        }
     }
     return WSREP_OK;
 }

@@ -14,9 +14,12 @@
 #include "ddl_repeat.h"
 #include "guard/guard.h"
 #include "guarding.h"
+#include "log_once.h"
+#include "logged_batch.h"
 #include "long_ddl.h"
 #include "mariadb/batch_proof.h"
 #include "mariadb/binlog_cache.h"
+#include "mariadb/binlog_writer.h"
 #include "mariadb/coordinator.h"
 #include "mariadb/gtid_domain.h"
 #include "mariadb/recovery.h"
@@ -27,6 +30,7 @@
 #include "order/shield.h"
 #include "order/trx.h"
 #include "order/votes.h"
+#include "prepare_order.h"
 #include "reader/ahead.h"
 #include "reader/option_display.h"
 #include "reader/session_setup.h"
@@ -73,6 +77,8 @@ struct provider_with_parts {
     struct counters counters;
     struct status status;
     struct batch_proof batch_proof;
+    struct log_once log_once;
+    struct logged_batches logged_batches;
 };
 
 static struct provider *allocate(void) {
@@ -105,6 +111,8 @@ static struct provider *allocate(void) {
     p->counters = &all->counters;
     p->status = &all->status;
     p->batch_proof = &all->batch_proof;
+    p->log_once = &all->log_once;
+    p->logged_batches = &all->logged_batches;
     return p;
 }
 
@@ -121,6 +129,8 @@ void provider_destroy(struct provider *p) {
     lease_destroy(p->lease);
     option_display_destroy(p->display);
     watch_destroy(p->watch);
+    log_once_destroy(p->log_once);
+    logged_batches_destroy(p->logged_batches);
     hold_destroy(p->hold);
     passing_destroy(p->passing);
     long_ddl_destroy(p->long_ddl);
@@ -174,6 +184,8 @@ struct provider *provider_create(const struct wsrep_init_args *args) {
     lease_init(p->lease);
     option_display_init(p->display);
     watch_init(p->watch);
+    log_once_init(p->log_once);
+    logged_batches_init(p->logged_batches);
     hold_init(p->hold);
     passing_init(p->passing);
     long_ddl_init(p->long_ddl);
@@ -215,6 +227,8 @@ wsrep_status_t provider_init(wsrep_t *w, const struct wsrep_init_args *args) {
     }
     debug_sync_set(&p->debug_sync, args->options ? args->options : "");
     binlog_cache_init();
+    prepare_order_init();
+    binlog_writer_init();
     guarding_start(p);
     if (!server_may_be_node(p)) {
         w->ctx = NULL;

@@ -7,6 +7,7 @@
 #include "base/provider.h"
 #include "ddl_waits.h"
 #include "leave.h"
+#include "log_once.h"
 #include "mariadb/services.h"
 #include "order/event.h"
 #include "order/feed.h"
@@ -74,6 +75,7 @@ static wsrep_status_t handle(struct provider *p, struct event *event, void *recv
         return WSREP_OK;
     case EVENT_SYNCED:
         replacement_end(p);
+        p->log_once->is_over = true;
         if (p->args.synced_cb(p->args.app_ctx) != WSREP_CB_SUCCESS) {
             provider_log(p, WSREP_LOG_WARN, "The server did not accept that this node is synced");
         }

@@ -7,7 +7,10 @@
 #include "base/provider.h"
 #include "batch_turn.h"
 #include "ddl_waits.h"
+#include "log_once.h"
+#include "logged_batch.h"
 #include "mariadb/batch_proof.h"
+#include "mariadb/commit_settings.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/hold.h"
@@ -17,19 +20,27 @@
 
 static struct bytes events_of(const struct event *member) { return (struct bytes){member->data, member->data_length}; }
 
+static bool joins_batch(struct provider *p, const struct event *member) {
+    return batch_admits(events_of(member)) && batch_proof_covers(p->batch_proof, events_of(member)) &&
+           (!server_has_binlog() || logged_batch_add(p, member));
+}
+
 // The event that stands for the longest batch that begins with `first`, without its data. It may have fewer than two members.
 static struct event outline_batch(struct provider *p, const struct event *first) {
     struct event batch = {.flags = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END, .certified = true, .depends_on = WSREP_SEQNO_UNDEFINED};
     for (const struct event *member = first; member; member = member->next) {
-        if (member->certified && !(batch_admits(events_of(member)) && batch_proof_covers(p->batch_proof, events_of(member)))) {
+        if (member->certified && !joins_batch(p, member)) {
             break;
         }
         const int64_t need = member->depends_on > member->isolated ? member->depends_on : member->isolated;
         batch.depends_on = need > batch.depends_on ? need : batch.depends_on;
-        batch.seqno = member->seqno;
-        batch.stid = member->stid;
-        batch.members++;
-        batch.commits += member->certified;
+        // The batch's seqno is the XID of its last transaction in a binary log, so there it ends with a member that commits.
+        if (member->certified || !server_has_binlog()) {
+            batch.seqno = member->seqno;
+            batch.stid = member->stid;
+            batch.members = (uint32_t)(member->seqno - first->seqno + 1);
+            batch.commits += member->certified;
+        }
     }
     if (batch.depends_on >= first->seqno) {
         batch.depends_on = first->seqno - 1; // a dependency on another member hides those before the batch
@@ -52,7 +63,7 @@ enum attempt { NOT_TRIED, APPLIED, FAILED };
 static enum attempt try_batch(struct provider *p, struct event *first, void *recv_ctx) {
     const uint64_t generation = p->batch_proof->generation;
     struct event batch = outline_batch(p, first);
-    if (batch.members < 2 || batch.commits == 0) {
+    if (batch.members < 2 || batch.commits == 0 || log_once_last_known(p, batch.seqno) > monitor_reached(&p->apply)) {
         return NOT_TRIED;
     }
     applier_await(p, batch.depends_on, recv_ctx);
@@ -97,9 +108,11 @@ void apply_run(struct provider *p, struct event *run, void *recv_ctx) {
         last_seqno = member->seqno;
         if (!member->was_batched && member->next && batches_are_on(p)) {
             is_retry = try_batch(p, member, recv_ctx) == FAILED;
+            logged_batch_end(p);
         }
         if (!member->was_batched) {
             apply_or_fail(p, member, recv_ctx);
+            logged_batch_end(p);
         }
         if (is_retry) {
             debug_sync(&p->debug_sync, DEBUG_SYNC_BATCH_MEMBER_RETRIED);

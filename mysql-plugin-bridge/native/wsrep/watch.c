@@ -9,6 +9,7 @@
 #include "base/protections.h"
 #include "base/provider.h"
 #include "lockup.h"
+#include "more_appliers.h"
 #include "session/health.h"
 
 #define LOOK_PERIOD (500 * MS)
@@ -43,11 +44,15 @@ static void look_for_backup_lock(struct provider *p) {
 static void *watch_main(void *argument) {
     struct provider *p = argument;
     struct watch *watch = p->watch;
+    struct more_appliers more = {0};
     pthread_mutex_lock(&watch->lock);
     while (!watch->stop) {
         const int64_t next = now_ns() + (watch->tois || watch->pauser ? LOOK_PERIOD_ALONE : LOOK_PERIOD);
         const struct timespec ts = {.tv_sec = next / SECOND, .tv_nsec = next % SECOND};
         pthread_cond_timedwait(&watch->wake, &watch->lock, &ts);
+        pthread_mutex_unlock(&watch->lock);
+        more_appliers_look(p, &more);
+        pthread_mutex_lock(&watch->lock);
         look_for_backup_lock(p);
         if (!watch->stop && !lockup_look(p)) {
             pthread_mutex_unlock(&watch->lock);

@@ -18,9 +18,12 @@
 #include "mysql/replica/source_gtid.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/kinds.h"
+#include "order/feed.h"
 #include "replay.h"
 #include "session/identity.h"
 #include "wsrep/api.h"
+
+#include <stdlib.h>
 
 #define REFUSAL_PAUSE (200 * MS)
 
@@ -34,6 +37,8 @@ struct worker {
 };
 
 static struct worker workers[APPLIERS_MAX];
+static _Atomic size_t worker_count;
+static _Atomic size_t refused_workers; // added ones that have got no session, and have exited
 static _Thread_local int64_t applied_seqno = WSREP_SEQNO_UNDEFINED;
 
 struct sql *applier_session(void *applier) { return &((struct worker *)applier)->thread.sql; }
@@ -195,13 +200,18 @@ wsrep_cb_status_t apply_write_set(void *applier, const wsrep_ws_handle_t *handle
 
 static void work(struct sql *sql, void *context) {
     struct worker *worker = context;
-    sql_run(sql, "DO 0"); // a write set that finds no session says so
+    // A write set that finds no session says so, and waits for one. That is not worth it for an applier that was added for speed.
+    if (!sql_run(sql, "DO 0") && worker >= workers + settings.appliers) {
+        refused_workers++;
+        return;
+    }
     provider_recv(node_wsrep(), worker);
     replay_free(&worker->replayer);
 }
 
 bool appliers_start(void) {
     kinds_allow_to_appliers();
+    worker_count = settings.appliers;
     bool ok = true;
     for (size_t i = 0; ok && i < settings.appliers; i++) {
         ok = sql_thread_start(&workers[i].thread, work, &workers[i]);
@@ -209,15 +219,36 @@ bool appliers_start(void) {
     return ok;
 }
 
+void appliers_add_if_needed(struct sql *sql) {
+    const size_t wanted = feed_appliers_wanted(node_provider());
+    if (wanted <= worker_count || settings.appliers == 1 || refused_workers > 0) {
+        return;
+    }
+    // Their sessions count towards max_connections, most of which must remain for the clients.
+    char *answer = sql_value(sql, "SELECT IF(@@innodb_flush_log_at_trx_commit = 1 OR @@sync_binlog = 1, @@max_connections DIV 8, 0)");
+    const size_t allowed = answer ? strtoul(answer, NULL, 10) : 0;
+    free(answer);
+    const size_t before = worker_count;
+    while (worker_count < wanted && worker_count < allowed && refused_workers == 0) {
+        struct worker *worker = &workers[worker_count++];
+        refused_workers += !sql_thread_start(&worker->thread, work, worker);
+    }
+    if (worker_count > before) {
+        server_log(WSREP_LOG_INFO, "This node now has %zu appliers, because its commits wait for the disk", appliers_count());
+    }
+}
+
+size_t appliers_count(void) { return worker_count - refused_workers; }
+
 void appliers_join(void) {
-    for (size_t i = 0; i < settings.appliers; i++) {
+    for (size_t i = 0; i < worker_count; i++) {
         sql_thread_join(&workers[i].thread);
     }
 }
 
 size_t appliers_at_work(struct applier_state *states) {
     size_t count = 0;
-    for (size_t i = 0; i < settings.appliers; i++) {
+    for (size_t i = 0; i < worker_count; i++) {
         const struct worker *worker = &workers[i];
         states[count] = (struct applier_state){worker->thread.sql.id, worker->seqno, worker->busy_since, worker->replayer.runs_ddl,
                                                worker->awaits_errand};
@@ -228,7 +259,7 @@ size_t appliers_at_work(struct applier_state *states) {
 
 bool appliers_are_slow(void) {
     const int64_t before = now_ns() - APPLIER_IS_SLOW;
-    for (size_t i = 0; i < settings.appliers; i++) {
+    for (size_t i = 0; i < worker_count; i++) {
         const int64_t since = workers[i].busy_since;
         if (since && since < before) {
             return true;
@@ -238,7 +269,7 @@ bool appliers_are_slow(void) {
 }
 
 bool appliers_include(uint32_t session_id) {
-    for (size_t i = 0; i < settings.appliers; i++) {
+    for (size_t i = 0; i < worker_count; i++) {
         if (workers[i].thread.sql.id == session_id) {
             return true;
         }

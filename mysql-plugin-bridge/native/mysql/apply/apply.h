@@ -19,6 +19,9 @@ struct applier_state {
 };
 
 bool appliers_start(void);
+// Starts more if commits wait for the disk, and write sets for an applier. Only the thread that starts and joins appliers calls it.
+void appliers_add_if_needed(struct sql *sql);
+size_t appliers_count(void);
 // Once the provider has disconnected.
 void appliers_join(void);
 // Fills in the appliers that have a write set, and returns their number. There is room for APPLIERS_MAX.

@@ -110,6 +110,7 @@ static void keep(struct sql *sql, void *context) {
     }
     while (node_pause(SECOND)) {
         position_keep(sql);
+        appliers_add_if_needed(sql);
         keyring_watch();
         common_settings_keep();
     }

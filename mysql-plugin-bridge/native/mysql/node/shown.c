@@ -5,6 +5,7 @@
 
 #include "membership.h"
 #include "mysql/admission/admission.h"
+#include "mysql/apply/apply.h"
 #include "mysql/apply/blockers.h"
 #include "mysql/commit/commit_order.h"
 #include "mysql/replica/channels.h"
@@ -82,7 +83,7 @@ static void add_servers(struct listing *listing) {
     add_text(listing, "provider_version", PROVIDER_VERSION);
     add_text(listing, "ready", node_is_ready() ? "ON" : "OFF");
     add_number(listing, "writes_with_sql_log_bin_off", (int64_t)admission_unlogged_writes());
-    add_number(listing, "applier_thread_count", now.is_connected ? (int64_t)settings.appliers : 0);
+    add_number(listing, "applier_thread_count", now.is_connected ? (int64_t)appliers_count() : 0);
 }
 
 static void add_replica(struct listing *listing) {

@@ -186,6 +186,8 @@ final class ProviderOptionTable {
 
     private static void carillon() {
         add(dynamic("carillon.apply.batches", BOOL, null));
+        add(dynamic("carillon.apply.logged_batches", BOOL, null));
+        add(dynamic("carillon.apply.more_threads", BOOL, null));
         add(dynamic("carillon.apply.runs", BOOL, null));
         add(dynamic("carillon.available_when_donor", BOOL, null));
         add(dynamic("carillon.available_when_readonly", BOOL, null));

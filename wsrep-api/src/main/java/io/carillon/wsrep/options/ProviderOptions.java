@@ -31,6 +31,8 @@ public final class ProviderOptions {
     private static final Map<String, String> UNLISTED_DEFAULTS = Map.ofEntries(
         Map.entry("base_host", "127.0.0.1"),
         Map.entry("carillon.apply.batches", "yes"),
+        Map.entry("carillon.apply.logged_batches", "yes"),
+        Map.entry("carillon.apply.more_threads", "yes"),
         Map.entry("carillon.apply.runs", "yes"),
         Map.entry("carillon.available_when_donor", "no"),
         Map.entry("carillon.available_when_readonly", "no"),

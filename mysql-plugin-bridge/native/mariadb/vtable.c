@@ -1,0 +1,40 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "vtable.h"
+
+#include <link.h>
+#include <stdint.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+static uintptr_t page_of(uintptr_t address) { return address & -(uintptr_t)getpagesize(); }
+
+// The loader protects the pages of this segment after it has filled them, but not the last one if that also holds variables.
+static int has_as_protected(struct dl_phdr_info *object, size_t size, void *address) {
+    (void)size;
+    for (int i = 0; i < object->dlpi_phnum; i++) {
+        const ElfW(Phdr) *segment = &object->dlpi_phdr[i];
+        const uintptr_t start = object->dlpi_addr + segment->p_vaddr;
+        if (segment->p_type == PT_GNU_RELRO && (uintptr_t)address >= start && (uintptr_t)address < page_of(start + segment->p_memsz)) {
+            return 1;
+        }
+    }
+    return 0;
+}
+
+bool vtable_replace(enum symbol table, enum symbol function, void *stand_in) {
+    void *_Atomic *slot = symbol_address(table);
+    const void *original = symbol_address(function);
+    for (size_t left = original ? symbol_size(table) / sizeof *slot : 0; left > 0; left--, slot++) {
+        void *page = (char *)slot - (uintptr_t)slot % (uintptr_t)getpagesize();
+        if (*slot == original && mprotect(page, 1, PROT_READ | PROT_WRITE) == 0) {
+            *slot = stand_in;
+            if (dl_iterate_phdr(has_as_protected, (void *)slot)) {
+                mprotect(page, 1, PROT_READ);
+            }
+            return true;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,20 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+// With a binary log, a recovery commits each prepared transaction that the log has. If the redo log had lost the prepare of an earlier
+// one, the data would have a hole before its position. Prepares that are not forced to the disk therefore run in the order of the commits.
+#ifndef CARILLON_PREPARE_ORDER_H
+#define CARILLON_PREPARE_ORDER_H
+
+#include <stdbool.h>
+
+struct provider;
+struct remote;
+
+// Before the server has appliers.
+void prepare_order_init(void);
+bool prepare_order_is_needed(struct provider *p);
+// The calling applier gives this write set to the server. NULL: the server has returned.
+void prepare_order_follow(struct provider *p, struct remote *remote);
+
+#endif

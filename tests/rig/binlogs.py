@@ -1,0 +1,87 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Reads the binary logs of MariaDB's nodes from their files, and compares them."""
+import struct
+import zlib
+from collections.abc import Iterator
+from itertools import zip_longest
+from pathlib import Path
+from typing import NamedTuple
+
+from rig import Cluster, Failure, require
+
+LOGGING = '--log-bin=binlog --log-slave-updates'
+CLUSTER_GTIDS = f'{LOGGING} --wsrep-gtid-mode=ON --wsrep-gtid-domain-id=7 --server-id=1'
+HEADER = struct.Struct('<IBIIIH')
+FORMAT, XID, TABLE_MAP, ROWS, ANNOTATION, GTID = 15, 16, 19, (23, 24, 25), 160, 162
+TABLE_ID_BYTES, AFTER_FLAGS = 6, 8
+# The number and types of a sequence's columns. An applier logs such a row only if it advances that node's sequence, so logs differ.
+SEQUENCE_COLUMNS = bytes([8, 8, 8, 8, 8, 8, 8, 1, 8])
+
+
+class Transaction(NamedTuple):
+    gtid: str
+    seqno: int
+    statements: list[bytes]
+    rows: list[tuple[bytes, int, bytes]]  # the table, the type of the event, and its images
+
+
+def events(path: Path) -> Iterator[tuple[int, int, bytes]]:
+    """The type, server id and body of each event. Checksums and positions must be right."""
+    content, start, checksum_bytes = path.read_bytes(), 4, 0
+    while start < len(content):
+        _, kind, server_id, length, stated_end, _ = HEADER.unpack_from(content, start)
+        end = start + length
+        require(end <= len(content), f'{path}: the event at {start} is cut off')
+        require(stated_end == end or (stated_end == 0 and kind not in (GTID, XID)), f'{path}: the event at {start} has a wrong end')
+        if kind == FORMAT:
+            checksum_bytes = 4 * content[end - 5]
+        elif checksum_bytes:
+            require(struct.pack('<I', zlib.crc32(content[start:end - 4])) == content[end - 4:end], f'{path}: wrong checksum at {start}')
+        yield kind, server_id, content[start + HEADER.size:end - checksum_bytes]
+        start = end
+
+
+def transactions_of_file(path: Path) -> Iterator[Transaction]:
+    tables: dict[bytes, bytes] = {}
+    sequences = set()
+    current, annotations = Transaction('', 0, [], []), []
+    for kind, server_id, body in events(path):
+        if kind == GTID:
+            number, domain = struct.unpack_from('<QI', body)
+            current = Transaction(f'{domain}-{server_id}-{number}', 0, [], [])
+        elif kind == ANNOTATION:
+            annotations = [body]
+        elif kind == TABLE_MAP:
+            database, table, columns = body[AFTER_FLAGS:].split(b'\0', 2)
+            name = database[1:] + b'.' + table[1:]
+            if columns.startswith(SEQUENCE_COLUMNS):
+                sequences.add(body[:TABLE_ID_BYTES])
+            require(tables.setdefault(body[:TABLE_ID_BYTES], name) == name, f'{path}: {name!r} has the id of another table')
+        elif kind in ROWS and body[:TABLE_ID_BYTES] not in sequences:
+            current.statements.extend(annotations)
+            annotations = []
+            current.rows.append((tables[body[:TABLE_ID_BYTES]], kind, body[AFTER_FLAGS:]))
+        elif kind == XID and current.rows:
+            yield current._replace(seqno=int.from_bytes(body, 'little'))
+
+
+def transactions(cluster: Cluster, node: int, after: int = 0, first_file: str = '') -> list[Transaction]:
+    """Those of InnoDB after that seqno."""
+    data = Path(cluster.socket(node)).parent / 'data'
+    names = [name for name in (data / 'binlog.index').read_text().split() if Path(name).name >= first_file]
+    return [each for name in names for each in transactions_of_file(data / name) if each.seqno > after]
+
+
+def require_equal(cluster: Cluster, after: int = 0) -> int:
+    """All nodes must have logged the same transactions after that seqno, each once. Returns their number."""
+    for node in cluster.nodes:
+        cluster.drained(node)
+    first, *others = (transactions(cluster, node, after) for node in cluster.nodes)
+    seqnos = [each.seqno for each in first]
+    require(seqnos == sorted(set(seqnos)), 'n1 has logged a seqno twice, or out of order')
+    for node, other in enumerate(others, 2):
+        for one, another in zip_longest(first, other):
+            if one != another:
+                raise Failure(f'n1 has logged {one!s:.600}, and n{node} {another!s:.600}')
+    return len(first)
