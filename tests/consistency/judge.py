@@ -10,7 +10,7 @@ import subprocess
 import pymysql
 from pymysql.constants import ER
 
-from rig import Failure, check, until
+from rig import Failure, binlogs, check, until
 
 from consistency import dumps
 from consistency.ledger import Ledger
@@ -167,6 +167,15 @@ def require_same_gtids(nodes: Nodes) -> None:
         raise Finding('GTIDs differ', f'{failure}: {sorted(executed())}') from failure
 
 
+def require_same_binary_logs(nodes: Nodes) -> None:
+    logs = {node: [(each.seqno, each.rows) for each in binlogs.transactions(nodes.cluster, node, first_file=name)]
+            for node, name in nodes.first_binlogs.items()}
+    for node, other in itertools.pairwise(logs):
+        for one, another in itertools.zip_longest(logs[node], logs[other]):
+            if one != another:
+                raise Finding('binary logs differ', f'n{node} has {one!s:.600}, and n{other} has {another!s:.600}')
+
+
 def require_clean_check(nodes: Nodes) -> None:
     if nodes.are_empty():  # as after most files of the corpus, which would otherwise take several times as long
         return
@@ -237,4 +246,5 @@ def require_sound(nodes: Nodes, ledger: Ledger) -> None:
     else:
         require_same_dumps(nodes)
     require_ledger(nodes, ledger)
+    require_same_binary_logs(nodes)
     require_first_tries(nodes)

@@ -14,6 +14,7 @@ import pymysql
 from pymysql.constants import CLIENT
 
 from rig import Cluster, LogTail
+from rig.binlogs import LOGGING
 from rig.host import scratch, worker_port
 from rig.mysql import SERIES, Settings
 from rig.mysql_groups import running_group
@@ -34,7 +35,7 @@ UNEVEN: Settings = {
     'lock_wait_timeout': 1, 'innodb_lock_wait_timeout': 1, 'innodb_default_row_format': 'compact', 'innodb_strict_mode': 'OFF',
     'transaction_isolation': 'READ-COMMITTED', 'automatic_sp_privileges': 'OFF', 'explicit_defaults_for_timestamp': 'OFF',
     'collation_server': 'utf8mb4_bin', 'sql_mode': 'PIPES_AS_CONCAT', 'group_concat_max_len': 4, 'max_sort_length': 64}
-UNEVEN_MARIADB: Settings = {**UNEVEN, 'lock_wait_timeout': 0, 'innodb_lock_wait_timeout': 0, 'log_bin': 'binlog', 'log_slave_updates': 'ON',
+UNEVEN_MARIADB: Settings = {**UNEVEN, 'lock_wait_timeout': 0, 'innodb_lock_wait_timeout': 0,
                             'old_passwords': 'ON', 'sql_mode': 'NO_UNSIGNED_SUBTRACTION', 'system_versioning_alter_history': 'KEEP'}
 ANSWER_SECONDS = 60
 # The tables of programs are small. With this threshold their DDL opens nevertheless, often just as it ends.
@@ -87,8 +88,10 @@ class Connection:
 def mariadb_nodes(provider: str, count: int, options: str, of_last_node: Settings) -> Iterator[Cluster]:
     place = PLACE / provider
     cluster = Cluster(provider, RIG=str(place), BASE=str(BASE), NODES=str(count), POOL='64M', THREADS='4', OPTS=options,
-                      EXTRA=f'{MARIADB_OPTIONS} --secure-file-priv={place}/n1/tmp', START_FROM='copies',
-                      **{f'EXTRA{count}': ' '.join(f'--{name}={value}' for name, value in of_last_node.items())})
+                      EXTRA=f'{MARIADB_OPTIONS} --secure-file-priv={place}/n1/tmp', START_FROM='copies')
+    # The first node has no binary log, since the server then takes other paths. The judge compares the logs of the others.
+    cluster.settings |= {f'EXTRA{node}': LOGGING for node in cluster.nodes[1:]}
+    cluster.settings[f'EXTRA{count}'] = ' '.join([LOGGING, *(f'--{name}={value}' for name, value in of_last_node.items())])
     cluster.do('wipe')
     try:
         cluster.up()
@@ -109,6 +112,7 @@ class Nodes:
         self.is_started = False
         self.admins: dict[int, Connection] = {}
         self.logs: dict[int, LogTail] = {}
+        self.first_binlogs: dict[int, str] = {}  # of the present program
 
     @property
     def has_several_series(self) -> bool:
@@ -185,6 +189,11 @@ class Nodes:
         for admin in self.admins.values():
             admin.execute('SET wsrep_sync_wait = 1; SELECT COUNT(*) FROM mysql.plugin; SET wsrep_sync_wait = 0')
 
+    def logging_nodes(self) -> list[int]:
+        """The nodes of MariaDB whose binary logs get all write sets."""
+        return [node for node, admin in self.admins.items()
+                if self.kind == 'mariadb' and admin.rows('SELECT @@log_bin AND @@log_slave_updates') == [('1',)]]
+
     def prepare(self) -> None:
         """Afterwards the nodes have the empty database `test`, and nothing of an earlier program."""
         if self.is_started and not self.clean():
@@ -194,6 +203,9 @@ class Nodes:
         self.logs = {node: LogTail(self.cluster, node) for node in self.numbers}
         self.admins[1].execute('CREATE DATABASE test')
         self.settle()
+        for node in self.logging_nodes():
+            self.admins[node].execute('FLUSH LOCAL BINARY LOGS')
+            self.first_binlogs[node] = self.admins[node].rows('SHOW MASTER STATUS')[0][0]
         self.empty_contents = self.contents()
 
     def clean(self) -> bool:
