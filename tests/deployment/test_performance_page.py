@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""bench/compare writes its pages only after half an hour. These tests give it made-up figures, so that a fault shows sooner."""
+"""bench/compare writes its pages only after an hour. These tests give it made-up figures, so that a fault shows sooner."""
 import shutil
 import subprocess
 from pathlib import Path
@@ -15,16 +15,16 @@ from rig import ROOT, Failure
 
 
 def figures(side):
-    tps = 1000 if side == 'galera' else 1600
-    return {'tps': tps, 'servers_us': 300, 'sidecars_us': 50, 'memory': 120, 'p99': 16000 / tps, 'rate': 500}
+    tps = {'galera': 1000, plan.TUNED: 1300}.get(side, 2600)
+    return {'tps': tps, 'servers_us': 300, 'sidecars_us': 50, 'memory': 120, 'p99': 16000 / tps, 'rate': 500, 'appliers': 16}
 
 
 @pytest.fixture
 def results():
     def medians(setup=plan.PLAIN):
-        return {side: figures(side) for side in setup.sides}
+        return {side: figures(side) for side in (*setup.sides, plan.TUNED)}
     return Results(conditions={'machine': 'made up'}, backlog=medians(), paced={cell: medians() for cell in plan.PACED_CELLS},
-                   cells={(setup.name, cell): medians(setup) for setup in plan.SETUPS for cell in setup.cells},
+                   cells={(setup.name, cell): medians(setup) for setup in (*plan.SETUPS, plan.COLD) for cell in setup.cells},
                    pauses={side: dict.fromkeys(EVENTS, 77) for side in plan.PLAIN.sides}, comebacks={'galera': 8, 'carillon': 3})
 
 
@@ -38,11 +38,16 @@ def checkout(tmp_path):
 
 def test_pages_get_the_figures_and_keep_their_text(results, checkout):
     pages.write(results, checkout)
-    assert '| 7 nodes | all nodes | 1,000 | 1,600 | 1.60 |\n' in (checkout / 'docs/performance.md').read_text()
+    assert '| 7 nodes | all nodes | 1,000 | 1,300 (16) | 2,600 | 2.60 | 2.00 |\n' in (checkout / 'docs/performance.md').read_text()
     assert '| a killed node is synced again after | 8.0 s | 3.0 s |\n' in (checkout / 'README.md').read_text()
     for page in pages.PAGES:
         assert pages.MARKED.sub('', (checkout / page).read_text()) == pages.MARKED.sub('', Path(ROOT, page).read_text())
-    assert [text.text for text in ElementTree.parse(checkout / pages.CHART).iter()].count('1.60') == 20
+    assert [text.text for text in ElementTree.parse(checkout / pages.CHART).iter()].count('2.00') == 22
+
+
+def test_every_marked_table_is_made(results):
+    marks = [mark[2] for page in pages.PAGES for mark in pages.MARKED.finditer(Path(ROOT, page).read_text())]
+    assert sorted(marks) == sorted(pages.tables(results))
 
 
 def test_single_client_has_one_row(results):

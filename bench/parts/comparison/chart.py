@@ -26,5 +26,5 @@ def bar_chart(rows: Sequence[tuple[str, Sequence[float]]]) -> str:
                       f'<text x="{LABELS + max(value, 1) * scale + 4:.0f}" y="{y + 10}" font-size="11">{value:.2f}</text>']
     galera = f'{LABELS + scale:.0f}'
     lines += [f'<path d="M{galera} {TOP - 6}V{height - 24}" stroke="black" stroke-dasharray="4 3"/>',
-              f'<text x="{galera}" y="{height - 8}" text-anchor="middle">Galera = 1</text>', '</svg>', '']
+              f'<text x="{galera}" y="{height - 8}" text-anchor="middle">tuned Galera = 1</text>', '</svg>', '']
     return '\n'.join(lines)

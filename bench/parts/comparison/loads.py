@@ -5,12 +5,14 @@ import statistics
 import time
 from collections.abc import Callable, Sequence
 
-from parts.comparison.plan import BACKLOG_TRANSACTIONS, CLIENTS, INSERT, WRITE_ONLY, Cell
-from parts.comparison.sides import INSERT_DATABASE, TABLES, Side
+from parts.comparison.plan import (BACKLOG_TRANSACTIONS, CLIENTS, HOT_ROW, INSERT, ORDER_ENTRY, TUNED, TUNED_APPLIERS, UPDATE,
+                                   WRITE_ONLY, Cell)
+from parts.comparison.sides import INSERT_DATABASE, ORDER_ENTRY_SCRIPT, TABLES, Side
 from rig import cpu_seconds
 
 Figures = dict[str, float]
 IDLE_SECONDS = 10
+TUNING_ROUNDS, TUNING_SECONDS = 2, 1
 
 
 def sysbench(side: Side, cell: Cell, seconds: int, options: Sequence[str] = ()) -> Figures:
@@ -24,7 +26,9 @@ def sysbench(side: Side, cell: Cell, seconds: int, options: Sequence[str] = ()) 
         options = [*options, f'--mysql-db={INSERT_DATABASE}']
     nodes = cluster.nodes if cell.placement == 'all' else [1]
     servers, sidecars = cpu_seconds(side.servers), cpu_seconds(side.sidecars)
-    figures = cluster.sysbench(cell.workload, cell.clients, seconds, nodes, TABLES, side.setup.rows, options)
+    script = {ORDER_ENTRY: str(ORDER_ENTRY_SCRIPT), HOT_ROW: UPDATE}.get(cell.workload, cell.workload)
+    tables, rows = (1, 1) if cell.workload == HOT_ROW else (TABLES, side.setup.rows)
+    figures = cluster.sysbench(script, cell.clients, seconds, nodes, tables, rows, options)
     ended = time.monotonic()
     side.drain()
     count = max(figures['transactions'], 1)
@@ -33,6 +37,7 @@ def sysbench(side: Side, cell: Cell, seconds: int, options: Sequence[str] = ()) 
     figures['sidecars_us'] = (cpu_seconds(side.sidecars) - sidecars) / count * 1e6
     figures['cpu'] = (figures['servers_us'] + figures['sidecars_us']) / 1000  # seconds for 1000 transactions
     figures['memory'] = max(map(cluster.anonymous_memory, side.sidecars), default=0)
+    figures['appliers'] = side.appliers
     return figures
 
 
@@ -73,3 +78,18 @@ def medians(runs: dict[str, list[Figures]]) -> dict[str, Figures]:
     def summary(key: str, values: list[float]) -> float:
         return max(values) if key == 'memory' else statistics.median(values)
     return {name: {key: summary(key, [run[key] for run in side]) for key in side[0]} for name, side in runs.items()}
+
+
+def best_tuning(galera: Side, cell: Cell) -> Side:
+    candidates = [galera.tuned(str(appliers), appliers) for appliers in TUNED_APPLIERS]
+    found = medians(in_turns(candidates, TUNING_ROUNDS, lambda side: sysbench(side, cell, TUNING_SECONDS)))
+    return galera.tuned(TUNED, int(max(found, key=lambda appliers: found[appliers]['tps'])))
+
+
+def throughputs(sides: Sequence[Side], cell: Cell, rounds: int, seconds: int) -> dict[str, Figures]:
+    """The medians of these sides, and of tuned Galera. Where tuning gains nothing, the defaults count as the best tuning."""
+    tuned = [best_tuning(side, cell) for side in sides if side.name == 'galera']
+    found = medians(in_turns([*sides, *tuned], rounds, lambda side: sysbench(side, cell, seconds)))
+    if tuned and found[TUNED]['tps'] < found['galera']['tps']:
+        found[TUNED] = found['galera']
+    return found

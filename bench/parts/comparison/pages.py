@@ -8,7 +8,7 @@ from pathlib import Path
 from parts.comparison import plan
 from parts.comparison.chart import bar_chart
 from parts.comparison.failures import EVENTS
-from parts.comparison.plan import CLIENTS, PLACEMENTS, PLAIN, UPDATE, WORKLOADS, Cell
+from parts.comparison.plan import CLIENTS, PLACEMENTS, PLAIN, TUNED, UPDATE, WORKLOADS, Cell
 from parts.comparison.results import Medians, Results, multiple
 from rig import require
 
@@ -28,9 +28,15 @@ def both(medians: Medians) -> list[str]:
     return [f'{medians["galera"]["tps"]:,.0f}', f'{medians["carillon"]["tps"]:,.0f}', f'{multiple(medians):.2f}']
 
 
+def beside_tuned(medians: Medians) -> list[str]:
+    galera, carillon, of_defaults = both(medians)
+    return [galera, f'{medians[TUNED]["tps"]:,.0f} ({medians[TUNED]["appliers"]:.0f})', carillon, of_defaults,
+            f'{multiple(medians, of=TUNED):.2f}']
+
+
 def throughputs(subject: str, rows: Iterable[tuple[str, plan.Setup, Cell]], results: Results) -> str:
-    return table([subject, 'clients on', 'Galera', 'Carillon', 'multiple'],
-                 ([label, NODES[cell.placement], *both(results.of(setup, cell))] for label, setup, cell in rows), 2)
+    return table([subject, 'clients on', 'Galera', 'tuned Galera (appliers)', 'Carillon', 'times Galera', 'times tuned'],
+                 ([label, NODES[cell.placement], *beside_tuned(results.of(setup, cell))] for label, setup, cell in rows), 2)
 
 
 def processor_time(results: Results) -> str:
@@ -54,17 +60,29 @@ def durability(results: Results) -> str:
                   for value, side in zip(('memory', 'os', 'disk'), setup.sides)))
 
 
-def headlines(results: Results) -> str:
-    def rate(label: str, setup: plan.Setup, workload: str) -> list[str]:
-        return [label, *both(results.of(setup, Cell(workload, CLIENTS, 'one')))[:2]]
+def production_tables(results: Results) -> dict[str, str]:
+    def label(setup: plan.Setup, cell: Cell) -> str:
+        return (f'`{cell.workload}`' if cell.workload in WORKLOADS else cell.workload) + (', forced' if setup is plan.FORCED_LOG else '')
 
+    def rates(setup: plan.Setup, workload: str = UPDATE, sides: Sequence[str] = (TUNED, 'carillon')) -> list[str]:
+        return [f'{results.of(setup, Cell(workload, CLIENTS, "one"))[side]["tps"]:,.0f}' for side in sides]
+    return {
+        'conditions with a binary log': table(['', 'in this run'], results.conditions.items(), 2),
+        'binary log': throughputs('workload', ((label(setup, cell), setup, cell) for setup in (plan.LOGGED, plan.FORCED_LOG)
+                                               for cell in setup.cells), results),
+        'first minute and archive': table(['forced updates a second, on one node', 'the other side', '', 'Carillon'], [
+            ['the first minute of a new cluster', 'tuned Galera', *rates(plan.COLD)],
+            ['with `carillon.backup`', 'Carillon without it', *rates(plan.ARCHIVE, sides=plan.ARCHIVE.sides)]], 2),
+        'headlines': table([f'transactions a second, with a binary log and {CLIENTS} clients on one node', 'tuned Galera', 'Carillon'], [
+            ['updates', *rates(plan.LOGGED)],
+            ['updates, each commit forced to a disk of 1 ms', *rates(plan.FORCED_LOG)],
+            ['order entry like TPC-C, forced likewise', *rates(plan.FORCED_LOG, plan.ORDER_ENTRY)]])}
+
+
+def headlines_of_failures(results: Results) -> str:
     def pause(label: str, event: str) -> list[str]:
         return [label, *(f'{results.pauses[side][event]:,.0f} ms' for side in PLAIN.sides)]
     return table(['three nodes and their clients on one machine', 'Galera', 'Carillon'], [
-        rate(f'updates a second, {CLIENTS} clients on one node', PLAIN, UPDATE),
-        rate('updates a second, with `innodb_flush_log_at_trx_commit=1`', plan.FORCED, UPDATE),
-        rate('updates a second, with a binary log', plan.LOGGED, UPDATE),
-        rate("transactions a second of sysbench's `oltp_read_write`", PLAIN, plan.READ_WRITE),
         pause("a server hangs: the other nodes' commits pause for", 'stop-server'),
         pause("a node that writes is cut off: the other nodes' commits pause for", 'holder-cut'),
         ['a killed node is synced again after', *(f'{results.comebacks[side]:.1f} s' for side in PLAIN.sides)]])
@@ -86,21 +104,26 @@ def tables(results: Results) -> dict[str, str]:
         'recovery': table(['', 'Galera', 'Carillon'], [
             ['transactions a second that a node applies from a backlog', *both(results.backlog)[:2]],
             ['seconds from the start of a killed node until it is synced', *(f'{results.comebacks[side]:.1f}' for side in PLAIN.sides)]]),
-        'headlines': headlines(results)}
+        'headlines of failures': headlines_of_failures(results),
+        **production_tables(results)}
 
 
 def chart(results: Results) -> str:
     def multiples(setup: plan.Setup, workload: str) -> list[float]:
-        return [multiple(results.of(setup, Cell(workload, CLIENTS, placement))) for placement in PLACEMENTS]
+        return [multiple(results.of(setup, Cell(workload, CLIENTS, placement)), of=TUNED) for placement in PLACEMENTS]
     return bar_chart([*((workload, multiples(PLAIN, workload)) for workload in WORKLOADS),
-                      *((f'updates, {setup.name}', multiples(setup, UPDATE)) for setup in plan.VARIANTS)])
+                      *((f'updates, {setup.name}', multiples(setup, UPDATE))
+                        for setup in (plan.LOGGED, plan.FORCED_LOG, *plan.VARIANTS))])
+
+
+def write_tables(made: dict[str, str], root: Path) -> None:
+    texts = {page: (root / page).read_text() for page in PAGES}
+    unmarked = sorted(made.keys() - {mark[2] for text in texts.values() for mark in MARKED.finditer(text)})
+    require(not unmarked, f'{" and ".join(PAGES)} have no marks for the tables {unmarked}')
+    for page, text in texts.items():
+        (root / page).write_text(MARKED.sub(lambda mark: f'{mark[1]}\n{made[mark[2]]}\n{mark[3]}' if mark[2] in made else mark[0], text))
 
 
 def write(results: Results, root: Path) -> None:
-    made = tables(results)
-    texts = {page: (root / page).read_text() for page in PAGES}
-    marks = sorted(mark[2] for text in texts.values() for mark in MARKED.finditer(text))
-    require(marks == sorted(made), f'{" and ".join(PAGES)} have marks for the tables {marks}, but there are {sorted(made)}')
-    for page, text in texts.items():
-        (root / page).write_text(MARKED.sub(lambda mark: f'{mark[1]}\n{made[mark[2]]}\n{mark[3]}', text))
+    write_tables(tables(results), root)
     (root / CHART).write_text(chart(results))

@@ -1,7 +1,7 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """The figures of one whole comparison."""
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
 from parts.comparison import plan
@@ -11,8 +11,8 @@ from parts.comparison.plan import Cell, Setup
 Medians = dict[str, Figures]  # by side
 
 
-def multiple(medians: Medians, key: str = 'tps') -> float:
-    return medians['carillon'][key] / medians['galera'][key]
+def multiple(medians: Medians, key: str = 'tps', of: str = 'galera') -> float:
+    return medians['carillon'][key] / medians[of][key]
 
 
 @dataclass
@@ -32,12 +32,16 @@ class Results:
     def most_memory(self) -> float:
         return max(side['memory'] for medians in self.cells.values() for side in medians.values())
 
-    def misses(self) -> Iterator[str]:
-        for setup in (plan.PLAIN, *plan.VARIANTS):
+    def missed_throughputs(self, setups: Sequence[Setup]) -> Iterator[str]:
+        for setup in setups:
             for cell in setup.cells:
-                reached, least = multiple(self.of(setup, cell)), plan.least_multiple(setup, cell)
-                if reached < least:
-                    yield f"{describe(setup, cell)}: {reached:.2f} times Galera's throughput, limit {least}"
+                for side, least in plan.least_multiples(setup, cell).items():
+                    if (reached := multiple(self.of(setup, cell), of=side)) < least:
+                        rival = 'tuned Galera' if side == plan.TUNED else 'Galera'
+                        yield f"{describe(setup, cell)}: {reached:.2f} times {rival}'s throughput, limit {least}"
+
+    def misses(self) -> Iterator[str]:
+        yield from self.missed_throughputs(plan.SETUPS)
         for cell, medians in self.paced.items():
             if multiple(medians, 'p99') > 1:
                 yield f"{describe(plan.PLAIN, cell)}: the 99th percentile is {multiple(medians, 'p99'):.2f} times Galera's"

@@ -14,7 +14,7 @@ from parts.comparison.sides import Side, started
 from rig import ROOT, require
 
 # Variables of tests/rig/cluster that would change the figures, without the page saying so.
-SETTINGS = ('EXTRA', 'FLUSH', 'NODES', 'OPTS', 'POOL', 'SSL')
+SETTINGS = ('EXTRA', 'FLUSH', 'NODES', 'OPTS', 'POOL', 'PRELOAD', 'SSL')
 
 
 def commit() -> str:
@@ -48,18 +48,29 @@ def measure_paced(results: Results, sides: Sequence[Side], rounds: int, seconds:
         print(f'{describe(plan.PLAIN, cell)}, 99th percentile at {rate} tps: {shown}', flush=True)
 
 
-def measure(results: Results, rounds: int, seconds: int, appliers: int) -> None:
+def measure_cold(results: Results, appliers: int) -> None:
+    """Each cluster is new, and has only loaded its tables. Galera has the tuning that was best for a warm cluster."""
+    cell = plan.COLD.cells[0]
+    with started(plan.COLD, plan.COLD.sides, appliers) as (galera, carillon):
+        sides = [galera.tuned(plan.TUNED, int(results.of(plan.FORCED_LOG, cell)[plan.TUNED]['appliers'])), carillon]
+        medians = loads.medians(loads.in_turns(sides, 1, partial(loads.sysbench, cell=cell, seconds=plan.COLD_SECONDS)))
+    results.cells[plan.COLD.name, cell] = medians
+    print(f'{describe(plan.COLD, cell)}: {rates(medians)}', flush=True)
+
+
+def measure(results: Results, setups: Sequence[plan.Setup], rounds: int, seconds: int, appliers: int) -> None:
     """Fills `results` as it goes, so that a run that fails leaves what it has measured."""
     for name in SETTINGS:
         require(not os.environ.get(name), f'{name} is set, but the pages describe a run without it: unset it, or choose cells (see --help)')
-    for setup in plan.SETUPS:
+    for setup in setups:
         with started(setup, setup.sides, appliers) as sides:
             for cell in setup.cells:
-                medians = loads.medians(loads.in_turns(sides, rounds, partial(loads.sysbench, cell=cell, seconds=seconds)))
+                medians = loads.throughputs(sides, cell, rounds, seconds)
                 results.cells[setup.name, cell] = medians
                 print(f'{describe(setup, cell)}: {rates(medians)}', flush=True)
-            if setup is plan.PLAIN:
+            if not results.conditions:
                 results.conditions = conditions(sides[0], rounds, seconds, appliers)
+            if setup is plan.PLAIN:
                 measure_paced(results, sides, rounds, seconds)
                 results.backlog = loads.medians(loads.in_turns(sides, rounds, loads.backlog))
                 print(f'a backlog: {rates(results.backlog)}', flush=True)
@@ -67,5 +78,9 @@ def measure(results: Results, rounds: int, seconds: int, appliers: int) -> None:
                 print(f'an idle sidecar: {results.idle_percent:.1f} % of a core', flush=True)
             for side in sides:
                 print(f'ok      {setup.name}, {side.name}: {side.require_equal()} tables equal on all nodes', flush=True)
+    measure_cold(results, appliers)
+
+
+def measure_failures(results: Results) -> None:
     results.pauses = failures.pauses(results.missed_by_commands)
     results.comebacks = failures.comebacks(results.missed_by_commands)
