@@ -168,7 +168,7 @@ def require_same_gtids(nodes: Nodes) -> None:
 
 
 def require_same_binary_logs(nodes: Nodes) -> None:
-    logs = {node: [(each.seqno, each.rows) for each in binlogs.transactions(nodes.cluster, node, first_file=name)]
+    logs = {node: [each.rows for each in binlogs.transactions(nodes.cluster, node, first_file=name)]
             for node, name in nodes.first_binlogs.items()}
     for node, other in itertools.pairwise(logs):
         for one, another in itertools.zip_longest(logs[node], logs[other]):

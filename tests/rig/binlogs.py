@@ -13,7 +13,7 @@ from rig import Cluster, Failure, require
 LOGGING = '--log-bin=binlog --log-slave-updates'
 CLUSTER_GTIDS = f'{LOGGING} --wsrep-gtid-mode=ON --wsrep-gtid-domain-id=7 --server-id=1'
 HEADER = struct.Struct('<IBIIIH')
-FORMAT, XID, TABLE_MAP, ROWS, ANNOTATION, GTID = 15, 16, 19, (23, 24, 25), 160, 162
+QUERY, FORMAT, XID, TABLE_MAP, ROWS, ANNOTATION, GTID = 2, 15, 16, 19, (23, 24, 25), 160, 162
 TABLE_ID_BYTES, AFTER_FLAGS = 6, 8
 # The number and types of a sequence's columns. An applier logs such a row only if it advances that node's sequence, so logs differ.
 SEQUENCE_COLUMNS = bytes([8, 8, 8, 8, 8, 8, 8, 1, 8])
@@ -21,7 +21,7 @@ SEQUENCE_COLUMNS = bytes([8, 8, 8, 8, 8, 8, 8, 1, 8])
 
 class Transaction(NamedTuple):
     gtid: str
-    seqno: int
+    seqno: int  # 0 if it has no XID, as at an origin where it has opened an Aria table
     statements: list[bytes]
     rows: list[tuple[bytes, int, bytes]]  # the table, the type of the event, and its images
 
@@ -62,12 +62,14 @@ def transactions_of_file(path: Path) -> Iterator[Transaction]:
             current.statements.extend(annotations)
             annotations = []
             current.rows.append((tables[body[:TABLE_ID_BYTES]], kind, body[AFTER_FLAGS:]))
+        elif kind == QUERY and body.endswith(b'\0COMMIT') and current.rows:
+            yield current
         elif kind == XID and current.rows:
             yield current._replace(seqno=int.from_bytes(body, 'little'))
 
 
-def transactions(cluster: Cluster, node: int, after: int = 0, first_file: str = '') -> list[Transaction]:
-    """Those of InnoDB after that seqno."""
+def transactions(cluster: Cluster, node: int, after: int = -1, first_file: str = '') -> list[Transaction]:
+    """Those with rows after that seqno."""
     data = Path(cluster.socket(node)).parent / 'data'
     names = [name for name in (data / 'binlog.index').read_text().split() if Path(name).name >= first_file]
     return [each for name in names for each in transactions_of_file(data / name) if each.seqno > after]

@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { FIRST_EVENT = 4, HEAD_BYTES = GTID_FLAGS_OFFSET, TRANSACTIONS_MAX = 1 << 20, NEAR_POSITION = 16 };
+enum { FIRST_EVENT = 4, HEAD_BYTES = GTID_FLAGS_OFFSET + 1, TRANSACTIONS_MAX = 1 << 20, NEAR_POSITION = 16 };
 // A damaged length looks like the end of the file. So nothing is cut off where more is unreadable than a batch can have.
 enum { UNREADABLE_BYTES_MAX = 2 << 20 };
 
@@ -26,6 +26,8 @@ struct search {
     bool is_complete; // older files have nothing after the position
     size_t of_later_files; // bytes of `found`
     int64_t last_in_data;  // the latest XID up to the position in the file at hand, or 0
+    size_t without_xid;    // transactions of InnoDB after that XID that have a statement, which may be their COMMIT, and no XID
+    bool has_unknown;      // a file has ended with such transactions
 };
 
 struct log_file {
@@ -69,6 +71,7 @@ static void note_transaction(struct search *search, const struct tail_transactio
             search->found.length = search->of_later_files;
         }
         search->last_in_data = transaction->seqno;
+        search->without_xid = 0;
         search->is_complete |= search->found.length == search->of_later_files;
     } else if (search->found.length < TRANSACTIONS_MAX * sizeof *transaction) {
         text_add(&search->found, transaction, sizeof *transaction);
@@ -80,6 +83,8 @@ static void note_transaction(struct search *search, const struct tail_transactio
 // Returns where a transaction begins that lacks its end, or else where the whole events end.
 static off_t read_transactions(struct search *search, struct log_file *file) {
     struct tail_transaction transaction = {0};
+    bool is_transactional = false;
+    bool has_statement = false;
     off_t complete = file->at;
     while (next_event(file)) {
         const struct bytes event = {file->head, HEAD_BYTES};
@@ -87,12 +92,18 @@ static off_t read_transactions(struct search *search, struct log_file *file) {
             const struct mariadb_gtid gtid = {get_u32(event.at + GTID_DOMAIN_OFFSET), get_u32(event.at + EVENT_SERVER_ID_OFFSET),
                                               get_u64(event.at + GTID_NUMBER_OFFSET)};
             transaction = (struct tail_transaction){.gtid = gtid};
+            is_transactional = event.at[GTID_FLAGS_OFFSET] & GTID_IS_TRANSACTIONAL;
+            has_statement = false;
         } else if (binlog_type(event) == BINLOG_TABLE_MAP) {
             transaction.seconds = transaction.seconds ? transaction.seconds : get_u32(event.at);
         } else if (binlog_type(event) != BINLOG_ANNOTATION && !binlog_is_rows_v1(event)) {
             complete = file->at;
         }
-        if (binlog_type(event) == BINLOG_XID) {
+        if (binlog_type(event) == BINLOG_QUERY && is_transactional && !has_statement) {
+            has_statement = true;
+            search->without_xid++;
+        } else if (binlog_type(event) == BINLOG_XID) {
+            search->without_xid -= has_statement;
             transaction.seqno = (int64_t)get_u64(event.at + EVENT_HEADER);
             note_transaction(search, &transaction);
         }
@@ -113,9 +124,11 @@ static void read_file(struct search *search, const char *path) {
     } else {
         search->of_later_files = search->found.length;
         search->last_in_data = 0;
+        search->without_xid = 0;
         file.size = status.st_size;
         search->has_crashed |= !ends_with_stop(&file, EVENT_HEADER) && !ends_with_stop(&file, EVENT_HEADER + EVENT_CHECKSUM_BYTES);
         const off_t complete = read_transactions(search, &file);
+        search->has_unknown |= search->has_crashed && search->without_xid > 0;
         const bool may_cut = !ferror(file.stream) && complete > FIRST_EVENT && file.size - file.at <= UNREADABLE_BYTES_MAX;
         if (complete < file.size && may_cut && truncate(path, complete) == 0) {
             provider_log(search->p, WSREP_LOG_INFO, "Removed %lld bytes of an unfinished transaction from the end of %s",
@@ -167,6 +180,8 @@ void binlog_tail_read(const struct provider *p, const char *index, int64_t posit
     text_free(&names);
     if (search.found.failed) {
         tail->doubt = "there is no memory to read it";
+    } else if (search.has_unknown) {
+        tail->doubt = "one of its last transactions has no XID";
     }
     tail->transactions = (void *)search.found.at;
     tail->count = search.found.length / sizeof *tail->transactions;

@@ -106,6 +106,14 @@ static size_t count_after(const struct provider *p, int64_t position) {
     return count;
 }
 
+static bool is_doubtful(const struct provider *p, int64_t position) {
+    struct binlog_tail tail = {0};
+    binlog_tail_read(p, "index", position, &tail);
+    const bool has_doubt = tail.doubt != NULL;
+    binlog_tail_free(&tail);
+    return has_doubt;
+}
+
 // The server has rotated its log, has crashed, has recovered its position, and has started.
 static void tail_is_found_after_a_crash_at_each_byte(const struct provider *p) {
     FILE *index = fopen("index", "we");
@@ -124,10 +132,11 @@ static void tail_is_found_after_a_crash_at_each_byte(const struct provider *p) {
     }
     write_log("torn", &image, image.length, true);
     CHECK(count_after(p, FIRST_SEQNO - 1) == 0); // after a shutdown these XIDs are no seqnos
+    image.at[2 * member_bytes - XID_EVENT_BYTES + EVENT_TYPE_OFFSET] = BINLOG_QUERY; // the second transaction ends with COMMIT
+    write_log("torn", &image, image.length, false);
+    CHECK(is_doubtful(p, FIRST_SEQNO) && !is_doubtful(p, FIRST_SEQNO + 2));
     CHECK(unlink("index") == 0 && unlink("rotated") == 0 && unlink("torn") == 0 && unlink("recovery") == 0);
-    struct binlog_tail tail = {0};
-    binlog_tail_read(p, "index", 0, &tail);
-    CHECK(tail.doubt != NULL);
+    CHECK(is_doubtful(p, 0));
     text_free(&earlier);
     text_free(&image);
 }

@@ -7,7 +7,6 @@
 #include "base/text.h"
 
 enum { GTID_EVENT_BYTES = EVENT_HEADER + 19, EVENT_NEEDS_NO_DATABASE = 8 };
-enum { GTID_HAS_COMMIT_ID = 2, GTID_IS_TRANSACTIONAL = 4, GTID_ALLOWS_PARALLEL = 8, GTID_HAS_WAITED = 16 };
 
 static void add_own_event(struct text *image, uint8_t *event, uint32_t length, uint32_t seconds) {
     put_u32(event, seconds);
