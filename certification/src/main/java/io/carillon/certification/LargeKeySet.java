@@ -26,8 +26,8 @@ final class LargeKeySet implements AutoCloseable {
     /** Keys for which the memory is kept from one write set to the next. */
     private static final int KEPT_MAX = 1 << 16;
     /** All partitions grow at about the same time, and new memory is slow, so a step takes few of them however few keys they get. */
-    private static final int STEP_PARTITIONS = 4;
-    private static final int ALLOCATIONS = 2;
+    private static final int STEP_PARTITIONS = 2;
+    private static final int STEP_STRIPES = 2;
     /** Pieces of a batch that are sorted independently. */
     private static final int STRIPES = 16;
     /** Keys at once that are worth waking the second thread for, to read them. */
@@ -52,8 +52,9 @@ final class LargeKeySet implements AutoCloseable {
     private int batchCount;
     private int ordinal;
     private int blockAt;
-    /** Keys of the batch that are read so far, and its partitions that are done. */
+    /** Keys of the batch that are read so far, its stripes that are sorted, and its partitions that are done. */
     private int readCount;
+    private int stripesSorted;
     private int partitionsDone;
 
     LargeKeySet(final KeyIndex index, final boolean helped, final int batchMax) {
@@ -96,10 +97,19 @@ final class LargeKeySet implements AutoCloseable {
         return ordinal == keyCount;
     }
 
-    /** Reads some keys of the next batch, or works on some partitions of the batch that is read. Returns whether that batch is done. */
+    /** Reads or sorts some keys of the next batch, or works on some partitions of the sorted one. Returns whether that one is done. */
     private boolean stepOfBatch(final KeySource keys, final KeyProbe probe, final SecondThread.Share work) {
+        if (allocateStep()) {
+            return false;
+        }
         if (partitionsDone == PARTITIONS) {
             readStep(keys);
+            return false;
+        }
+        if (stripesSorted < STRIPES) {
+            final int firstStripe = stripesSorted;
+            stripesSorted += STEP_STRIPES;
+            share(STEP_STRIPES, secondProbe, (number, ignored) -> scatter(firstStripe + number));
             return false;
         }
         final int first = partitionsDone;
@@ -141,10 +151,6 @@ final class LargeKeySet implements AutoCloseable {
 
     private void begin(final KeySource keys, final int count) {
         keyCount = count;
-        final int length = 2 * Math.min(count, batchMax);
-        if (unsorted.length < length) {
-            share(ALLOCATIONS, secondProbe, (number, ignored) -> allocate(number, length));
-        }
         partitionsDone = PARTITIONS;
         readCount = 0;
         batchCount = 0;
@@ -154,16 +160,21 @@ final class LargeKeySet implements AutoCloseable {
         keys.rewind();
     }
 
-    /** Both at once: to clear that much memory takes as long as to read the keys. */
-    private void allocate(final int number, final int length) {
-        if (number == 0) {
+    /** Returns whether it has made an array. Each is a step of its own, since it may cost a collection and megabytes of new memory. */
+    private boolean allocateStep() {
+        final int length = 2 * Math.min(keyCount, batchMax);
+        if (unsorted.length < length) {
             unsorted = new long[length];
-        } else {
-            sorted = new long[length];
+            return true;
         }
+        if (sorted.length < unsorted.length) {
+            sorted = new long[unsorted.length];
+            return true;
+        }
+        return false;
     }
 
-    /** Reads the next keys of a batch, and sorts the batch when it is whole. */
+    /** Reads the next keys of a batch. */
     private void readStep(final KeySource keys) {
         if (readCount == 0) {
             batchLength = Math.min(keyCount - ordinal, unsorted.length / 2);
@@ -187,7 +198,7 @@ final class LargeKeySet implements AutoCloseable {
             readCount = 0;
             batchCount++;
             partitionsDone = 0;
-            sort();
+            beginSort();
         }
     }
 
@@ -239,7 +250,7 @@ final class LargeKeySet implements AutoCloseable {
         return run + RUN_LENGTH > from ? run : run + round;
     }
 
-    private void sort() {
+    private void beginSort() {
         int sum = 0;
         for (int partition = 0; partition < PARTITIONS; partition++) {
             starts[partition] = sum;
@@ -250,7 +261,7 @@ final class LargeKeySet implements AutoCloseable {
             }
         }
         starts[PARTITIONS] = sum;
-        share(STRIPES, secondProbe, (stripe, ignored) -> scatter(stripe));
+        stripesSorted = 0;
     }
 
     private void scatter(final int stripe) {
