@@ -17,7 +17,7 @@ final class IdleMemory {
     static final long LOOK_NS = 10_000_000_000L;
     /** Looks in a row that must find little to do. */
     static final int QUIET_LOOKS = 3;
-    /** Transactions between two looks: with more a collection would be in the way of some. */
+    /** Entries of the log between two looks: with more a collection would be in the way of some transaction. */
     static final long LITTLE = 100;
     /** Bytes that are worth one. */
     static final long GROWN = 48L << 20;
@@ -25,10 +25,11 @@ final class IdleMemory {
     static final long WINDOW = 16_384;
 
     private final LongSupplier seqno;
+    private final LongSupplier entries;
     private final LongSupplier heap;
     private final Runnable collect;
     private final long leastBytes;
-    private long seenSeqno;
+    private long seenEntries;
     private long collectedSeqno;
     private long keptBytes;
     private int quiet;
@@ -37,32 +38,34 @@ final class IdleMemory {
      * Looks after a heap.
      *
      * @param seqno grows by one with each transaction of the group.
+     * @param entries grows by one with each entry of the log, of which a large transaction has many.
      * @param heap bytes that the heap takes of the machine.
      * @param collect makes a full collection.
      */
-    IdleMemory(final LongSupplier seqno, final LongSupplier heap, final Runnable collect) {
+    IdleMemory(final LongSupplier seqno, final LongSupplier entries, final LongSupplier heap, final Runnable collect) {
         this.seqno = seqno;
+        this.entries = entries;
         this.heap = heap;
         this.collect = collect;
-        seenSeqno = seqno.getAsLong();
-        collectedSeqno = seenSeqno;
+        seenEntries = entries.getAsLong();
+        collectedSeqno = seqno.getAsLong();
         leastBytes = heap.getAsLong();
         keptBytes = leastBytes;
     }
 
     /** To be called every {@link #LOOK_NS}. */
     void look() {
-        final long now = seqno.getAsLong();
-        quiet = Math.abs(now - seenSeqno) <= LITTLE ? quiet + 1 : 0;
-        seenSeqno = now;
+        final long now = entries.getAsLong();
+        quiet = Math.abs(now - seenEntries) <= LITTLE ? quiet + 1 : 0;
+        seenEntries = now;
         if (quiet >= QUIET_LOOKS && isWorthIt(heap.getAsLong())) {
             collect.run();
-            collectedSeqno = now;
+            collectedSeqno = seqno.getAsLong();
             keptBytes = heap.getAsLong();
         }
     }
 
     private boolean isWorthIt(final long bytes) {
-        return bytes >= keptBytes + GROWN || bytes >= leastBytes + GROWN && Math.abs(seenSeqno - collectedSeqno) >= WINDOW;
+        return bytes >= keptBytes + GROWN || bytes >= leastBytes + GROWN && Math.abs(seqno.getAsLong() - collectedSeqno) >= WINDOW;
     }
 }

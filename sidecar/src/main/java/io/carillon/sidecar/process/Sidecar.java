@@ -335,13 +335,17 @@ public final class Sidecar implements SessionListener {
             startAdmin();
             CloneSweeper.start(host.node().member().directory().path(), Path.of(hello.dataDir()));
             loop.schedule(Sidecar::warmUp, WARM_UP_AFTER_NS);
-            memory = new IdleMemory(this::seqno, Runtime.getRuntime()::totalMemory, System::gc);
+            memory = new IdleMemory(this::seqno, this::logEntries, Runtime.getRuntime()::totalMemory, System::gc);
             loop.schedule(this::lookAtMemory, IdleMemory.LOOK_NS);
         }
     }
 
     private long seqno() {
         return host.node() == null ? 0 : host.node().member().log().endSeqno();
+    }
+
+    private long logEntries() {
+        return host.node() == null ? 0 : host.node().member().log().endIndex();
     }
 
     private void lookAtMemory() {

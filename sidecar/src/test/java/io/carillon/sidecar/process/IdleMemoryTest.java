@@ -12,9 +12,10 @@ final class IdleMemoryTest {
     private static final long SMALL = 32L << 20;
 
     private long seqno;
+    private long fragments;
     private long heap = SMALL;
     private int collections;
-    private final IdleMemory memory = new IdleMemory(() -> seqno, () -> heap, () -> {
+    private final IdleMemory memory = new IdleMemory(() -> seqno, () -> seqno + fragments, () -> heap, () -> {
         collections++;
         heap /= 2;
     });
@@ -43,6 +44,16 @@ final class IdleMemoryTest {
         heap += IdleMemory.GROWN;
         look(1, 0);
         assertEquals(3, collections);
+    }
+
+    @Test
+    void neverBetweenLargeTransactions() {
+        heap = 400L << 20;
+        for (int i = 0; i < 10; i++) {
+            fragments += 700;
+            look(1, 1);
+        }
+        assertEquals(0, collections);
     }
 
     @Test
