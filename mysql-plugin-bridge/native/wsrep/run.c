@@ -118,5 +118,8 @@ void apply_run(struct provider *p, struct event *run, void *recv_ctx) {
             debug_sync(&p->debug_sync, DEBUG_SYNC_BATCH_MEMBER_RETRIED);
         }
     }
-    feed_run_done(p, run, applier->worked_ns / (last_seqno - run->seqno + 1), batches_are_on(p));
+    const int64_t pace_ns = applier->worked_ns / (last_seqno - run->seqno + 1);
+    const bool are_batches = batches_are_on(p);
+    // A commit costs more with a binary log, so a batch may take twice as long there.
+    feed_run_done(p, run, are_batches && server_has_binlog() ? pace_ns / 2 : pace_ns, are_batches);
 }
