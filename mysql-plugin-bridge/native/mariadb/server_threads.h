@@ -12,5 +12,8 @@ void server_thread_enter(void);
 void server_thread_leave(void);
 // Has the server start one more applier. False: it has not.
 bool server_start_applier(void);
+// SET GLOBAL wsrep_slave_threads does not count appliers that are still starting, and then waits for exactly its number. This has those
+// too many exit after their next commit, once two calls have found the same surplus.
+void server_dismiss_surplus_appliers(long *last_surplus);
 
 #endif

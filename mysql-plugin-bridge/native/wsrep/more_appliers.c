@@ -66,6 +66,7 @@ void more_appliers_look(struct provider *p, struct more_appliers *more) {
         return;
     }
     more->next_look = now_ns() + LOOK_PERIOD;
+    server_dismiss_surplus_appliers(&more->surplus);
     const uint32_t wanted = feed_appliers_wanted(p);
     if (more->setting != *setting) {
         more->setting = *setting;

@@ -14,6 +14,7 @@ struct provider;
 struct more_appliers {
     long setting;      // wsrep_slave_threads at the last look
     bool stays_single; // an operator has chosen that value, which is 1
+    long surplus;      // of appliers beyond the number that a SET GLOBAL waits for
     int64_t next_look;
 };
 
