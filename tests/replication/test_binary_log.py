@@ -81,6 +81,16 @@ def test_members_of_a_torn_batch_are_logged_once(shared_cluster):
 
 
 @pytest.mark.full
+def test_replicated_transaction_is_logged_despite_sql_log_bin(shared_cluster):
+    """Otherwise a recovery would roll it back while it is prepared, and commit later ones."""
+    create_shop(shared_cluster)
+    first = last_seqno(shared_cluster)
+    shared_cluster.sql(1, 'set sql_log_bin = 0', 'update shop.item set n = n + 1 where id = 1',
+                       'begin', 'update shop.item set n = n + 1 where id = 2', 'commit')
+    assert binlogs.require_equal(shared_cluster, first) == 2
+
+
+@pytest.mark.full
 def test_option_turns_batches_off(shared_cluster):
     create_shop(shared_cluster)
     await_batches(shared_cluster)
