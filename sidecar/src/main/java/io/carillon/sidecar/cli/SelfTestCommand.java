@@ -25,13 +25,14 @@ import picocli.CommandLine.Command;
  * Shows that the distribution works on this machine; the build also records
  * in it which classes a start needs.
  */
-@Command(name = "self-test", description = "Starts a group in a temporary directory, adds an arbitrator, and leaves the group.",
+@Command(name = "self-test", description = "Starts a group in a temporary directory, adds members, replicates, and leaves the group.",
     mixinStandardHelpOptions = true,
     footer = {"", "Examples:",
         "  $ carillon self-test"})
 public final class SelfTestCommand implements Callable<Integer> {
     /** It takes about a second, on a busy machine ten. */
     private static final long LIMIT_S = 60;
+    private static final int ROUNDS = 40;
 
     @Override
     public Integer call() throws Exception {
@@ -76,7 +77,7 @@ public final class SelfTestCommand implements Callable<Integer> {
     }
 
     private static int testReturn(final SidecarConfig config, final String address, final SelfTestServer former,
-        final ArbitratorProcess arbitrator, final String itsAddress) throws IOException {
+        final ArbitratorProcess arbitrator, final String itsAddress) throws IOException, InterruptedException, ExecutionException {
         final CompletableFuture<Integer> second = sidecar(config);
         try (SelfTestServer server = server(config)) {
             server.inherit(former);
@@ -86,9 +87,39 @@ public final class SelfTestCommand implements Callable<Integer> {
             server.certify(2);
             arbitrator.leave();
             server.members(1);
+            testReplication(config.socket().getParent(), address, server);
             server.leave();
         }
         return second.join();
+    }
+
+    /** The optimising compiler takes whatever the training run lacks at once, in a node's first seconds under load. */
+    private static void testReplication(final Path directory, final String address, final SelfTestServer server)
+        throws IOException, InterruptedException, ExecutionException {
+        final SidecarConfig config = new SidecarConfig(directory.resolve("p"), directory.resolve("peer"), "");
+        final CompletableFuture<Integer> status = sidecar(config);
+        final String peerAddress = "127.0.0.1:" + freePort();
+        try (SelfTestServer peer = server(config)) {
+            peer.inherit(server);
+            peer.hello(peerAddress, "gmcast.listen_addr=tcp://" + peerAddress);
+            // Each sidecar asks its server whether the other may connect, so both servers must be reading.
+            final FutureTask<Void> admitted = new FutureTask<>(() -> {
+                server.members(2);
+                return null;
+            });
+            background(admitted);
+            peer.join(address);
+            admitted.get();
+            for (int round = 0; round < ROUNDS; round++) {
+                server.writeSeveral();
+                peer.writeSeveral();
+            }
+            peer.leave();
+        }
+        server.members(1);
+        if (status.join() != 0) {
+            throw new IOException("the second sidecar ended with status " + status.join());
+        }
     }
 
     private static CompletableFuture<Integer> sidecar(final SidecarConfig config) throws IOException {

@@ -4,6 +4,8 @@
 package io.carillon.sidecar.process;
 
 import io.carillon.mysql.ipc.Frames;
+import io.carillon.wsrep.KeyType;
+import io.carillon.wsrep.WriteSetLayout;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -24,6 +26,10 @@ public final class SelfTestServer implements AutoCloseable {
     private static final int MAGIC = 0x31535743;
     private static final int POSITION_LENGTH = 3 * Long.BYTES;
     private static final int MEMBERS_OFFSET = 48;
+    private static final int SEVERAL = 4;
+    private static final int ROWS = 100;
+    private static final int ROW_BYTES = 600;
+    private static final byte[] TABLE_NAME = {3, 0, 'd', 0, 't'};
 
     private final SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
     private final long session;
@@ -31,6 +37,8 @@ public final class SelfTestServer implements AutoCloseable {
     /** Group and seqno of the last view, as frames hold them. */
     private byte[] position = ByteBuffer.allocate(POSITION_LENGTH).order(ByteOrder.LITTLE_ENDIAN).putLong(2 * Long.BYTES, -1).array();
     private int members;
+    private long lastCall = 100;
+    private long lastCommitted;
 
     /** Connects; {@code log} takes the lines for the server's log. */
     public SelfTestServer(final Path socket, final Consumer<String> log) throws IOException {
@@ -107,6 +115,22 @@ public final class SelfTestServer implements AutoCloseable {
         set.putLong(42).putInt(3 | 3 << 2 | 0xFFFFFFF << 4).putInt(0).put(new byte[3]);
         send(Frames.CERTIFY, call, set);
         return await(Frames.VERDICT).getLong(0);
+    }
+
+    /** Commits several write sets that are on their way together. Each changes a row of one table, and the rows recur. */
+    public void writeSeveral() throws IOException {
+        for (int nth = 0; nth < SEVERAL; nth++) {
+            final long call = ++lastCall;
+            final ByteBuffer set = body().putLong(lastCommitted).putInt(MAGIC).putInt(3).putLong(call).putLong(1).putLong(lastCommitted);
+            set.putLong(-1).putInt(2).putInt(TABLE_NAME.length).putLong(ROW_BYTES).putInt(0).putInt(0);
+            set.putLong(-1).putInt(WriteSetLayout.keyMeta(KeyType.SHARED, 2, 0)).putInt(0);
+            set.putLong(call % ROWS).putInt(WriteSetLayout.keyMeta(KeyType.UPDATE, 3, 0)).putInt(0);
+            send(Frames.CERTIFY, call, set.put(TABLE_NAME).put(new byte[ROW_BYTES]));
+        }
+        for (int nth = 0; nth < SEVERAL; nth++) {
+            lastCommitted = await(Frames.VERDICT).getLong(0);
+        }
+        committed(lastCommitted);
     }
 
     /** Says that everything up to {@code seqno} is committed. */
