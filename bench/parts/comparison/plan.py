@@ -1,7 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """What the whole comparison measures, and which limits Carillon must keep in it."""
-import os
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -10,7 +9,6 @@ WORKLOADS = (UPDATE, INSERT, WRITE_ONLY, READ_WRITE)
 ORDER_ENTRY, HOT_ROW = 'order entry', 'one hot row'
 PLACEMENTS = ('one', 'all')
 CLIENTS = 32
-HAS_OPTIMISING_COMPILER = len(os.sched_getaffinity(0)) > 2  # as the sidecar's launcher decides
 # Galera's cluster is measured a second time under this name, with the best of these numbers of appliers and a longer queue.
 TUNED, TUNED_APPLIERS, TUNED_QUEUE, DEFAULT_QUEUE = 'galera-tuned', (1, 4, 16, 48), 256, 16
 

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-from parts.comparison.plan import DEFAULT_QUEUE, HAS_OPTIMISING_COMPILER, ORDER_ENTRY, TUNED_QUEUE, UPDATE, WRITE_ONLY, Setup
+from parts.comparison.plan import DEFAULT_QUEUE, ORDER_ENTRY, TUNED_QUEUE, UPDATE, WRITE_ONLY, Setup
 from rig import Cluster, until
 from rig.far_network import far_network
 from rig.host import give_to_server, scratch
@@ -66,7 +66,7 @@ class Side:
         self.drain()
         if self.setup.compiling_seconds:
             cluster.sysbench(WRITE_ONLY, 8, WARM_UP_SECONDS, cluster.nodes, TABLES, self.setup.rows)
-        if self.setup.compiling_seconds and self.sidecars and HAS_OPTIMISING_COMPILER:
+        if self.setup.compiling_seconds and self.sidecars:
             cluster.sysbench(UPDATE, 8, self.setup.compiling_seconds, cluster.nodes, TABLES, self.setup.rows)
         self.drain()
         self.signal(signal.SIGSTOP)
