@@ -4,7 +4,6 @@
 package io.carillon.certification;
 
 import java.util.Arrays;
-import org.agrona.BitUtil;
 
 /**
  * Which keys the write sets in the window have, oldest first, so that they can leave the index again.
@@ -13,10 +12,15 @@ import org.agrona.BitUtil;
  * write set's time is no pause.
  */
 final class KeyAges {
-    private static final int CAPACITY_MIN = 1 << 10;
+    private static final int CHUNK_BITS = 13;
+    private static final int CHUNK_KEYS = 1 << CHUNK_BITS;
+    private static final int STEP_CHUNKS = 16;
 
     private final int[] counts;
-    private long[] hashes = new long[CAPACITY_MIN];
+    /** A ring of the chunks from {@link #head} to {@link #reserved}. One array would grow by 32 MB at once, while the peers wait. */
+    private long[][] chunks = new long[1][];
+    private final SpareArrays spares = new SpareArrays();
+    private long reserved;
     /**
      * Positions in the endless row of all keys: of the oldest not handed out, of the oldest above the floor, of the
      * next.
@@ -33,23 +37,25 @@ final class KeyAges {
     /** The write set at {@code seqno} brings {@code count} keys, which {@link #add} names. */
     void begin(final long seqno, final int count) {
         counts[slot(seqno)] = count;
-        reserve(count);
-        final long needed = tail - head + count;
-        if (hashes.length > CAPACITY_MIN && needed * 8 < hashes.length) {
-            resize(Math.max(CAPACITY_MIN, BitUtil.findNextPositivePowerOfTwo(needed)));
-        }
     }
 
-    /** Makes room for {@code count} more keys. */
-    private void reserve(final int count) {
-        final long needed = tail - head + count;
-        if (needed > hashes.length) {
-            resize(BitUtil.findNextPositivePowerOfTwo(needed));
+    /** Makes room for {@code count} more keys. Returns false if more steps are needed. */
+    boolean reserve(final int count) {
+        for (int added = 0; reserved < tail + count; added++) {
+            if (added == STEP_CHUNKS) {
+                return false;
+            }
+            if ((reserved >> CHUNK_BITS) - (head >> CHUNK_BITS) == chunks.length) {
+                growRing();
+            }
+            chunks[chunkOf(reserved, chunks)] = spares.take(CHUNK_KEYS);
+            reserved += CHUNK_KEYS;
         }
+        return true;
     }
 
     void add(final long hash) {
-        hashes[(int) tail & hashes.length - 1] = hash;
+        set(0, hash);
         tail++;
     }
 
@@ -58,7 +64,7 @@ final class KeyAges {
      * different threads.
      */
     void set(final int number, final long hash) {
-        hashes[(int) (tail + number) & hashes.length - 1] = hash;
+        chunks[chunkOf(tail + number, chunks)][(int) (tail + number) & CHUNK_KEYS - 1] = hash;
     }
 
     void addSet(final int count) {
@@ -91,12 +97,20 @@ final class KeyAges {
 
     /** The oldest key below the floor, handed out once. */
     long takePassed() {
-        return hashes[(int) head++ & hashes.length - 1];
+        final int chunk = chunkOf(head, chunks);
+        final int offset = (int) head++ & CHUNK_KEYS - 1;
+        final long hash = chunks[chunk][offset];
+        if (offset == CHUNK_KEYS - 1) {
+            spares.give(chunks[chunk]);
+            chunks[chunk] = null;
+        }
+        return hash;
     }
 
     void clear() {
         Arrays.fill(counts, 0);
-        hashes = new long[CAPACITY_MIN];
+        Arrays.fill(chunks, null);
+        reserved = 0;
         head = 0;
         live = 0;
         tail = 0;
@@ -106,11 +120,15 @@ final class KeyAges {
         return (int) seqno & counts.length - 1;
     }
 
-    private void resize(final long capacity) {
-        final long[] grown = new long[Math.toIntExact(capacity)];
-        for (long i = head; i < tail; i++) {
-            grown[(int) i & grown.length - 1] = hashes[(int) i & hashes.length - 1];
+    private static int chunkOf(final long position, final long[][] ring) {
+        return (int) (position >> CHUNK_BITS) & ring.length - 1;
+    }
+
+    private void growRing() {
+        final long[][] grown = new long[2 * chunks.length][];
+        for (long position = head; position < reserved; position += CHUNK_KEYS) {
+            grown[chunkOf(position, grown)] = chunks[chunkOf(position, chunks)];
         }
-        hashes = grown;
+        chunks = grown;
     }
 }

@@ -144,6 +144,9 @@ final class KeyIndex {
             }
             expireOldest();
         }
+        if (!ages.reserve(count)) {
+            return false;
+        }
         ages.begin(position, count);
         return true;
     }

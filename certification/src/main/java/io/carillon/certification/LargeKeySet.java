@@ -37,6 +37,7 @@ final class LargeKeySet implements AutoCloseable {
 
     private final KeyIndex index;
     private final int batchMax;
+    private final SpareArrays spares = new SpareArrays();
     private final KeyBlock block = new KeyBlock();
     private final KeyProbe secondProbe = new KeyProbe();
     /** Null when this thread does all the work. */
@@ -121,6 +122,8 @@ final class LargeKeySet implements AutoCloseable {
     /** Gives back memory that is not worth keeping. */
     void forget() {
         if (unsorted.length > 2 * KEPT_MAX) {
+            spares.give(sorted);
+            spares.give(unsorted);
             unsorted = new long[0];
             sorted = new long[0];
         }
@@ -160,15 +163,15 @@ final class LargeKeySet implements AutoCloseable {
         keys.rewind();
     }
 
-    /** Returns whether it has made an array. Each is a step of its own, since it may cost a collection and megabytes of new memory. */
+    /** Returns whether it has got an array. Each is a step of its own, since it may cost a collection and megabytes of new memory. */
     private boolean allocateStep() {
         final int length = 2 * Math.min(keyCount, batchMax);
         if (unsorted.length < length) {
-            unsorted = new long[length];
+            unsorted = spares.take(length);
             return true;
         }
         if (sorted.length < unsorted.length) {
-            sorted = new long[unsorted.length];
+            sorted = spares.take(unsorted.length);
             return true;
         }
         return false;
