@@ -11,10 +11,10 @@
 #include <string.h>
 
 enum { VISITED_MAX = 64 };
-enum { COMMAND_SLEEP = 0, KILL_CONNECTION = 12 }; // the server's own numbers; the connection ends with any from the latter on
+enum { COMMAND_SLEEP = 0, KILL_QUERY = 4, KILL_CONNECTION = 12 }; // the server's numbers; a connection ends with any from the last on
 enum { LOCK_OF_TABLE = 2, LOCK_SHARED = 1, LOCK_SHARED_WRITE = 4, LOCK_SHARED_NO_READ_WRITE = 8 };
 
-enum { SEARCH_HOLDERS = 0, SEARCH_ABORT, SEARCH_END };
+enum { SEARCH_HOLDERS = 0, SEARCH_ABORT, SEARCH_END, SEARCH_INTERRUPT };
 
 struct search;
 
@@ -36,6 +36,7 @@ struct search {
     uint64_t victim;
     bool aborted;
     int seen_count;
+    int direct_count; // the first of those seen, for which the thread waits without anybody between
     int entered_count;
     void *seen[VISITED_MAX];
     struct lock_holder holders[VISITED_MAX];
@@ -62,6 +63,8 @@ static struct {
     int (*each_ticket)(int (*visit)(void *ticket, void *argument, bool granted), void *argument);
     bool (*visit_ticket)(void *ticket, struct search *search);
     long long (*seqno_of)(const void *thread);
+    // Optional:
+    char (*is_applying)(const void *thread);
     // Optional, for the locks of backups:
     const char *const *(*type_name_of)(const void *ticket);
     const void *(*key_of)(const void *ticket);
@@ -89,6 +92,7 @@ static void look_up(void) {
           symbol_bind(&server.seqno_of, SYMBOL_WSREP_THD_TRX_SEQNO) & symbol_bind(&server.each_ticket, SYMBOL_MDL_ITERATE))) {
         server.each_ticket = NULL;
     }
+    symbol_bind(&server.is_applying, SYMBOL_WSREP_THD_IS_APPLYING);
     symbol_bind(&server.type_name_of, SYMBOL_TICKET_TYPE_NAME);
     symbol_bind(&server.key_of, SYMBOL_TICKET_KEY);
     if (!server.known) {
@@ -208,6 +212,8 @@ static bool on_edge(struct search *search, void *locks) {
             server.lock_data(thread);
             if (search->purpose == SEARCH_END) {
                 server.end(thread, KILL_CONNECTION);
+            } else if (search->purpose == SEARCH_INTERRUPT) {
+                server.end(thread, KILL_QUERY);
             } else {
                 search->aborted = server.abort(search->from, thread, 1);
             }
@@ -226,7 +232,10 @@ static bool on_edge(struct search *search, void *locks) {
     }
     struct lock_holder *holder = &search->holders[search->seen_count];
     search->seen[search->seen_count++] = locks;
+    search->direct_count += search->entered_count == 1;
     holder->connection = connection;
+    holder->is_applier = server.is_applying && server.is_applying(thread);
+    holder->is_ordered = holder->is_applier || !server.seqno_of || server.seqno_of(thread) >= 0;
     holder->idle = server.command_of(thread) == COMMAND_SLEEP;
     server_statement(thread, holder->statement, sizeof holder->statement);
     return false;
@@ -351,6 +360,19 @@ static bool act(void *thread, uint64_t connection, int purpose) {
         run(&search, thread);
     }
     return search.aborted;
+}
+
+bool server_interrupt_waiter(void *thread, struct lock_holder *waiter) {
+    struct search search = {0};
+    run(&search, thread);
+    for (int i = 0; i < search.direct_count; i++) {
+        *waiter = search.holders[i];
+        if (waiter->connection && !waiter->is_ordered && waits(&search, search.seen[i])) {
+            run(&(struct search){.purpose = SEARCH_INTERRUPT, .victim = waiter->connection}, thread);
+            return true;
+        }
+    }
+    return false;
 }
 
 bool server_abort_holder(void *thread, uint64_t connection) { return act(thread, connection, SEARCH_ABORT); }

@@ -14,6 +14,8 @@ enum { STATEMENT_MAX = 80, LOCK_HOLDERS_MAX = 16 };
 struct lock_holder {
     uint64_t connection;
     bool idle; // between two statements
+    bool is_applier;
+    bool is_ordered; // what it runs has a seqno, so it must not fail on this node alone
     char statement[STATEMENT_MAX];
 };
 
@@ -44,6 +46,8 @@ int server_lock_holders(void *thread, struct lock_holder *holders, int max);
 void server_visit_waiting(void *other, int64_t seqno, void (*visit)(void *thread, void *argument), void *argument);
 // Whether a write waits for a lock of FLUSH TABLES or BACKUP STAGE, and whose that is. `other` is any thread of the server.
 struct backup_holder server_find_backup_holder(void *other);
+// Interrupts the statement of a client that keeps `thread` from a metadata lock while it waits for one itself. False: there is none.
+bool server_interrupt_waiter(void *thread, struct lock_holder *waiter);
 // Has the server abort the transaction of `connection`, which keeps `thread` from a metadata lock, as it does for one of a row. False: it
 // has none.
 bool server_abort_holder(void *thread, uint64_t connection);

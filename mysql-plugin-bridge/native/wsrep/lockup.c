@@ -22,6 +22,7 @@
 #define SAID_AFTER (3 * SECOND)
 #define IDLE_PATIENCE (60 * SECOND) // with who keeps a lock and does nothing. On a desynced node it may be a backup that copies files
 #define TOLD_PATIENCE (1 * SECOND)  // with who was made to give way, and keeps it
+#define BUSY_PATIENCE (1 * SECOND)  // with a client that waits for a running statement, ahead of the write set
 #define INNODB_PERIOD (250 * MS)    // between two questions for InnoDB's locks
 
 enum { INNODB_HOLDERS_MAX = 128 };
@@ -165,6 +166,25 @@ static void solve(struct provider *p, const struct blocked *blocked, const struc
     }
 }
 
+// The write set has queued up behind FLUSH TABLES or LOCK TABLES, which waits for other holders. An applier among those commits later, and
+// cannot give way. A running statement may wait for a later row lock or replay, which this search does not show. So the client between
+// them gives way. Beside open DDL later write sets do commit.
+static bool interrupts_waiter(struct provider *p, const struct blocked *blocked, const struct lock_holder *holders, int count) {
+    const bool is_late = now_ns() - blocked->lockup->since >= BUSY_PATIENCE;
+    bool is_stuck = false;
+    for (int i = 0; i < count; i++) {
+        is_stuck |= holders[i].is_applier || (is_late && !holders[i].idle);
+    }
+    struct lock_holder waiter;
+    if (!is_stuck || blocked->turn == p->passing->open || !server_interrupt_waiter(blocked->thread, &waiter)) {
+        return false;
+    }
+    provider_log(p, WSREP_LOG_WARN, "Lockup: the statement of connection %llu (%s) is interrupted. It keeps write set %lld from a metadata "
+                 "lock while it waits for one itself", (unsigned long long)waiter.connection, waiter.statement,
+                 (long long)blocked->turn);
+    return true;
+}
+
 struct look {
     struct provider *p;
     struct blocked blocked;
@@ -184,6 +204,9 @@ static void look_at(void *thread, void *argument) {
     blocked->thread = thread;
     lockup->since = lockup->since ? lockup->since : now_ns();
     server_statement(thread, blocked->statement, sizeof blocked->statement);
+    if (interrupts_waiter(look->p, blocked, holders, count)) {
+        return;
+    }
     for (int i = 0; i < count; i++) {
         solve(look->p, blocked, &holders[i]);
     }
