@@ -202,6 +202,10 @@ static void on_leave(struct search *search, void *locks) {
     (void)locks;
 }
 
+static bool is_ordered(const void *thread) {
+    return (server.is_applying && server.is_applying(thread)) || !server.seqno_of || server.seqno_of(thread) >= 0;
+}
+
 // The server holds its locks meanwhile, as where it aborts by itself: the thread does not end.
 static bool on_edge(struct search *search, void *locks) {
     void *thread = owner(search, locks);
@@ -212,10 +216,11 @@ static bool on_edge(struct search *search, void *locks) {
             server.lock_data(thread);
             if (search->purpose == SEARCH_END) {
                 server.end(thread, KILL_CONNECTION);
-            } else if (search->purpose == SEARCH_INTERRUPT) {
-                server.end(thread, KILL_QUERY);
-            } else {
+            } else if (search->purpose == SEARCH_ABORT) {
                 search->aborted = server.abort(search->from, thread, 1);
+            } else if (!is_ordered(thread)) { // since it was chosen, it may have begun a statement that all nodes execute
+                server.end(thread, KILL_QUERY);
+                search->aborted = true;
             }
             server.unlock_data(thread);
             server.unlock_kill(thread);
@@ -235,7 +240,7 @@ static bool on_edge(struct search *search, void *locks) {
     search->direct_count += search->entered_count == 1;
     holder->connection = connection;
     holder->is_applier = server.is_applying && server.is_applying(thread);
-    holder->is_ordered = holder->is_applier || !server.seqno_of || server.seqno_of(thread) >= 0;
+    holder->is_ordered = is_ordered(thread);
     holder->idle = server.command_of(thread) == COMMAND_SLEEP;
     server_statement(thread, holder->statement, sizeof holder->statement);
     return false;
@@ -366,10 +371,14 @@ bool server_interrupt_waiter(void *thread, struct lock_holder *waiter) {
     struct search search = {0};
     run(&search, thread);
     for (int i = 0; i < search.direct_count; i++) {
+        if (!waits(&search, search.seen[i])) {
+            return false; // the thread would go on waiting for this holder
+        }
+    }
+    for (int i = 0; i < search.direct_count; i++) {
         *waiter = search.holders[i];
-        if (waiter->connection && !waiter->is_ordered && waits(&search, search.seen[i])) {
-            run(&(struct search){.purpose = SEARCH_INTERRUPT, .victim = waiter->connection}, thread);
-            return true;
+        if (waiter->connection && !waiter->is_ordered) {
+            return act(thread, waiter->connection, SEARCH_INTERRUPT);
         }
     }
     return false;
