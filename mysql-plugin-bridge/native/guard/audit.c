@@ -209,18 +209,30 @@ EXPORT const struct plugin plugins[] __asm__("_maria_plugin_declarations_") = {
      .version_text = CARILLON_VERSION, .maturity = MATURITY_STABLE},
     {0}};
 
+// The server's record of a plugin begins with the plugin's name.
+typedef int (*plugin_finalizer)(const struct server_string *name);
+
+static plugin_finalizer finalize_audit_plugin;
+
+// The server does not count the users of a built-in plugin, and finalizes audit plugins before InnoDB. A background session of InnoDB that
+// has ever had an event would then crash the shutdown when it releases this plugin. So this plugin stays until the server exits.
+static int finalize_other_audit_plugin(const struct server_string *name) {
+    return strcmp(name->at, plugins[0].name) == 0 ? 0 : finalize_audit_plugin(name);
+}
+
 static void install(void) {
     if (is_begun) {
         return;
     }
     struct plugin **lists = symbol_address(SYMBOL_MYSQL_OPTIONAL_PLUGINS);
     const bool *is_too_late = symbol_address(SYMBOL_PLUGINS_ARE_INITIALIZED);
+    plugin_finalizer *finalizers = symbol_address(SYMBOL_PLUGIN_TYPE_DEINITIALIZE);
     size_t count = 0;
     while (lists && *lists && (*lists)[count].functions) {
         count++;
     }
     // The server uses the list until it exits.
-    struct plugin *longer = count > 0 && is_too_late && !*is_too_late ? calloc(count + 2, sizeof *longer) : NULL;
+    struct plugin *longer = count > 0 && finalizers && is_too_late && !*is_too_late ? calloc(count + 2, sizeof *longer) : NULL;
     if (!longer) {
         protection_turn_off(PROTECTION_WRITE_GUARD);
         return;
@@ -228,6 +240,8 @@ static void install(void) {
     memcpy(longer, *lists, count * sizeof *longer);
     longer[count] = plugins[0];
     *lists = longer;
+    finalize_audit_plugin = finalizers[AUDIT_PLUGIN];
+    finalizers[AUDIT_PLUGIN] = finalize_other_audit_plugin;
 }
 
 void audit_install(void) {
