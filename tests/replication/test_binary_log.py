@@ -1,9 +1,11 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """The binary logs of all nodes have the same transactions, each once, also with batches and after crashes."""
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 
+import pymysql
 import pytest
 
 from rig import LogTail, binlogs, until
@@ -81,13 +83,44 @@ def test_members_of_a_torn_batch_are_logged_once(shared_cluster):
 
 
 @pytest.mark.full
-def test_replicated_transaction_is_logged_despite_sql_log_bin(shared_cluster):
-    """Otherwise a recovery would roll it back while it is prepared, and commit later ones."""
+def test_gtids_stay_equal_after_transactions_with_sql_log_bin_off(shared_cluster):
     create_shop(shared_cluster)
-    first = last_seqno(shared_cluster)
-    shared_cluster.sql(1, 'set sql_log_bin = 0', 'update shop.item set n = n + 1 where id = 1',
-                       'begin', 'update shop.item set n = n + 1 where id = 2', 'commit')
-    assert binlogs.require_equal(shared_cluster, first) == 2
+    first, update = last_seqno(shared_cluster), 'update shop.item set n = n + 1 where id = 1'
+    shared_cluster.sql(1, 'set sql_log_bin = 0', update, 'begin', update, 'commit', 'set sql_log_bin = 1', update)
+    assert binlogs.require_equal(shared_cluster, first + 2) == 1
+
+
+@pytest.mark.full
+@pytest.mark.parametrize(('flush', 'sql_log_bin', 'value'),
+                         [(1, 0, '77'), (2, 0, '77'), (1, 1, '(select max(77) from mysql.global_priv)')])
+def test_commit_without_an_xid_survives_a_kill_in_the_next_commit(shared_cluster, flush, sql_log_bin, value):
+    """The server would commit both as one group, and is killed when the binary log has the second one."""
+    cluster = shared_cluster
+    create_shop(cluster)
+    cluster.drained(2)
+    first = last_seqno(cluster)
+    cluster.sql(2, 'set global binlog_commit_wait_count = 2, global binlog_commit_wait_usec = 2000000',
+                f'set global innodb_flush_log_at_trx_commit = {flush}, global innodb_flush_log_at_timeout = 600')
+    Path(cluster.socket(2)).with_name('tear').write_text('1000')
+    with ThreadPoolExecutor() as pool:
+        pool.submit(cluster.sql, 2, f'set sql_log_bin = {sql_log_bin}', f'update shop.item set n = {value} where id = 1')
+        until(lambda: last_seqno(cluster) > first, 'the first transaction is ordered')
+        with pytest.raises(pymysql.OperationalError, match='Lost connection'):
+            cluster.sql(2, 'update shop.item set n = n + 1 where id > 10')
+    restart_killed(cluster, 2)
+    assert cluster.sql(2, 'select n from shop.item where id = 1') == ((77,),)
+    cluster.require_equal('shop')
+
+
+@pytest.mark.full
+def test_ordinary_commits_share_a_group_commit(shared_cluster):
+    create_shop(shared_cluster)
+    before = int(shared_cluster.status(1, 'Binlog_group_commits'))
+    shared_cluster.sql(1, 'set global binlog_commit_wait_count = 2, global binlog_commit_wait_usec = 10000000')
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda row: shared_cluster.sql(1, f'update shop.item set n = 5 where id = {row}'), (1, 2)))
+    shared_cluster.sql(1, 'set global binlog_commit_wait_count = 0')
+    assert int(shared_cluster.status(1, 'Binlog_group_commits')) == before + 1
 
 
 @pytest.mark.full

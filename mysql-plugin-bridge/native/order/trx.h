@@ -41,6 +41,7 @@ struct trx {
     bool ticketed;
     bool wakes_once; // its client sleeps until it has both its verdict and its turn to commit
     bool has_failed_replay;
+    bool is_unlogged; // it keeps its turn until it is released (unlogged_commit.h)
     uint32_t flags;
     int64_t seqno;
     int64_t depends_on;

@@ -11,6 +11,7 @@
 #include "ddl_waits.h"
 #include "log_once.h"
 #include "long_ddl.h"
+#include "mariadb/unlogged_commit.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/hold.h"
@@ -57,6 +58,7 @@ static wsrep_status_t enter_local(struct provider *p, struct trx *trx) {
         trx->state = trx->flags & WSREP_FLAG_TRX_END ? TRX_MUST_REPLAY : TRX_FAILED;
     } else if (interruptible) {
         trx->state = TRX_COMMITTING;
+        trx->is_unlogged = trx->flags & WSREP_FLAG_TRX_END && commit_is_unlogged(trx->seqno);
     }
     pthread_mutex_unlock(&trx->lock);
     if (!aborted) {
@@ -103,12 +105,16 @@ wsrep_status_t provider_commit_order_leave(wsrep_t *w, const wsrep_ws_handle_t *
     if (trx) {
         pthread_mutex_lock(&trx->lock);
         seqno = trx->seqno;
-        trx->commit_left = true;
+        const bool keeps_turn = trx->state == TRX_COMMITTING && trx->is_unlogged && !error_given(error);
+        trx->commit_left = !keeps_turn;
         trx->has_failed_replay = trx->state == TRX_REPLAYING && error_given(error);
         if (trx->state == TRX_COMMITTING) {
             trx->state = TRX_ORDERED_COMMIT;
         }
         pthread_mutex_unlock(&trx->lock);
+        if (keeps_turn) {
+            return WSREP_OK;
+        }
     } else {
         struct remote *remote = handle->opaque;
         if (remote && remote->kind == HANDLE_REMOTE) {
@@ -176,6 +182,11 @@ wsrep_status_t provider_release(wsrep_t *w, wsrep_ws_handle_t *handle) {
     const bool through = trx->state == TRX_ORDERED_COMMIT;
     if (through && !(trx->flags & WSREP_FLAG_TRX_END)) {
         return next_fragment(p, trx);
+    }
+    if (through && !trx->commit_left) {
+        unlogged_commit_finish();
+        trx->commit_left = true;
+        monitor_leave(&p->commit, trx->seqno);
     }
     if (through) {
         atomic_fetch_add_explicit(&p->counters->local_commits, 1, memory_order_relaxed);
