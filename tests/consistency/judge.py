@@ -168,12 +168,11 @@ def require_same_gtids(nodes: Nodes) -> None:
 
 
 def require_same_binary_logs(nodes: Nodes) -> None:
-    logs = {node: [each.rows for each in binlogs.transactions(nodes.cluster, node, first_file=name)]
-            for node, name in nodes.first_binlogs.items()}
+    logs = {node: binlogs.transactions(nodes.cluster, node, first_file=name) for node, name in nodes.first_binlogs.items()}
     for node, other in itertools.pairwise(logs):
         for one, another in itertools.zip_longest(logs[node], logs[other]):
-            if one != another:
-                raise Finding('binary logs differ', f'n{node} has {one!s:.600}, and n{other} has {another!s:.600}')
+            if not (one and another and binlogs.have_same_rows(one, another)):
+                raise Finding('binary logs differ', f'n{node} has {one!s:.900}, and n{other} has {another!s:.900}')
 
 
 def require_clean_check(nodes: Nodes) -> None:

@@ -4,7 +4,7 @@
 import struct
 import zlib
 from collections.abc import Iterator
-from itertools import zip_longest
+from itertools import groupby, zip_longest
 from pathlib import Path
 from typing import NamedTuple
 
@@ -14,7 +14,7 @@ LOGGING = '--log-bin=binlog --log-slave-updates'
 CLUSTER_GTIDS = f'{LOGGING} --wsrep-gtid-mode=ON --wsrep-gtid-domain-id=7 --server-id=1'
 HEADER = struct.Struct('<IBIIIH')
 QUERY, FORMAT, XID, TABLE_MAP, ROWS, ANNOTATION, GTID = 2, 15, 16, 19, (23, 24, 25), 160, 162
-TABLE_ID_BYTES, AFTER_FLAGS = 6, 8
+TABLE_ID_BYTES, AFTER_FLAGS, UPDATE_ROWS, TWO_BYTE_COUNT = 6, 8, 24, 252
 # The number and types of a sequence's columns. An applier logs such a row only if it advances that node's sequence, so logs differ.
 SEQUENCE_COLUMNS = bytes([8, 8, 8, 8, 8, 8, 8, 1, 8])
 
@@ -66,6 +66,22 @@ def transactions_of_file(path: Path) -> Iterator[Transaction]:
             yield current
         elif kind == XID and current.rows:
             yield current._replace(seqno=int.from_bytes(body, 'little'))
+
+
+def has_all_columns(kind: int, images: bytes) -> bool:
+    """Whether the bitmaps of this event name each column, as with binlog_row_image=FULL."""
+    columns, start = (images[0], 1) if images[0] < TWO_BYTE_COUNT else (int.from_bytes(images[1:3], 'little'), 3)
+    size, every = (columns + 7) // 8, (1 << columns) - 1
+    starts = (start, start + size) if kind == UPDATE_ROWS else (start,)
+    return all(int.from_bytes(images[at:at + size], 'little') & every == every for at in starts)
+
+
+def have_same_rows(one: Transaction, other: Transaction) -> bool:
+    """A node with its own binlog_row_image logs fewer columns in fewer events. Then only the tables and kinds of change are compared."""
+    def changes(transaction: Transaction) -> list[tuple[bytes, int]]:
+        return [change for change, _ in groupby(event[:2] for event in transaction.rows)]
+    are_whole = all(has_all_columns(kind, images) for _, kind, images in one.rows + other.rows)
+    return one.rows == other.rows if are_whole else changes(one) == changes(other)
 
 
 def transactions(cluster: Cluster, node: int, after: int = -1, first_file: str = '') -> list[Transaction]:
