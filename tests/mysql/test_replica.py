@@ -127,6 +127,18 @@ def test_refused_transaction_stops_the_channel_until_it_is_skipped(move, stateme
     assert move.replicating() == node
 
 
+@pytest.mark.full
+def test_node_survives_the_failed_commit_of_a_copied_table(move):
+    """Such a commit also fails in a conflict, and on a node that has lost its role."""
+    node = move.replicating()
+    move.group.sql(node, "set global wsrep_provider_options = 'repl.max_ws_size=100000'")
+    move.source.sql(1, 'create database copied', "create table copied.Large select repeat('x', 200000) as body")
+    assert move.replicating(state='Stopped') == node
+    assert 'Maximum writeset size' in replica_errors(move.group, node)
+    move.group.sql(node, "set global wsrep_provider_options = 'repl.max_ws_size=2147483647'", 'start replica')
+    move.require_equal('copied')
+
+
 def test_client_cannot_write_under_a_gtid(move):
     history = move.group.status(1, 'wsrep_cluster_state_uuid')
     for gtid, statement in ((f'{uuid.uuid4()}:1', 'create database named'), (f'{history}:99999999', 'commit')):

@@ -23,6 +23,7 @@
 #include "mysql/server/errors.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/kinds.h"
+#include "new_table.h"
 #include "order/trx.h"
 #include "session/session.h"
 #include "write_set/author.h"
@@ -181,6 +182,7 @@ static bool certify(struct commit *commit, const struct observed *observed) {
 }
 
 static int roll_back(const struct observed *observed) {
+    new_table_close(observed);
     return server.outcome->set((struct transaction_outcome){.thread_id = observed->thread_id, .rolls_back = true});
 }
 
