@@ -112,8 +112,7 @@ def chart(results: Results) -> str:
     def multiples(setup: plan.Setup, workload: str) -> list[float]:
         return [multiple(results.of(setup, Cell(workload, CLIENTS, placement)), of=TUNED) for placement in PLACEMENTS]
     return bar_chart([*((workload, multiples(PLAIN, workload)) for workload in WORKLOADS),
-                      *((f'updates, {setup.name}', multiples(setup, UPDATE))
-                        for setup in (plan.LOGGED, plan.FORCED_LOG, *plan.VARIANTS))])
+                      *((f'updates, {setup.name}', multiples(setup, UPDATE)) for setup in plan.VARIANTS)])
 
 
 def write_tables(made: dict[str, str], root: Path) -> None:
