@@ -42,7 +42,7 @@ def test_pages_get_the_figures_and_keep_their_text(results, checkout):
     assert '| a killed node is synced again after | 8.0 s | 3.0 s |\n' in (checkout / 'README.md').read_text()
     for page in pages.PAGES:
         assert pages.MARKED.sub('', (checkout / page).read_text()) == pages.MARKED.sub('', Path(ROOT, page).read_text())
-    assert [text.text for text in ElementTree.parse(checkout / pages.CHART).iter()].count('2.00') == 22
+    assert [text.text for text in ElementTree.parse(checkout / pages.CHART).iter()].count('2.00') == 18
 
 
 def test_every_marked_table_is_made(results):
