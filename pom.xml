@@ -16,6 +16,7 @@
   </licenses>
 
   <modules>
+    <module>base</module>
     <module>wsrep-api</module>
     <module>service</module>
     <module>binlog</module>
@@ -66,6 +67,7 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency><groupId>io.carillon</groupId><artifactId>carillon-base</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-wsrep-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-service</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-group-comm</artifactId><version>${project.version}</version></dependency>
