@@ -18,6 +18,7 @@
   <modules>
     <module>base</module>
     <module>wsrep-api</module>
+    <module>setup</module>
     <module>service</module>
     <module>binlog</module>
     <module>group-comm</module>
@@ -43,6 +44,7 @@
     <java.release>25</java.release>
     <agrona.version>2.6.0</agrona.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jackson.version>2.20.1</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jmh.version>1.37</jmh.version>
@@ -69,6 +71,7 @@
     <dependencies>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-base</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-wsrep-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.carillon</groupId><artifactId>carillon-setup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-service</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-group-comm</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-certification</artifactId><version>${project.version}</version></dependency>
@@ -97,6 +100,9 @@
         <!-- One primitive is used, and no keysets. -->
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcutil-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
       <!-- Native libraries are named for both processors, so that our jars are the same on both. build/assemble-dist takes one kind. -->
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-28</version><classifier>linux_amd64</classifier></dependency>

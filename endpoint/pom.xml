@@ -13,6 +13,7 @@
   <dependencies>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-wsrep-api</artifactId></dependency>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-service</artifactId></dependency>
+    <dependency><groupId>io.carillon</groupId><artifactId>carillon-setup</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-haproxy</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>

@@ -14,6 +14,7 @@
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-mysql-plugin-bridge</artifactId></dependency>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-store</artifactId></dependency>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-service</artifactId></dependency>
+    <dependency><groupId>io.carillon</groupId><artifactId>carillon-setup</artifactId></dependency>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-binlog</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>

@@ -25,10 +25,6 @@ import javax.crypto.spec.SecretKeySpec;
  * password. No message holds anything of key or password.
  */
 final class PrivateKeyFile {
-    private static final byte[] RSA = HexFormat.of().parseHex("300d06092a864886f70d0101010500");
-    private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");
-    private static final byte[] VERSION_0 = {2, 1, 0};
-
     private PrivateKeyFile() {
     }
 
@@ -54,14 +50,13 @@ final class PrivateKeyFile {
             return switch (block.label()) {
                 case "PRIVATE KEY" -> bytes;
                 case "ENCRYPTED PRIVATE KEY" -> decrypt(name, bytes, password);
-                case "RSA PRIVATE KEY" -> Der.sequence(VERSION_0, RSA, Der.octets(bytes));
-                case "EC PRIVATE KEY" -> Der.sequence(VERSION_0, Der.sequence(EC, curve != null ? curve : Der.curveOf(bytes)),
-                    Der.octets(bytes));
+                case "RSA PRIVATE KEY" -> TraditionalKeys.rsaAsPkcs8(bytes);
+                case "EC PRIVATE KEY" -> TraditionalKeys.ecAsPkcs8(bytes, curve);
                 default -> throw new TlsException(name + ": a key of the kind '" + block.label()
                     + "' cannot be used; make one of RSA or of an elliptic curve (openssl genpkey -algorithm EC"
                     + " -pkeyopt ec_paramgen_curve:P-256)");
             };
-        } catch (final IndexOutOfBoundsException e) {
+        } catch (final java.io.IOException e) {
             throw damaged(name, oldEncryption);
         }
     }
