@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Where peers may be found, and when to try next. Configured addresses are kept; those learnt from others are
@@ -37,6 +38,7 @@ public final class AddressBook {
     private final long forgetNs;
     private final Map<PeerAddress, AddressEntry> entries = new LinkedHashMap<>();
     private final Map<PeerAddress, ConfiguredName> names = new LinkedHashMap<>();
+    private ListedPeers listed = ListedPeers.NONE;
 
     public AddressBook(final TransportConfig config) {
         minNs = config.reconnectMinNs();
@@ -50,6 +52,24 @@ public final class AddressBook {
             names.put(address, new ConfiguredName(address, nowNs));
         } else {
             entries.computeIfAbsent(canonical(address), key -> new AddressEntry(address, nowNs)).isListed = true;
+        }
+    }
+
+    /** Follows the cluster's own list of members. */
+    public void list(final ListedPeers latest, final long nowNs) {
+        if (!latest.equals(listed)) {
+            Stream.concat(listed.members().stream(), latest.removed().stream()).filter(address -> !latest.members().contains(address))
+                .forEach(this::forget);
+            latest.members().stream().filter(address -> !isConfigured(address)).forEach(address -> configure(address, nowNs));
+            listed = latest;
+        }
+    }
+
+    private void forget(final PeerAddress address) {
+        entries.remove(canonical(address));
+        final ConfiguredName name = names.remove(address);
+        if (name != null) {
+            entries.values().removeIf(entry -> entry.name == name && !entry.isListed);
         }
     }
 

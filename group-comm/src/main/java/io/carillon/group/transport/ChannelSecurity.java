@@ -4,7 +4,10 @@
 package io.carillon.group.transport;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
+import java.util.Optional;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -39,4 +42,19 @@ public interface ChannelSecurity {
 
     /** What is wrong with a connection whose TLS handshake went well, for people; null if nothing. */
     String objection(SSLSession session);
+
+    /** Why an established connection no longer counts. The mesh asks with each ping. */
+    default Optional<String> revocation(final SSLSession session) {
+        return Optional.empty();
+    }
+
+    /** Who takes over a connection that begins with these four bytes. Such a connection never reaches the ring. */
+    default Optional<Consumer<Channel>> otherService(final int preface) {
+        return Optional.empty();
+    }
+
+    /** The mesh asks with each ping. */
+    default ListedPeers listedPeers() {
+        return ListedPeers.NONE;
+    }
 }

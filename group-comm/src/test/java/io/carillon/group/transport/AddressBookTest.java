@@ -97,4 +97,14 @@ final class AddressBookTest {
         book.onFailed(due.get(1), "refused", nowNs);
         assertTrue(book.hasTriedAll());
     }
+
+    @Test
+    void theClustersListAddsMembersAndTakesRemovedOnesAway() {
+        resolves("10.0.0.1");
+        final PeerAddress second = new PeerAddress("10.0.0.2", 4567);
+        book.list(new ListedPeers(Set.of(second), Set.of()), nowNs);
+        assertEquals(List.of("10.0.0.1", "10.0.0.2"), dueHosts());
+        book.list(new ListedPeers(Set.of(second), Set.of(second, new PeerAddress("db", 4567))), nowNs);
+        assertEquals(List.of("10.0.0.2"), dueHosts());
+    }
 }

@@ -9,11 +9,14 @@ import io.carillon.group.transport.LinkRefusal;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Accepted connections of which it is not known yet whether they are admitted. Nothing is read from them.
@@ -44,9 +47,8 @@ final class Arrivals {
 
     /** Somebody connected. */
     void accept(final Channel channel) {
-        final String ip = channel.remoteAddress() instanceof InetSocketAddress a && a.getAddress() != null
-            ? Admission.textOf(a.getAddress()) : "?"; // it is gone already
-        if (mesh.channels().inboundHandshakes() + waiting.size() >= mesh.config().unauthenticatedMax()) {
+        final String ip = ipOf(channel);
+        if (mesh.channels().inboundHandshakes() + waiting.size() >= mesh.config().unauthenticatedMax() && !makesRoomFor(ip)) {
             refuse(channel, LinkRefusal.TOO_MANY, ip);
             return;
         }
@@ -62,6 +64,29 @@ final class Arrivals {
             timeouts.put(channel, timeout);
             channel.closeFuture().addListener(closed -> forget(channel));
         }
+    }
+
+    private static String ipOf(final Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress a && a.getAddress() != null
+            ? Admission.textOf(a.getAddress()) : "?"; // it is gone already
+    }
+
+    /** The address with the most unfinished handshakes gives up its oldest one, so that it cannot keep the other addresses out. */
+    private boolean makesRoomFor(final String ip) {
+        final Map<String, List<Channel>> byIp = Stream.concat(
+            mesh.channels().handshaking().stream().filter(c -> !c.initiator).map(c -> c.channel), waiting.stream())
+            .collect(Collectors.groupingBy(Arrivals::ipOf));
+        final List<Channel> most = byIp.values().stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
+        if (most.size() <= byIp.getOrDefault(ip, List.of()).size() + 1) {
+            return false;
+        }
+        final Channel oldest = most.getFirst();
+        if (forget(oldest)) {
+            refuse(oldest, LinkRefusal.TOO_MANY, ipOf(oldest));
+        } else {
+            refusals.refuse(oldest.pipeline().get(Connection.class), LinkRefusal.TOO_MANY, "");
+        }
+        return true;
     }
 
     private void answered(final Channel channel, final String ip, final boolean admitted) {

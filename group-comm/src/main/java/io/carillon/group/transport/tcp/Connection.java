@@ -16,14 +16,16 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
-import io.netty.channel.unix.Errors.NativeIoException;
 import io.netty.channel.unix.Errors;
+import io.netty.channel.unix.Errors.NativeIoException;
 import io.netty.channel.unix.Socket;
 import io.netty.channel.unix.UnixChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -119,6 +121,24 @@ final class Connection extends ChannelInboundHandlerAdapter implements LinkFrame
         flush();
         channel.close();
         mesh.channels().onClosed(this);
+    }
+
+    /** The caller wants no link, and {@code service} takes its channel. */
+    void passTo(final Consumer<Channel> service) {
+        if (phase != Phase.AWAITS_HELLO || mesh.isIsolated()) {
+            close();
+            return;
+        }
+        phase = Phase.CLOSED;
+        channel.pipeline().remove(this);
+        mesh.channels().onClosed(this);
+        service.accept(channel);
+    }
+
+    /** Why this established connection no longer counts. */
+    Optional<String> revocation() {
+        return session != null ? mesh.security().revocation(session)
+            : Optional.of("it is not encrypted, and all members have certificates now").filter(why -> !mesh.security().takesClear());
     }
 
     /** Where the peer can be reached: what it says, at the address that it was seen from where it says no host. */

@@ -8,9 +8,12 @@ import io.carillon.group.transport.LinkFrames;
 import io.carillon.group.transport.LinkHello;
 import io.carillon.group.transport.LinkRefusal;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Looks at what whoever connected sends first, and makes room for TLS or, where that is allowed, for a connection in the clear. It is gone
@@ -23,7 +26,6 @@ final class FirstBytes extends ByteToMessageDecoder {
     record Unserved(LinkRefusal refusal, String detail) {
     }
 
-    private static final int TLS_BYTES = 3;
     private static final int HELLO_BYTES = 8;
 
     private final ChannelSecurity security;
@@ -34,10 +36,15 @@ final class FirstBytes extends ByteToMessageDecoder {
 
     @Override
     protected void decode(final ChannelHandlerContext context, final ByteBuf in, final List<Object> out) {
-        if (in.readableBytes() < TLS_BYTES) {
+        if (in.readableBytes() < Integer.BYTES) {
             return;
         }
-        if (LinkFrames.isTls(in.getUnsignedMediumLE(in.readerIndex()))) {
+        final Optional<Consumer<Channel>> service = security.otherService(in.getInt(in.readerIndex()));
+        if (service.isPresent()) {
+            in.skipBytes(in.readableBytes()); // such a caller sends nothing more until it has an answer
+            context.pipeline().remove(this);
+            context.pipeline().get(Connection.class).passTo(service.get());
+        } else if (LinkFrames.isTls(in.getUnsignedMediumLE(in.readerIndex()))) {
             context.pipeline().replace(this, "tls", security.newHandler(context.alloc(), false));
         } else if (security.takesClear()) {
             context.pipeline().remove(this);

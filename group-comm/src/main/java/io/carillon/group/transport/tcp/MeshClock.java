@@ -39,6 +39,7 @@ final class MeshClock {
 
     void start() {
         running = true;
+        listPeers(mesh.nowNs());
         nextPingNs = mesh.nowNs() + mesh.config().pingNs();
         onTimer();
     }
@@ -82,12 +83,22 @@ final class MeshClock {
         rearm();
     }
 
+    private void listPeers(final long nowNs) {
+        if (mesh.network() == 0) {
+            book.list(mesh.security().listedPeers(), nowNs);
+        }
+    }
+
     private void ping(final long nowNs) {
         // After a pause of this process everybody looks silent, also on the bulk connections, which this tick may not ping.
         final boolean late = nowNs - nextPingNs > LATE_NS;
         nextPingNs = nowNs + mesh.config().pingNs();
         pings++;
+        listPeers(nowNs);
         for (final Link link : links.all()) {
+            if (link.isUp()) {
+                link.control.revocation().or(link.bulk::revocation).ifPresent(why -> links.drop(link, why));
+            }
             if (link.isUp() && late) {
                 link.control.lastReadNs = nowNs;
                 link.bulk.lastReadNs = nowNs;

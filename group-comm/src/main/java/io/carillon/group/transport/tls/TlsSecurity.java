@@ -16,7 +16,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.time.Instant;
 import java.util.List;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -94,7 +93,12 @@ public final class TlsSecurity implements ChannelSecurity {
 
     @Override
     public SslHandler newHandler(final ByteBufAllocator allocator, final boolean initiator) {
-        final SslHandler handler = (initiator ? connecting : listening).newHandler(allocator, CHECKER);
+        return newHandler(initiator ? connecting : listening, allocator);
+    }
+
+    /** A handler for a link, with the certificates of {@code context}. */
+    public static SslHandler newHandler(final SslContext context, final ByteBufAllocator allocator) {
+        final SslHandler handler = context.newHandler(allocator, CHECKER);
         handler.setHandshakeTimeoutMillis(0); // whoever owns the connection has a limit for all that precedes the link
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_MS);
         return handler;
