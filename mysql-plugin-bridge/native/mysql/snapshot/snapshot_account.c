@@ -5,6 +5,7 @@
 #include "base/symbols.h"
 #include "snapshot.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 enum { SALT_LENGTH = 20, DIGEST_LENGTH = 43, DIGEST_OFFSET = 3 + SALT_LENGTH + 1, ROUNDS = 5000, CRYPT_BYTES = 256 };
@@ -28,11 +29,28 @@ static void add_authentication(const char *password, struct text *clause) {
     }
 }
 
+// Where joiners verify their donors, a clone needs TLS, and the certificate that a rotation may have replaced since the server's start.
+static bool add_tls(struct sql *sql, struct text *clause) {
+    char *verifies = sql_value(sql, "SELECT COUNT(*) = 2 FROM performance_schema.global_variables "
+                                    "WHERE VARIABLE_NAME IN ('clone_ssl_ca', 'ssl_cert') AND VARIABLE_VALUE <> ''");
+    if (!verifies) {
+        return false;
+    }
+    if (*verifies == '1') {
+        text_format(clause, " REQUIRE SSL");
+        if (!sql_run(sql, "ALTER INSTANCE RELOAD TLS")) {
+            server_log(WSREP_LOG_INFO, "The joiner is shown the certificate that this server has read earlier: %s", sql->message);
+        }
+    }
+    free(verifies);
+    return true;
+}
+
 bool snapshot_account_create(struct sql *sql, const struct snapshot_request *request) {
     struct text clause = {0};
     add_authentication(request->password, &clause);
     // CONNECTION_ADMIN lets the joiner in while the donor is in offline_mode, or has no connection to spare.
-    const bool ok = sql_run(sql, "SET sql_log_bin = 0") &&
+    const bool ok = sql_run(sql, "SET sql_log_bin = 0") && add_tls(sql, &clause) &&
                     sql_run(sql, "CREATE USER '" SNAPSHOT_ACCOUNT "%.*s' IDENTIFIED %s PASSWORD EXPIRE NEVER", SNAPSHOT_ACCOUNT_DIGITS,
                             request->greeting, clause.failed ? "" : clause.at) &&
                     sql_run(sql, "GRANT BACKUP_ADMIN, CONNECTION_ADMIN ON *.* TO '" SNAPSHOT_ACCOUNT "%.*s'", SNAPSHOT_ACCOUNT_DIGITS,
