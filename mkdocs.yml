@@ -73,6 +73,7 @@ nav:
       - Ring: internals/ring.md
       - Proof: internals/proof.md
       - Transport: internals/transport.md
+      - Roster: internals/roster.md
       - Replication: internals/replication.md
       - Certification: internals/certification.md
       - Log: internals/log.md

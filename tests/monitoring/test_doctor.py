@@ -22,8 +22,11 @@ MANUAL = re.search(r'(?s)    \[mariadb\]\n(.*?)\n\n', Path(ROOT, 'docs/install.m
 RIG = {'CONFIG': 'file', 'POOL': '32M', 'BASE': str(worker_port(20700)), 'EXTRA': '--innodb-snapshot-isolation=ON'}
 
 
-def report_of(*arguments, before=''):
-    """What the doctor prints. `before` is run by a shell, in namespaces for mounts and networks of the command's own."""
+def report_of(*arguments, before='', security=False):
+    """
+    What the doctor prints, either about `security` or about all else, since most tests configure an open node. `before` is run by a shell,
+    in namespaces for mounts and networks of the command's own.
+    """
     command = [f'{ROOT}/dist/bin/carillon', 'doctor', '--json', *map(str, arguments)]
     if before:
         command = ['unshare', '--mount', '--net', 'bash', '-ec', f'ip link set lo up; {before}; exec {shlex.join(command)}']
@@ -32,12 +35,12 @@ def report_of(*arguments, before=''):
     mistakes = [finding for finding in report['findings'] if finding['level'] != 'note']
     assert done.returncode == (1 if mistakes else 0)
     assert all(finding['remedy'] and (finding['type'] or not finding['remedy'].endswith(':')) for finding in mistakes)
-    return report
+    return {**report, 'findings': [finding for finding in report['findings'] if (finding['subject'] == 'security') == security]}
 
 
-def doctor(*arguments, before=''):
+def doctor(*arguments, **how):
     """The findings that are no notes."""
-    findings = report_of(*arguments, before=before)['findings']
+    findings = report_of(*arguments, **how)['findings']
     return [finding['text'] for finding in findings if finding['level'] != 'note' or '--galera' in arguments]
 
 
@@ -73,7 +76,7 @@ def machine(shared_place):
     return place
 
 
-def examine(place, line='', option='', before='', endpoint=''):
+def examine(place, line='', option='', before='', endpoint='', **how):
     options = f'carillon.dir=@/state; base_port={GROUP}; carillon.http={HTTP}; {option}'
     settings = re.sub(r' *wsrep_(sst_method|cluster_address) .*', '', MANUAL.replace('/usr/lib/carillon', '@'))
     (place / 'my.cnf').write_text(f"""[mariadb]
@@ -88,7 +91,8 @@ def examine(place, line='', option='', before='', endpoint=''):
         {line}
         """.replace('@', str(place)))
     (place / 'endpoint.conf').write_text(endpoint)
-    return doctor('--server-config', place / 'my.cnf', '--endpoint-config', place / 'endpoint.conf', before=before.replace('@', str(place)))
+    return doctor('--server-config', place / 'my.cnf', '--endpoint-config', place / 'endpoint.conf', before=before.replace('@', str(place)),
+                  **how)
 
 
 def tls(cert, key=None):
@@ -141,7 +145,20 @@ PLANTED = {
 }
 
 
-def test_the_manuals_settings_give_no_finding(machine):
+@pytest.mark.full
+@pytest.mark.parametrize(('line', 'option', 'expected'), [
+    ('', '', ['The links', 'The snapshots']),
+    ('', tls('good'), ['The snapshots']),
+    ('wsrep_sst_method = mariabackup\n[sst]\nencrypt = 4', tls('good'), []),
+    ('wsrep_sst_method = mariabackup\n[sst]\nencrypt = 4\ntransferfmt = nc', f'{tls("good")}; socket.ssl=no',
+     ['The links', 'The snapshots']),
+    ('', f'gmcast.listen_addr=tcp://127.0.0.1:{GROUP}', []),
+    ('[sst]\nssl-mode = VERIFY_CA', 'carillon.trust=@/nowhere', ['The server'])])
+def test_open_links_and_clear_snapshots_are_found(machine, line, option, expected):
+    assert [' '.join(finding.split()[:2]) for finding in examine(machine, line, option, security=True)] == expected
+
+
+def test_the_manuals_settings_give_no_other_finding(machine):
     assert examine(machine, option=tls('good')) == []
 
 

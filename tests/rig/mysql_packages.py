@@ -15,6 +15,7 @@ from rig.machines import Image, Machine
 
 # A first version, a patch of it, and the next series.
 VERSIONS = ('8.0.32', '8.0.33', '8.4.2')
+TOOLS = ('mysql', 'mysqldump', 'mysqlbinlog', 'my_print_defaults')
 REPOSITORIES = '/srv/mysql'
 # As MySQL's own packages run it: the server asks for a restart by status 16, and status 1 is final.
 UNIT = """[Service]
@@ -74,7 +75,7 @@ def make_repository(root: Path, version: str) -> None:
     files = {'DEBIAN/control': control, 'DEBIAN/postinst': POSTINST, 'etc/mysql/my.cnf': MY_CNF.format(home=home),
              'etc/mysql/mysql.conf.d/mysqld.cnf': '[mysqld]\n', 'usr/lib/systemd/system/mysql.service': UNIT}
     plugins = [plugin.name for plugin in Path(f'{root}{home}').glob('lib/plugin/*.so')]
-    links = {'usr/sbin/mysqld': 'bin/mysqld', **{f'usr/bin/{name}': f'bin/{name}' for name in ('mysql', 'mysqldump', 'mysqlbinlog')},
+    links = {'usr/sbin/mysqld': 'bin/mysqld', **{f'usr/bin/{name}': f'bin/{name}' for name in TOOLS},
              **{f'usr/lib/mysql/plugin/{name}': f'lib/plugin/{name}' for name in plugins}}
     for name in (*files, *links):
         (stage / name).parent.mkdir(parents=True, exist_ok=True)

@@ -20,6 +20,13 @@ import io.carillon.cli.node.RestartCommand;
 import io.carillon.cli.node.RingCommand;
 import io.carillon.cli.node.SetCommand;
 import io.carillon.cli.node.StatusCommand;
+import io.carillon.cli.roster.RemoveCommand;
+import io.carillon.cli.roster.RosterCommand;
+import io.carillon.cli.roster.RotateCommand;
+import io.carillon.cli.roster.TokenCommand;
+import io.carillon.cli.setup.InitCommand;
+import io.carillon.cli.setup.JoinCommand;
+import io.carillon.cli.setup.SecureCommand;
 import io.carillon.cli.sql.AlterCommand;
 import io.carillon.cli.sql.ClusterCheckCommand;
 import io.carillon.cli.sql.DoctorCommand;
@@ -37,6 +44,10 @@ import picocli.CommandLine.Command;
 record CommandGroup(String title, List<Entry> entries) {
     static final List<CommandGroup> ALL = List.of(
         new CommandGroup("Setup", List.of(
+            new Entry(InitCommand.class, "Makes this machine's server the first node of a secure cluster."),
+            new Entry(JoinCommand.class, "Adds this machine to a cluster."),
+            new Entry(TokenCommand.class, "Makes a token with which a machine joins."),
+            new Entry(SecureCommand.class, "Encrypts a running cluster that was set up by hand."),
             new Entry(DoctorCommand.class, "Finds mistakes in the setup of this machine's node."),
             new Entry(OptionsCommand.class, "Explains what may be in wsrep_provider_options."),
             new Entry(SelfTestCommand.class, "Tests whether Carillon runs on this machine."),
@@ -47,12 +58,15 @@ record CommandGroup(String title, List<Entry> entries) {
             new Entry(StatusCommand.class, "Shows whether the cluster takes writes, and its problems."),
             new Entry(ClusterCheckCommand.class, "Compares the definitions, accounts and rows of all nodes."),
             new Entry(ConflictsCommand.class, "Shows the tables and rows on which transactions conflicted."),
+            new Entry(RosterCommand.class, "Lists the members that have keys, and the open tokens."),
             new Entry(RingCommand.class, "Shows a node's links, members and past views."),
             new Entry(BlackBoxCommand.class, "Shows a node's last protocol events."))),
         new CommandGroup("Changes", List.of(
             new Entry(SetCommand.class, "Changes provider options of a running node."),
             new Entry(AlterCommand.class, "Changes a table's indexes or rebuilds it, node after node."),
             new Entry(DrainCommand.class, "Moves the clients of endpoints away from a server."),
+            new Entry(RemoveCommand.class, "Takes a member out of the cluster, and bans its keys."),
+            new Entry(RotateCommand.class, "Replaces the keys of all members."),
             new Entry(RestartCommand.class, "Replaces a standalone sidecar while its server runs."))),
         new CommandGroup("Backup and recovery", List.of(
             new Entry(BackupCommand.class, "Lists, takes, verifies and removes backups."),

@@ -5,6 +5,7 @@ package io.carillon.cli;
 
 import io.carillon.cli.backup.ArchiverCommand;
 import io.carillon.cli.demo.DemoNodeCommand;
+import io.carillon.cli.setup.RecipeCommand;
 import io.carillon.cli.sql.ScrubWorkerCommand;
 import io.carillon.service.cli.RootCommand;
 import io.carillon.sidecar.admin.Version;
@@ -31,7 +32,8 @@ final class CommandTree {
     static CommandLine whole() {
         final CommandLine root = RootCommand.with(Version.text(),
             Stream.concat(entries().map(CommandGroup.Entry::commandLine),
-                Stream.of(DemoNodeCommand.class, ScrubWorkerCommand.class, ArchiverCommand.class).map(CommandLine::new)).toList());
+                Stream.of(DemoNodeCommand.class, ScrubWorkerCommand.class, ArchiverCommand.class, RecipeCommand.class)
+                    .map(CommandLine::new)).toList());
         root.getCommandSpec().usageMessage().commandListHeading("").footer(FOOTER);
         root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> groupedList());
         return root;
@@ -39,6 +41,9 @@ final class CommandTree {
 
     /** The tree with only the command that the arguments name, since reading the options of all commands would delay each of them. */
     static CommandLine toRun(final String... arguments) {
+        if (arguments.length > 0 && arguments[0].equals(RecipeCommand.NAME)) { // each start of a container waits for it
+            return withOnly(new CommandLine(RecipeCommand.class));
+        }
         return entries().filter(entry -> arguments.length > 0 && entry.name().equals(arguments[0])).findFirst()
             .map(entry -> withOnly(entry.commandLine())).orElseGet(CommandTree::whole);
     }

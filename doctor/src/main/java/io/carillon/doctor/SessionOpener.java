@@ -13,6 +13,8 @@ import io.carillon.sql.StepFailure;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Opens a session on each server that can be reached, and says what stays unchecked for lack of the others. */
@@ -21,10 +23,17 @@ public final class SessionOpener {
     private final Advice advice;
     private final List<ServerSession> sessions = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
+    private Map<ServerAddress, SqlAccount> tunnels = Map.of();
 
     public SessionOpener(final SqlAccount account, final Advice advice) {
         this.account = account;
         this.advice = advice;
+    }
+
+    /** The other members are first tried by these tunnels of the node's sidecar, which need no password. */
+    public SessionOpener through(final Map<ServerAddress, SqlAccount> toOtherMembers) {
+        tunnels = toOtherMembers;
+        return this;
     }
 
     /** With only one address, the members that its server knows are tried, too. */
@@ -46,7 +55,10 @@ public final class SessionOpener {
             return List.of();
         }
         final List<String> members = Stream.of(first.status("wsrep_incoming_addresses").split(",")).filter(one -> !one.isBlank()).toList();
-        if (addresses.size() == 1 && members.size() > 1) {
+        for (final ServerAddress tunnel : sessions.size() < members.size() ? tunnels.keySet() : Set.<ServerAddress>of()) {
+            open(tunnel);
+        }
+        if (addresses.size() == 1 && sessions.size() < members.size()) {
             for (final ServerAddress address : NodeDiscovery.candidates(members, first.variable("wsrep_cluster_address"),
                 Integer.parseInt(first.variable("port")))) {
                 open(address);
@@ -63,7 +75,7 @@ public final class SessionOpener {
     private void open(final ServerAddress address) throws SQLException {
         final ServerSession session;
         try {
-            session = new ServerSession(address, account);
+            session = new ServerSession(address, tunnels.getOrDefault(address, account));
         } catch (final SQLException e) {
             final String reason = String.valueOf(e.getMessage()).replaceFirst("^\\(conn=-?\\d+\\) ", "");
             failures.add(address + ": " + (reason.startsWith("Socket fail to connect") ? "no server answers there" : reason));

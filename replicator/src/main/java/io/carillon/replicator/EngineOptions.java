@@ -10,7 +10,7 @@ public interface EngineOptions {
     /** For an owner without any. */
     EngineOptions NONE = new EngineOptions() {
         @Override
-        public String connecting(final String url) {
+        public String connecting(final String cluster, final String url) {
             return url;
         }
 
@@ -31,7 +31,7 @@ public interface EngineOptions {
      *
      * @return the same address without options. Throws {@link IllegalArgumentException} that says what is wrong with it.
      */
-    String connecting(String url);
+    String connecting(String cluster, String url);
 
     /** Sets options from text as in {@code wsrep_provider_options}. */
     void change(String text, Answer answer);

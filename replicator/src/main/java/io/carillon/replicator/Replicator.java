@@ -344,7 +344,7 @@ public final class Replicator implements ReplicationEngine {
     public void connect(final long call, final String clusterName, final String url, final String donor, final boolean bootstrap) {
         final String addresses;
         try {
-            addresses = options.connecting(url);
+            addresses = options.connecting(clusterName, url);
         } catch (final IllegalArgumentException e) {
             node.answer(call, WsrepStatus.NODE_FAIL, e.getMessage());
             return;

@@ -29,6 +29,7 @@ import io.carillon.sidecar.monitor.Level;
 import io.carillon.sql.ChosenServers;
 import io.carillon.sql.LoginOptions;
 import io.carillon.sql.ServerAddress;
+import io.carillon.sql.SqlAccount;
 import io.carillon.wsrep.text.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -243,9 +244,18 @@ public final class DoctorCommand implements Callable<Integer> {
     private List<ServerSession> connect(final NodeConfiguration node, final Advice advice) throws IOException, SQLException {
         try {
             return new SessionOpener(login.account(TIMEOUT), advice)
+                .through(addresses.isEmpty() && !login.namesAccount() ? tunnelsOf(node) : Map.of())
                 .connect(addresses.isEmpty() ? serversOf(node) : NodeServer.named(login.servers(addresses)));
         } catch (final IllegalArgumentException wrong) {
             throw new CommandLine.ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
+        }
+    }
+
+    private static Map<ServerAddress, SqlAccount> tunnelsOf(final NodeConfiguration node) {
+        try {
+            return new SidecarLink(AdminSocket.of(node.stateDirectory())).toOtherServers(TIMEOUT);
+        } catch (final IOException stopped) {
+            return Map.of(); // askSidecar reports it
         }
     }
 

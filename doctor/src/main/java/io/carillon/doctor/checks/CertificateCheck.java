@@ -33,7 +33,7 @@ final class CertificateCheck implements Examination {
             options.text("socket.ssl_ca"), options.text("socket.ssl_password_file"), options.text("socket.ssl_cipher"), false);
         final String show = "openssl x509 -noout -subject -issuer -dates -in " + ShellWord.of(files.certificate());
         try {
-            if (!options.encrypts()) {
+            if (options.trust().isPresent() || !options.encrypts()) {
                 return;
             }
             final TlsCredentials credentials = TlsCredentials.read(files);

@@ -16,7 +16,13 @@ public interface Examination {
             new ConfigurationFilesCheck(), new SnapshotToolsCheck(), new HostNameCheck(), new PortCheck(), new DiskCheck(),
             new ClockCheck(), new CertificateCheck(), new HttpAccessCheck(), new AppArmorCheck(), new VersionCheck(), new ProtectionCheck(),
             new TableKindCheck(), new EndpointAccountsCheck(), new ReplicaCheck(), new NodeDifferenceCheck(), new BackupCheck(),
-            new RunningNodeCheck());
+            new ExposureCheck(), new RunningNodeCheck());
+    }
+
+    /** The checks for a configuration that is not written yet, on a machine that is no node yet. */
+    static List<Examination> beforeSetup() {
+        return List.of(new ServerSettingsCheck(), new ProviderOptionsCheck(), new ConfigurationFilesCheck(), new SnapshotToolsCheck(),
+            new HostNameCheck(), new DiskCheck(), new AppArmorCheck(), new VersionCheck(), new ProtectionCheck(), new TableKindCheck());
     }
 
     /** In a word or two. */

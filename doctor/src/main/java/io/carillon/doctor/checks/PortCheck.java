@@ -67,7 +67,7 @@ final class PortCheck implements Examination {
 
     /** A refused connection only means that the node there does not run yet. */
     private static void reachable(final NodeConfiguration node, final Advice advice) throws IOException {
-        if (node.options().text("carillon.ring.transport").equals("udp") || !node.options().text("gmcast.mcast_addr").isEmpty()) {
+        if (node.options().usesUdp()) {
             advice.unchecked("ports: those of the other nodes, since the ring uses UDP");
             return;
         }

@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,7 +127,7 @@ public final class ClusterFeed implements ClusterSource, AutoCloseable {
     }
 
     /** For an endpoint without a server: listens to the sidecar behind one of the endpoints at {@code addresses}. */
-    public ClusterFeed(final List<ListenAddress> addresses) {
+    public ClusterFeed(final Supplier<List<ListenAddress>> addresses) {
         directory = null;
         known = null;
         seeds = new Seeds(addresses);

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 final class Seeds {
     private static final long FRESH_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final List<ListenAddress> names;
+    private final Supplier<List<ListenAddress>> names;
     /** Decides the order, so that not all endpoints ask the same member first. */
     private final int salt = ThreadLocalRandom.current().nextInt() | 1;
     private final Map<ListenAddress, List<String>> found = new ConcurrentHashMap<>();
@@ -34,7 +35,7 @@ final class Seeds {
     private volatile long askedNs = System.nanoTime() - FRESH_NS;
     private volatile String failure = "none has ended yet";
 
-    Seeds(final List<ListenAddress> names) {
+    Seeds(final Supplier<List<ListenAddress>> names) {
         this.names = names;
     }
 
@@ -42,7 +43,9 @@ final class Seeds {
     List<String> addresses() {
         if (System.nanoTime() - askedNs >= FRESH_NS) {
             askedNs = System.nanoTime();
-            names.stream().filter(beingLookedUp::add).forEach(name -> Thread.ofVirtual().name("resolve-seed").start(() -> lookUp(name)));
+            found.keySet().retainAll(names.get());
+            names.get().stream().filter(beingLookedUp::add)
+                .forEach(name -> Thread.ofVirtual().name("resolve-seed").start(() -> lookUp(name)));
         }
         return found.values().stream().flatMap(List::stream).distinct()
             .sorted(Comparator.comparingInt(address -> address.hashCode() * salt)).toList();
@@ -66,6 +69,6 @@ final class Seeds {
 
     @Override
     public String toString() {
-        return names.stream().map(ListenAddress::toString).collect(Collectors.joining(", "));
+        return names.get().stream().map(ListenAddress::toString).collect(Collectors.joining(", "));
     }
 }

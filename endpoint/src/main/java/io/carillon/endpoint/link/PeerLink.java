@@ -70,7 +70,7 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
                 @Override
                 protected void initChannel(final Channel channel) {
                     if (tls != null) {
-                        channel.pipeline().addLast(tls.newHandler(channel.alloc(), true));
+                        channel.pipeline().addLast(tls.newHandler(channel, true));
                     }
                     channel.pipeline().addLast(link);
                 }

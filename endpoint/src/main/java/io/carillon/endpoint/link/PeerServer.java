@@ -108,7 +108,7 @@ public final class PeerServer implements AutoCloseable {
         });
         connections.add(channel);
         if (tls != null) {
-            channel.pipeline().addLast(tls.newHandler(channel.alloc(), false));
+            channel.pipeline().addLast(tls.newHandler(channel, false));
         }
         channel.pipeline().addLast(new PeerRelay(server, sessions, limits, known, reason -> refused(channel, reason)));
     }

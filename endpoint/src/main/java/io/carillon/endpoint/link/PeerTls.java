@@ -3,89 +3,34 @@
 
 package io.carillon.endpoint.link;
 
-import io.carillon.service.tls.FileWatch;
-import io.carillon.service.tls.OneKeyFactory;
-import io.carillon.service.tls.WatchedFiles;
-import io.carillon.wsrep.tls.CertifiedKey;
-import io.carillon.wsrep.tls.PemFile;
-import io.carillon.wsrep.tls.TlsException;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.ssl.ClientAuth;
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslProvider;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * TLS 1.3 between endpoints. Both sides show a certificate, and whoever has one of the authority is a member, as among sidecars: no name of
- * a host is looked at. New files are taken by themselves, for new connections.
+ * TLS 1.3 between endpoints, with a certificate on both sides.
  *
  * <p><b>Threading:</b> any thread.
  */
-public final class PeerTls implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerTls.class);
-    private static final String PROTOCOL = "TLSv1.3";
+public interface PeerTls extends AutoCloseable {
+    String PROTOCOL = "TLSv1.3";
     /** Checking a certificate takes milliseconds, which no event loop has. */
-    private static final Executor CHECKS = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("certificate").factory());
+    Executor CHECKS = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("certificate").factory());
 
-    private record Contexts(SslContext connecting, SslContext listening) {
-    }
-
-    private final WatchedFiles<Contexts> contexts;
-
-    /**
-     * Reads the files in PEM form.
-     *
-     * @param authorities null: those in {@code certificate}.
-     * @param passwordFile its first line opens the key; null: that is not encrypted.
-     * @param timer reads new files, which may hold up its other tasks for a tenth of a second.
-     */
-    public PeerTls(final Path certificate, final Path key, final @Nullable Path authorities, final @Nullable Path passwordFile,
-        final ScheduledExecutorService timer) throws IOException {
-        final Path trusted = authorities == null ? certificate : authorities;
-        final List<Path> files = Stream.of(certificate, key, trusted).distinct().toList();
-        contexts = new WatchedFiles<>(files, () -> read(certificate, key, trusted, passwordFile), timer, FileWatch.PERIOD_MS);
-    }
-
-    private static Contexts read(final Path certificate, final Path key, final Path authorities, final @Nullable Path passwordFile)
-        throws IOException, TlsException {
-        final CertifiedKey own = CertifiedKey.read(PemFile.read("peer_cert", certificate.toString()),
-            PemFile.read("peer_key", key.toString()),
-            passwordFile == null ? null : PemFile.firstLine("socket.ssl_password_file", passwordFile.toString()));
-        final List<X509Certificate> trusted = PemFile.read("peer_ca", authorities.toString()).certificates();
-        final SslContext connecting = SslContextBuilder.forClient().keyManager(OneKeyFactory.of(own)).trustManager(trusted)
-            .endpointIdentificationAlgorithm(null).sslProvider(SslProvider.OPENSSL).protocols(PROTOCOL).build();
-        final SslContext listening = SslContextBuilder.forServer(OneKeyFactory.of(own)).trustManager(trusted).clientAuth(ClientAuth.REQUIRE)
-            .sslProvider(SslProvider.OPENSSL).protocols(PROTOCOL).build();
-        LOG.info("Other endpoints are shown the certificate {} of {}", own, certificate);
-        return new Contexts(connecting, listening);
-    }
-
-    /** For one new connection; {@code connects}: this side opened it. */
-    SslHandler newHandler(final ByteBufAllocator allocator, final boolean connects) {
-        final SslHandler handler = (connects ? contexts.get().connecting : contexts.get().listening).newHandler(allocator, CHECKS);
+    static SslHandler handlerOf(final SslContext context, final Channel channel) {
+        final SslHandler handler = context.newHandler(channel.alloc(), CHECKS);
         handler.setHandshakeTimeoutMillis(0); // the stream limits all that precedes its greeting
         return handler;
     }
 
+    /** For one new connection; {@code connects}: this side opened it. */
+    SslHandler newHandler(Channel channel, boolean connects);
+
     /** Reads the files now, though they look the same. */
-    public void reread() {
-        contexts.reread();
-    }
+    void reread();
 
     @Override
-    public void close() {
-        contexts.close();
-    }
+    void close();
 }

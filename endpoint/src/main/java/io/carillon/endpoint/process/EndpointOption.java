@@ -22,6 +22,7 @@ public enum EndpointOption {
     PEER_CERT("FILE", "", "certificate for other endpoints; without it the node's `socket.ssl_cert`"),
     PEER_KEY("FILE", "", "its key; without it the node's `socket.ssl_key`"),
     PEER_CA("FILE", "", "CA of all nodes' certificates; without it the node's `socket.ssl_ca`"),
+    TRUST("DIR", "", "keys and roster that `carillon join` has made, in place of `peer_cert`; without it the node's `carillon.trust`"),
     SSL("on|off", "on", "offer TLS to clients"),
     SSL_CERT("FILE", "", "certificate for clients; without it the endpoint makes a self-signed certificate at each start"),
     SSL_KEY("FILE", "", "its key"),

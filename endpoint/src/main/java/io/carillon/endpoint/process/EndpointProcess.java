@@ -5,16 +5,21 @@ package io.carillon.endpoint.process;
 
 import io.carillon.endpoint.cluster.ClusterFeed;
 import io.carillon.endpoint.link.NativeLibraries;
-import io.carillon.endpoint.process.EndpointSettings.PeerFiles;
+import io.carillon.endpoint.process.EndpointSettings.PeerKeys;
+import io.carillon.endpoint.process.EndpointSettings.PeerRoster;
 import io.carillon.service.process.ListenAddress;
 import io.carillon.service.process.SystemdNotice;
+import io.carillon.setup.certificate.Issuer;
+import io.carillon.setup.roster.Rosters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,14 +51,17 @@ public final class EndpointProcess {
 
     /** Runs until a signal ends it; the exit status. Throws {@link IOException} for the operator where it cannot begin. */
     public int run() throws IOException {
+        if (settings.offersTls() && settings.clientTls() == null) { // loading Bouncy Castle takes as long as the next steps
+            Thread.ofPlatform().name("endpoint-warm-up").daemon().start(() -> Issuer.selfSigned("warm-up"));
+        }
         NativeLibraries.check();
         final Path state = settings.stateDirectory();
         checkOpenFiles();
-        final PeerFiles certificates = settings.peerTls() != null ? settings.peerTls() : NodeCertificates.PACKAGED.find();
+        final PeerKeys certificates = settings.peerTls() != null ? settings.peerTls() : NodeCertificates.PACKAGED.find();
         if (!settings.hasServer()) {
             prepareWithoutServer(state, certificates);
         }
-        try (ClusterFeed feed = settings.hasServer() ? new ClusterFeed(state) : new ClusterFeed(settings.seeds());
+        try (ClusterFeed feed = settings.hasServer() ? new ClusterFeed(state) : new ClusterFeed(() -> seeds(certificates));
             RunningEndpoint endpoint = new RunningEndpoint(settings, feed, state, certificates)) {
             endpoint.open();
             endpoint.announceTo(feed::serves);
@@ -76,7 +84,14 @@ public final class EndpointProcess {
         return 0;
     }
 
-    private void prepareWithoutServer(final Path state, final @Nullable PeerFiles certificates) throws IOException {
+    /** With a roster, the endpoint also finds the nodes that have joined after it. */
+    private List<ListenAddress> seeds(final @Nullable PeerKeys certificates) {
+        return !(certificates instanceof PeerRoster roster) ? settings.seeds() : Stream.concat(settings.seeds().stream(),
+            Rosters.entries(roster.directory().cached().getRoster(), Rosters::isNode).stream()
+                .map(node -> settings.seeds().getFirst().at(node.getPlace().getHost()))).distinct().toList();
+    }
+
+    private void prepareWithoutServer(final Path state, final @Nullable PeerKeys certificates) throws IOException {
         if (certificates == null && !settings.seeds().stream().allMatch(ListenAddress::isLoopback)) {
             throw new IOException("an endpoint with seeds needs a certificate of the cluster's CA: set peer_cert, peer_key and peer_ca");
         }

@@ -8,6 +8,7 @@ import io.carillon.endpoint.link.AddressRanges;
 import io.carillon.service.http.HttpSecrets;
 import io.carillon.service.process.ListenAddress;
 import io.carillon.service.process.StateDirectories;
+import io.carillon.setup.trust.TrustDirectory;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record EndpointSettings(@Nullable ListenAddress listen, @Nullable ListenAddress listenReads, @Nullable Path listenSocket,
     boolean oneWriter, Path server, @Nullable Path state, @Nullable ListenAddress peers, @Nullable ListenAddress advertise,
-    @Nullable PeerFiles peerTls, boolean offersTls, @Nullable KeyFiles clientTls, AddressRanges proxyNetworks, int connectionsMax,
+    @Nullable PeerKeys peerTls, boolean offersTls, @Nullable KeyFiles clientTls, AddressRanges proxyNetworks, int connectionsMax,
     long holdMs, boolean replays, long idleReadTimeoutMs, long drainTimeoutMs, @Nullable ListenAddress metrics,
     @Nullable ListenAddress http, HttpSecrets httpSecrets, List<ListenAddress> seeds, String serverUser) {
     /** Read where the command line names no other file. */
@@ -58,7 +59,15 @@ public record EndpointSettings(@Nullable ListenAddress listen, @Nullable ListenA
      * @param authority null: that in {@code certificate}.
      * @param password of the key, on the first line of the file; null: it needs none.
      */
-    public record PeerFiles(Path certificate, Path key, @Nullable Path authority, @Nullable Path password) {
+    public record PeerFiles(Path certificate, Path key, @Nullable Path authority, @Nullable Path password) implements PeerKeys {
+    }
+
+    /** The directory that {@code carillon join} has made. */
+    public record PeerRoster(TrustDirectory directory) implements PeerKeys {
+    }
+
+    /** How endpoints recognise each other. */
+    public sealed interface PeerKeys {
     }
 
     /**
@@ -152,13 +161,17 @@ public record EndpointSettings(@Nullable ListenAddress listen, @Nullable ListenA
         return new KeyFiles(certificate, key);
     }
 
-    private static @Nullable PeerFiles peerTls(final OptionValues values) {
+    private static @Nullable PeerKeys peerTls(final OptionValues values) {
+        final Path trust = values.path(EndpointOption.TRUST);
         final Path certificate = values.path(EndpointOption.PEER_CERT);
         final Path key = values.path(EndpointOption.PEER_KEY);
         final Path authority = values.path(EndpointOption.PEER_CA);
         if (certificate == null || key == null || authority == null) {
             checkNone(values, EndpointOption.PEER_CERT, EndpointOption.PEER_KEY, EndpointOption.PEER_CA);
-            return null;
+            return trust == null ? null : new PeerRoster(new TrustDirectory(trust));
+        }
+        if (trust != null) {
+            throw values.bad(EndpointOption.TRUST, "remove either trust, or peer_cert, peer_key and peer_ca", null);
         }
         return new PeerFiles(certificate, key, authority, null);
     }
@@ -185,7 +198,7 @@ public record EndpointSettings(@Nullable ListenAddress listen, @Nullable ListenA
      * The state directory of the node beside the endpoint. Throws {@link IOException} that says what to do where none is named, and there
      * is not exactly one.
      */
-    Path stateDirectory() throws IOException {
+    public Path stateDirectory() throws IOException {
         return state != null ? state : StateDirectories.PACKAGED.only(CHOICE, Path::toString, OF_SIDECARS);
     }
 

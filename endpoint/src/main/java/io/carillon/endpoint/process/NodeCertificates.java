@@ -5,12 +5,16 @@ package io.carillon.endpoint.process;
 
 import io.carillon.endpoint.process.EndpointSettings.PeerFiles;
 import io.carillon.service.process.ServerOptions;
+import io.carillon.setup.trust.TrustDirectory;
 import io.carillon.wsrep.options.OptionException;
 import io.carillon.wsrep.options.ProviderOptions;
 import io.carillon.wsrep.text.ConfigurationFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +31,8 @@ record NodeCertificates(Path sidecar, OptionFiles server) {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
     private static final String PREFIX = "socket.ssl";
+    /** {@code carillon secure} puts the option there, and leaves the operator's line of options alone. */
+    private static final Pattern IN_ADDRESS = Pattern.compile("[?&](carillon\\.trust=[^&]*)");
 
     @FunctionalInterface
     interface OptionFiles {
@@ -34,18 +40,25 @@ record NodeCertificates(Path sidecar, OptionFiles server) {
     }
 
     /** Null where the node has none, or none can be found. */
-    @Nullable PeerFiles find() {
+    EndpointSettings.@Nullable PeerKeys find() {
         final ProviderOptions options = new ProviderOptions();
         try {
             if (Files.isReadable(sidecar)) {
                 for (final ConfigurationFile.Setting setting : ConfigurationFile.read(sidecar, ConfigurationFile.Names.PLAIN).settings()) {
-                    if (setting.name().startsWith(PREFIX)) {
+                    if (setting.name().startsWith(PREFIX) || setting.name().equals(ProviderOptions.TRUST)) {
                         options.initialise(setting.name() + '=' + setting.value().replace(";", "\\;"));
                     }
                 }
             }
             // The server's line has precedence.
-            options.initialise(server.read().text("wsrep_provider_options", ""));
+            final ServerOptions ofServer = server.read();
+            options.initialise(ofServer.text("wsrep_provider_options", ""));
+            final Matcher inAddress = IN_ADDRESS.matcher(ofServer.text("wsrep_cluster_address", ""));
+            options.initialise(inAddress.find() ? inAddress.group(1) : "");
+            final Optional<Path> trust = options.trust();
+            if (trust.isPresent()) {
+                return new EndpointSettings.PeerRoster(new TrustDirectory(trust.get()));
+            }
             return options.encrypts() ? new PeerFiles(Path.of(options.text("socket.ssl_cert")), Path.of(options.text("socket.ssl_key")),
                 path(options, "socket.ssl_ca"), path(options, "socket.ssl_password_file")) : null;
         } catch (final IOException | OptionException | IllegalArgumentException e) {

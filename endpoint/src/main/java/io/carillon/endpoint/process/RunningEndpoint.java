@@ -14,12 +14,16 @@ import io.carillon.endpoint.cluster.ClusterSource;
 import io.carillon.endpoint.cluster.PeerFeeds;
 import io.carillon.endpoint.cluster.Routing;
 import io.carillon.endpoint.link.ClientAddressReader;
+import io.carillon.endpoint.link.FilePeerTls;
 import io.carillon.endpoint.link.LocalServer;
 import io.carillon.endpoint.link.MemberLinks;
 import io.carillon.endpoint.link.PeerServer;
 import io.carillon.endpoint.link.PeerTls;
+import io.carillon.endpoint.link.RosterPeerTls;
 import io.carillon.endpoint.link.SelfSignedCertificate;
 import io.carillon.endpoint.process.EndpointSettings.PeerFiles;
+import io.carillon.endpoint.process.EndpointSettings.PeerKeys;
+import io.carillon.endpoint.process.EndpointSettings.PeerRoster;
 import io.carillon.endpoint.session.ClientSessions;
 import io.carillon.endpoint.session.Rehearsal;
 import io.carillon.endpoint.session.SessionFigure;
@@ -106,14 +110,17 @@ final class RunningEndpoint implements EndpointControl, AutoCloseable {
     private volatile boolean draining;
 
     /** Reads the certificates; {@code state} is the state directory of the node. */
-    RunningEndpoint(final EndpointSettings settings, final ClusterSource cluster, final Path state, final @Nullable PeerFiles certificates)
+    RunningEndpoint(final EndpointSettings settings, final ClusterSource cluster, final Path state, final @Nullable PeerKeys certificates)
         throws IOException {
         this.settings = settings;
         this.cluster = cluster;
         this.state = state;
         server = new LocalServer(settings.server(), ClusterFeed.socket(state), cluster, LocalServer.RELEASE_MS);
-        peerTls = certificates == null ? null
-            : new PeerTls(certificates.certificate(), certificates.key(), certificates.authority(), certificates.password(), aside.next());
+        peerTls = switch (certificates) {
+            case null -> null;
+            case PeerFiles files -> new FilePeerTls(files.certificate(), files.key(), files.authority(), files.password(), aside.next());
+            case PeerRoster roster -> new RosterPeerTls(roster.directory(), state, aside.next());
+        };
         clientTls = settings.clientTls() == null ? null
             : new TlsFiles("ssl", settings.clientTls().certificate(), settings.clientTls().key(), aside.next());
         final SslContext selfSigned = clientTls == null && settings.offersTls() ? SelfSignedCertificate.newContext() : null;

@@ -70,7 +70,7 @@ final class LinkBed implements AutoCloseable {
     /** Certificates of a member called {@code name}, signed by {@code own}, which trusts {@code trusted}. */
     PeerTls certificates(final String name, final X509Bundle own, final X509Bundle trusted) throws Exception {
         final X509Bundle member = new CertificateBuilder().subject("CN=" + name).ecp256().buildIssuedBy(own);
-        return new PeerTls(Files.writeString(directory.resolve(name + ".cert.pem"), member.getCertificatePathPEM()),
+        return new FilePeerTls(Files.writeString(directory.resolve(name + ".cert.pem"), member.getCertificatePathPEM()),
             Files.writeString(directory.resolve(name + ".key.pem"), member.getPrivateKeyPEM()),
             Files.writeString(directory.resolve(name + ".ca.pem"), trusted.getCertificatePEM()), null, loops);
     }

@@ -75,8 +75,8 @@ final class EndpointSettingsTest {
             assertTrue(Pattern.compile("(?m)^#?" + option.shownAs() + " = ").matcher(packaged).find(), option.shownAs());
         }
         assertEquals(5000, EndpointSettings.of(PACKAGED, Map.of()).drainTimeoutMs());
-        final EndpointSettings examples = read(packaged.replaceAll("(?m)^#(?=[a-z_]+ = )", ""));
-        assertEquals(Path.of("/etc/mysql/tls/ca.pem"), examples.peerTls().authority());
+        final EndpointSettings examples = read(packaged.replaceAll("(?m)^#(?!trust)(?=[a-z_]+ = )", ""));
+        assertEquals(Path.of("/etc/mysql/tls/ca.pem"), ((EndpointSettings.PeerFiles) examples.peerTls()).authority());
         assertEquals(new ListenAddress("127.0.0.1", 9307), examples.metrics());
         assertTrue(examples.proxyNetworks().contains(InetAddress.getByName("10.0.1.7")));
     }

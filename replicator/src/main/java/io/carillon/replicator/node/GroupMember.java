@@ -24,6 +24,7 @@ import io.carillon.wsrep.tls.TlsException;
 import io.netty.util.internal.PlatformDependent;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +55,9 @@ public final class GroupMember implements LogRetention, AutoCloseable {
     private final LoopTimer following;
     /** Null where connections are not encrypted. */
     private volatile TlsSecurity tls;
+    private TrustSource trustSource = TrustSource.NONE;
+    /** What protects connections if {@link #tls} does not. */
+    private ChannelSecurity trusted = ChannelSecurity.NONE;
     private long saidFullNs;
     /** Null for an arbitrator. */
     private RecoveryCommands recovery;
@@ -168,6 +172,15 @@ public final class GroupMember implements LogRetention, AutoCloseable {
         losses.key(keys.current());
     }
 
+    public void trustSource(final TrustSource source) {
+        trustSource = source;
+    }
+
+    /** The member is about to look for its group at these addresses; {@link #configure} follows. */
+    public void connects(final String cluster, final List<String> addresses) throws OptionException, TlsException {
+        trusted = trustSource.connects(this, cluster, addresses).orElse(ChannelSecurity.NONE);
+    }
+
     /** Gives the group what the options say now; most of it for the next time that it joins. */
     public void configure() throws OptionException, TlsException {
         secure();
@@ -189,7 +202,7 @@ public final class GroupMember implements LogRetention, AutoCloseable {
         if (!Objects.equals(wanted, tls == null ? null : tls.settings())) {
             tls = wanted == null ? null : TlsSecurity.of(wanted);
         }
-        group.security(tls == null ? ChannelSecurity.NONE : tls);
+        group.security(tls == null ? trusted : tls);
     }
 
     /** Reads certificates anew if {@code changes} of options ask for it. */

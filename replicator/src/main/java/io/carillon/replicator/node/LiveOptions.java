@@ -19,18 +19,19 @@ final class LiveOptions implements EngineOptions {
     }
 
     @Override
-    public String connecting(final String url) {
+    public String connecting(final String cluster, final String url) {
         try {
             final StringJoiner options = new StringJoiner(";");
             GroupUrl.parse(url, 0).options().forEach((name, value) -> options.add(name + "=" + value.replace(";", "\\;")));
             if (options.length() > 0) {
                 node.settings().take(options.toString());
             }
-            node.configure();
             // As Galera: who is named without a port listens on the port that this node would take.
-            final String addresses = GroupUrl.parse(url, (int) node.settings().options().integer("base_port")).withoutOptions();
+            final GroupUrl group = GroupUrl.parse(url, (int) node.settings().options().integer("base_port"));
+            node.member().connects(cluster, group.addresses());
+            node.configure();
             node.settings().connect();
-            return addresses;
+            return group.withoutOptions();
         } catch (final OptionException | TlsException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

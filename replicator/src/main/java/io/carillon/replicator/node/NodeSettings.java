@@ -206,6 +206,11 @@ public final class NodeSettings {
         return new OutagePolicy(options.durationNs("carillon.outage_wait"), options.bool("carillon.outage_wait_for_all"));
     }
 
+    /** Where the others find this member. The host is empty where they know it better. */
+    public PeerAddress advertised() {
+        return transport().advertised();
+    }
+
     TransportConfig transport() {
         final int port = (int) options.integer(BASE_PORT);
         final PeerAddress listen = PeerAddress.parse(listenText(), port);
@@ -216,7 +221,7 @@ public final class NodeSettings {
     /** Over UDP, by itself or because there is a multicast address; null: over TCP. */
     private UdpConfig udp(final PeerAddress listen) {
         final String group = options.text("gmcast.mcast_addr");
-        if (group.isEmpty() && !options.text("carillon.ring.transport").equals("udp")) {
+        if (!options.usesUdp()) {
             return null;
         }
         if (!group.isEmpty() && options.isSet("carillon.ring.transport") && options.text("carillon.ring.transport").equals("tcp")) {

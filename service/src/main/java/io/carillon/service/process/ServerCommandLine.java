@@ -29,10 +29,22 @@ public record ServerCommandLine(List<String> arguments) {
         if (given.text("socket", "").startsWith("/")) {
             return Path.of(given.text("socket", ""));
         }
-        final ServerOptions ofFiles = given.has("no_defaults") ? ServerOptions.NONE : ServerOptions.readAsTold(
-            arguments.stream().filter(argument -> argument.matches("--defaults-(file|extra-file|group-suffix)=.*")).toList());
-        return Path.of(given.text("datadir", ofFiles.text("datadir", "/var/lib/mysql")))
-            .resolve(given.text("socket", ofFiles.text("socket", otherwise)));
+        final ServerOptions all = allOptions();
+        return Path.of(all.text("datadir", "/var/lib/mysql")).resolve(all.text("socket", otherwise));
+    }
+
+    /** The server's option files as they are now, and its arguments over them. */
+    public ServerOptions allOptions() throws IOException {
+        return (options().has("no_defaults") ? ServerOptions.NONE : ServerOptions.readAsTold(choicesOfFiles())).followedBy(options());
+    }
+
+    /** Another section of the server's option files. */
+    public ServerOptions section(final String name) throws IOException {
+        return ServerOptions.readSectionAsTold(choicesOfFiles(), name);
+    }
+
+    private List<String> choicesOfFiles() {
+        return arguments.stream().filter(argument -> argument.matches("--defaults-(file|extra-file|group-suffix)=.*")).toList();
     }
 
     /** A server takes no positional arguments, so a word without a dash is the value of the option before it. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,11 +41,25 @@ public record ServerOptions(Map<String, List<String>> values) {
 
     /** Reads the files and sections that a server reads which is started with {@code choices}, such as {@code --defaults-extra-file}. */
     static ServerOptions readAsTold(final List<String> choices) throws IOException {
-        final List<String> command = new ArrayList<>(List.of(PROGRAM));
-        command.addAll(choices);
         // Only MariaDB's program knows which sections its server reads.
-        command.add(output(List.of(PROGRAM, "--no-defaults", "--help"), false).contains("--mysqld") ? "--mysqld" : "mysqld");
-        return parse(output(command, true));
+        return readSectionAsTold(choices,
+            output(List.of(PROGRAM, "--no-defaults", "--help"), false).contains("--mysqld") ? "--mysqld" : "mysqld");
+    }
+
+    /** Reads one section of {@code file}, or else of the usual files. */
+    public static ServerOptions readSection(final @Nullable Path file, final String section) throws IOException {
+        return readSectionAsTold(file == null ? List.of() : List.of("--defaults-file=" + file), section);
+    }
+
+    static ServerOptions readSectionAsTold(final List<String> choices, final String section) throws IOException {
+        return parse(output(Stream.of(List.of(PROGRAM), choices, List.of(section)).flatMap(List::stream).toList(), true));
+    }
+
+    /** What a server takes that reads {@code later} after these options. */
+    public ServerOptions followedBy(final ServerOptions later) {
+        final Map<String, List<String>> all = new LinkedHashMap<>(values);
+        later.values.forEach((name, more) -> all.merge(name, more, (one, two) -> Stream.concat(one.stream(), two.stream()).toList()));
+        return new ServerOptions(all);
     }
 
     /** The program succeeds for such a file, and prints no option. */

@@ -35,6 +35,11 @@ public final class OneKeyFactory extends KeyManagerFactory {
 
     /** BoringSSL parses the key once with this factory, and not for each connection. */
     public static KeyManagerFactory of(final CertifiedKey own) {
-        return new OpenSslCachingX509KeyManagerFactory(new OneKeyFactory(new OwnKey(own.key(), own.chain())));
+        return of(new OwnKey(own.key(), own.chain()));
+    }
+
+    /** Each new key of {@code keys} needs a new alias. */
+    public static KeyManagerFactory of(final KeyManager keys) {
+        return new OpenSslCachingX509KeyManagerFactory(new OneKeyFactory(keys));
     }
 }

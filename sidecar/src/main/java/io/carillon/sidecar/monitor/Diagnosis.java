@@ -54,6 +54,7 @@ final class Diagnosis {
         diagnosis.problems.addAll(NoticeDiagnosis.of(facts));
         diagnosis.problems.addAll(ScrubDiagnosis.problems(facts));
         diagnosis.problems.addAll(BackupDiagnosis.of(facts).problems());
+        diagnosis.problems.addAll(SecurityDiagnosis.of(facts));
         diagnosis.problems.sort(Comparator.comparing(Overview.Problem::level));
         return diagnosis.problems;
     }

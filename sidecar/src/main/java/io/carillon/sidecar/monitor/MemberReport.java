@@ -10,6 +10,7 @@ import io.carillon.sidecar.admin.NodeNotices;
 import io.carillon.sidecar.admin.NodeSample;
 import io.carillon.sidecar.admin.ServerCondition;
 import io.carillon.sidecar.scrub.ScrubState;
+import io.carillon.sidecar.trust.SecurityReport;
 import io.carillon.wsrep.SessionGroup;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 record MemberReport(String version, ServerCondition server, String stoppedBecause, long lag, double lagSeconds,
     boolean slowsWriters, Disks disks, long certificateExpiryMs, List<LossReport> losses, String otherGroupsNode, List<Overview.Link> links,
     TransferWatch.Figures transfer, boolean hasEndpoint, List<SessionGroup> sessions, List<ConflictsStatus.Conflict> conflicts,
-    Map<String, String> settings, List<Curves.Point> curve, NodeNotices notices, ScrubState scrub) {
+    Map<String, String> settings, List<Curves.Point> curve, NodeNotices notices, ScrubState scrub, SecurityReport security) {
     /** The file systems of its log and of its data. */
     record Disks(String logDirectory, long logFreeBytes, boolean isLogAlmostFull, long logReachSeconds, String dataDirectory,
         long dataFreeBytes, long dataTotalBytes) {

@@ -21,6 +21,7 @@ import io.carillon.sidecar.admin.Report;
 import io.carillon.sidecar.admin.RequestRefusedException;
 import io.carillon.sidecar.backup.BackupState;
 import io.carillon.sidecar.scrub.ScrubState;
+import io.carillon.sidecar.trust.SecurityReport;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.SessionGroup;
 import java.nio.file.Path;
@@ -92,6 +93,7 @@ public final class Monitor implements AutoCloseable {
     private volatile Supplier<@Nullable BackupState> backup = () -> null;
     private volatile Consumer<BackupState> backupListener = state -> { };
     private volatile BiConsumer<MemberId, byte[]> listeners = (from, payload) -> { };
+    private volatile Function<NodeStatus, SecurityReport> security = status -> SecurityReport.NONE;
     private volatile String page = "";
     // On the monitor's thread:
     /** A question that the engine has not answered in time. No other is asked until it has, so that none pile up. */
@@ -145,6 +147,11 @@ public final class Monitor implements AutoCloseable {
     /** Adds somebody who also gets the members' payloads, on the engine's thread. Call it before {@link #start}. */
     public void alsoHear(final BiConsumer<MemberId, byte[]> listener) {
         listeners = listeners.andThen(listener);
+    }
+
+    /** Sets who knows how the member's links and snapshots are protected. */
+    public void security(final Function<NodeStatus, SecurityReport> source) {
+        security = source;
     }
 
     /** Sets the address of the live page. */
@@ -269,7 +276,7 @@ public final class Monitor implements AutoCloseable {
             sample.otherGroupsNode(), MemberReport.linksOf(sample.ring()),
             transfers.figures(counts, curves, nowNs, System.currentTimeMillis()), groups != null, groups == null ? List.of() : groups,
             conflicts.subList(Math.max(0, conflicts.size() - OverviewBuilder.CONFLICTS_MAX), conflicts.size()), sample.settings(),
-            curves.last(withCurve ? Integer.MAX_VALUE : 1), notices.get(), scrub.get());
+            curves.last(withCurve ? Integer.MAX_VALUE : 1), notices.get(), scrub.get(), security.apply(sample.status()));
     }
 
     private CompletableFuture<String> makeReport(final boolean withCurve) {

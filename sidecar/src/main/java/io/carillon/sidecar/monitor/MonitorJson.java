@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.carillon.sidecar.admin.NodeNotices;
 import io.carillon.sidecar.scrub.ScrubState;
+import io.carillon.sidecar.trust.SecurityReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -41,6 +42,9 @@ final class MonitorJson {
         }
         if (!report.has("scrub")) {
             report.set("scrub", MAPPER.valueToTree(ScrubState.NONE));
+        }
+        if (!report.has("security")) {
+            report.set("security", MAPPER.valueToTree(SecurityReport.NONE));
         }
         return MAPPER.treeToValue(report, MemberReport.class);
     }

@@ -55,7 +55,7 @@ public record ArbitratorConfig(String name, String address, String group, String
     public static ArbitratorConfig of(final Path path, final Map<String, String> given) {
         final Map<String, String> values = new TreeMap<>();
         if (path != null) {
-            final ConfigurationFile file = ConfigurationFile.read(path, FILE_NAMES);
+            final ConfigurationFile file = readFile(path);
             for (final ConfigurationFile.Setting setting : file.settings()) {
                 try {
                     check(setting.name(), setting.value());
@@ -79,6 +79,11 @@ public record ArbitratorConfig(String name, String address, String group, String
         return new ArbitratorConfig(own.isBlank() ? "garb" : own, gcomm(values.get(ADDRESS)), values.get(GROUP),
             values.getOrDefault(OPTIONS, ""), values.getOrDefault("sst", ""), values.getOrDefault("donor", ""),
             isFile ? null : path(log), isFile ? path(log) : null, path(values.getOrDefault(WORKDIR, "")));
+    }
+
+    /** The file's settings under this program's names, whether they are complete or not. */
+    public static ConfigurationFile readFile(final Path path) {
+        return ConfigurationFile.read(path, FILE_NAMES);
     }
 
     private static void check(final String name, final String value) throws OptionException {

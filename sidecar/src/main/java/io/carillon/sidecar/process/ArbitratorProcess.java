@@ -24,6 +24,8 @@ import io.carillon.sidecar.admin.Report;
 import io.carillon.sidecar.admin.RequestRefusedException;
 import io.carillon.sidecar.admin.Version;
 import io.carillon.sidecar.monitor.Monitor;
+import io.carillon.sidecar.trust.MemberTrust;
+import io.carillon.sidecar.trust.SharedSettings;
 import io.carillon.sst.SegmentDonorChoice;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.MetricSink;
@@ -61,6 +63,7 @@ public final class ArbitratorProcess {
     private final EngineLoop loop;
     private final AdminService service;
     private final Monitor monitor;
+    private final MemberTrust trust;
     private final CompletableFuture<Integer> ended = new CompletableFuture<>();
     /** Nothing is left of it but what is to be. */
     private final CompletableFuture<Void> tidied = new CompletableFuture<>();
@@ -76,6 +79,8 @@ public final class ArbitratorProcess {
         loop.onFailure(cause -> fail(cause instanceof UncheckedIOException ? cause.getMessage() : "internal error: " + cause));
         service = new AdminService(loop, this::report, null);
         monitor = new Monitor(service, () -> HealthChecks.OF_ARBITRATOR);
+        trust = new MemberTrust(new SharedSettings(service, monitor::status));
+        monitor.security(trust::report);
     }
 
     /** Runs until it is told to end, cannot go on, or the backup is made; the exit status. */
@@ -94,6 +99,7 @@ public final class ArbitratorProcess {
                 admin.close();
             }
             monitor.close();
+            trust.close();
             if (config.log() == null) {
                 IoUtil.delete(directory.toFile(), false);
             }
@@ -123,6 +129,8 @@ public final class ArbitratorProcess {
             }
             settings.connect();
             member = GroupMember.open(loop, directory, settings, this::fail);
+            member.trustSource(trust);
+            member.connects(config.group(), group.addresses());
             member.configure();
             arbitrator = new Arbitrator(member.group(), config.name(), (int) settings.options().integer("gmcast.segment"),
                 Configuration::viewOf, new SegmentDonorChoice(), member, settings.replicator().logReach(), this::close);

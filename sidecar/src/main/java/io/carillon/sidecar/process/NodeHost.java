@@ -19,6 +19,7 @@ import io.carillon.replicator.Replicator;
 import io.carillon.replicator.node.Node;
 import io.carillon.replicator.node.NodeSettings;
 import io.carillon.replicator.node.PeerAdmission;
+import io.carillon.replicator.node.TrustSource;
 import io.carillon.sidecar.admin.NodeNotices;
 import io.carillon.sidecar.admin.ServerCondition;
 import io.carillon.sidecar.admin.Version;
@@ -75,6 +76,7 @@ final class NodeHost implements SessionHost {
     private final LoopTimer stamps;
     private final GuardFacts facts = new GuardFacts();
     private Consumer<ServerSuspects> suspects = said -> { };
+    private TrustSource trust = TrustSource.NONE;
     private Node node;
     private @Nullable DataStamp stamp;
     /** The end of the log when the stamp last advanced. */
@@ -123,6 +125,10 @@ final class NodeHost implements SessionHost {
             && (condition == ServerCondition.RUNNING || condition == ServerCondition.READ_ONLY)
             && health.notices().lock() == NodeNotices.Lock.NONE && !health.isLeased() && health.notices().interruptedAlter().isEmpty()
             && replicator.longDdls().values().stream().allMatch(ddl -> ddl.phase() == LongDdl.Phase.ENDED);
+    }
+
+    void trustSource(final TrustSource source) {
+        trust = source;
     }
 
     /** Sets who hears what the scrub needs of the server. */
@@ -190,6 +196,7 @@ final class NodeHost implements SessionHost {
                 node = open(hello, settings);
                 node.onDebug(LoggingSetup::debug);
                 node.group().admission(peers);
+                node.member().trustSource(trust);
                 share();
                 options = hello.options();
             } else if (!hello.session().equals(server)) {

@@ -24,6 +24,8 @@ import io.carillon.sidecar.admin.http.SidecarHttp;
 import io.carillon.sidecar.backup.CloneSweeper;
 import io.carillon.sidecar.feed.FeedServer;
 import io.carillon.sidecar.monitor.Monitor;
+import io.carillon.sidecar.trust.MemberTrust;
+import io.carillon.sidecar.trust.SharedSettings;
 import io.carillon.wsrep.SharedPositions;
 import io.carillon.wsrep.options.OptionException;
 import io.carillon.wsrep.options.ProviderOptions;
@@ -66,6 +68,7 @@ public final class Sidecar implements SessionListener {
     private final ProviderServer server;
     private final AdminService service;
     private final Monitor monitor;
+    private final MemberTrust trust;
     private final NodeScrub scrub;
     private final NodeBackup backup;
     private final CompletableFuture<Integer> ended = new CompletableFuture<>();
@@ -107,6 +110,9 @@ public final class Sidecar implements SessionListener {
         monitor.alsoHear(host::onPayload);
         backup = new NodeBackup(loop, host, config.directory());
         monitor.backup(backup::state, backup::hear);
+        trust = new MemberTrust(new SharedSettings(service, monitor::status));
+        monitor.security(trust::report);
+        host.trustSource(trust);
     }
 
     /** Runs until the end; the exit status. */
@@ -264,6 +270,7 @@ public final class Sidecar implements SessionListener {
                 admin.close();
             }
             monitor.close();
+            trust.close();
             scrub.close();
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();

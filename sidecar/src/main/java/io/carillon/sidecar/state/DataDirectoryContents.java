@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Tells a server's data directory as it is installed from one with databases. Both MariaDB and MySQL keep a directory for each. */
-final class DataDirectoryContents {
+public final class DataDirectoryContents {
     /** The sidecar of a founder makes this file in an uninitialised data directory, and {@code carillon run} answers it. */
     static final String INITIALISATION_REQUEST = "carillon.initialise";
     /**
@@ -47,7 +47,7 @@ final class DataDirectoryContents {
     }
 
     /** The names of the directories of the users' databases, ascending. */
-    static List<String> databases(final Path directory) {
+    public static List<String> databases(final Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(Files::isDirectory).filter(DataDirectoryContents::isDatabase).map(file -> file.getFileName().toString())
                 .sorted().toList();

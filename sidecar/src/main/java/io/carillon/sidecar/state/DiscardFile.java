@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The record of {@code carillon discard-data}: one line with the UUID of the cluster whose snapshot may replace the data. It lies in the
  * data directory, so it never applies to other data that is put in its place.
  */
-final class DiscardFile {
+public final class DiscardFile {
     private static final Pattern LINE = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\n");
 
     private final Path dataDirectory;
@@ -27,7 +27,11 @@ final class DiscardFile {
 
     DiscardFile(final Path dataDirectory) {
         this.dataDirectory = dataDirectory;
-        file = new DataDirectoryFiles(dataDirectory).own("discard");
+        file = in(dataDirectory);
+    }
+
+    public static Path in(final Path dataDirectory) {
+        return new DataDirectoryFiles(dataDirectory).own("discard");
     }
 
     /** Null for a file that is missing or torn: the command has then not reported success. */

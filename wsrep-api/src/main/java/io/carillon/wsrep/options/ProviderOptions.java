@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
  * <p><b>Threading:</b> one thread.
  */
 public final class ProviderOptions {
+    public static final String TRUST = "carillon.trust";
     private static final String GCACHE_DIR = "gcache.dir";
 
     /** What an option is worth when neither it nor Galera has a default to list. */
@@ -133,6 +135,21 @@ public final class ProviderOptions {
         values.putIfAbsent("socket.ssl_cipher", "");
         values.put("socket.ssl_reload", "1");
         return true;
+    }
+
+    /** The directory of the member's keys and roster. Throws where other options ask for another protection of links. */
+    public Optional<Path> trust() throws OptionException {
+        final String directory = BackupOptionText.file(text(TRUST));
+        if (!directory.isEmpty() && (encrypts() || bool("socket.dynamic") || usesUdp())) {
+            throw new OptionException(Kind.BAD_VALUE, "carillon.trust encrypts TCP with its own certificates: remove "
+                + (usesUdp() ? "carillon.ring.transport and gmcast.mcast_addr" : "socket.ssl* and socket.dynamic")
+                + ", or set carillon.trust=none");
+        }
+        return directory.isEmpty() ? Optional.empty() : Optional.of(Path.of(directory));
+    }
+
+    public boolean usesUdp() {
+        return text("carillon.ring.transport").equals("udp") || !text("gmcast.mcast_addr").isEmpty();
     }
 
     /** What {@link #change} would set, in the order of the text. Nothing is set. */
