@@ -5,7 +5,8 @@
 # What ./quickstart --mysql does otherwise than with MariaDB.
 dir=${QUICKSTART_DIR:-/var/tmp/carillon-quickstart-mysql$suffix}
 base=${QUICKSTART_PORT:-23400}
-packages=(gcc libc6-dev make libxxhash-dev maven openssl iproute2)
+packages=(gcc libc6-dev make libxxhash-dev maven iproute2)
+product=mysql
 [ -z "${PROVIDER:-}" ] || die "stock MySQL loads no other provider: leave out PROVIDER or --mysql"
 
 sql() { "$dir/mysql/bin/mysql" --no-defaults -uroot -S "$dir/n$1/mysqld.sock" -N -B -e "$2"; }
@@ -13,12 +14,9 @@ demo_client() { "$dir/mysql/bin/mysql" --defaults-file="$dir/demo.cnf" "$@"; }
 shown() { sql "$1" "show status like '$2'" 2>/dev/null | cut -f2; }
 state_of() { [ "$(shown "$1" wsrep_ready)" != ON ] || shown "$1" wsrep_local_state_comment; }
 
-write_config() {
-    local d=$dir/n$1 tls=$dir/tls group options
-    group=$(group_port "$1")
-    options="base_port=$group;gmcast.listen_addr=tcp://127.0.0.1:$group;carillon.http=127.0.0.1:$(health_port "$1")"
-    options+=";socket.ssl=yes;socket.ssl_cert=$tls/n$1/cert.pem;socket.ssl_key=$tls/n$1/key.pem;socket.ssl_ca=$tls/ca.pem"
-    cat >"$d/my.cnf" <<END
+print_server() {
+    local d=$dir/n$1
+    cat <<END
 # Node $1 of ./quickstart --mysql, which writes this file anew at each start.
 [mysqld]
 user                      = $server_user
@@ -35,20 +33,6 @@ skip_name_resolve         = ON
 mysqlx                    = OFF
 character_set_server      = utf8mb4
 collation_server          = utf8mb4_0900_ai_ci
-
-# These five lines, with your own addresses, make a cluster of your own servers.
-plugin_load_add           = "libcarillon_mysql.so;mysql_clone.so"
-wsrep                     = FORCE_PLUS_PERMANENT
-wsrep_cluster_address     = gcomm://$(group_members)
-gtid_mode                 = ON
-enforce_gtid_consistency  = ON
-
-# Ports for three nodes on one machine, TLS between them, and the directory in which every commit is archived.
-wsrep_cluster_name        = quickstart
-wsrep_node_name           = n$1
-wsrep_node_address        = 127.0.0.1:$group
-wsrep_sst_receive_address = 127.0.0.1:$((group + 5))
-wsrep_provider_options    = "$options$(backup_options)"
 END
 }
 

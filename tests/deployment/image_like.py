@@ -37,7 +37,8 @@ class Container:
         subprocess.run([f'{HERE}/stage-dist', place], check=True)
         for directory in 'etc/conf.d', 'volume':
             Path(place, directory).mkdir(parents=True)
-        settings = Path(ROOT, f'packaging/container/{server}.cnf').read_text(encoding='utf-8')
+        settings = subprocess.check_output([f'{ROOT}/dist/bin/carillon', 'recipe', 'settings', server, '--replication'], text=True)
+        settings += Path(ROOT, f'packaging/container/{server}.cnf').read_text(encoding='utf-8')
         self.path = '/usr/sbin:/usr/bin'
         if server == 'mysql':
             mysql.install()

@@ -39,6 +39,9 @@ variable() {
     printf -v "$name" %s "$value"
 }
 
+# Options for the sidecar's JVM could make this one print among the settings.
+recipe() { env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS CARILLON_JAVA_OPTS=-Xlog:disable "$CARILLON" recipe "$@"; }
+
 random_word() { head -c 24 /dev/urandom | base64 | tr '+/' 'xy'; }
 
 # Unlike sleep, this ends when a signal arrives.

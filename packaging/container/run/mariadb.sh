@@ -5,7 +5,6 @@
 # What `carillon run` does differently for MariaDB. mysql.sh has the same variables and functions.
 
 SERVER=mariadbd
-SECTION=mariadb
 PREFIX=MARIADB
 # The account that needs no password. The socket needs no TLS, and the operator's certificate may be one that the client cannot verify.
 AS_MYSQL=(--no-defaults --socket="$SOCKET" --user=mysql --skip-ssl)
@@ -20,13 +19,6 @@ ASIDE=.first-start
 UNSUPPORTED_VARIABLES=()
 
 print_server_options() { my_print_defaults --mysqld; }
-
-snapshot_tls_options() {
-    printf '[sst]\nencrypt = 3\nssl-mode = VERIFY_CA\n'
-    option_line tcert "$tls/tls.crt"
-    option_line tkey "$tls/tls.key"
-    option_line tca "$tls/ca.crt"
-}
 
 # ---- the first start
 

@@ -5,7 +5,6 @@
 # What `carillon run` does differently for stock MySQL. mariadb.sh has the same variables and functions.
 
 SERVER=mysqld
-SECTION=mysqld
 PREFIX=MYSQL
 CLIENT=(mysql --no-defaults --socket="$SOCKET" --user=mysql)
 ROOT_CLIENT=(mysql --user=root)
@@ -21,9 +20,6 @@ UNSUPPORTED_VARIABLES=(MYSQL_ROOT_PASSWORD_HASH MYSQL_PASSWORD_HASH MYSQL_ONETIM
 PLACEHOLDER=carillon_placeholder
 
 print_server_options() { my_print_defaults mysqld server; }
-
-# With a CA, a joiner requires TLS and verifies its donor. mysqld --initialize loads no clone plugin, hence "loose".
-snapshot_tls_options() { option_line loose_clone_ssl_ca "$tls/ca.crt"; }
 
 # ---- the first start
 

@@ -121,33 +121,15 @@ default_node_name() {
 provider_options() {
     local options=("carillon.expect=$expected" "carillon.min_voters=$((replicas >= 3 ? 2 : 1))" "carillon.dir=$datadir/carillon"
         carillon.log.durability=disk "carillon.http=0.0.0.0:$NODE_HTTP_PORT" "carillon.http.token_file=$(http_token_file)")
-    [ -z "$tls" ] || options+=(socket.ssl=yes "socket.ssl_cert=$tls/tls.crt" "socket.ssl_key=$tls/tls.key" "socket.ssl_ca=$tls/ca.crt")
     [ ${#nodes[@]} -gt 0 ] || options+=(gmcast.listen_addr=tcp://127.0.0.1:4567)
     options+=("$(print_options_of_data)" "$(print_backup_options)" "$(server_option wsrep_provider_options)" "${CARILLON_OPTIONS:-}")
     local IFS=';'
     echo "${options[*]}"
 }
 
-# option_line NAME VALUE: quoted, so that the value stays text.
-option_line() {
-    local value=${2//\\/\\\\}
-    value=${value//\"/\\\"}
-    printf '%s = "%s"\n' "$1" "${value//$'\n'/ }"
-}
-
-tls_options() {
-    if [ -z "$(server_option ssl_cert)" ]; then
-        option_line ssl_cert "$tls/tls.crt"
-        option_line ssl_key "$tls/tls.key"
-        # With it the server sends the whole chain. Without that, the client of MariaDB 11.4 and later refuses even the socket.
-        option_line ssl_ca "$tls/ca.crt"
-    fi
-    snapshot_tls_options
-}
-
 # Writes the option file, and sets `datadir`, `node_name` and `server_arguments`.
 configure_node() {
-    local address cluster_name options members argument
+    local address cluster_name options members argument certificates=()
     server_arguments=("$@")
     [ "${CARILLON_SERVER:-${PREFIX,,}}" = "${PREFIX,,}" ] ||
         fail "CARILLON_SERVER is $CARILLON_SERVER, but this is the image with ${PREFIX,,}. Name the other image"
@@ -169,15 +151,10 @@ configure_node() {
     # Once the file is written, server_option also gives what it has.
     note_options_of_data "$(server_option wsrep_provider_options);${CARILLON_OPTIONS:-}"
     options=$(provider_options)
-    {
-        echo "[$SECTION]"
-        option_line wsrep_cluster_name "${cluster_name:-carillon}"
-        option_line wsrep_cluster_address "gcomm://$members"
-        option_line wsrep_node_name "$node_name"
-        option_line wsrep_node_address "$address"
-        option_line wsrep_provider_options "$options"
-        [ -z "$tls" ] || tls_options
-    } >"$RUNTIME/my.cnf.new"
+    [ -z "$tls" ] || certificates+=(--shared-certificate="$tls")
+    [ -z "$(server_option ssl_cert)" ] || certificates+=(--has-own-certificate)
+    recipe settings "$PREFIX" --node=cluster="${cluster_name:-carillon}" --node=members="$members" --node=name="$node_name" \
+        --node=address="$address" --options="$options" "${certificates[@]}" >"$RUNTIME/my.cnf.new"
     mv "$RUNTIME/my.cnf.new" "$RUNTIME/my.cnf"
     # The file has merged this argument with the certificates, which the argument alone would switch off.
     server_arguments=()
