@@ -10,6 +10,7 @@ import re
 import shlex
 import shutil
 import signal
+import ssl
 import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -148,13 +149,15 @@ def enter_network(machine):
 def load(*where, port=3307):
     """Two clients on each machine insert rows through its loopback, and one of them reconnects often. Any error fails the test."""
     stop, commits = threading.Event(), []
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
 
     def write(machine, rows_of_a_session):
         enter_network(machine)
         while not stop.is_set():
             with pymysql.connect(host='127.0.0.1', port=port, user='app', password=PASSWORD, autocommit=True, read_timeout=60,
-                                 ssl={'check_hostname': False}) as session:
-                for _ in itertools.takewhile(lambda _: not stop.wait(0.05), range(rows_of_a_session)):
+                                 ssl=tls) as session:
+                for _ in itertools.takewhile(lambda _: not stop.wait(0.2), range(rows_of_a_session)):
                     session.query(f"INSERT INTO shop.t (text) VALUES ('{ROW}')")
                     commits.append(machine.name)
     with ThreadPoolExecutor(2 * len(where)) as threads:

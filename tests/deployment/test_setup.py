@@ -51,6 +51,12 @@ def take_snapshot(site, machine):
         systemctl start --no-block {site.server}""")
 
 
+def member_without_a_certificate_is_refused(machine):
+    shell(machine, 'systemd-run --unit stranger carillon arbitrator --address gcomm://10.0.0.1:4567 --group shop --options base_port=4600')
+    until(lambda: 'does not encrypt its connections' in machine.do('journalctl', '--unit', 'stranger'), 'the stranger hears why', 120, 1)
+    machine.do('systemctl', 'stop', 'stranger')
+
+
 @BOTH
 def test_three_commands_make_a_cluster_that_shows_nothing_to_the_network(site):
     n1, n2, n3 = nodes = [site.add() for _ in range(3)]
@@ -156,11 +162,10 @@ def test_strangers_are_told_the_reason_and_the_ring_notices_nothing(site):
         site.sql(n3, 'CREATE USER ann')
         assert 'accounts of this server: ann' in refusal(n3, 'join', unused)
         assert footprint(n3) == before
-        shell(n3, 'timeout 10 carillon arbitrator --address gcomm://10.0.0.1 --group shop', status=124)
-        assert 'does not encrypt its connections' in n1.do('journalctl')
+        member_without_a_certificate_is_refused(n3)
         with ThreadPoolExecutor(1) as thread, thread.submit(flood, n3, 6000).result():
             carillon(n2, 'rotate')
-            until(lambda: not n1.do('ss', '-Htn', 'state', 'established', 'dst 10.0.0.3'), 'idle callers are dropped', 15, 0.5)
+            until(lambda: not n1.do('ss', '-Htn', 'state', 'established', 'dst 10.0.0.3'), 'idle callers are dropped', 40, 0.5)
         assert 'another cluster' in refusal(n2, 'join', tokens_in(carillon(n3, 'init', 'shop'))[0])
     after = document(n1, 'status')
     assert (after['pid'], after['view']) == (status['pid'], status['view'])
@@ -217,7 +222,7 @@ def test_snapshot_fails_unless_the_joiner_knows_its_donor(site):
     assert not n2.has('/var/lib/mysql/shop')
 
 
-def test_former_node_loses_its_own_writes_only_when_asked_and_then_all_of_them(site):
+def test_former_node_gives_up_its_own_writes_and_moves_to_another_address(site):
     n1, n2 = site.add(), site.add()
     site.create_shop(n1)
     n1.write('/etc/mysql/mariadb.conf.d/zzz.cnf', '[mariadb]\nbinlog_format = MIXED\n')
@@ -232,6 +237,14 @@ def test_former_node_loses_its_own_writes_only_when_asked_and_then_all_of_them(s
     assert 'databases of this server: shop' in refusal(n2, 'join', again)
     carillon(n2, 'join', again, '--replace-data')
     assert site.rows(n2) == 1
+
+    # One setting moves a node to another address.
+    shell(n2, """systemctl stop mariadb; ip address del 10.0.0.2/24 dev eth0; ip address add 10.0.0.22/24 dev eth0
+        sed -i /^wsrep_node_address/s/10.0.0.2:/10.0.0.22:/ /etc/mysql/*/zz-carillon.cnf; systemctl start mariadb""")
+    await_synced(n1, 2)
+    carillon(n1, 'drain', 'n1')
+    assert n1.do('mariadb', '-h10.0.0.1', '-P3307', '-uapp', f'-p{PASSWORD}', '-Ne', 'SELECT @@wsrep_node_name') == 'n2'
+    assert 'missing' not in problems(n1) | problems(n2)
 
 
 def open_cluster(site):
@@ -275,8 +288,7 @@ def test_open_cluster_becomes_secure_without_an_outage(site):
     carillon(n2, 'doctor')
     assert document(n1, 'secure')['steps'] == []
     assert 'gcs.fc_limit = 77' in site.sql(n1, 'SELECT @@wsrep_provider_options')
-    said = shell(n3, 'timeout 10 carillon arbitrator --address gcomm://10.0.0.1:4567 --group shop --options base_port=4600', status=124)
-    assert 'does not encrypt its connections' in said
+    member_without_a_certificate_is_refused(n3)
     with site.capture() as seen, load(n1, port=3306):
         take_snapshot(site, n2)
         await_synced(n2, 2)

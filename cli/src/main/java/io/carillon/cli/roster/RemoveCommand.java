@@ -57,7 +57,8 @@ public final class RemoveCommand implements Callable<Integer> {
             throw new IOException("the cluster is still open, so " + removed + " can come back without keys. Secure or remove "
                 + String.join(", ", awaited) + ", and repeat the command");
         }
-        transcript.result("removed", names, "All members refuse " + removed + " now. Stop the services there; the data is untouched.");
+        transcript.result("removed", names, "All members refuse " + removed + " now. The data there is untouched.\nThere, stop the server,"
+            + " and the units carillon-endpoint or carillon-arbitrator.");
         final JsonNode overview = options.running().status().path("overview");
         transcript.result("failuresSurvived", overview.path("failuresSurvived"), overview.path("sentence").asText());
     }

@@ -10,6 +10,7 @@ import io.carillon.setup.trust.TrustDirectory;
 import io.carillon.sidecar.trust.MemberTrust;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -32,9 +33,19 @@ final class RosterOptions {
     /** The usual directory serves also while the member is stopped. */
     RosterMember member() throws IOException {
         final TrustDirectory directory = new TrustDirectory(!node.isGiven() && Files.exists(TrustDirectory.USUAL) ? TrustDirectory.USUAL
-            : MemberTrust.remembered(running().stateDirectory()).orElseThrow(() -> new IOException("this node was set up without"
-                + " 'carillon init' or 'carillon join', so it has no roster. 'carillon secure' gives an open cluster one")));
+            : ofRunning());
         directory.readMember();
         return directory.member();
+    }
+
+    private Path ofRunning() throws IOException {
+        final Path state;
+        try {
+            state = running().stateDirectory();
+        } catch (final IOException e) {
+            throw new IOException("run this command on a member of a cluster, which 'carillon init' begins. Here: " + e.getMessage(), e);
+        }
+        return MemberTrust.remembered(state).orElseThrow(() -> new IOException("this node was set up without 'carillon init' or 'carillon"
+            + " join', so it has no roster. 'carillon secure' gives an open cluster one"));
     }
 }

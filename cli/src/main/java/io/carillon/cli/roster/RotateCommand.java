@@ -42,7 +42,8 @@ public final class RotateCommand implements Callable<Integer> {
         for (List<String> absent = awaitRotation(member); !absent.isEmpty(); absent = awaitRotation(member)) {
             if (!force) {
                 throw new IOException("the rotation waits for " + String.join(", ", absent) + ", and ends by itself when all members run."
-                    + " Until then the cluster works as before, but makes no tokens. To go on without them, use --force");
+                    + " Until then the cluster works as before, but makes no tokens. --force removes the absent members from the"
+                    + " cluster");
             }
             for (final String name : absent) {
                 removal.remove(name);

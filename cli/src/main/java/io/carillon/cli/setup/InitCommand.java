@@ -17,6 +17,8 @@ import io.carillon.setup.roster.RosterMessages.Role;
 import io.carillon.setup.roster.RosterMessages.RosterEntry;
 import io.carillon.sql.LoginOptions;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,6 +128,10 @@ public final class InitCommand implements Callable<Integer> {
 
     private void configure(final ThisMachine machine, final NodeSetup node, final RosterEntry.Builder self) throws IOException {
         NewMemberOptions.parsed(options());
+        if (NetworkInterface.getByInetAddress(InetAddress.getByName(self.getPlace().getHost())) == null && !setup.skipsDoctor()) {
+            throw new IOException(self.getPlace().getHost() + " is no address of this machine. Name one that 'hostname -I' prints with"
+                + " --address. If NAT leads it here, add --skip-doctor");
+        }
         final Map<String, byte[]> secrets = secrets();
         final Recipe recipe = node.recipe(cluster, self.build(), List.of(), shared -> {
             secrets.keySet().forEach(option -> shared.option(option, secretFile(option)));
@@ -183,6 +189,6 @@ public final class InitCommand implements Callable<Integer> {
         }
         machine.transcript().result("tokens", tokens, tokens.isEmpty() ? "'carillon token' prints the command for a further machine."
             : tokens.stream().map(token -> "\n    carillon join " + token)
-                .collect(Collectors.joining("", "\nRun one of these commands on each further node, within three hours:", "")));
+                .collect(Collectors.joining("", "\nEach of these commands adds one more node, within the next three hours:", "")));
     }
 }

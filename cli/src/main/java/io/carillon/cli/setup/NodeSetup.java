@@ -124,7 +124,6 @@ final class NodeSetup {
         final Recipe recipe = shared.apply(new Recipe(server.product()).replication(Recipe.PACKAGED_PROVIDER, ThisMachine.USER)
             .node(cluster, Stream.concat(others.stream(), Stream.of(own)).distinct().map(Rosters::text).collect(Collectors.joining(",")),
                 self.getName(), Rosters.text(own))
-            .set("wsrep_node_incoming_address", Rosters.text(Rosters.place(own.getHost(), sqlPort())))
             .trust(machine.trust().path(), InstalledServer.hasOwnCertificate(options)));
         if (options.text("bind_address", "").matches("localhost|127\\.[0-9.]+|::1")) {
             recipe.set("bind_address", OwnAddress.isIpv6(own) ? "*" : "0.0.0.0");
@@ -133,7 +132,7 @@ final class NodeSetup {
             recipe.option("gmcast.listen_addr", "tcp://[::]:" + own.getPort());
         }
         // The operator's own values of these settings are right, too.
-        Stream.of("wsrep_slave_threads", "wsrep_sst_auth", "wsrep_node_incoming_address").filter(options::has).forEach(recipe::unset);
+        Stream.of("wsrep_slave_threads", "wsrep_sst_auth").filter(options::has).forEach(recipe::unset);
         Map.of("early_plugin_load", ";", "proxy_protocol_networks", ",").forEach((list, separator) -> {
             if (!options.text(list, "").isEmpty() && recipe.settings().containsKey(list)) {
                 recipe.set(list, options.text(list, "") + separator + recipe.settings().get(list));

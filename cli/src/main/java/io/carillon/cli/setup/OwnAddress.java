@@ -52,7 +52,8 @@ final class OwnAddress {
     static Place checked(final String host, final int port) throws IOException {
         final Place place = Rosters.place(host, port);
         if (!Rosters.isUsable(place) || host.contains(":") && !NetUtil.isValidIpV6Address(host)) {
-            throw new IOException("the address '" + host + "' is no host name or IP address. For another port, use --options base_port=N");
+            throw new IOException("the address '" + host + "' must be a host name or an IP address alone, without a mask or a port. For"
+                + " another port, use --options base_port=N");
         }
         final InetAddress address = new InetSocketAddress(host, port).getAddress();
         if (address == null || address.isLoopbackAddress() || address.isAnyLocalAddress()) {

@@ -79,6 +79,10 @@ record Preflight(ThisMachine machine, InstalledServer server) {
         if (backup.isBucket() && backup.s3File().isEmpty()) {
             throw new IOException("a bucket needs --backup-s3-file, with the store's address and keys. backup.md shows such a file");
         }
+        if (backup.place().matches("/(tmp|var/tmp|home|root|usr|etc)(/.*)?")) {
+            throw new IOException("systemd hides, empties or protects " + backup.place() + ", so it cannot hold a backup. Mount a directory"
+                + " that all nodes share at /var/backups/carillon");
+        }
         final Path directory = Path.of(backup.place());
         if (!backup.isBucket() && !backup.place().isEmpty() && (!Files.isDirectory(directory) || examined.isDenied("-w", directory))) {
             throw new IOException("the cluster's backup goes to " + directory + ", which is no directory that user " + ThisMachine.USER

@@ -103,7 +103,8 @@ final class Startup {
             }
             if (System.nanoTime() - saidNs > SAY_EVERY_NS) {
                 saidNs = System.nanoTime();
-                transcript.say("    " + reason);
+                // Until the limit, such a wait is usual, and the advice in its reason would mislead.
+                transcript.say("    " + (wait.filter(Wait::lacksCluster).isPresent() ? "The service looks for its cluster." : reason));
             }
         }
     }

@@ -72,8 +72,8 @@ record ThisMachine(SetupOptions options, Transcript transcript, TrustDirectory t
     private static Optional<String> agreed(final String option, final Optional<String> typed, final Optional<String> listed)
         throws IOException {
         if (typed.isPresent() && listed.isPresent() && !typed.equals(listed)) {
-            throw new IOException("this machine was set up with " + option + " " + listed.get() + ". Leave the option out, or see \"Start"
-                + " over\" in security.md");
+            throw new IOException("this machine was set up with " + option + " " + listed.get() + ". Leave the option out. To change"
+                + " it, see \"Change an address or a name\" in security.md");
         }
         return listed.or(() -> typed);
     }

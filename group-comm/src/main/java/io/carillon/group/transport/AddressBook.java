@@ -239,12 +239,17 @@ public final class AddressBook {
         for (final AddressEntry entry : entries.values()) {
             if ((entry.wasTried || entry.lost) && isUnlinked(entry, linked)) {
                 absent.add(new AbsentPeer(entry.address.toString(), entry.member == null ? "" : entry.member.toString(),
-                    entry.isConfigured(), entry.wasTried ? LinkHello.printable(entry.lastFailure) : ""));
+                    entry.isConfigured() && (isExpected(entry.address) || entry.name != null && isExpected(entry.name.name)),
+                    entry.wasTried ? LinkHello.printable(entry.lastFailure) : ""));
             }
         }
         names.values().stream().filter(name -> name.wasLookedUp && name.entries.isEmpty())
-            .forEach(name -> absent.add(new AbsentPeer(name.name.toString(), "", true, name.failure)));
+            .forEach(name -> absent.add(new AbsentPeer(name.name.toString(), "", isExpected(name.name), name.failure)));
         return absent;
+    }
+
+    private boolean isExpected(final PeerAddress address) {
+        return !listed.isComplete() || listed.members().stream().map(AddressBook::canonical).anyMatch(canonical(address)::equals);
     }
 
     private static boolean wanted(final AddressEntry entry, final Predicate<MemberId> linked) {

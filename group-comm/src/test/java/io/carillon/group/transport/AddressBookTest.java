@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.group.AbsentPeer;
 import io.carillon.group.MemberId;
 import java.net.InetAddress;
 import java.util.HashSet;
@@ -102,9 +103,11 @@ final class AddressBookTest {
     void theClustersListAddsMembersAndTakesRemovedOnesAway() {
         resolves("10.0.0.1");
         final PeerAddress second = new PeerAddress("10.0.0.2", 4567);
-        book.list(new ListedPeers(Set.of(second), Set.of()), nowNs);
+        book.list(new ListedPeers(Set.of(second), Set.of(), true), nowNs);
         assertEquals(List.of("10.0.0.1", "10.0.0.2"), dueHosts());
-        book.list(new ListedPeers(Set.of(second), Set.of(second, new PeerAddress("db", 4567))), nowNs);
+        due().forEach(entry -> book.onFailed(entry, "refused", nowNs - SECOND));
+        assertEquals(List.of(false, true), book.absent(linked::contains).stream().map(AbsentPeer::isConfigured).toList());
+        book.list(new ListedPeers(Set.of(second), Set.of(second, new PeerAddress("db", 4567)), true), nowNs);
         assertEquals(List.of("10.0.0.2"), dueHosts());
     }
 }

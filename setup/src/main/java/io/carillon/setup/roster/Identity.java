@@ -28,8 +28,8 @@ public record Identity(String id, ByteString authority) {
     /** Why {@link #entryIn} finds nothing. */
     public String whyUnlisted(final Roster roster) {
         if (roster.containsRemoved(id)) {
-            return roster.getRemovedOrThrow(id).getName() + " was removed from the cluster. To bring it back, run 'carillon join' there"
-                + " with a new token";
+            return roster.getRemovedOrThrow(id).getName() + " was removed from the cluster. To bring it back, run 'carillon join' on its"
+                + " machine with a new token";
         }
         if (roster.containsMembers(id)) {
             final String name = roster.getMembersOrThrow(id).getName();

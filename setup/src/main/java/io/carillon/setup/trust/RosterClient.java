@@ -42,7 +42,7 @@ public final class RosterClient implements RosterNetwork {
     static final String PROTOCOL = "TLSv1.3";
     private static final int CONNECT_MS = 3000;
     private static final int GREETING_MS = 5000;
-    private static final long EXCHANGE_S = 15;
+    private static final long EXCHANGE_S = 30;
     /** A sponsor calls the other members, and the applicant's ports, before it answers. */
     private static final long APPLICATION_S = 90;
 

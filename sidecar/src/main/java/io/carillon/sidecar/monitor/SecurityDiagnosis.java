@@ -33,7 +33,7 @@ final class SecurityDiagnosis {
             problems.add(warning(Exposure.CLEAR_SNAPSHOTS, "", Exposure.clearSnapshotsOf(nodes), Exposure.SNAPSHOT_ADVICE, "")));
         reports.forEach((name, report) -> {
             if (!report.trouble().isEmpty()) {
-                problems.add(warning("roster", name, name + " cannot keep its certificates current: " + report.trouble() + ".", "", ""));
+                problems.add(warning("roster", name, "The keys of " + name + " need attention: " + report.trouble() + ".", "", ""));
             }
         });
         return problems;

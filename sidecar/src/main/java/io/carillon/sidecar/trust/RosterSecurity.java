@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> the engine's thread, on which it reads no file.
  */
 public final class RosterSecurity implements ChannelSecurity {
-    private static final Duration CALL_PATIENCE = Duration.ofSeconds(10);
+    /** The first handshake of a command takes a second of processor time, for which an overloaded machine needs ten. */
+    private static final Duration CALL_PATIENCE = Duration.ofSeconds(30);
     private static final int PREFACE = ByteBuffer.wrap(RosterClient.PREFACE.getBytes(StandardCharsets.US_ASCII)).getInt();
 
     private final TrustDirectory directory;
@@ -91,7 +92,7 @@ public final class RosterSecurity implements ChannelSecurity {
     public ListedPeers listedPeers() {
         final Roster roster = directory.cached().getRoster();
         return new ListedPeers(addresses(Rosters.entries(roster, entry -> Rosters.isInRing(entry) && entry.getHasStarted())),
-            addresses(roster.getRemovedMap().values()));
+            addresses(roster.getRemovedMap().values()), roster.getAwaitedCount() == 0);
     }
 
     private static Set<PeerAddress> addresses(final Collection<RosterEntry> entries) {
