@@ -13,6 +13,7 @@ import io.carillon.setup.roster.RosterMessages.Roster;
 import io.carillon.setup.roster.RosterMessages.RosterEntry;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,7 +54,7 @@ public record Gossip(RosterMember member) {
 
     private Roster exchange(final Place place, final Predicate<String> isMeant, final Request.Builder request) throws IOException {
         final MemberRecord own = member.store().read();
-        final AtomicReference<String> calleeId = new AtomicReference<>("");
+        final AtomicReference<String> calleeId = new AtomicReference<>();
         final Reply reply = member.network().call(own, place, (callee, saysRemoved) -> {
             final Roster roster = member.store().roster();
             if (saysRemoved && callee.entryIn(roster).isEmpty()) {
@@ -67,7 +68,7 @@ public record Gossip(RosterMember member) {
             calleeId.set(callee.id());
         }, request.setRoster(own.getRoster()).build());
         member.store().updateRoster(roster -> {
-            if (roster.containsRemoved(calleeId.get())) {
+            if (roster.containsRemoved(Objects.requireNonNull(calleeId.get()))) {
                 throw new IOException("that member was removed");
             }
             return reply.getVerdict() == Reply.Verdict.REMOVED ? Rosters.without(roster, own.getId())
