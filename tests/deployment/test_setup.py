@@ -243,7 +243,8 @@ def test_former_node_gives_up_its_own_writes_and_moves_to_another_address(site):
         sed -i /^wsrep_node_address/s/10.0.0.2:/10.0.0.22:/ /etc/mysql/*/zz-carillon.cnf; systemctl start mariadb""")
     await_synced(n1, 2)
     carillon(n1, 'drain', 'n1')
-    assert n1.do('mariadb', '-h10.0.0.1', '-P3307', '-uapp', f'-p{PASSWORD}', '-Ne', 'SELECT @@wsrep_node_name') == 'n2'
+    until(lambda: n1.do('mariadb', '-h10.0.0.1', '-P3307', '-uapp', f'-p{PASSWORD}', '-Ne', 'SELECT @@wsrep_node_name') == 'n2',
+          'the term of n1 has ended, which lasts for a second after the drain')
     assert 'missing' not in problems(n1) | problems(n2)
 
 
