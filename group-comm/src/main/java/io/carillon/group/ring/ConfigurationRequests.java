@@ -61,8 +61,7 @@ final class ConfigurationRequests {
     void promote() {
         final Configuration latest = machine.tail.configurations().latest();
         if (machine.weight() == 0 || latest.index() > machine.tail.stable()) {
-            ownWish = votingWeight;
-            askedNs = Long.MIN_VALUE;
+            wishForWeight(votingWeight);
         }
     }
 
@@ -71,6 +70,13 @@ final class ConfigurationRequests {
             votingWeight = weight;
         }
         if (machine.weight() > 0) {
+            wishForWeight(weight);
+        }
+    }
+
+    /** The wish to leave is final. A member that replaced it would exit as a voter, and could take the majority along. */
+    private void wishForWeight(final int weight) {
+        if (!leaving) {
             ownWish = weight;
             askedNs = Long.MIN_VALUE;
         }
