@@ -19,9 +19,9 @@ import picocli.CommandLine;
 /** What holds for every command, also for one that is added later. */
 final class CommandTreeTest {
     private static final Pattern SHELL_WORD = Pattern.compile("'[^']*'|\\S+");
-    /** These ask no running node. */
+    /** These ask no running node, or find it by the option files of the machine's own server. */
     private static final Set<String> WITHOUT_NODE =
-        Set.of("carillon", "options", "self-test", "demo", "version", "help", "arbitrator", "run", "backup");
+        Set.of("carillon", "options", "self-test", "demo", "version", "help", "arbitrator", "run", "backup", "init", "join", "secure");
     private static final Set<String> SERVICES_OF_A_NODE = Set.of("sidecar", "endpoint", "address");
     private static final List<CommandHelp> COMMANDS = withSubcommands(new CommandHelp(CommandTree.whole().getCommandSpec())).toList();
 
@@ -65,7 +65,7 @@ final class CommandTreeTest {
                 assertTrue(options.containsAll(Set.of("--dir", "--state")), command.pageName());
                 assertTrue(options.contains("--socket") || SERVICES_OF_A_NODE.contains(name), command.pageName());
             }
-            assertEquals(Set.of("check", "repair", "alter", "doctor", "undo").contains(name),
+            assertEquals(Set.of("check", "repair", "alter", "doctor", "undo", "init", "join", "secure").contains(name),
                 options.containsAll(Set.of("--defaults-file", "--user", "--ask-password", "--ssl-ca", "--ssl-mode")), command.pageName());
         }
     }

@@ -185,7 +185,7 @@ final class RunCommand implements Callable<Integer> {
     @Option(names = "--seed", defaultValue = "1", description = "What clients do and what goes wrong follows from it.")
     private long seed;
 
-    @Option(names = "--set", paramLabel = "NAME=VALUE", description = "Setting of the servers, beside those of the quickstart.")
+    @Option(names = "--set", paramLabel = "NAME=VALUE", description = "Setting of the servers, beside the suite's own.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(names = "--session", paramLabel = "SQL", description = "Statement that each client's session begins with.")

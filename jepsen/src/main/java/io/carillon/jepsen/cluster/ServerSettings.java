@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The configuration file of a node. Where nothing else is asked for, MariaDB's has what {@code ./quickstart} writes: what
- * is tested is what users are told to use.
+ * The configuration file of a node. Where nothing else is asked for, MariaDB replicates with the settings of
+ * {@code carillon init}: what is tested is what users are told to use. Only its snapshots differ, which use rsync.
  */
 final class ServerSettings {
     /** The system user as whom the servers run. */
     static final String USER = ShellCommands.isRoot() ? "mysql" : System.getProperty("user.name");
-    /** What decides about consistency and durability; a test compares it with quickstart's. */
+    /** What decides about consistency and durability; a test compares it with the recipe of the module setup. */
     static final Map<String, String> DEFAULTS = Map.of(
         "binlog_format", "ROW",
         "default_storage_engine", "InnoDB",

@@ -8,13 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.jepsen.environment.Place;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.carillon.setup.recipe.Product;
+import io.carillon.setup.recipe.Recipe;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class ServerSettingsTest {
@@ -22,12 +21,15 @@ class ServerSettingsTest {
 
     /** What the suite finds to be safe is what users are told to use. */
     @Test
-    void theyAreThoseOfTheQuickstart() throws IOException {
-        final Map<String, String> quickstart = new TreeMap<>();
-        Pattern.compile("(?m)^([a-z_]+) += (\\S+)$").matcher(Files.readString(Path.of("../quickstart"))).results()
-            .forEach(setting -> quickstart.put(setting.group(1), setting.group(2)));
-        assertTrue(quickstart.size() > 15, quickstart::toString);
-        ServerSettings.DEFAULTS.forEach((name, value) -> assertEquals(quickstart.get(name), value, name));
+    void theyAreThoseOfTheRecipe() {
+        final Map<String, String> serverDefaults = Map.of("default_storage_engine", "InnoDB", "innodb_flush_log_at_trx_commit", "1",
+            "innodb_buffer_pool_size", "128M");
+        final Map<String, String> advised = new TreeMap<>(serverDefaults);
+        advised.putAll(new Recipe(Product.MARIADB).replication(Recipe.PACKAGED_PROVIDER, "mysql").settings());
+        advised.keySet().removeAll(List.of("wsrep_provider", "wsrep_sst_method", "wsrep_sst_auth", "proxy_protocol_networks"));
+        final Map<String, String> tested = new TreeMap<>(ServerSettings.DEFAULTS);
+        tested.keySet().removeAll(List.of("wsrep_sst_method", "skip_name_resolve"));
+        assertEquals(advised, tested);
     }
 
     @Test
