@@ -144,6 +144,9 @@ public final class WriteSetLog implements DurableRingLog, AutoCloseable {
         Check.that(seqno == segment.lastSeqno + (kind.counts() ? 1 : 0), "appended with a wrong seqno: seqno, end",
             seqno, segment.lastSeqno);
         Check.that(epoch >= segment.lastEpoch, "appended an older epoch: epoch, end", epoch, segment.lastEpoch);
+        if (epoch != segment.lastEpoch) {
+            cipher = null; // a machine that is resumed twice from an image of its memory would count on from the same nonce
+        }
         final LogKey key = files.keys().current();
         final int stored = key == null ? length : length + PayloadCipher.OVERHEAD;
         Check.that(stored <= EntryLayout.PAYLOAD_MAX, "appended too much: length, limit", stored, EntryLayout.PAYLOAD_MAX);

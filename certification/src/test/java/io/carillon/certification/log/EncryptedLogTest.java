@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,6 +24,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +69,22 @@ final class EncryptedLogTest extends LogFixture {
         writeRow(keys(FIRST));
         writeRow(new LogKeys(List.of(FIRST), false));
         assertTrue(stored().contains("private"), "the search finds a row that is in clear");
+    }
+
+    @Test
+    void eachEpochDrawsItsNoncesAnew() throws IOException {
+        try (WriteSetLog log = open(keys(FIRST))) {
+            for (final int epoch : List.of(1, 1, 2)) {
+                model.append(log, EntryKind.WRITE_SET, epoch, ROW);
+            }
+        }
+        final String segment = Files.readString(Storage.FILES.list(path.resolve("log"), ".seg").getFirst(), ISO_8859_1);
+        final int entryLength = EntryLayout.entryLength(ROW.length + PayloadCipher.OVERHEAD);
+        // The counter is in a nonce's first eight bytes.
+        final List<String> drawn = IntStream.range(0, 3).map(nth -> Segment.HEADER_LENGTH + nth * entryLength)
+            .mapToObj(at -> segment.substring(at + EntryLayout.HEADER_LENGTH + Long.BYTES, at + EntryLayout.CIPHERTEXT_OFFSET)).toList();
+        assertEquals(drawn.get(0), drawn.get(1));
+        assertNotEquals(drawn.get(1), drawn.get(2));
     }
 
     @Test
