@@ -37,6 +37,9 @@ final class DeviceAddress {
     private final int index;
     private final byte[] mac;
 
+    private record Result(boolean hasFailed, String said) {
+    }
+
     private DeviceAddress(final InetAddress address, final NetworkInterface device, final byte[] mac) {
         this.address = address;
         text = NetUtil.toAddressString(address);
@@ -86,26 +89,28 @@ final class DeviceAddress {
         if (address instanceof Inet6Address) {
             command.add("nodad"); // the check for duplicates takes a second, and a former holder that hangs would fail it
         }
-        final String failure = run(command);
-        if (failure != null) {
-            throw new IOException(text + " cannot be added to " + device + ": " + failure);
+        final Result result = run(command);
+        if (result.hasFailed) {
+            throw new IOException(text + " cannot be added to " + device + ": " + result.said);
         }
     }
 
     /** It is no failure if the kernel has removed the address already. */
     void remove() throws IOException {
-        final String failure = run(List.of("ip", "address", "delete", withPrefix(), "dev", device));
-        if (failure != null && NetworkInterface.getByInetAddress(address) != null) {
-            throw new IOException(text + " cannot be removed from " + device + ": " + failure);
+        final Result result = run(List.of("ip", "address", "delete", withPrefix(), "dev", device));
+        if (result.hasFailed && NetworkInterface.getByInetAddress(address) != null) {
+            throw new IOException(text + " cannot be removed from " + device + ": " + result.said);
         }
     }
 
     /** Resets the clients' connections, so that clients do not wait for answers, and the server rolls their transactions back. */
     void disconnectClients() throws IOException {
-        final String failure = run(List.of("ss", "--kill", "--tcp", "--numeric", "--no-header", "src",
-            address instanceof Inet4Address ? text : "[" + text + "]"));
-        if (failure != null) {
-            LOG.info("Connections to {} stay open until they time out: {}", text, failure);
+        final String source = address instanceof Inet4Address ? text : "[" + text + "]";
+        final Result reset = run(List.of("ss", "--kill", "--tcp", "--numeric", "--no-header", "src", source));
+        // Where the kernel cannot close sockets, ss succeeds without a word.
+        if (!run(List.of("ss", "--tcp", "--numeric", "--no-header", "state", "established", "src", source)).said.isEmpty()) {
+            LOG.info("Connections to {} stay open until they time out: {}", text,
+                reset.hasFailed ? reset.said : "'ss --kill' has not closed them, which needs a kernel with CONFIG_INET_DIAG_DESTROY");
         }
     }
 
@@ -114,12 +119,11 @@ final class DeviceAddress {
         announcer.announce(index, mac, address);
     }
 
-    /** What the command said if it failed; else null. */
-    private static @Nullable String run(final List<String> command) throws IOException {
+    private static Result run(final List<String> command) throws IOException {
         final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (InputStream output = process.getInputStream()) {
             final String said = new String(output.readAllBytes(), StandardCharsets.UTF_8).strip();
-            return process.waitFor() == 0 ? null : said;
+            return new Result(process.waitFor() != 0, said);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException(command.getFirst() + " was interrupted");
