@@ -3,6 +3,7 @@
 #
 # make: build/libcarillon.so and build/libcarillon_mysql.so.  make test: unit tests under ASan and UBSan, the threads under TSan.
 # make asan, make tsan: the library so built.  make CC=aarch64-linux-gnu-gcc OUT=build/arm64: both libraries for another processor.
+# make GLIBC_ROOT=DIR: both libraries for the older glibc that is unpacked in that directory.
 CC ?= gcc
 OUT := build
 FOLDERS := base sql write_set mariadb guard session order reader wsrep
@@ -19,6 +20,11 @@ WARN := -Wall -Wextra -Werror -Wshadow -Wstrict-prototypes -Wno-clobbered
 # char is signed on amd64 and unsigned on arm64. Nodes of both kinds are in one group, and must read statements and names alike.
 CFLAGS_ALL := -std=c11 -D_GNU_SOURCE -fsigned-char -fPIC -fvisibility=hidden -pthread -I. $(WARN) $(CFLAGS)
 LDFLAGS_ALL := -shared -pthread -Wl,-z,nodelete -Wl,-z,now -Wl,-z,relro -Wl,-z,noexecstack -Wl,--no-undefined $(LDFLAGS)
+ifdef GLIBC_ROOT
+# Only xxHash's header comes from this machine.
+CFLAGS_ALL += --sysroot=$(GLIBC_ROOT) -idirafter /usr/include
+LDFLAGS_ALL += --sysroot=$(GLIBC_ROOT) -B$(GLIBC_ROOT)/usr/lib64
+endif
 # A sanitizer's report needs only line numbers. xxHash forces much inlining, which takes seconds to instrument.
 SANITIZED := -O1 -g1 -fno-omit-frame-pointer -DXXH_NO_INLINE_HINTS=1
 ASAN := $(SANITIZED) -fsanitize=address,undefined -fno-sanitize-recover=undefined
@@ -31,13 +37,13 @@ asan: build/asan/libcarillon.so
 tsan: build/tsan/libcarillon.so
 
 $(OUT)/libcarillon.so: $(SOURCES:%.c=$(OUT)/release/%.o)
-	$(CC) $(LDFLAGS_ALL) -o $@ $^
+	$(CC) $(LDFLAGS_ALL) -o $@ $^ -ldl
 $(OUT)/release/%.o: %.c Makefile
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS_ALL) -O2 -g -MMD -MP -c -o $@ $<
 
 $(OUT)/libcarillon_mysql.so: $(MYSQL_SOURCES:%.c=$(OUT)/release/%.o)
-	$(CC) $(LDFLAGS_ALL) -o $@ $^
+	$(CC) $(LDFLAGS_ALL) -o $@ $^ -ldl
 
 build/asan/libcarillon.so: $(SOURCES:%.c=build/asan/%.o)
 	$(CC) -shared -pthread $(ASAN) -Wl,-z,nodelete -o $@ $^

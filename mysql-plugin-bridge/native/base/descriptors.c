@@ -8,6 +8,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+// The number of this system call on amd64 and arm64. glibc 2.28 has neither the function nor the number.
+enum { CLOSE_RANGE = 436 };
+
 struct entry { // as getdents64 gives it
     uint64_t inode;
     int64_t next;
@@ -46,7 +49,7 @@ void descriptors_close_listed(int first) {
 
 // Kernels before 5.9 do not know close_range, nor do the system call filters of older container runtimes.
 void descriptors_close_from(int first) {
-    if (close_range((unsigned)first, ~0U, 0) != 0) {
+    if (syscall(CLOSE_RANGE, (unsigned)first, ~0U, 0) != 0) {
         descriptors_close_listed(first);
     }
 }

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <unistd.h>
 
 void child_detach(pid_t parent, sighandler_t on_term) {
     sigset_t none;
