@@ -17,6 +17,7 @@ from rig.plain_server import PlainServer
 
 SUCCESS, ERR_GENERIC, ERR_ARGS, ERR_INSTALLED, ERR_CONFIGURED, NOT_RUNNING, PROMOTED, FAILED_PROMOTED = 0, 1, 2, 5, 6, 7, 8, 9
 PATIENCE_S = 120
+AGENT = [*os.environ.get('AGENT_PYTHON', '').split(), f'{ROOT}/packaging/pacemaker/server']
 OPTIONS = '''[mariadb]
 datadir = {place}/data
 tmpdir = {place}/tmp
@@ -51,7 +52,7 @@ class Agent:
     def __call__(self, action, **parameters):
         environment = {f'OCF_RESKEY_{name}': value for name, value in {**self.parameters, **parameters}.items()}
         environment['LD_LIBRARY_PATH'] = os.environ.get('LD_LIBRARY_PATH', '')  # for a server in the user's cache
-        done = subprocess.run(['/usr/bin/prlimit', '--nofile=1024:', f'{ROOT}/packaging/pacemaker/server', action],  # Pacemaker's limit
+        done = subprocess.run(['/usr/bin/prlimit', '--nofile=1024:', *AGENT, action],  # Pacemaker's limit
                               capture_output=True, text=True, check=False,
                               env={**environment, 'PATH': str(self.place), 'HA_RSCTMP': str(self.place), 'OCF_RESOURCE_INSTANCE': 'db:0'})
         assert re.fullmatch('(ocf-exit-reason:.*\n)?', done.stderr)
@@ -117,7 +118,8 @@ def test_server_is_promoted_as_the_writer_and_fails_its_stop_when_it_hangs(agent
     until(lambda: agent('monitor') == SUCCESS and agent.score() == '100000', "the node has the writer's score", PATIENCE_S, 0.3)
 
     (agent.place / 'carillon-db.json').unlink()  # as if somebody else had started the server
-    assert agent('promote') == SUCCESS
+    agent.configure(f'pid-file = {place}/node/pid')
+    assert agent('promote', pid_file=f'{place}/other') == SUCCESS
     assert agent('monitor') == PROMOTED
     assert agent.pid() == pid
 
