@@ -18,7 +18,6 @@ import picocli.CommandLine.Option;
 /** Where a command connects and as whom, from the command line and the option file. Wrong input is an IllegalArgumentException. */
 public final class LoginOptions {
     private static final String USUAL_PORT = "3306";
-    public static final String USUAL_SOCKET = "/run/mysqld/mysqld.sock";
 
     @Option(names = "--defaults-file", paramLabel = "FILE",
         description = "An option file whose section [client] has user, password, host, port, socket or the options for TLS; "

@@ -7,8 +7,8 @@ import io.carillon.backup.base.DataSettings;
 import io.carillon.backup.base.ServerPrograms;
 import io.carillon.service.process.ServerOptions;
 import io.carillon.service.process.UnixSockets;
-import io.carillon.sql.LoginOptions;
 import io.carillon.wsrep.Gtid;
+import io.carillon.wsrep.text.Platform;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -47,7 +47,7 @@ record ServerLaunch(ServerPrograms programs, MachineSettings machine, List<Strin
     /** A standby in the data directory of my.cnf is this machine's server, and listens where that would. */
     Path socket(final Path data, final Path runtime) throws IOException {
         final ServerOptions typed = ServerOptions.parse(String.join("\n", operatorsOptions));
-        final Path usual = Path.of(typed.text("socket", machine.options().text("socket", LoginOptions.USUAL_SOCKET))).toAbsolutePath();
+        final Path usual = Path.of(typed.text("socket", machine.options().text("socket", Platform.OF_MACHINE.socket()))).toAbsolutePath();
         return isStandby && (typed.has("socket") || machine.isOwn(data)) && Files.isDirectory(usual.resolveSibling("."))
             && !UnixSockets.isListening(usual) ? usual : runtime.resolve("server.sock");
     }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * What starts and stops a node's database server, and so which commands an operator is told to type. In all methods {@code node} is the
- * node's name, quoted for a shell, and {@code unit} is {@code mariadb} or {@code mysql}.
+ * node's name, quoted for a shell, and {@code server} is {@code mariadb} or {@code mysql}.
  *
  * @param resource the name of Pacemaker's resource; empty for the other kinds.
  */
@@ -54,9 +54,9 @@ public record Supervisor(Kind kind, String resource) {
     }
 
     /** The command for a server that does not run. Kubernetes starts pods by itself, and their events say what prevents that. */
-    public String start(final String node, final String unit) {
+    public String start(final String node, final String server) {
         return switch (kind) {
-            case SYSTEMD -> "systemctl start " + unit;
+            case SYSTEMD -> "systemctl start " + Platform.OF_MACHINE.unit(server);
             case PACEMAKER -> "pcs node unstandby && pcs resource cleanup " + resource;
             case DOCKER -> "docker compose start " + node;
             case KUBERNETES -> "kubectl describe pod " + node;
@@ -64,9 +64,9 @@ public record Supervisor(Kind kind, String resource) {
     }
 
     /** Pacemaker may know a node by another name, so its commands name none and act on the machine where they are typed. */
-    public String restart(final String node, final String unit) {
+    public String restart(final String node, final String server) {
         return switch (kind) {
-            case SYSTEMD -> "systemctl restart " + unit;
+            case SYSTEMD -> "systemctl restart " + Platform.OF_MACHINE.unit(server);
             case PACEMAKER -> "pcs node standby --wait && pcs node unstandby";
             case DOCKER -> "docker compose restart " + node;
             case KUBERNETES -> "kubectl delete pod " + node;
@@ -74,10 +74,10 @@ public record Supervisor(Kind kind, String resource) {
     }
 
     /** The command that shows the server's error log. */
-    public String log(final String node, final String unit) {
+    public String log(final String node, final String server) {
         return switch (kind) {
-            case SYSTEMD -> "journalctl -e -u " + unit;
-            case PACEMAKER -> "journalctl -e -t " + unit + "d";
+            case SYSTEMD -> "journalctl -e -u " + Platform.OF_MACHINE.unit(server);
+            case PACEMAKER -> "journalctl -e -t " + server + "d";
             case DOCKER -> "docker compose logs " + node;
             case KUBERNETES -> "kubectl logs " + node;
         };

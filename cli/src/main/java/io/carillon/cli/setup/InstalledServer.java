@@ -16,6 +16,7 @@ import io.carillon.setup.recipe.Recipe;
 import io.carillon.setup.trust.TrustDirectory;
 import io.carillon.sql.LoginOptions;
 import io.carillon.sql.ServerAddress;
+import io.carillon.wsrep.text.Platform;
 import io.carillon.wsrep.tls.PemFile;
 import io.carillon.wsrep.tls.TlsException;
 import java.io.IOException;
@@ -32,8 +33,8 @@ record InstalledServer(ServerProgram program, Unit unit, Path optionDirectory) {
 
     static InstalledServer find() throws IOException {
         final ServerProgram program = ServerProgram.at(Programs.find("mariadbd").or(() -> Programs.find("mysqld")).orElseThrow(
-            () -> new IOException("this machine has no database server. Install one first: apt-get install mariadb-server"
-                + " mariadb-backup")));
+            () -> new IOException("this machine has no database server. Install one first: "
+                + Platform.OF_MACHINE.install("mariadb-server mariadb-backup"))));
         final List<String> directories = List.of(program.isMySql() ? "/etc/mysql/mysql.conf.d" : "/etc/mysql/mariadb.conf.d",
             "/etc/my.cnf.d", "/etc/mysql/conf.d");
         final Path directory = directories.stream().map(Path::of).filter(Files::isDirectory).findFirst().orElseThrow(

@@ -144,7 +144,7 @@ final class NodeSetup {
     /** Stops the server, and writes its settings. Clients can change the data until then, so {@code whileStopped} has the last word. */
     void configure(final Recipe recipe, final Transcript.Action whileStopped) throws IOException {
         final Path socket = before.dataDirectory().resolve(before.socket());
-        if (!EndpointSettings.of(null, Map.of()).server().equals(Path.of(socket.toString().replaceFirst("^/var/run/", "/run/")))) {
+        if (!EndpointSettings.of(null, Map.of()).server().equals(socket)) {
             machine.configure(EndpointSettings.USUAL_FILE, Map.of("server", socket.toString()));
         }
         final String state = NewMemberOptions.parsed(recipe.settings().getOrDefault(Recipe.PROVIDER_OPTIONS, "")).get("carillon.dir");

@@ -5,6 +5,7 @@ package io.carillon.cli.sql;
 
 import io.carillon.cli.node.NodeAddress;
 import io.carillon.service.process.Quickstart;
+import io.carillon.service.process.ServerOptions;
 import io.carillon.service.process.StateDirectories;
 import io.carillon.sidecar.tunnel.Tunnels;
 import io.carillon.sql.ChosenServers;
@@ -90,7 +91,7 @@ final class ClusterOptions {
     /** A script that checks this machine's own server must not get the verdict on a cluster that somebody is trying out beside it. */
     private boolean isUnaskedTrial(final Path socket) {
         return !node.isGiven() && System.getenv("QUICKSTART_DIR") == null && Quickstart.runs(socket.resolveSibling(""))
-            && Files.exists(Path.of(LoginOptions.USUAL_SOCKET));
+            && Files.exists(ServerOptions.usualSocket());
     }
 
     private ChosenServers choose(final List<ServerAddress> addresses) throws StepFailure {
@@ -103,7 +104,7 @@ final class ClusterOptions {
     }
 
     private ChosenServers onThisMachine() throws IOException {
-        final Path usual = Path.of(LoginOptions.USUAL_SOCKET);
+        final Path usual = ServerOptions.usualSocket();
         try {
             final Path socket = node.socket(StateDirectories.PACKAGED);
             return isUnaskedTrial(socket) ? new ChosenServers(List.of(ServerAddress.ofSocket(usual))) : new NodeServer(socket).servers();

@@ -11,7 +11,6 @@ import io.carillon.service.process.ServerCommandLine;
 import io.carillon.sidecar.admin.AdminClient;
 import io.carillon.sidecar.admin.AdminSocket;
 import io.carillon.sql.ChosenServers;
-import io.carillon.sql.LoginOptions;
 import io.carillon.sql.ServerAddress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,7 +46,7 @@ final class NodeServer {
                 .map(ServerAddress::ofSocket).toList());
         }
         final JsonNode status = status();
-        final Path socket = commandLine(status).socket(LoginOptions.USUAL_SOCKET);
+        final Path socket = commandLine(status).socket();
         final String identity = status.path("metrics").path("gcomm_uuid").asText();
         if (identity.isEmpty()) {
             throw new IOException("the node at " + adminSocket + " is no member of a cluster now");

@@ -5,6 +5,7 @@ package io.carillon.doctor.checks;
 
 import io.carillon.doctor.setup.ExaminedMachine;
 import io.carillon.sidecar.monitor.Level;
+import io.carillon.wsrep.text.Platform;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -78,12 +79,12 @@ public final class Advice {
         add(level, text, "Remove that line from " + remedies.optionFile() + ". This finds it:", remedies.findSetting(option));
     }
 
-    /** An error that the latest version of {@code debianPackage} corrects. */
-    void install(final String text, final String remedy, final String debianPackage) {
+    /** An error that the latest version of {@code packageName} corrects. */
+    void install(final String text, final String remedy, final String packageName) {
         if (remedies.supervisor().isContainer()) {
-            error(text, "Use an image that has the latest " + debianPackage + ".", "");
+            error(text, "Use an image that has the latest " + packageName + ".", "");
         } else {
-            error(text, remedy, "apt-get install " + debianPackage);
+            error(text, remedy, Platform.OF_MACHINE.install(packageName));
         }
     }
 

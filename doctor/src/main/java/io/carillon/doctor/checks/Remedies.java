@@ -4,6 +4,7 @@
 package io.carillon.doctor.checks;
 
 import io.carillon.service.process.ShellWord;
+import io.carillon.wsrep.text.Platform;
 import io.carillon.wsrep.text.Supervisor;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,6 @@ public record Remedies(Supervisor supervisor, @Nullable Path serverFile) {
     /** The command that shows where {@code option} is set. */
     String findSetting(final String option) {
         return "grep -rniH " + ShellWord.of(option.replace('_', '.')) + " "
-            + (serverFile == null ? "/etc/mysql" : ShellWord.of(serverFile.toString()));
+            + (serverFile == null ? Platform.OF_MACHINE.optionFiles() : ShellWord.of(serverFile.toString()));
     }
 }

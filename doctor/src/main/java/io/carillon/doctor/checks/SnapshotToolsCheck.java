@@ -6,6 +6,7 @@ package io.carillon.doctor.checks;
 import io.carillon.doctor.program.Programs;
 import io.carillon.doctor.setup.ExaminedMachine;
 import io.carillon.sidecar.monitor.Level;
+import io.carillon.wsrep.text.Platform;
 import java.nio.file.Files;
 import java.util.stream.Stream;
 
@@ -44,16 +45,16 @@ final class SnapshotToolsCheck implements Examination {
             || machine.program().filter(program -> Files.isExecutable(program.path().resolveSibling(name))).isPresent();
     }
 
-    /** MariaDB 12.3 has moved the scripts out of the server's package. */
+    /** MariaDB 12.3 has moved the scripts out of the server's package. RHEL has that further package for all versions. */
     private static String packageOfScripts(final ExaminedMachine machine) {
         final boolean isOlder = machine.program().filter(program -> program.version().matches("(10|11|12\\.[012])\\..*")).isPresent();
-        return isOlder ? "mariadb-server" : "mariadb-server-galera";
+        return isOlder && Platform.OF_MACHINE == Platform.DEBIAN ? "mariadb-server" : "mariadb-server-galera";
     }
 
-    private static void need(final String method, final String debianPackage, final Advice advice, final String... anyOf) {
+    private static void need(final String method, final String packageName, final Advice advice, final String... anyOf) {
         if (Stream.of(anyOf).allMatch(name -> Programs.find(name).isEmpty())) {
             advice.install("The snapshot method " + method + " needs " + anyOf[0] + ", which is not installed. This node could neither"
-                + " join nor help another node to join.", "Install it:", debianPackage);
+                + " join nor help another node to join.", "Install it:", packageName);
         }
     }
 }

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 /** Runs other programs of this machine. */
 public final class Programs {
     private static final long PATIENCE_S = 30;
-    /** A user's PATH often lacks the servers' own directory. */
-    private static final String SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
+    /** A user's PATH often lacks the servers' own directory, which is the last one on RHEL. */
+    private static final String SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin:/usr/libexec";
 
     record Result(int status, String output, String errors) {
     }

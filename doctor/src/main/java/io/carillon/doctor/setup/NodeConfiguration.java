@@ -9,9 +9,9 @@ import io.carillon.service.process.ServerOptions;
 import io.carillon.service.process.StateDirectories;
 import io.carillon.sidecar.admin.AdminSocket;
 import io.carillon.sidecar.process.SidecarConfig;
-import io.carillon.sql.LoginOptions;
 import io.carillon.wsrep.options.OptionException;
 import io.carillon.wsrep.options.ProviderOptions;
+import io.carillon.wsrep.text.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,7 +105,7 @@ public record NodeConfiguration(ServerOptions server, ProviderOptions options, M
     }
 
     public String socket() {
-        return server.text("socket", LoginOptions.USUAL_SOCKET);
+        return server.text("socket", Platform.OF_MACHINE.socket());
     }
 
     /** As whom the server runs. */

@@ -13,7 +13,7 @@ public enum EndpointOption {
     LISTEN_READS("ADDRESS", ":3308", "address for clients that only read, on this machine's server; `off`: none"),
     LISTEN_SOCKET("PATH", "", "Unix socket for clients on this machine, who count as `127.0.0.1`"),
     WRITERS("WHICH", "one", "`one`: all clients use one server, which the group chooses; `all`: clients use this machine's server"),
-    SERVER("PATH", "/run/mysqld/mysqld.sock", "Unix socket of this machine's server"),
+    SERVER("PATH", "", "Unix socket of this machine's server; without it the one that the server's option files name"),
     STATE("DIR", "", "state directory of the node's sidecar; without it that of the only node on this machine"),
     SEEDS("LIST", "", "run without a server, and find the cluster at the endpoints of these hosts; a name stands for all its addresses"),
     SERVER_USER("NAME", "mysql", "with `seeds`: the system user as whom the nodes' endpoints run"),

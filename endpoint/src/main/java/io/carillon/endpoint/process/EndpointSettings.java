@@ -7,6 +7,7 @@ import io.carillon.endpoint.admin.ControlClient;
 import io.carillon.endpoint.link.AddressRanges;
 import io.carillon.service.http.HttpSecrets;
 import io.carillon.service.process.ListenAddress;
+import io.carillon.service.process.ServerOptions;
 import io.carillon.service.process.StateDirectories;
 import io.carillon.setup.trust.TrustDirectory;
 import io.netty.util.NetUtil;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +87,8 @@ public record EndpointSettings(@Nullable ListenAddress listen, @Nullable ListenA
         final List<ListenAddress> seeds = seeds(values);
         final Path state = seeds.isEmpty() || values.has(EndpointOption.STATE) ? values.path(EndpointOption.STATE) : RUNTIME_DIRECTORY;
         return new EndpointSettings(listen, listenReads, socket, isOneWriter(values),
-            values.read(EndpointOption.SERVER, Path::of), state, seeds.isEmpty() ? values.address(EndpointOption.PEERS) : null,
+            Objects.requireNonNullElseGet(values.path(EndpointOption.SERVER), ServerOptions::usualSocket),
+            state, seeds.isEmpty() ? values.address(EndpointOption.PEERS) : null,
             advertise(values), peerTls(values), values.yes(EndpointOption.SSL), clientTls(values),
             networks(values),
             values.number(EndpointOption.CONNECTIONS_MAX, 1, CLIENTS_MAX), values.ms(EndpointOption.HOLD),

@@ -49,7 +49,7 @@ final class EndpointSettingsTest {
         assertEquals(new ListenAddress("", 3307), settings.listen());
         assertEquals(new ListenAddress("", 3308), settings.listenReads());
         assertEquals(new ListenAddress("", 4569), settings.peers());
-        assertEquals(Path.of("/run/mysqld/mysqld.sock"), settings.server());
+        assertEquals(ServerOptions.usualSocket(), settings.server());
         assertTrue(settings.oneWriter() && settings.replays());
         assertEquals(10_000, settings.holdMs());
         assertEquals(0, settings.drainTimeoutMs());

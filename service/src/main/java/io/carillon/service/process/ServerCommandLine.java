@@ -23,14 +23,13 @@ public record ServerCommandLine(List<String> arguments) {
         return Optional.of(options().text("defaults_file", "")).filter(name -> !name.isEmpty()).map(Path::of);
     }
 
-    /** The socket that the arguments name, or else the server's option files as they are now; {@code otherwise} if neither does. */
-    public Path socket(final String otherwise) throws IOException {
+    /** The socket that the arguments name, or else the server's option files as they are now. */
+    public Path socket() throws IOException {
         final ServerOptions given = options();
         if (given.text("socket", "").startsWith("/")) {
             return Path.of(given.text("socket", ""));
         }
-        final ServerOptions all = allOptions();
-        return Path.of(all.text("datadir", "/var/lib/mysql")).resolve(all.text("socket", otherwise));
+        return allOptions().socket();
     }
 
     /** The server's option files as they are now, and its arguments over them. */

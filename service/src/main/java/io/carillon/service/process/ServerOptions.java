@@ -4,6 +4,7 @@
 package io.carillon.service.process;
 
 import io.carillon.wsrep.text.ConfigurationFile;
+import io.carillon.wsrep.text.Platform;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -53,6 +54,20 @@ public record ServerOptions(Map<String, List<String>> values) {
 
     static ServerOptions readSectionAsTold(final List<String> choices, final String section) throws IOException {
         return parse(output(Stream.of(List.of(PROGRAM), choices, List.of(section)).flatMap(List::stream).toList(), true));
+    }
+
+    /** The socket of a server that reads the usual files. A machine without a server's tools gets that of its platform. */
+    public static Path usualSocket() {
+        try {
+            return read(null).socket();
+        } catch (final IOException noServer) {
+            return NONE.socket();
+        }
+    }
+
+    /** The socket of a server with these options. */
+    public Path socket() {
+        return Path.of(text("datadir", "/var/lib/mysql")).resolve(text("socket", Platform.OF_MACHINE.socket()));
     }
 
     /** What a server takes that reads {@code later} after these options. */
