@@ -7,9 +7,16 @@
 CARILLON=${BASH_SOURCE[0]%/*}/../../bin/carillon
 # Beside /tmp and the volume, the only directory that is written. Nothing in it has to outlive the container.
 RUNTIME=/run/mysqld
+# The server's socket, or a link to it.
 SOCKET=$RUNTIME/mysqld.sock
+SCRIPTS=/docker-entrypoint-initdb.d
+# These files tell the probes where to ask, and why nobody answers there.
 MAKES_FIRST_DATA=$RUNTIME/makes-first-data
 LOGIN_ERROR=$RUNTIME/login-error
+WHY_NO_SIDECAR=$RUNTIME/why-no-sidecar
+WHY_NO_ENDPOINT=$RUNTIME/why-no-endpoint
+NODE_HTTP=$RUNTIME/node-http
+ENDPOINT_HTTP=$RUNTIME/endpoint-http
 NODE_HTTP_PORT=9200
 ENDPOINT_HTTP_PORT=9308
 
@@ -41,8 +48,6 @@ variable() {
 
 # Options for the sidecar's JVM could make this one print among the settings.
 recipe() { env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS CARILLON_JAVA_OPTS=-Xlog:disable "$CARILLON" recipe "$@"; }
-
-random_word() { head -c 24 /dev/urandom | base64 | tr '+/' 'xy'; }
 
 # Unlike sleep, this ends when a signal arrives.
 pause() {

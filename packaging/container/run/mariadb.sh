@@ -7,9 +7,8 @@
 SERVER=mariadbd
 PREFIX=MARIADB
 # The account that needs no password. The socket needs no TLS, and the operator's certificate may be one that the client cannot verify.
-AS_MYSQL=(--no-defaults --socket="$SOCKET" --user=mysql --skip-ssl)
+AS_MYSQL=(--no-defaults --protocol=socket --host=localhost --socket="$SOCKET" --user=mysql --skip-ssl)
 CLIENT=(mariadb "${AS_MYSQL[@]}" --skip-print-query-on-error)
-ROOT_CLIENT=(mariadb --user=root)
 RELOAD_TLS='FLUSH LOCAL SSL;'
 WITHOUT_REPLICATION=(--wsrep-on=OFF --wsrep-provider=none --enforce-storage-engine=) # the system tables are not InnoDB's
 ROOT_PASSWORD_VARIABLES='MARIADB_ROOT_PASSWORD, MARIADB_ROOT_PASSWORD_HASH, MARIADB_RANDOM_ROOT_PASSWORD and'
@@ -17,8 +16,11 @@ ROOT_PASSWORD_VARIABLES+=' MARIADB_ALLOW_EMPTY_ROOT_PASSWORD'
 PASSWORD_VARIABLES='MARIADB_PASSWORD or MARIADB_PASSWORD_HASH'
 ASIDE=.first-start
 UNSUPPORTED_VARIABLES=()
+UPGRADE_VARIABLES=(MARIADB_AUTO_UPGRADE MARIADB_DISABLE_UPGRADE_BACKUP)
+OTHER_ENGINES_REMEDY='Give them ENGINE=InnoDB, or name them in carillon.local_tables within CARILLON_OPTIONS, as guard.md explains'
+LIBRARY_OPTION=wsrep_provider
 
-print_server_options() { my_print_defaults --mysqld; }
+print_server_options() { my_print_defaults "${choices_of_files[@]}" --mysqld; }
 
 # ---- the first start
 
@@ -26,19 +28,28 @@ print_server_options() { my_print_defaults --mysqld; }
 prepare_volume() {
     [ ! -e "$datadir/mysql.ibd" ] ||
         fail "$datadir has the data of MySQL, and this image has MariaDB. Use the image with MySQL, or another volume"
+    [[ ${#nodes[@]} = 0 || $(server_option wsrep_sst_method) != rsync* ]] || has_data || command -v rsync >/dev/null ||
+        fail "wsrep_sst_method is rsync, which this image lacks. Remove that setting, and snapshots use mariadb-backup"
 }
 
 has_data() { [ -d "$datadir/mysql" ]; }
 release_volume() { :; }
-check_first_data() { :; }
 remove_replaced_data() { :; }
 
-install_system_tables() { mariadb-install-db --auth-root-socket-user=mysql --skip-test-db --skip-name-resolve "${options_aside[@]}"; }
+# mariadb-install-db splits its arguments at blanks, and for --user it needs root.
+install_system_tables() {
+    local option options=()
+    for option in "${options_aside[@]}"; do
+        [[ $option == *[[:space:]]* && $option != --datadir=* || $option == --user=* ]] || options+=("$option")
+    done
+    mariadb-install-db "${options[@]}" --auth-root-socket-user=mysql --skip-test-db --skip-name-resolve --old-mode=UTF8_IS_UTF8MB3
+}
 
 print_time_zones() { mariadb-tzinfo-to-sql /usr/share/zoneinfo; }
 
 print_local_accounts() {
     echo "DELETE FROM mysql.proxies_priv WHERE Host <> 'localhost';" # it names the founder's host, and each start would warn of it
+    echo "INSERT IGNORE INTO mysql.proxies_priv (Host, User, With_grant) VALUES ($(sql_text "$MARIADB_ROOT_HOST"), 'root', 1);"
 }
 
 # ---- tables that stay local
@@ -54,13 +65,15 @@ has_older_data() { has_data && [ ! -e "$datadir/$REFUSES_LOCAL_TABLES" ]; }
 
 local_tables_of_data() { if has_older_data; then echo all; else echo none; fi; }
 
-print_options_of_data() { has_older_data || echo carillon.local_tables=none; }
+is_strictest() { ! has_older_data; }
 
 # note_options_of_data OPERATORS_OPTIONS: remembers what the server starts with, unless the operator has chosen that.
 note_options_of_data() {
     local_tables_at_start=
     [[ $1 == *carillon.local_tables* ]] || local_tables_at_start=$(local_tables_of_data)
 }
+
+has_chosen_local_tables() { [ -z "$local_tables_at_start" ]; }
 
 # An empty node learns only from its snapshot which kind of cluster it has joined.
 follow_snapshot() {
@@ -99,10 +112,24 @@ data_series() {
     echo "$((version / 10000)).$((version / 100 % 100))"
 }
 
+# A dump that is there is from before an upgrade that was interrupted, and stays.
+dump_system_tables() (
+    dump=$datadir/system_mysql_backup_$(data_series).sql.zst
+    umask 077
+    [ -e "$dump" ] ||
+        { mariadb-dump "${AS_MYSQL[@]}" --skip-lock-tables --replace --databases mysql | zstd >"$dump.new" && mv "$dump.new" "$dump"; }
+)
+
 upgrade_if_due() {
     local series
     series=$(mariadbd --version | sed 's/.* Ver \([0-9]*\.[0-9]*\).*/\1/')
-    if [ "$(data_series)" != "$series" ]; then
+    if [ "$(data_series)" = "$series" ]; then
+        return
+    elif [ "$MARIADB_AUTO_UPGRADE" = 0 ]; then
+        say "WARNING: the system tables are of MariaDB $(data_series), but MARIADB_AUTO_UPGRADE is 0. Run mariadb-upgrade in this container"
+    elif [ "$MARIADB_DISABLE_UPGRADE_BACKUP" != 1 ] && ! dump_system_tables; then
+        say "ERROR: the system tables cannot be dumped, so mariadb-upgrade has not run. MARIADB_DISABLE_UPGRADE_BACKUP=1 skips the dump"
+    else
         say "The system tables are of MariaDB $(data_series): running mariadb-upgrade"
         mariadb-upgrade "${AS_MYSQL[@]}" --skip-write-binlog --silent ||
             say "ERROR: mariadb-upgrade has failed. Run it in this container when the cause above is gone"

@@ -6,20 +6,22 @@
 
 SERVER=mysqld
 PREFIX=MYSQL
-CLIENT=(mysql --no-defaults --socket="$SOCKET" --user=mysql)
-ROOT_CLIENT=(mysql --user=root)
+CLIENT=(mysql --no-defaults --protocol=socket --host=localhost --socket="$SOCKET" --user=mysql)
 RELOAD_TLS='SET sql_log_bin = 0; ALTER INSTANCE RELOAD TLS;'
 WITHOUT_REPLICATION=(--wsrep-cluster-address=)
 ROOT_PASSWORD_VARIABLES='MYSQL_ROOT_PASSWORD, MYSQL_RANDOM_ROOT_PASSWORD and MYSQL_ALLOW_EMPTY_PASSWORD'
 PASSWORD_VARIABLES=MYSQL_PASSWORD
 ASIDE=carillon.first-start # InnoDB would overlook its files in a hidden directory
 UNSUPPORTED_VARIABLES=(MYSQL_ROOT_PASSWORD_HASH MYSQL_PASSWORD_HASH MYSQL_ONETIME_PASSWORD)
+UPGRADE_VARIABLES=()
+OTHER_ENGINES_REMEDY='Give them ENGINE=InnoDB' # a clone would give the other nodes such a table without its rows
+LIBRARY_OPTION=early_plugin_load
 
 # MySQL starts its sidecar only when it has system tables, so an empty node gets some that stand for no data. This database tells the
 # sidecar so (DataDirectoryContents). Unlike a file, a database is removed by the clone that replaces these tables.
 PLACEHOLDER=carillon_placeholder
 
-print_server_options() { my_print_defaults mysqld server; }
+print_server_options() { my_print_defaults "${choices_of_files[@]}" mysqld server; }
 
 # ---- the first start
 
@@ -48,6 +50,7 @@ make_placeholder() {
     local new=$datadir/$ASIDE
     [ ${#nodes[@]} -gt 0 ] || is_told_to_restore || check_first_start_variables # a single node is sure to need them
     say "The volume is empty: installing system tables, with which the server can look for its cluster"
+    echo "The container starts, and installs system tables in its empty volume." >"$WHY_NO_SIDECAR"
     install_aside "$new" print_placeholder
     complete_first_start "$new"
     finish_first_start
@@ -67,20 +70,13 @@ has_data() { [ -d "$datadir/mysql" ] && [ ! -d "$datadir/$PLACEHOLDER" ]; }
 release_volume() {
     say "Stopping the server, to replace its empty system tables. It will log that it has not joined the cluster, which is expected"
     kill -TERM "$server"
-    await "$server" || fail "the server has not stopped cleanly; its log is above"
+    await "$server" || fail "the server has not stopped cleanly; $(where_is_the_log)"
     server=
 }
 
-# The scripts run without the plugin's checks, and a clone would give the other nodes such a table without its rows.
-check_first_data() {
-    local tables
-    tables=$(run_sql --skip-column-names <<<"SELECT CONCAT(table_schema, '.', table_name, ' (', engine, ')') FROM information_schema.tables
-        WHERE engine <> 'InnoDB' AND table_schema NOT IN ('mysql', 'performance_schema') LIMIT 10;")
-    [ -z "$tables" ] || fail "the scripts have created tables that cannot be replicated: ${tables//$'\n'/, }. Give them ENGINE=InnoDB"
-}
-
+has_chosen_local_tables() { false; }
 mark_first_data() { :; }
-print_options_of_data() { :; }
+is_strictest() { true; }
 note_options_of_data() { :; }
 follow_snapshot() { :; }
 

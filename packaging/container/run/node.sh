@@ -7,27 +7,6 @@
 DRAIN_S=15
 server='' endpoint='' is_stopping='' is_up='' certificate=''
 
-# A volume that Docker has made for root is given to user mysql, as in MariaDB's image.
-become_mysql() {
-    if [ "$(id -u)" = 0 ]; then
-        find /var/lib/mysql/ "$RUNTIME" ! -user mysql -exec chown -h mysql: {} +
-        exec setpriv --reuid=mysql --regid=mysql --init-groups "$CARILLON" run mariadbd "$@"
-    fi
-    [ "$(id -un 2>/dev/null)" = mysql ] ||
-        fail "this container runs as user $(id -u), but snapshots and endpoints log in as system user mysql: run it as user $(id -u mysql)"
-}
-
-# A volume that is mounted one level too high or too low may look empty, and a snapshot would then delete its data.
-check_mount() {
-    local file advice="Mount the directory that has the file ibdata1; in the chart, storage.subPath names it"
-    [ ! -e "$datadir/ibdata1" ] || return 0
-    [[ ! -e $datadir/user.frm && ! -e $datadir/general_log.CSM ]] ||
-        fail "$datadir is no data directory, but the database mysql within one. $advice"
-    for file in "$datadir"/*/ibdata1; do
-        [[ ! -e $file || ! -d ${file%/*}/mysql ]] || fail "$datadir is no data directory, but has one in ${file%/*}. $advice"
-    done
-}
-
 start_server() {
     local init=()
     # The volume of a plain server lacks the account for snapshots and endpoints. A server takes only one such file.
@@ -35,7 +14,8 @@ start_server() {
         print_socket_account >"$RUNTIME/socket-account.sql"
         init=(--init-file="$RUNTIME/socket-account.sql")
     fi
-    rm -f "$SOCKET" "$SOCKET.lock"
+    rm -f "$socket" "$socket.lock"
+    echo "The container starts. The server recovers or upgrades its data, or starts its sidecar; $(where_is_the_log)." >"$WHY_NO_SIDECAR"
     "$SERVER" "${server_arguments[@]}" "${init[@]}" &
     server=$!
 }
@@ -83,6 +63,7 @@ keep_endpoint_running() {
     elif [ -n "$endpoint" ]; then
         wait "$endpoint" || [ $? != 2 ] || fail "the endpoint refuses its options: correct CARILLON_ENDPOINT_OPTIONS"
         say "The endpoint has exited, and is started again"
+        echo "The node's endpoint has exited, and is started again. The container's log has the reason." >"$WHY_NO_ENDPOINT"
     fi
     for state in "$datadir.carillon/endpoint.sock" /var/lib/carillon/*/endpoint.sock; do
         if [ -S "$state" ]; then
@@ -106,14 +87,25 @@ follow_certificate() {
 can_log_in() {
     local error
     if error=$(is_server_ready 2>&1); then
-        rm -f "$LOGIN_ERROR"
+        rm -f "$LOGIN_ERROR" "$WHY_NO_ENDPOINT"
         return 0
     elif [[ $error =~ ERROR\ (1045|1130|1524|1698|3118|4151) ]] && [ ! -e "$LOGIN_ERROR" ]; then
         echo "Snapshots and the endpoint need the account mysql@localhost, but the server refuses it: $error. Log in as root in this" \
             "container, and run: $SOCKET_ACCOUNT_REMEDY" >"$LOGIN_ERROR"
         say "ERROR: $(<"$LOGIN_ERROR")"
     fi
+    echo "The node's endpoint waits until the server takes statements. $error" >"$WHY_NO_ENDPOINT"
     return 1
+}
+
+server_is_up() {
+    is_up=yes
+    if is_replication_off; then
+        echo "The server is no node, since wsrep_on or wsrep_provider turns replication off."
+    else
+        echo "The server runs, but no sidecar listens at carillon.http=$(<"$NODE_HTTP"). The server's log has the reason."
+    fi >"$WHY_NO_SIDECAR"
+    upgrade_if_due &
 }
 
 read_stop_wait() {
@@ -141,18 +133,22 @@ stop_node() {
 
 run_node() {
     local status=0
-    become_mysql "$@"
+    read_server_arguments "$@"
+    [ $EUID != 0 ] || become_mysql
+    prepare_runtime
+    name_own_user
     read_first_start_variables
+    name_other_variables
     read_stop_wait
     check_backup_variables
-    configure_node "$@"
+    check_server_options
+    prepare_directories
+    configure_node
     check_node_memory
     finish_first_start
     check_mount
     check_volume_for_restore
     follow_certificate
-    # In the image this name is a link to the runtime directory.
-    mkdir -p "$(readlink -m /var/lib/carillon)"
     trap 'is_stopping=yes' TERM INT
     prepare_volume
     [ -n "$is_stopping" ] || start_server
@@ -162,8 +158,7 @@ run_node() {
             follow_certificate
             pause 2
         elif [ -S "$SOCKET" ] && can_log_in && follow_snapshot; then
-            is_up=yes
-            upgrade_if_due &
+            server_is_up
         else
             answer_founder
             pause 0.2

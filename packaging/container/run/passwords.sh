@@ -7,11 +7,11 @@
 
 print_password_changes() {
     local host
-    if [ -n "$MARIADB_PASSWORD$MARIADB_PASSWORD_HASH" ]; then
-        echo "ALTER USER $(sql_text "$MARIADB_USER")@'%' $(identified "$MARIADB_PASSWORD" "$MARIADB_PASSWORD_HASH");"
+    if [[ -n $MARIADB_USER && -n $MARIADB_PASSWORD$MARIADB_PASSWORD_HASH ]]; then
+        echo "ALTER USER $(user_account) $(identified "$MARIADB_PASSWORD" "$MARIADB_PASSWORD_HASH");"
     fi
     if [ -n "$MARIADB_ROOT_PASSWORD$MARIADB_ROOT_PASSWORD_HASH" ]; then
-        for host in localhost "${MARIADB_ROOT_HOST:-%}"; do
+        for host in localhost "$MARIADB_ROOT_HOST"; do
             echo "ALTER USER IF EXISTS root@$(sql_text "$host") $(identified "$MARIADB_ROOT_PASSWORD" "$MARIADB_ROOT_PASSWORD_HASH");"
         done
     fi

@@ -6,36 +6,42 @@
 
 REFUSED=2
 
-# ask PORT PATH: prints the answer; 0 if its status is 200, REFUSED if nobody listens.
+# ask FILE PATH: asks at the address in that file, and prints the answer; 0 if its status is 200, REFUSED if nobody listens.
 ask() {
-    local answer
-    { exec 3<>"/dev/tcp/127.0.0.1/$1"; } 2>/dev/null || return $REFUSED
+    local answer address host port=$NODE_HTTP_PORT
+    [[ -s $1 && $(<"$1") != none ]] || return $REFUSED
+    address=$(<"$1") host=$address
+    [[ ! $address =~ ^((.*):)?([0-9]+)$ ]] || host=${BASH_REMATCH[2]} port=${BASH_REMATCH[3]}
+    [[ ! $host =~ ^(\*|0\.0\.0\.0|\[::\])?$ ]] || host=127.0.0.1
+    { exec 3<>"/dev/tcp/${host//[][]/}/$port"; } 2>/dev/null || return $REFUSED
     printf 'GET %s HTTP/1.0\r\n\r\n' "$2" >&3
     read -r -d '' -t 8 answer <&3 || true
     exec 3<&-
-    answer=${answer:-$'\r\n\r\n'"Port $1 does not answer."}
+    answer=${answer:-$'\r\n\r\n'"Port $port does not answer."}
     echo "${answer#*$'\r\n\r\n'}"
     [[ $answer == HTTP/1.?' 200 '* ]]
 }
 
 probe() {
-    local port=$NODE_HTTP_PORT status=0
+    local asked=$NODE_HTTP status=0
     if cat "$MAKES_FIRST_DATA" 2>/dev/null; then # a restore may take hours
         [ "$1" = live ]
         return
     fi
-    [ -e "$RUNTIME/my.cnf" ] || port=$ENDPOINT_HTTP_PORT
-    ask "$port" "/$1" || status=$?
+    [ -e "$RUNTIME/my.cnf" ] || asked=$ENDPOINT_HTTP
+    ask "$asked" "/$1" || status=$?
     if [ $status = $REFUSED ]; then
         # A server may recover from a crash for long before it starts its sidecar, and a restart would not help it.
-        echo "The container starts."
+        cat "$WHY_NO_SIDECAR" 2>/dev/null || echo "The container starts."
         [ "$1" = live ]
     elif [ "$1" = ready ] && [ -e "$LOGIN_ERROR" ]; then
         cat "$LOGIN_ERROR"
         return 1
-    elif [ $status = 0 ] && [ "$1" = ready ] && [ "$port" = "$NODE_HTTP_PORT" ]; then
+    elif [ $status = 0 ] && [ "$1" = ready ] && [ "$asked" = "$NODE_HTTP" ]; then
         # Other endpoints reach the server only through the endpoint beside it.
-        ask "$ENDPOINT_HTTP_PORT" /live >/dev/null || { echo "The node's endpoint starts." && return 1; }
+        ! ask "$ENDPOINT_HTTP" /live >/dev/null || return 0
+        cat "$WHY_NO_ENDPOINT" 2>/dev/null || echo "The node's endpoint starts."
+        return 1
     else
         return $status
     fi

@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154 # the other files set them
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 #
@@ -7,7 +7,7 @@
 prepare_runtime() {
     [ -w "$RUNTIME" ] && [ -w /tmp ] ||
         fail "$RUNTIME and /tmp must be writable. With a read-only root, mount a tmpfs or an emptyDir on each of them"
-    rm -rf "$RUNTIME"/{my.cnf,http-token,carillon,endpoint} "$LOGIN_ERROR"
+    rm -rf "$RUNTIME"/{my.cnf,http-token,carillon,endpoint} "$LOGIN_ERROR" "$WHY_NO_SIDECAR" "$WHY_NO_ENDPOINT" "$NODE_HTTP"
     # The server and its tools read my.cnf in this directory after the files in /etc/mysql.
     export MARIADB_HOME=$RUNTIME MYSQL_HOME=$RUNTIME
     export CARILLON_CONTAINER=yes # `carillon status` then advises no systemctl
@@ -38,7 +38,7 @@ read_tls() {
 # Without a token of the operator's, only the health checks can be used from outside of the container.
 http_token_file() {
     if [ -z "${CARILLON_HTTP_TOKEN_FILE:-}" ] && [ ! -e "$RUNTIME/http-token" ]; then
-        (umask 077 && random_word >"$RUNTIME/http-token")
+        (umask 077 && recipe key >"$RUNTIME/http-token")
     fi
     echo "${CARILLON_HTTP_TOKEN_FILE:-$RUNTIME/http-token}"
 }
@@ -46,7 +46,8 @@ http_token_file() {
 # Sets `endpoint_options` to what every endpoint of a container gets, and then to CARILLON_ENDPOINT_OPTIONS.
 read_endpoint_options() {
     local given
-    endpoint_options=(--http=":$ENDPOINT_HTTP_PORT" --http-token-file="$(http_token_file)")
+    endpoint_options=()
+    add_endpoint_options --http=":$ENDPOINT_HTTP_PORT" --http-token-file="$(http_token_file)" --server="$SOCKET"
     [ -z "$tls" ] || endpoint_options+=(--peer-cert="$tls/tls.crt" --peer-key="$tls/tls.key" --peer-ca="$tls/ca.crt"
         --ssl-cert="$tls/tls.crt" --ssl-key="$tls/tls.key")
     read -r -d '' -a given <<<"${CARILLON_ENDPOINT_OPTIONS:-}" || true
@@ -61,6 +62,7 @@ add_endpoint_options() {
             [[ $option != --* || ${endpoint_options[index]} != "${option%%=*}="* ]] || unset 'endpoint_options[index]'
         done
         endpoint_options+=("$option")
+        [[ $option != --http=* ]] || echo "${option#*=}" >"$ENDPOINT_HTTP"
     done
 }
 
@@ -69,6 +71,7 @@ run_endpoint_alone() {
     read_nodes
     [ ${#nodes[@]} -gt 0 ] || fail "set CARILLON_NODES to the host names of the nodes, or to one name for them all"
     prepare_runtime
+    name_own_user
     check_endpoint_memory
     read_tls
     read_endpoint_options
@@ -77,11 +80,6 @@ run_endpoint_alone() {
     # There the commands look for the admin socket.
     add_endpoint_options --seeds="${nodes[*]}" --state="$RUNTIME/carillon" --drain-timeout=20s "$@"
     exec "$CARILLON" endpoint "${endpoint_options[@]}"
-}
-
-# server_option NAME: its last value in the operator's option files and arguments.
-server_option() {
-    { print_server_options && printf '%s\n' "${server_arguments[@]}"; } | sed -n "s/^--\(loose[-_]\)\?${1//_/[-_]}=//p" | tail -1
 }
 
 own_address() {
@@ -122,26 +120,18 @@ provider_options() {
     local options=("carillon.expect=$expected" "carillon.min_voters=$((replicas >= 3 ? 2 : 1))" "carillon.dir=$datadir/carillon"
         carillon.log.durability=disk "carillon.http=0.0.0.0:$NODE_HTTP_PORT" "carillon.http.token_file=$(http_token_file)")
     [ ${#nodes[@]} -gt 0 ] || options+=(gmcast.listen_addr=tcp://127.0.0.1:4567)
-    options+=("$(print_options_of_data)" "$(print_backup_options)" "$(server_option wsrep_provider_options)" "${CARILLON_OPTIONS:-}")
+    options+=("$(print_backup_options)" "$(server_option wsrep_provider_options)" "${CARILLON_OPTIONS:-}")
     local IFS=';'
     echo "${options[*]}"
 }
 
-# Writes the option file, and sets `datadir`, `node_name` and `server_arguments`.
+# Writes the option file, and sets `node_name`.
 configure_node() {
-    local address cluster_name options members argument certificates=()
-    server_arguments=("$@")
-    [ "${CARILLON_SERVER:-${PREFIX,,}}" = "${PREFIX,,}" ] ||
-        fail "CARILLON_SERVER is $CARILLON_SERVER, but this is the image with ${PREFIX,,}. Name the other image"
-    prepare_runtime
+    local address cluster_name options members index choices=()
     : "${CARILLON_NODES:=$(server_option wsrep_cluster_address)}"
     read_nodes
     read_tls
     read_counts
-    datadir=$(server_option datadir)
-    datadir=${datadir:-/var/lib/mysql}
-    datadir=${datadir%/}
-    [ -w "$datadir" ] || fail "user $(id -un) cannot write to the data directory $datadir: give the volume to user and group $(id -u)"
     node_name=${CARILLON_NODE_NAME:-$(server_option wsrep_node_name)}
     node_name=${node_name:-$(default_node_name)}
     cluster_name=${CARILLON_CLUSTER_NAME:-$(server_option wsrep_cluster_name)}
@@ -151,15 +141,16 @@ configure_node() {
     # Once the file is written, server_option also gives what it has.
     note_options_of_data "$(server_option wsrep_provider_options);${CARILLON_OPTIONS:-}"
     options=$(provider_options)
-    [ -z "$tls" ] || certificates+=(--shared-certificate="$tls")
-    [ -z "$(server_option ssl_cert)" ] || certificates+=(--has-own-certificate)
+    [[ ! $options =~ .*carillon\.http\ *=\ *([^\;\ ]*) ]] || echo "${BASH_REMATCH[1]}" >"$NODE_HTTP"
+    ! is_strictest || choices+=(--strictest)
+    [ -z "$tls" ] || choices+=(--shared-certificate="$tls")
+    [ -z "$(server_option ssl_cert)" ] || choices+=(--has-own-certificate)
     recipe settings "$PREFIX" --node=cluster="${cluster_name:-carillon}" --node=members="$members" --node=name="$node_name" \
-        --node=address="$address" --options="$options" "${certificates[@]}" >"$RUNTIME/my.cnf.new"
+        --node=address="$address" --options="$options" "${choices[@]}" >"$RUNTIME/my.cnf.new"
     mv "$RUNTIME/my.cnf.new" "$RUNTIME/my.cnf"
     # The file has merged this argument with the certificates, which the argument alone would switch off.
-    server_arguments=()
-    for argument in "$@"; do
-        [[ $argument == --wsrep[-_]provider[-_]options=* ]] || server_arguments+=("$argument")
+    for index in "${!server_arguments[@]}"; do
+        [[ ${server_arguments[index]} != --wsrep[-_]provider[-_]options=* ]] || unset 'server_arguments[index]'
     done
     read_endpoint_options
     [ ${#nodes[@]} -gt 0 ] || add_endpoint_options --peers=127.0.0.1:4569

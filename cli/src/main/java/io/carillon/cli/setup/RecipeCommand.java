@@ -32,9 +32,14 @@ public final class RecipeCommand {
         SharedSecrets.make(directory);
     }
 
-    @Command(description = "Prints a new key for backups.")
+    @Command(description = "Prints a new key for backups, or a token for HTTP.")
     void key() {
         System.out.print(SharedSecrets.newKey());
+    }
+
+    @Command(description = "Prints a new password that the servers' plugins for strong passwords accept.")
+    void password() {
+        System.out.print(SharedSecrets.newStrongPassword());
     }
 
     @Command(description = "Makes DIR/trust for each node of this machine, with the name and owner of DIR.")

@@ -36,6 +36,11 @@ public final class SharedSecrets {
         return Base64.getEncoder().encodeToString(random(PASSWORD_BYTES)).replace('+', 'x').replace('/', 'y') + "\n";
     }
 
+    /** Its fixed beginning has several characters of each class that a server's policy may demand. */
+    public static String newStrongPassword() {
+        return "aQ1-bW2.cE3_dR4+" + newPassword();
+    }
+
     private static byte[] random(final int bytes) {
         return new X509Signatures().random(bytes).toByteArray();
     }
