@@ -3,6 +3,9 @@
 #
 # docs/kubernetes.md explains these values, and values.schema.json checks them.
 
+# The name of the StatefulSet and of the service for applications. Empty: that of the release. It cannot change later.
+fullnameOverride: ''
+
 # mariadb or mysql. It cannot change later, since neither server opens the other's volumes.
 server: mariadb
 
@@ -86,8 +89,13 @@ tls:
   existingSecret: ''
   # With cert-manager: an issuer of a CA that signs nothing else. Empty: the chart makes such an issuer.
   issuerRef: {}
-  # More names for the certificate, such as that of a load balancer. With generated, raise the revision after a change.
+  # More names or addresses for the certificate, such as that of a load balancer. With generated, raise the revision after a change.
   extraHosts: []
+
+# The user and group of all pods. With the word assigned the chart names none, so that OpenShift can.
+userId: 999
+# An existing service account, as for the identity in a mesh. The pods get no token.
+serviceAccountName: ''
 
 # preferred: nodes share a machine only if there is no other. required: never.
 spreading: preferred
@@ -110,6 +118,18 @@ endpoints:
 service:
   type: ClusterIP
   annotations: {}
+
+# The release's own pods always reach each other and DNS. The three lists of peers are as in the field from of a NetworkPolicy.
+networkPolicy:
+  enabled: false
+  # Who may send SQL. The default is every pod of the namespace.
+  clients: [{podSelector: {}}]
+  # The pods of applications that have an endpoint of their own.
+  endpoints: []
+  # Who may read metrics and the live page.
+  monitoring: []
+  # Further rules for what the pods may reach, such as a store for backups. The default allows everything.
+  egress: [{}]
 
 metrics:
   # Needs the Prometheus Operator.

@@ -5,11 +5,33 @@ SPDX-License-Identifier: Apache-2.0
 
 {{- /* The name of the StatefulSet and of the service for applications. It leaves room for suffixes in labels of 63 characters. */}}
 {{- define "carillon.name" -}}
-{{- if gt (len .Release.Name) 40 }}{{ fail "the name of the release must have at most 40 characters" }}{{ end -}}
-{{- if not (regexMatch "^[a-z][-a-z0-9]*$" .Release.Name) -}}
-{{ fail "the name of the release is also that of a service, so it must begin with a letter, and have no dot" }}
+{{- $name := .Values.fullnameOverride | default .Release.Name -}}
+{{- if gt (len $name) 40 }}{{ fail "the name of the release must have at most 40 characters, unless you set fullnameOverride" }}{{ end -}}
+{{- if not (regexMatch "^[a-z][-a-z0-9]*$" $name) -}}
+{{ fail "the name of the release is also that of a service, so it must begin with a letter, and have no dot. Or set fullnameOverride" }}
 {{- end -}}
-{{ .Release.Name }}
+{{ $name }}
+{{- end }}
+
+{{- /* Under another name the nodes would get new volumes, and begin an empty cluster. A dependency's alias is its chart's name. */}}
+{{- define "carillon.requireSameName" -}}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items -}}
+{{- $isOfRelease := eq (dig "annotations" "meta.helm.sh/release-name" "" .metadata) $.Release.Name -}}
+{{- $isOfChart := regexMatch (printf `^%s-\d+\.` $.Chart.Name) (dig "labels" "helm.sh/chart" "" .metadata) -}}
+{{- if and $isOfRelease $isOfChart (ne .metadata.name (include "carillon.name" $)) -}}
+{{ fail (printf "the nodes would lose sight of their volumes under another name: keep fullnameOverride=%s" .metadata.name) }}
+{{- end -}}
+{{- end -}}
+{{- end }}
+
+{{- /*
+For a Secret that the chart generates. Under helm template and Argo CD the chart cannot read it, and draws other values at each run, so
+the API server must refuse those. Each namespace has that ConfigMap, but with --create-namespace the release's own does not exist yet.
+*/}}
+{{- define "carillon.neverReplaced" -}}
+{{- if not (lookup "v1" "ConfigMap" .Release.Namespace "kube-root-ca.crt") -}}
+{{- if not (lookup "v1" "ConfigMap" "default" "kube-root-ca.crt") }}immutable: true{{ end -}}
+{{- end -}}
 {{- end }}
 
 {{- /* An upgrade with --reuse-values from a chart without this value has none. */}}
@@ -34,7 +56,7 @@ the pods with the data are away. The claims remember the pods of kubectl scale, 
 
 {{- /* It changes whenever an upgrade may restart the nodes. */}}
 {{- define "carillon.rollout" -}}
-{{- $values := omit .Values "replicas" "expect" "endpoints" "service" "metrics" "tls" "storage" "global" -}}
+{{- $values := omit .Values "replicas" "expect" "endpoints" "service" "metrics" "tls" "storage" "global" "enabled" "networkPolicy" -}}
 {{ list .Chart.Version (include "carillon.tls" .) $values | toJson | sha256sum }}
 {{- end }}
 
@@ -44,13 +66,13 @@ the pods with the data are away. The claims remember the pods of kubectl scale, 
 
 {{- define "carillon.release" -}}
 app.kubernetes.io/name: carillon
-app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/instance: {{ include "carillon.name" . | quote }}
 {{- end }}
 
 {{- define "carillon.labels" -}}
 {{ include "carillon.release" . }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
-helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+helm.sh/chart: {{ .Chart.Name }}-{{ replace "+" "_" .Chart.Version }}
 {{- end }}
 
 {{- define "carillon.nodes" -}}
@@ -93,11 +115,16 @@ automountServiceAccountToken: false
 enableServiceLinks: false
 securityContext:
   runAsNonRoot: true
-  runAsUser: 999
-  runAsGroup: 999
-  fsGroup: 999
+  {{- if ne (toString .Values.userId) "assigned" }}
+  {{- range list "runAsUser" "runAsGroup" "fsGroup" }}
+  {{ . }}: {{ $.Values.userId | default 999 | int64 }}
+  {{- end }}
+  {{- end }}
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
+{{- with .Values.serviceAccountName }}
+serviceAccountName: {{ quote . }}
+{{- end }}
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
@@ -113,7 +140,9 @@ tolerations: {{ toJson .Values.tolerations }}
 
 {{- define "carillon.image" -}}
 {{- $repository := .Values.image.repository | default (ternary "carillon-mysql" "carillon" (eq (include "carillon.server" .) "mysql")) -}}
-image: {{ printf "%s:%s" $repository (toString .Values.image.tag) | quote }}
+{{- /* Helm would print a large number with an exponent. */ -}}
+{{- $tag := ternary .Values.image.tag (int64 .Values.image.tag) (kindIs "string" .Values.image.tag) -}}
+image: {{ printf "%s:%v" $repository $tag | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
   allowPrivilegeEscalation: false

@@ -3,7 +3,11 @@ Copyright 2026 The Carillon authors
 SPDX-License-Identifier: Apache-2.0
 */ -}}
 {{- $name := include "carillon.name" . }}
-{{- $hosts := include "carillon.hosts" . | splitList " " | compact }}
+{{- $hosts := list }}
+{{- $addresses := list }}
+{{- range include "carillon.hosts" . | splitList " " | compact }}
+{{- if regexMatch "^[0-9.]+$|:" . }}{{ $addresses = append $addresses . }}{{ else }}{{ $hosts = append $hosts . }}{{ end }}
+{{- end }}
 {{- if eq .Values.tls.source "generated" }}
 {{- /* An upgrade must never make another CA: a restarted node could not join the others. */}}
 {{- $keptCa := (lookup "v1" "Secret" .Release.Namespace (printf "%s-ca" $name)).data }}
@@ -21,6 +25,7 @@ metadata:
   name: {{ $name }}-ca
   labels: {{- include "carillon.labels" . | nindent 4 }}
 type: kubernetes.io/tls
+{{ include "carillon.neverReplaced" . }}
 data:
   tls.crt: {{ b64enc $ca.Cert }}
   tls.key: {{ b64enc $ca.Key }}
@@ -32,13 +37,14 @@ metadata:
   labels: {{- include "carillon.labels" . | nindent 4 }}
   annotations: {carillon/revision: {{ quote $revision }}}
 type: kubernetes.io/tls
+{{ include "carillon.neverReplaced" . }}
 data:
   ca.crt: {{ b64enc $ca.Cert }}
   {{- if and $keptCa (eq (dig "metadata" "annotations" "carillon/revision" "" $kept) $revision) }}
   tls.crt: {{ get $kept.data "tls.crt" }}
   tls.key: {{ get $kept.data "tls.key" }}
   {{- else }}
-  {{- $signed := genSignedCert $name nil $hosts 3650 $ca }}
+  {{- $signed := genSignedCert $name $addresses $hosts 3650 $ca }}
   tls.crt: {{ b64enc $signed.Cert }}
   tls.key: {{ b64enc $signed.Key }}
   {{- end }}
@@ -83,6 +89,9 @@ metadata:
 spec:
   commonName: {{ $name }}
   dnsNames: {{ toJson $hosts }}
+  {{- with $addresses }}
+  ipAddresses: {{ toJson . }}
+  {{- end }}
   secretName: {{ include "carillon.tls" . }}
   # Renewed before carillon status warns, 30 days ahead.
   duration: 8760h

@@ -3,6 +3,7 @@ Copyright 2026 The Carillon authors
 SPDX-License-Identifier: Apache-2.0
 */ -}}
 {{- $name := include "carillon.name" . }}
+{{- include "carillon.requireSameName" . }}
 {{- $server := include "carillon.server" . }}
 {{- $expect := include "carillon.expect" . }}
 {{- $backupStorage := include "carillon.backupStorage" . | fromJson }}

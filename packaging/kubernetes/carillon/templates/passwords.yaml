@@ -11,7 +11,8 @@ metadata:
   name: {{ $name }}
   labels: {{- include "carillon.labels" . | nindent 4 }}
   # The volumes outlive the release, and the data in them has these passwords.
-  annotations: {helm.sh/resource-policy: keep}
+  annotations: {helm.sh/resource-policy: keep, argocd.argoproj.io/sync-options: 'Prune=false,Delete=false'}
+{{ include "carillon.neverReplaced" . }}
 data:
   {{- range list "root-password" "password" "http-token" }}
   {{ . }}: {{ get $before . | default (randAlphaNum 32 | b64enc) }}

@@ -12,7 +12,7 @@ metadata:
 spec:
   type: {{ .Values.service.type }}
   selector: {{- include "carillon.endpoints" . | nindent 4 }}
-  ports: [{name: mysql, port: 3306, targetPort: clients}]
+  ports: [{name: mysql, port: 3306, appProtocol: tcp, targetPort: clients}]
 ---
 apiVersion: v1
 kind: Service
@@ -21,7 +21,7 @@ metadata:
   labels: {{- include "carillon.labels" . | nindent 4 }}
 spec:
   selector: {{- include "carillon.nodes" . | nindent 4 }}
-  ports: [{name: mysql, port: 3306, targetPort: reads}]
+  ports: [{name: mysql, port: 3306, appProtocol: tcp, targetPort: reads}]
 ---
 apiVersion: v1
 kind: Service
@@ -33,4 +33,10 @@ spec:
   # Nodes must find each other before any of them is ready.
   publishNotReadyAddresses: true
   selector: {{- include "carillon.nodes" . | nindent 4 }}
-  ports: [{name: replication, port: 4567}]
+  # A strict mesh carries only declared ports between pods. It must not guess their protocols, since a server speaks first.
+  ports:
+    - {name: replication, port: 4567, appProtocol: tcp}
+    - {name: server, port: 3306, appProtocol: tcp}
+    - {name: snapshots, port: 4444, appProtocol: tcp}
+    - {name: endpoints, port: 4569, appProtocol: tcp}
+    - {name: sidecar-http, port: 9200, appProtocol: tcp}
