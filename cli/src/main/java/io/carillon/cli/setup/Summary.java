@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 /** How a command ends: the cluster's problems, how to connect, and how many failures the cluster survives. */
 record Summary(ThisMachine machine) {
     private static final int CLIENT_PORT = 3307;
+    /** Of firewalld's service {@code carillon}, which the packages bring. */
+    private static final List<Integer> PORTS_OF_SERVICE = List.of(4567, 4444, 4569);
 
     void ofRunning(final RunningMember member) throws IOException {
         final JsonNode status = member.status();
@@ -58,14 +60,16 @@ record Summary(ThisMachine machine) {
     /** Names the commands only of a firewall that is installed. */
     void firewall(final List<Integer> portsOfNodes) {
         final List<Integer> all = Stream.concat(portsOfNodes.stream(), Stream.of(CLIENT_PORT, CLIENT_PORT + 1)).toList();
-        final String text = "A firewall must admit the other members to the TCP ports " + joined(portsOfNodes, "", ", ")
+        final String text = "A firewall must admit the other members to the TCP ports " + joined(portsOfNodes, ", ")
             + ", and applications to 3307 and 3308";
         machine.transcript().note(Programs.find("firewall-cmd").isPresent()
-            ? text + ":\n    firewall-cmd --permanent " + joined(all, "--add-port=", "/tcp ") + "/tcp && firewall-cmd --reload"
-            : Programs.find("ufw").isPresent() ? text + ":\n    ufw allow " + joined(all, "", ",") + "/tcp" : text + ".");
+            ? text + ":\n    firewall-cmd --reload\n    firewall-cmd --permanent --add-service=carillon --add-service=carillon-endpoint"
+                + portsOfNodes.stream().filter(port -> !PORTS_OF_SERVICE.contains(port)).map(port -> " --add-port=" + port + "/tcp")
+                    .collect(Collectors.joining()) + " && firewall-cmd --reload"
+            : Programs.find("ufw").isPresent() ? text + ":\n    ufw allow " + joined(all, ",") + "/tcp" : text + ".");
     }
 
-    private static String joined(final List<Integer> ports, final String prefix, final String separator) {
-        return ports.stream().map(port -> prefix + port).collect(Collectors.joining(separator));
+    private static String joined(final List<Integer> ports, final String separator) {
+        return ports.stream().map(String::valueOf).collect(Collectors.joining(separator));
     }
 }
