@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.carillon</groupId>
   <artifactId>carillon</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
   <name>Carillon</name>
   <description>Synchronous multi-master replication for MariaDB and MySQL</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.carillon</groupId>
     <artifactId>carillon</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
   <artifactId>carillon-packaging</artifactId>
   <packaging>pom</packaging>
@@ -56,4 +56,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- For build/release: the list of dependencies, in target/bom.json. -->
+    <profile>
+      <id>bom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions><execution><phase>package</phase><goals><goal>makeBom</goal></goals></execution></executions>
+            <configuration>
+              <outputFormat>json</outputFormat>
+              <projectType>application</projectType>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

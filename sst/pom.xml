@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.carillon</groupId>
     <artifactId>carillon</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
   <artifactId>carillon-sst</artifactId>
   <name>Carillon :: sst</name>

@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code carillon version}. */
-@Command(name = "version", mixinStandardHelpOptions = true, description = "Prints the version.",
+@Command(name = "version", mixinStandardHelpOptions = true, description = "Prints the version, and the commit from which it was built.",
     footer = {"", "Examples:",
         "  $ carillon version"})
 final class VersionCommand implements Callable<Integer> {

@@ -25,7 +25,7 @@ public final class RootCommand implements Callable<Integer> {
     public static CommandLine with(final String version, final List<?> commands) {
         final CommandLine root = new CommandLine(new RootCommand());
         commands.forEach(root::addSubcommand);
-        setVersion(root, "carillon " + version);
+        setVersion(root, "carillon " + version + commit());
         return root.setCaseInsensitiveEnumValuesAllowed(true).setParameterExceptionHandler(RootCommand::reportMisuse)
             .setExecutionExceptionHandler((failure, command, parsed) -> reportFailure(failure, command));
     }
@@ -39,6 +39,12 @@ public final class RootCommand implements Callable<Integer> {
     public Integer call() {
         spec.commandLine().usage(spec.commandLine().getErr());
         return CommandLine.ExitCode.USAGE;
+    }
+
+    /** The launcher reads the commit from a file of the distribution, so that a jar changes only with its own sources. */
+    private static String commit() {
+        final String commit = System.getProperty("carillon.commit", "");
+        return commit.isEmpty() ? "" : " (commit " + commit + ")";
     }
 
     private static void setVersion(final CommandLine command, final String version) {
