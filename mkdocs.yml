@@ -26,11 +26,13 @@ nav:
   - Install:
       - MariaDB: install.md
       - MySQL: mysql.md
+      - Systems and packages: platforms.md
       - Security: security.md
       - Log encryption: log-encryption.md
       - Containers: containers.md
       - Kubernetes: kubernetes.md
       - Pacemaker: pacemaker.md
+      - Kolla and OpenStack-Ansible: deployment-tools.md
   - Connect:
       - Connecting clients: clients.md
       - Endpoints: endpoint.md
@@ -56,6 +58,7 @@ nav:
       - Commands: commands.md
       - Options: options.md
       - Files: files.md
+      - What the image takes: image-reference.md
       - Endpoint reference: endpoint-reference.md
       - MySQL reference: mysql-reference.md
       - Versions of MySQL: mysql-versions.md
