@@ -38,14 +38,26 @@ class Site:
     def add(self, has_server=True):
         image = machines.server(IMAGES, 13)
         is_mysql = has_server and self.server == 'mysql'
-        machine = self.boot(mysql_packages.MysqlImage(IMAGES, 13) if is_mysql else image if has_server else image.beneath)
+        image = mysql_packages.MysqlImage(IMAGES, 13) if is_mysql else image if has_server else image.beneath
+        machine = self.boot(self.extend(image))
         self.machines.append(machine)
-        shutil.copy(machines.package(), machine.path('/srv/carillon.deb'))
         if is_mysql:
             mysql_packages.release(machine, mysql_packages.VERSIONS[-1])
             shell(machine, '(apt-get update && apt-get install -y mysql-server) 2>&1 | tail -3')
-        shell(machine, 'dpkg --force-unsafe-io --install /srv/carillon.deb')
+        self.install(machine)
         return machine
+
+    def extend(self, image):
+        return image
+
+    def install(self, machine):
+        install_deb(machine, machines.package())
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        machines.save_journals(self.machines, f'{self.place}/journal')
 
     def sql(self, machine, statements):
         return machine.do(self.server, '-Ne', statements)
@@ -82,6 +94,11 @@ def shell(machine, script, status=0, text=None):
     print(f'{machine.name}# {script}\n{done.stdout[-6000:]}', flush=True)
     assert done.returncode == status, done.stdout
     return done.stdout
+
+
+def install_deb(machine, package):
+    shutil.copy(package, machine.path('/srv/carillon.deb'))
+    return shell(machine, 'dpkg --force-unsafe-io --install /srv/carillon.deb')
 
 
 def carillon(machine, *arguments, status=0):
@@ -143,6 +160,24 @@ def enter_network(machine):
     """From now on the calling thread connects from that machine."""
     with open(f'/run/netns/{machine.name}', 'rb') as network:
         assert ctypes.CDLL(None).setns(network.fileno(), CLONE_NEWNET) == 0
+
+
+def connect(machine, port):
+    """As the application on that machine. The calling thread stays in the machine's network."""
+    enter_network(machine)
+    return pymysql.connect(host=address(machine), port=port, user='app', password=PASSWORD, database='shop', autocommit=True,
+                           connect_timeout=5, read_timeout=60)
+
+
+def address(machine):
+    return f'10.0.0.{machine.name[1:]}'
+
+
+def assert_kept(site, *ledgers):
+    acknowledged = {str(key) for ledger in ledgers for key in ledger.acknowledged}
+    for machine in site.machines:
+        assert not acknowledged - set(site.sql(machine, 'SET wsrep_sync_wait = 1; SELECT id FROM shop.ledger').split())
+    print(*(ledger.summary() for ledger in ledgers), sep='\n')
 
 
 @contextmanager

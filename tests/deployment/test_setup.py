@@ -15,7 +15,7 @@ import pytest
 from deployment.site_of_machines import (PASSWORD, ROW, TRUST, Site, await_synced, carillon, document, enter_network, footprint,
                                          killed_at_each_step, load, problems, refusal, shell, token, tokens_in)
 from rig import ROOT, until
-from rig.machines import run, save_journals
+from rig.machines import run
 
 pytestmark = [pytest.mark.long, pytest.mark.root]
 BOTH = pytest.mark.parametrize('site', ['mariadb', 'mysql'], indirect=True)
@@ -23,9 +23,8 @@ BOTH = pytest.mark.parametrize('site', ['mariadb', 'mysql'], indirect=True)
 
 @pytest.fixture(name='site')
 def new_site(request, machines, place):
-    site = Site(machines, getattr(request, 'param', 'mariadb'), place)
-    yield site
-    save_journals(site.machines, f'{place}/journal')
+    with Site(machines, getattr(request, 'param', 'mariadb'), place) as site:
+        yield site
 
 
 def three_nodes(site, *options):

@@ -10,8 +10,9 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
-from rig import ROOT, machines
+from rig import ROOT, machines, release
 
+PLACE = Path('/var/tmp/carillon-images')
 # The first process of a pod holds its namespaces, and collects its orphans.
 PAUSE = """#include <signal.h>
 #include <unistd.h>
@@ -49,6 +50,24 @@ def built(archive: Path, *options: str) -> Path:
     if not archive.exists() or archive.stat().st_mtime < Path(machines.package()).stat().st_mtime:
         subprocess.run([f'{ROOT}/packaging/container/build-image', *options, f'--output={archive}'], check=True)
     return archive
+
+
+def of_server(server: str) -> Path:
+    """The archive of the image with mariadb or mysql."""
+    if release.DIRECTORY:
+        return release.only(release.DIRECTORY, f'carillon-*-image-{server}-*.tar.gz')
+    return built(PLACE / 'mysql.tar', '--server=mysql') if server == 'mysql' else built(PLACE / 'debian13.tar')
+
+
+def unpack(archive: Path, root: Path) -> dict[str, Any]:
+    """Fills the directory with the image's files, and returns the settings for its containers."""
+    with tempfile.TemporaryDirectory(dir=root.parent) as work:
+        machines.run('tar', '--extract', f'--file={archive}', f'--directory={work}')
+        manifest, = json.loads(Path(work, 'manifest.json').read_bytes())
+        root.mkdir()
+        for layer in manifest['Layers']:
+            machines.run('tar', '--extract', '--numeric-owner', f'--file={work}/{layer}', f'--directory={root}')
+        return json.loads(Path(work, manifest['Config']).read_bytes())['config']
 
 
 def derived(original: Path, archive: Path, tag: str) -> Path:

@@ -14,11 +14,11 @@ from typing import Any
 
 import pymysql
 
-from rig import ROOT, until
+from rig import release, until
 from rig.machines import run
 
 API = ('10.88.0.1', 6443)
-CHART = f'{ROOT}/packaging/kubernetes/carillon'
+CHART = str(release.chart())
 PATIENCE_S = 600
 Pod = dict[str, Any]
 

@@ -217,9 +217,7 @@ class Machine:
         if self.init:
             self.lose_power()
         run('umount', '-R', self.root)
-        # The kernel would keep the card until the namespace's last connection has timed out, and the next machine needs its name.
-        run('ip', '-n', HUB, 'link', 'delete', f'to-{self.name}')
-        run('ip', 'netns', 'delete', self.name)
+        remove_card(self.name)
 
     def path(self, path):
         """Where this process finds it, unless it is in /run, /tmp or /dev."""
@@ -254,7 +252,7 @@ def server(place, release=None):
 
 def package():
     """The Debian package that the build left."""
-    target = os.path.join(ROOT, 'target')
+    target = os.environ.get('CARILLON_RELEASE') or os.path.join(ROOT, 'target')
     found = [name for name in os.listdir(target) if name.endswith('.deb')] if os.path.isdir(target) else []
     require(len(found) == 1, f'there is no package in {target}: mvn -DskipTests package makes it')
     return os.path.join(target, found[0])
@@ -275,3 +273,9 @@ def add_card(name, address):
     run('ip', '-n', name, 'address', 'add', f'{address}/24', 'dev', 'eth0')
     for link in ('lo', 'eth0'):
         run('ip', '-n', name, 'link', 'set', link, 'up')
+
+
+def remove_card(name):
+    # The kernel would keep the card until the namespace's last connection has timed out, and the next machine needs its name.
+    run('ip', '-n', HUB, 'link', 'delete', f'to-{name}')
+    run('ip', 'netns', 'delete', name)

@@ -7,9 +7,12 @@ import shutil
 import subprocess
 
 from rig import ROOT, Failure, require
+from rig.host import shared_scratch
 
 # Members say since then which versions of the protocol they speak.
 VERSIONS_CAME_WITH = 'group-comm/src/main/java/io/carillon/group/ProtocolRange.java'
+# The last release before 1.0.0.
+RELEASED = '929097bf'
 NEXT = os.path.join(ROOT, 'tests/deployment/next-version.patch')
 # Nothing of it is in a distribution.
 BESIDE = ('bench', 'docs', 'verify.d', 'README.md')
@@ -61,3 +64,13 @@ def following(home):
     with open(NEXT, 'rb') as patch:
         changes.append(patch.read())
     return build(home, 'HEAD', *filter(None, changes))
+
+
+def released():
+    """The directory with the sources of the last release, and with its package in target/."""
+    tree = f'{shared_scratch("bench")}/released-{RELEASED}'
+    if not os.path.exists(f'{tree}/built'):
+        os.makedirs(tree, exist_ok=True)
+        subprocess.run(['tar', '-x', '-C', tree], input=git('archive', RELEASED), check=True)
+        subprocess.run('mvn -B -ntp -q -DskipTests package && touch built', shell=True, cwd=tree, stdin=subprocess.DEVNULL, check=True)
+    return tree
