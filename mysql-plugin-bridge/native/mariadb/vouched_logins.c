@@ -5,51 +5,16 @@
 
 #include "base/endpoint_peer.h"
 #include "base/symbols.h"
+#include "login_plugins.h"
 
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
-#include <string.h>
 
-enum { AUTHENTICATION_PLUGIN = 7, COMMAND_CONNECT = 11, LOGIN_ACCEPTED = -1, LOGIN_FAILED = 0 };
-
-struct connection_facts {
-    int protocol;
-    int socket;
-    int of_later_versions[6];
-};
-
-struct login_channel {
-    int (*read_packet)(struct login_channel *, unsigned char **payload);
-    void *write_packet;
-    void (*describe)(struct login_channel *, struct connection_facts *);
-};
-
-typedef int authenticate(struct login_channel *, void *login);
-
-struct password_functions {
-    int version;
-    const char *client_plugin;
-    authenticate *_Atomic check;
-};
-
-struct plugin_name {
-    const char *at;
-    size_t length;
-};
-
-struct loaded_plugin {
-    struct plugin_name name;
-    const struct {
-        int type;
-        struct password_functions *functions;
-    } *declaration;
-};
+enum { COMMAND_CONNECT = 11, LOGIN_ACCEPTED = -1, LOGIN_FAILED = 0 };
 
 static struct {
     bool was_looked_for;
-    struct loaded_plugin *(*lock_plugin)(void *session, const struct plugin_name *, int type);
-    void (*unlock_plugin)(void *session, struct loaded_plugin *);
     void *(*current_session)(void);
     int (*command_of)(void *session);
 } server;
@@ -59,9 +24,7 @@ static authenticate *_Atomic servers_own[PLUGINS];
 
 // What follows COM_CHANGE_USER comes from the client, also on a connection that began with the endpoint's word.
 static int check(int plugin, struct login_channel *channel, void *login) {
-    struct connection_facts facts = {.socket = -1};
-    channel->describe(channel, &facts);
-    if (server.command_of(server.current_session()) == COMMAND_CONNECT && endpoint_peer_of(facts.socket).kind == PEER_VOUCHES) {
+    if (server.command_of(server.current_session()) == COMMAND_CONNECT && endpoint_peer_of(login_socket(channel)).kind == PEER_VOUCHES) {
         unsigned char *ignored = NULL;
         return channel->read_packet(channel, &ignored) >= 0 ? LOGIN_ACCEPTED : LOGIN_FAILED; // only a read tells the server who logs in
     }
@@ -83,26 +46,14 @@ static const struct {
 static bool finds_server(void) {
     if (!server.was_looked_for) {
         server.was_looked_for = true;
-        *(void **)&server.lock_plugin = symbol_address(SYMBOL_PLUGIN_LOCK_BY_NAME);
-        *(void **)&server.unlock_plugin = symbol_address(SYMBOL_PLUGIN_UNLOCK); // a debug build has another type
         *(void **)&server.current_session = symbol_address(SYMBOL_CURRENT_THD);
         *(void **)&server.command_of = symbol_address(SYMBOL_THD_CURRENT_COMMAND);
     }
-    return server.lock_plugin && server.unlock_plugin && server.current_session && server.command_of;
+    return server.current_session && server.command_of;
 }
 
 void vouched_logins_prepare(void) {
     for (size_t i = 0; i < PLUGINS && finds_server(); i++) {
-        const struct plugin_name name = {known[i].name, strlen(known[i].name)};
-        struct loaded_plugin *plugin = server.lock_plugin(NULL, &name, AUTHENTICATION_PLUGIN);
-        if (!plugin) {
-            continue;
-        }
-        struct password_functions *functions = plugin->declaration->functions;
-        if (functions->check != known[i].check) {
-            servers_own[i] = functions->check;
-            functions->check = known[i].check;
-        }
-        server.unlock_plugin(NULL, plugin);
+        login_plugin_wrap(known[i].name, known[i].check, &servers_own[i]);
     }
 }

@@ -11,6 +11,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "base/symbols.h"
+#include "mariadb/proxied_hosts.h"
 #include "mariadb/vouched_logins.h"
 #include "session.h"
 
@@ -112,6 +113,7 @@ static void tell(struct provider *p) {
     if (set & FRAME_HEALTH_ACCEPTS) { // its plugins are loaded, and not yet unloaded
         log_encryption_ask_mariadb(p);
         vouched_logins_prepare(); // the server holds the lock of its list of plugins only for moments
+        proxied_hosts_prepare();
         notices_send_facts(p);
     }
     frame_header(frame, sizeof frame, FRAME_HEALTH, 0);
