@@ -197,9 +197,9 @@ public final class NodeSettings {
         return (int) options.integer("carillon.min_voters");
     }
 
-    /** Nodes that all start alike must find each other running, whenever the last of them comes. */
+    /** Nodes that all start alike, as after {@code carillon join}, must find each other running, whenever the last of them comes. */
     boolean waitsWithoutLimit() {
-        return expected() > 0 && !options.isGiven("pc.wait_prim_timeout");
+        return (expected() > 0 || !options.text(ProviderOptions.TRUST).isEmpty()) && !options.isGiven("pc.wait_prim_timeout");
     }
 
     OutagePolicy outagePolicy() {

@@ -51,6 +51,7 @@ final class NodeSettingsTest {
         settings.connect();
         assertTrue(settings.waitsWithoutLimit());
         assertFalse(settings("10.0.0.7", "", "carillon.expect=3;pc.wait_prim_timeout=PT30S").waitsWithoutLimit());
+        assertTrue(settings("10.0.0.7", "", "carillon.trust=/var/lib/carillon-trust").waitsWithoutLimit());
         assertFalse(settings("10.0.0.7", "", "").waitsWithoutLimit());
     }
 
