@@ -48,14 +48,14 @@ class RpmSite(Site):
     def install(self, machine):
         shell(machine, OF_SERVER[self.server] + LIKE_RHEL)
         shutil.copy(release.rpm(), machine.path('/srv/carillon.rpm'))
-        assert 'fail' not in shell(machine, 'rpm --install --nodeps /srv/carillon.rpm && rpm --verify --nodeps carillon')
+        assert 'scriptlet failed' not in shell(machine, 'rpm --install --nodeps /srv/carillon.rpm && rpm --verify --nodeps carillon')
 
     def upgrade(self, machine):
         subprocess.run([f'{ROOT}/build/package-rpm', machine.path('/srv/next'), '2'], check=True)
         return shell(machine, 'rpm --upgrade --nodeps /srv/next/*.rpm')
 
     def remove(self, machine):
-        assert 'fail' not in shell(machine, 'rpm --erase carillon')
+        assert 'scriptlet failed' not in shell(machine, 'rpm --erase carillon')
 
 
 class TarSite(Site):

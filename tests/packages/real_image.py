@@ -21,6 +21,7 @@ mount --rbind /dev root/dev
 mount -t tmpfs tmpfs root/dev/shm
 hostname "${1##*/}"
 ip link set lo up
+ip address replace 192.0.2.1/32 dev lo
 user=$3 && shift 3
 exec chroot --userspec="$user" root "$@"
 """
@@ -125,6 +126,6 @@ class Container:
         return self.do(self.server, '-Ne', statements)
 
     def log_in(self, user, password, statements='SELECT CURRENT_USER()'):
-        """Through the endpoint."""
-        return self.do(f'MYSQL_PWD={password}', self.server, '--host=127.0.0.1', '--port=3307', f'--user={user}', '-Ne', statements,
+        """Through the endpoint, as from another machine."""
+        return self.do(f'MYSQL_PWD={password}', self.server, '--host=192.0.2.1', '--port=3307', f'--user={user}', '-Ne', statements,
                        *(['--skip-ssl'] if self.server == 'mariadb' else []))

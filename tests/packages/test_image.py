@@ -60,11 +60,11 @@ def test_variables_make_the_accounts_or_are_named(box):
     box.write('/secret', ODD + '\r\n')
     named = ('MARIADB_PASWORD', 'MYSQL_HOST', 'MARIADB_HEALTHCHECK_GRANTS', 'MARIADB_MYSQL_LOCALHOST_USER',
              'MARIADB_MYSQL_LOCALHOST_GRANTS')
-    with box.ready([f'MYSQL_ROOT_PASSWORD={ODD}', 'MYSQL_ROOT_HOST=127.%', 'MYSQL_DATABASE=other', 'MARIADB_DATABASE=a_b',
-                    "MYSQL_USER=o'x", 'MARIADB_USER_HOST=127.0.0.0/255.0.0.0', 'MARIADB_PASSWORD_FILE=/secret', 'TZ=Asia/Tokyo',
+    with box.ready([f'MYSQL_ROOT_PASSWORD={ODD}', 'MYSQL_ROOT_HOST=192.%', 'MYSQL_DATABASE=other', 'MARIADB_DATABASE=a_b',
+                    "MYSQL_USER=o'x", 'MARIADB_USER_HOST=192.0.0.0/255.0.0.0', 'MARIADB_PASSWORD_FILE=/secret', 'TZ=Asia/Tokyo',
                     'MARIADB_INITDB_SKIP_TZINFO=', *(f'{name}=private' for name in named)]):
-        assert box.log_in('root', ODD, 'CREATE DATABASE axb; SELECT CURRENT_USER()') == 'root@127.%'
-        assert box.log_in("o'x", ODD, "SELECT CURRENT_USER(); SHOW DATABASES LIKE 'a%'") == "o'x@127.0.0.0/255.0.0.0\na_b"
+        assert box.log_in('root', ODD, 'CREATE DATABASE axb; SELECT CURRENT_USER()') == 'root@192.%'
+        assert box.log_in("o'x", ODD, "SELECT CURRENT_USER(); SHOW DATABASES LIKE 'a%'") == "o'x@192.0.0.0/255.0.0.0\na_b"
         assert box.sql("SELECT @@system_time_zone, HOUR(CONVERT_TZ('2026-01-01', 'UTC', 'Asia/Tokyo'))") == 'JST\t9'
         assert box.sql("SELECT COUNT(*) FROM mysql.user WHERE User IN ('', 'healthcheck'); SHOW DATABASES LIKE 'test'") == '0'
         assert IS_MYSQL or 'GRANT PROXY' in box.log_in('root', ODD, 'SHOW GRANTS')

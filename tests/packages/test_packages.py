@@ -43,6 +43,7 @@ def test_rpm_passes_rpmlint_and_offers_no_library():
     run(f'{ROOT}/build/install-packages', 'rpmlint')
     assert ' 0 errors, 0 warnings' in run('rpmlint', '--config', f'{ROOT}/packaging/rpm/rpmlint.toml', str(release.rpm()))
     assert '.so' not in run('rpm', '--query', '--provides', '--package', str(release.rpm()))
+    assert '/usr/share/man/man1/carillon.1.gz' in run('rpm', '--query', '--list', '--package', str(release.rpm()))
 
 
 @pytest.mark.long

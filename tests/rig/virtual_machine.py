@@ -41,7 +41,8 @@ class VirtualMachine:
                    '-drive', f'file={disk},format=raw,if=virtio,cache=unsafe',
                    '-nic', 'tap,ifname=virtual,script=no,downscript=no,model=virtio',
                    '-kernel', str(max(boot.glob('vmlinuz-*'))), '-initrd', str(max(boot.glob('initrd.img-*'))), '-append',
-                   f'root=/dev/vda rw console=ttyS0 mitigations=off net.ifnames=0 ip={self.address}:::255.255.255.0::eth0:off {kernel_options}']
+                   'root=/dev/vda rw init=/lib/systemd/systemd console=ttyS0 mitigations=off net.ifnames=0 '
+                   f'ip={self.address}:::255.255.255.0::eth0:off {kernel_options}']
         with subprocess.Popen(command, stdin=subprocess.DEVNULL) as qemu:
             try:
                 until(lambda: qemu.poll() is not None or self.shell('true').returncode == 0, 'the virtual machine boots', PATIENCE_S, 5)

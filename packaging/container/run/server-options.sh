@@ -10,7 +10,8 @@ read_server_arguments() {
     server_arguments=() choices_of_files=()
     for argument; do
         case $argument in
-            -\? | --help | -V | --version | --print-defaults) exec "$SERVER" "$@" ;;
+            -V | --version | --print-defaults) exec "$SERVER" "$@" ;;
+            -\? | --help) exec "$SERVER" "$@" "${WITHOUT_REPLICATION[@]}" ;;
             --no-defaults | --defaults-file*)
                 fail "${argument%%=*} would hide the settings that make the server a node. Mount your file in /etc/mysql/conf.d"
                 ;;
