@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from deployment.site_of_machines import IMAGES, PASSWORD, ROW, Site, carillon, shell, token, tokens_in
+from deployment.site_of_machines import IMAGES, PASSWORD, Site, carillon, shell, tokens_in
 from packages.other_sites import RpmSite
 from rig import until, virtual_machine
-from rig.machines import Image, chroot, run
+from rig.machines import Image, chroot
 from rig.virtual_machine import PATIENCE_S, VirtualMachine
 
 pytestmark = [pytest.mark.long, pytest.mark.root]
@@ -37,7 +37,18 @@ LABELS = {'/usr/lib/carillon/bin/carillon': 'carillon_exec_t', '/opt/carillon-1.
           '/opt/carillon-1.0.0/lib/libcarillon.so': 'lib_t', '/var/lib/carillon-trust/link.pem': 'carillon_var_lib_t',
           '/run/carillon/server.sock': 'carillon_runtime_t'}
 # The emulator is slow, and its node must not be dropped for that.
-PATIENT = ('evs.suspect_timeout=PT120S',)
+PATIENT = ('--options', 'evs.suspect_timeout=PT120S;carillon.sidecar_grace=PT120S;carillon.scrub=no')
+# Debian's policy lacks the labels of RHEL's paths. The emptied node must take a snapshot.
+BEFORE_EMULATION = f"""
+systemctl disable --now carillon-endpoint mariadb
+find /var/lib/mysql /var/lib/carillon /var/log/mariadb -mindepth 1 -delete
+install -d -o mysql /var/backups/carillon
+sed -i 's,carillon.trust=,carillon.backup=/var/backups/carillon; &,; /^pid-file/d' /etc/my.cnf.d/*.cnf
+echo '/usr/libexec/mariadbd -- system_u:object_r:mysqld_exec_t:s0' >{CONTEXTS}.local
+rm -f /.autorelabel
+mkdir /etc/systemd/system/service.d
+printf '[Service]\\nTimeoutStartSec=1800\\nEnvironment=CARILLON_JAVA_OPTS=-XX:TieredStopAtLevel=1\\n' >/etc/systemd/system/service.d/slow.conf
+"""
 
 
 class SelinuxSite(RpmSite):
@@ -59,16 +70,45 @@ def test_module_compiles_and_grants_what_the_sidecar_needs(machines, place):
     assert {path: machine.do('matchpathcon', '-m', 'file', path).split(':')[2] for path in LABELS} == LABELS
 
 
-def test_enforcing(machines, place):
-    import time
-    site = Site(machines, 'mariadb', place)
-    n1 = site.add()
-    site.create_shop(n1)
-    original = SelinuxSite(machines, 'mariadb', place).add()
-    shell(original, 'systemctl stop mariadb; install -d -o mysql /var/backups/carillon')
-    original.lose_power()
-    n2 = VirtualMachine(original, n1, place)
-    chroot(original.root, 'setfiles', '-F', CONTEXTS, '/')
-    with n2.running('security=selinux enforcing=0'):
-        print('UP', n1.init, place, original.root, flush=True)
-        time.sleep(7200)
+def eventually(machine, script):
+    until(lambda: machine.shell(script).returncode == 0, f'{script} succeeds on {machine.name}', PATIENCE_S, 10)
+
+
+def domains(machine, program):
+    return {label.split(':')[2] for label in machine.do('ps', '-o', 'label=', '-C', program).split()}
+
+
+def use_all_parts(site, n1, n2):
+    assert n2.do('getenforce') == 'Enforcing'
+    shell(n2, 'systemctl start mariadb')
+    assert (domains(n2, 'mariadbd'), domains(n2, 'java')) == ({'mysqld_t'}, {'carillon_t'})
+    eventually(n2, "grep -q 'SST succeeded' /var/log/mariadb/*.log && find /var/backups/carillon -path '*/bases/*' -name '*.json' | grep -q .")
+
+    shell(n2, 'kill -KILL $(pidof mariadbd); systemctl stop mariadb')
+    eventually(n2, '! pidof java')
+    shell(n2, """sed -i 's,carillon.backup=[^;]*,carillon.sidecar=unix:/run/carillon/server.sock,' /etc/my.cnf.d/zz-carillon.cnf
+        mv /var/lib/carillon/* /var/lib/carillon/server
+        for unit in carillon mariadb carillon-endpoint; do systemctl start $unit; done""")
+    eventually(n1, f"mariadb -h{n2.address} -P3307 -uapp -p'{PASSWORD}' -e 'REPLACE INTO shop.t (id) VALUES (2)'")
+    assert domains(n2, 'java') == {'carillon_t'}
+
+    shell(n1, 'systemctl stop mariadb; find /var/lib/mariadb -mindepth 1 -delete; systemctl start mariadb')
+    assert site.rows(n1) == 2
+
+
+def test_enforced_policy_allows_snapshots_a_base_and_the_services(machines, place):
+    with Site(machines, 'mariadb', place) as site:
+        n1, original = site.add(), SelinuxSite(machines, 'mariadb', place).add()
+        site.create_shop(n1)
+        carillon(original, 'join', tokens_in(carillon(n1, 'init', 'shop', *PATIENT))[0], *PATIENT)
+        shell(original, BEFORE_EMULATION)
+        original.lose_power()
+        n2 = VirtualMachine(original, n1, place)
+        chroot(original.root, 'setfiles', '-F', CONTEXTS, '/')
+        with n2.running('security=selinux enforcing=1 sysctl.kernel.printk_ratelimit=0'):
+            try:
+                use_all_parts(site, n1, n2)
+            finally:
+                log = n2.shell('dmesg; journalctl --boot; cat /var/log/mariadb/*.log').stdout
+                Path(place, 'virtual.log').write_text(log, encoding='utf-8')
+        assert re.findall(r'avc: +denied.*carillon_.*', log) == []

@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""A machine with Debian's own kernel in QEMU, for what that kernel enforces. It needs no KVM, and is then about ten times slower."""
+"""A machine with Debian's own kernel in QEMU, for what that kernel enforces. It needs no KVM, and is then some thirty times slower."""
 import os
 import shlex
 import shutil
