@@ -53,7 +53,7 @@ def stopped_servers(machines, place):
         for _ in range(3):
             node = site.add()
             site.sql(node, "GRANT ALL ON *.* TO admin@localhost IDENTIFIED BY 'secret'")
-            shell(node, f'systemctl disable --now mariadb; mv -T /var/lib/mariadb {DATA}; rm /etc/mysql/my.cnf')
+            shell(node, 'systemctl disable --now mariadb; rm /etc/mysql/my.cnf')
         yield site
 
 

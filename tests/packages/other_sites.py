@@ -22,7 +22,6 @@ OF_SERVER = {
     'mariadb': """
         unit=mariadb more=
         systemctl stop mariadb
-        [ ! -d /var/lib/mariadb ] || mv -T /var/lib/mariadb /var/lib/mysql
         mv /usr/sbin/mariadbd /usr/libexec
         sed -i 's,/usr/sbin/mariadbd,/usr/libexec/mariadbd,; s,^ExecStartPost.*debian-start,RuntimeDirectory=mariadb,' \\
             /usr/lib/systemd/system/mariadb.service /usr/bin/galera_recovery""",

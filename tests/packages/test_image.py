@@ -134,7 +134,8 @@ def test_lines_of_ordinary_compose_files(box):
     ([], ['--socket=@db'], 'abstract socket'),
     pytest.param([], ['--wsrep-provider=/usr/lib/libgalera_smm.so'], 'and not Carillon', marks=pytest.mark.mariadb),
     pytest.param(['CARILLON_TLS_DIR=none', 'CARILLON_NODE_ADDRESS=127.0.0.1'],
-                 ['--wsrep-cluster-address=gcomm://127.0.0.1,127.0.0.2', '--wsrep-sst-method=rsync'], 'is rsync', marks=pytest.mark.mariadb)])
+                 ['--wsrep-cluster-address=gcomm://127.0.0.1,127.0.0.2', '--wsrep-sst-method=rsync'], 'is rsync',
+                 marks=pytest.mark.mariadb)])
 def test_refusal_names_the_variable_or_option(box, variables, arguments, words):
     assert words in box.refusal(variables, arguments)
 

@@ -46,8 +46,8 @@ install -d -o mysql /var/backups/carillon
 sed -i 's,carillon.trust=,carillon.backup=/var/backups/carillon; &,; /^pid-file/d' /etc/my.cnf.d/*.cnf
 echo '/usr/libexec/mariadbd -- system_u:object_r:mysqld_exec_t:s0' >{CONTEXTS}.local
 rm -f /.autorelabel
-mkdir /etc/systemd/system/service.d
-printf '[Service]\\nTimeoutStartSec=1800\\nEnvironment=CARILLON_JAVA_OPTS=-XX:TieredStopAtLevel=1\\n' >/etc/systemd/system/service.d/slow.conf
+mkdir /etc/systemd/system/service.d && cd $_
+printf '[Service]\\nTimeoutStartSec=1800\\nEnvironment=CARILLON_JAVA_OPTS=-XX:TieredStopAtLevel=1\\n' >slow.conf
 """
 
 
@@ -82,7 +82,7 @@ def use_all_parts(site, n1, n2):
     assert n2.do('getenforce') == 'Enforcing'
     shell(n2, 'systemctl start mariadb')
     assert (domains(n2, 'mariadbd'), domains(n2, 'java')) == ({'mysqld_t'}, {'carillon_t'})
-    eventually(n2, "grep -q 'SST succeeded' /var/log/mariadb/*.log && find /var/backups/carillon -path '*/bases/*' -name '*.json' | grep -q .")
+    eventually(n2, "grep -q 'SST succeeded' /var/log/mariadb/*.log && find /var/backups/carillon -type f -path '*/bases/2*' | grep -q .")
 
     shell(n2, 'kill -KILL $(pidof mariadbd); systemctl stop mariadb')
     eventually(n2, '! pidof java')
@@ -92,7 +92,7 @@ def use_all_parts(site, n1, n2):
     eventually(n1, f"mariadb -h{n2.address} -P3307 -uapp -p'{PASSWORD}' -e 'REPLACE INTO shop.t (id) VALUES (2)'")
     assert domains(n2, 'java') == {'carillon_t'}
 
-    shell(n1, 'systemctl stop mariadb; find /var/lib/mariadb -mindepth 1 -delete; systemctl start mariadb')
+    shell(n1, 'systemctl stop mariadb; find /var/lib/mysql -mindepth 1 -delete; systemctl start mariadb')
     assert site.rows(n1) == 2
 
 

@@ -56,7 +56,8 @@ class VirtualMachine:
 
     def shell(self, script: str, text: str | None = None, seconds: int = PATIENCE_S) -> subprocess.CompletedProcess[str]:
         return subprocess.run(['ip', 'netns', 'exec', self.neighbour.name, 'ssh', '-F', 'none', '-i', f'{self.place}/key', '-o',
-                               f'UserKnownHostsFile={self.place}/known', self.address, shlex.join(['bash', '-eo', 'pipefail', '-c', script])],
+                               f'UserKnownHostsFile={self.place}/known', self.address,
+                               shlex.join(['bash', '-eo', 'pipefail', '-c', script])],
                               env=machines.ENVIRONMENT, input=text or '', stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
                               errors='replace', check=False, timeout=max(seconds, PATIENCE_S))
 

@@ -36,8 +36,8 @@ start_first_server() {
 }
 
 stop_first_server() {
-    ! is_running $first_server || kill -TERM $first_server
-    wait $first_server || fail "the server for the first start has not stopped cleanly; $(where_is_the_log)"
+    ! is_running "$first_server" || kill -TERM "$first_server"
+    wait "$first_server" || fail "the server for the first start has not stopped cleanly; $(where_is_the_log)"
     trap - EXIT
 }
 
