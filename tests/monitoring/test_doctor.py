@@ -154,8 +154,16 @@ PLANTED = {
      ['The links', 'The snapshots']),
     ('', f'gmcast.listen_addr=tcp://127.0.0.1:{GROUP}', []),
     ('[sst]\nssl-mode = VERIFY_CA', 'carillon.trust=@/nowhere', ['The server'])])
+@pytest.mark.root
 def test_open_links_and_clear_snapshots_are_found(machine, line, option, expected):
-    assert [' '.join(finding.split()[:2]) for finding in examine(machine, line, option, security=True)] == expected
+    findings = examine(machine, line, option, security=True, before='ip address add 10.9.0.1/32 dev lo')
+    assert [' '.join(finding.split()[:2]) for finding in findings] == expected
+
+
+@pytest.mark.full
+@pytest.mark.root
+def test_cluster_on_a_machine_without_a_network_is_not_open(machine):
+    assert examine(machine, security=True, before='true') == []
 
 
 def test_the_manuals_settings_give_no_other_finding(machine):

@@ -6,6 +6,7 @@ package io.carillon.doctor.checks;
 import io.carillon.doctor.program.ServerProgram;
 import io.carillon.doctor.setup.ExaminedMachine;
 import io.carillon.doctor.setup.NodeConfiguration;
+import io.carillon.group.transport.PeerAddress;
 import io.carillon.service.process.ServerOptions;
 import io.carillon.service.process.ShellWord;
 import io.carillon.setup.recipe.Recipe;
@@ -14,6 +15,8 @@ import io.carillon.sidecar.trust.Exposure;
 import io.carillon.sidecar.trust.MemberTrust;
 import io.carillon.wsrep.options.OptionException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -32,6 +35,9 @@ final class ExposureCheck implements Examination {
         }
         try {
             trust(machine, advice);
+            if (isOnlyOnLoopback(node)) {
+                return;
+            }
             // CertificateCheck has the better remedy for socket.dynamic.
             if (Exposure.hasOpenLinks(node.options()) && !node.options().encrypts() && !isInStatus(machine, Exposure.OPEN_LINKS)
                 && !isInStatus(machine, Exposure.HALF_SECURED)) {
@@ -43,6 +49,12 @@ final class ExposureCheck implements Examination {
         if (Exposure.isReachable(node.options())) {
             snapshots(machine, advice);
         }
+    }
+
+    /** No stranger reaches a cluster that is all on one machine without a network, whichever addresses it listens at. */
+    private static boolean isOnlyOnLoopback(final NodeConfiguration node) throws IOException {
+        return node.members().stream().map(PeerAddress::host).allMatch(Exposure::isLoopback)
+            && NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses).allMatch(InetAddress::isLoopbackAddress);
     }
 
     private static boolean isInStatus(final ExaminedMachine machine, final String code) {

@@ -47,7 +47,7 @@ public final class Exposure {
             .anyMatch(network -> !isLoopback(network.listen().host()));
     }
 
-    private static boolean isLoopback(final String host) {
+    public static boolean isLoopback(final String host) {
         final InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
         return literal == null ? host.equals("localhost") : literal.isLoopbackAddress();
     }
