@@ -12,8 +12,8 @@ import yaml
 from cryptography import x509
 
 from packages.real_image import Container, Image
-from rig import HERE, ROOT, release
-from rig.machines import add_card, remove_card, run
+from rig import HERE, release
+from rig.machines import add_card, chroot, remove_card, run
 from rig.server_kind import KIND
 
 pytestmark = [pytest.mark.long, pytest.mark.root]
@@ -96,7 +96,7 @@ def test_declared_ports_carry_a_cluster_through_proxies_with_an_assigned_user_id
     ports = render()['Service/shop-nodes']['spec']['ports']
     assert {port['appProtocol'] for port in ports} == {'tcp'}
     image, addresses = Image(place, KIND), {f'db-{n}': f'10.0.0.{n + 10}' for n in range(3)}
-    run(f'{ROOT}/dist/bin/carillon', 'run', 'secrets', f'{image.root}/etc/carillon/tls')
+    chroot(str(image.root), 'carillon', 'run', 'secrets', '/etc/carillon/tls')  # without /proc
     run('chmod', '-R', 'g+r', f'{image.root}/etc/carillon/tls')
     boxes = [Container(image, f'{place}/{name}', name) for name in addresses]
     with ExitStack() as running:
