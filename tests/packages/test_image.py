@@ -121,7 +121,7 @@ def test_lines_of_ordinary_compose_files(box):
 
 @rows('MARIADB_REPLICATION_USER', "Galera's settings")
 @pytest.mark.parametrize('variables, arguments, words', [
-    (['MARIADB_ALLOW_EMPTY_ROOT_PASSWORD='], [], 'a new cluster needs one of'),
+    (['MARIADB_ALLOW_EMPTY_ROOT_PASSWORD=', 'MYSQL_ALLOW_EMPTY_PASSWORD=No'], [], 'a new cluster needs one of'),
     ([*USUAL, 'MARIADB_USER=app'], [], '_USER is set, so set'),
     ([*USUAL, 'MARIADB_USER=root', 'MARIADB_PASSWORD=second'], [], '_USER is root'),
     ([*USUAL, 'MARIADB_DATABASE=carillon'], [], '_DATABASE is carillon'),
@@ -147,6 +147,8 @@ def test_commands_that_start_no_node(box):
     assert 'dump' in box.output(arguments=['mysqldump' if IS_MYSQL else 'mariadb-dump', '--version'])
     assert not list(box.volume.iterdir())
     assert '--max-connections' in box.output(arguments=['--verbose', '--help'])
+    box.write('/etc/mysql/conf.d/private.cnf', '[mysqld]\n', 0o600)
+    assert 'private.cnf is no file that user 999 can read' in box.refusal(USUAL)
     box.write('/etc/mysql/my.cnf', '[mysqld]\nmax_connections = 77\n')
     assert "hides the image's /etc/mysql/my.cnf" in box.refusal(USUAL)
 
@@ -155,15 +157,16 @@ def test_commands_that_start_no_node(box):
 def test_all_kinds_of_script_run_in_order(box):
     zstd = subprocess.check_output(['chroot', box.image.root, 'zstd'], input=insert('zst').encode())
     box.add_scripts({
-        'a.sql': f'\ufeff{TABLE}\r\n', 'b.sql.bz2': bz2.compress(insert('bz2').encode()), 'c.sql.gz': gzip.compress(insert('gz').encode()),
+        'a.sql': f'\ufeff{TABLE}\r\nINSERT INTO t (name) VALUES (@@time_zone);',
+        'b.sql.bz2': bz2.compress(insert('bz2').encode()), 'c.sql.gz': gzip.compress(insert('gz').encode()),
         'd.sql.xz': lzma.compress(insert('xz').encode()), 'e.sql.zst': zstd, 'data.txt': 'file', 'more/own.sql': insert('nested'),
         'f own.sh': f"""cd /tmp; IFS=; set -u; trap : EXIT; shared=kept; "${{mysql[@]}}" <<<'{insert("array")}'""",
         'g.sh': f"""file_env OWN; mysql_note noted; mysql_warn <<<warned; docker_process_init_files {SCRIPTS}/more/*
             docker_process_sql <<<"INSERT INTO t (name) VALUES ('$shared'), ('$OWN'), ('$(docker_sql_escape_string_literal "'")')" """,
         'h.sh': f"#!/bin/bash\n. /usr/local/bin/docker-entrypoint.sh; docker_setup_env; docker_process_sql <<<'{insert('run')}'; exit 0",
         'z.sh': f"""{KIND} -uroot -p"$MYSQL_ROOT_PASSWORD" "$MARIADB_DATABASE" -e '{insert("client")}'; exit 0"""})
-    with box.ready([*USUAL, f'OWN_FILE={SCRIPTS}/data.txt'], ['--autocommit=0']):
-        assert box.sql(STEPS) == "bz2,gz,xz,zst,array,nested,kept,file,',run,client"
+    with box.ready([*USUAL, f'OWN_FILE={SCRIPTS}/data.txt'], ['--autocommit=0', '--default-time-zone=+09:00']):
+        assert box.sql(STEPS) == "+09:00,bz2,gz,xz,zst,array,nested,kept,file,',run,client"
     assert all(words in box.log() for words in ('] noted', 'WARNING: warned', 'data.txt is ignored', 'more is ignored'))
 
 
@@ -174,6 +177,7 @@ def test_unfinished_first_start_says_why_and_leaves_nothing(box):
     for scripts, words in [
             ({'b.sh': 'set +e', 'c.sql': 'a mistake;'}, 'c.sql has failed'),
             ({'b.sh': 'set +o pipefail', 'c.sql.gz': gzip.compress(insert('cut').encode())[:-4]}, 'c.sql.gz has failed'),
+            ({'b.sql': f'source {SCRIPTS}/c.dump\n', 'c.dump': 'a mistake;\nDO 1;\n'}, 'b.sql has failed'),
             ({'b.sh': 'false; true'}, 'b.sh has failed'),
             ({'b.sh': 'true\r\n'}, 'line ends of Windows'),
             ({'b.sql/within': ''}, 'b.sql is a directory'),

@@ -34,7 +34,9 @@ file_env() {
 docker_sql_escape_string_literal() { sed -z "s/[\\\\']/\\\\&/g" <<<"$1"; }
 
 docker_exec_client() {
-    command "$(type -P mariadb || echo mysql)" --user=root --protocol=socket --host=localhost --socket=/run/mysqld/mysqld.sock --comments \
+    local client=(mysql)
+    ! type -P mariadb >/dev/null || client=(mariadb --abort-source-on-error)
+    command "${client[@]}" --user=root --protocol=socket --host=localhost --socket=/run/mysqld/mysqld.sock --comments \
         ${MYSQL_DATABASE:+"--database=$MYSQL_DATABASE"} "$@"
 }
 

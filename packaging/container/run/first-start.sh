@@ -41,6 +41,13 @@ stop_first_server() {
     trap - EXIT
 }
 
+# Otherwise the timestamps that scripts write would be shifted. Without the tables of zones, only a script can load a named zone.
+set_time_zone() {
+    local zone
+    zone=$(server_option default_time_zone)
+    [[ -z $zone || -n $MARIADB_INITDB_SKIP_TZINFO && $zone == [[:alpha:]]* ]] || run_sql <<<"SET GLOBAL time_zone = $(sql_text "$zone");"
+}
+
 # A dump may have replaced the tables of accounts. So only a server that starts anew shows whether a node can use the data.
 check_work_of_scripts() {
     local prepared tables
@@ -73,6 +80,7 @@ make_first_data() {
     [ -n "$MARIADB_INITDB_SKIP_TZINFO" ] || print_time_zones 2>/dev/null | run_sql mysql
     print_accounts | run_sql
     if [ ${#scripts[@]} -gt 0 ]; then
+        set_time_zone
         run_scripts
         check_work_of_scripts
     fi

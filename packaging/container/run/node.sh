@@ -143,6 +143,7 @@ run_node() {
     check_backup_variables
     check_server_options
     prepare_directories
+    check_option_files
     configure_node
     check_node_memory
     finish_first_start

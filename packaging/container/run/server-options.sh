@@ -41,6 +41,17 @@ check_server_options() {
     [[ $library == none || $library == *libcarillon* ]] || fail "$LIBRARY_OPTION is $library, and not Carillon. Remove that setting"
 }
 
+# The server skips such a file without a word. A node that has its data has run without the file, and keeps running.
+check_option_files() {
+    local file mistake
+    for file in /etc/mysql/*conf.d/*.cnf; do
+        [[ ! -r $file && (-e $file || -L $file) || -d $file ]] || continue
+        mistake="$file is no file that user $EUID can read, so its settings have no effect"
+        has_data || fail "$mistake. Correct its mount or its mode"
+        say "WARNING: $mistake"
+    done
+}
+
 # An operator may start the server so for a repair.
 is_replication_off() { [[ $(server_option wsrep_on) =~ ^(0|[oO][fF][fF])$ || $(server_option wsrep_provider) == none ]]; }
 

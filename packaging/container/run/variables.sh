@@ -29,6 +29,10 @@ read_first_start_variables() {
     for name in "${FIRST_START_VARIABLES[@]}" "${UPGRADE_VARIABLES[@]}"; do
         variable "$name"
     done
+    # In the servers' own images any value means yes, so that "no" leaves root without a password.
+    for name in MARIADB_{ALLOW_EMPTY_ROOT_PASSWORD,ALLOW_EMPTY_PASSWORD,RANDOM_ROOT_PASSWORD,INITDB_SKIP_TZINFO}; do
+        [[ ! ${!name,,} =~ ^[\"\']?(no|false|off|0)[\"\']?$ ]] || printf -v "$name" ''
+    done
     MARIADB_ALLOW_EMPTY_ROOT_PASSWORD+=$MARIADB_ALLOW_EMPTY_PASSWORD
     : "${MARIADB_ROOT_HOST:=%}" "${MARIADB_USER_HOST:=%}"
 }

@@ -9,7 +9,7 @@ fullnameOverride: ''
 # mariadb or mysql. It cannot change later, since neither server opens the other's volumes.
 server: mariadb
 
-# Build the image for that server yourself, and push it to your registry: docs/containers.md.
+# Push the image for that server to your registry: docs/containers.md.
 image:
   # Empty: carillon, or carillon-mysql.
   repository: ''
@@ -51,7 +51,7 @@ resources:
 storage:
   # For the data and for the log of write sets, which takes 1 GB and more.
   size: 10Gi
-  # Empty: the cluster's default class.
+  # Empty: the cluster's default class. A hyphen: volumes without a class.
   className: ''
   # The data directory within each volume; empty for the volume's root. Set it to begin from an existing volume. It cannot change later.
   subPath: mysql

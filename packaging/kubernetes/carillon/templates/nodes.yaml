@@ -19,6 +19,9 @@ SPDX-License-Identifier: Apache-2.0
 {{- if and (gt (int $expect) 1) (regexMatch `(?im)^\s*(loose[-_])?wsrep[-_]new[-_]cluster\s*(=\W*(1|on|true)|#|$)` .Values.config) }}
 {{- fail "config has wsrep_new_cluster, so each pod would begin a cluster. Remove it, and run 'carillon bootstrap --force' in one pod" }}
 {{- end }}
+{{- if has .Values.user (list "root" "mysql") }}
+{{- fail (printf "user is %s, which always exists: choose another name for the application's account" .Values.user) }}
+{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -137,7 +140,7 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         {{- with .Values.storage.className }}
-        storageClassName: {{ quote . }}
+        storageClassName: {{ ternary "" . (eq . "-") | quote }}
         {{- end }}
         resources: {requests: {storage: {{ .Values.storage.size }}}}
 ---
