@@ -125,6 +125,15 @@ def test_data_directory_below_the_mount_is_not_taken_for_an_empty_volume(place):
 
 @pytest.mark.root
 @pytest.mark.full
+def test_new_data_directory_does_not_hide_the_data_of_the_volume(place):
+    container = Container(place, 'mariadb')
+    (container.volume / 'ibdata1').touch()
+    Path(place, 'etc/conf.d/own.cnf').write_text('[mariadb]\ndatadir = /var/lib/mysql/data\n', encoding='utf-8')
+    assert 'the volume has data in /var/lib/mysql' in container.refusal()
+
+
+@pytest.mark.root
+@pytest.mark.full
 def test_memory_limit_below_the_need_is_warned_of(place):
     container = Container(place, 'mariadb')
     Path(place, 'etc/conf.d/pool.cnf').write_text('[mariadb]\ninnodb-buffer-pool-size = 1g\n', encoding='utf-8')

@@ -67,6 +67,8 @@ prepare_directories() {
 check_mount() {
     local file advice="Mount the directory that has the file ibdata1; in the chart, storage.subPath names it"
     [ ! -e "$datadir/ibdata1" ] || return 0
+    [[ $datadir != /var/lib/mysql/* || -d $datadir/mysql || ! -e /var/lib/mysql/ibdata1 ]] ||
+        fail "datadir is $datadir, which is empty, but the volume has data in /var/lib/mysql. Remove that setting"
     [[ ! -e $datadir/user.frm && ! -e $datadir/general_log.CSM ]] ||
         fail "$datadir is no data directory, but the database mysql within one. $advice"
     for file in "$datadir"/*/ibdata1; do
