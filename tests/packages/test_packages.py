@@ -30,10 +30,11 @@ wsrep_sst_auth = mysql:
 """
 
 
-def test_command_and_chart_have_the_version_of_the_build():
+def test_command_provider_and_chart_have_the_version_of_the_build():
     version = run(f'{ROOT}/build/version')
     commit = r' \(commit [0-9a-f]{12}(-modified)?\)' if Path(ROOT, 'dist/lib/commit').exists() else ''
     assert re.fullmatch(f'carillon {version}{commit}', run(f'{ROOT}/dist/bin/carillon', '--version'))
+    assert f'(rcarillon-{version})'.encode() in Path(ROOT, 'dist/lib/libcarillon.so').read_bytes()
     assert f'\nversion: {version}\nappVersion: {version}\n' in Path(ROOT, 'packaging/kubernetes/carillon/Chart.yaml').read_text()
 
 

@@ -14,7 +14,7 @@
 #include "text.h"
 #include "wsrep_abi.h"
 
-#define CARILLON_VERSION "0.1"
+#define CARILLON_VERSION "1.0.0"
 #define PROVIDER_VERSION "26.4.23(rcarillon-" CARILLON_VERSION ")"
 
 #define MS 1000000LL
