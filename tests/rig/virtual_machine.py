@@ -1,7 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """A machine with Debian's own kernel in QEMU, for what that kernel enforces. It needs no KVM, and is then some thirty times slower."""
-import os
 import shlex
 import shutil
 import subprocess
@@ -25,8 +24,9 @@ class VirtualMachine:
         self.address = f'10.0.0.{self.name[1:]}'
         run(f'{ROOT}/build/install-packages', 'qemu-system-x86', 'openssh-client', 'e2fsprogs')
         run('ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', f'{place}/key')
-        os.makedirs(original.path('/root/.ssh'), exist_ok=True)
-        shutil.copy(f'{place}/key.pub', original.path('/root/.ssh/authorized_keys'))
+        keys = Path(original.path(machines.ENVIRONMENT['HOME']), '.ssh/authorized_keys')
+        keys.parent.mkdir(exist_ok=True)
+        shutil.copy(f'{place}/key.pub', keys)
         Path(place, 'known').write_text(f'{self.address} {original.read("/etc/ssh/ssh_host_ed25519_key.pub")}', encoding='ascii')
 
     @contextmanager
