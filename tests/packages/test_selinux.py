@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from deployment.site_of_machines import IMAGES, PASSWORD, Site, carillon, shell, tokens_in
+from deployment.site_of_machines import IMAGES, PASSWORD, Site, await_synced, carillon, shell, tokens_in
 from packages.other_sites import RpmSite
 from rig import until, virtual_machine
 from rig.machines import Image, chroot
@@ -93,6 +93,7 @@ def use_all_parts(site, n1, n2):
     assert domains(n2, 'java') == {'carillon_t'}
 
     shell(n1, 'systemctl stop mariadb; find /var/lib/mysql -mindepth 1 -delete; systemctl start mariadb')
+    await_synced(n1, 2)
     assert site.rows(n1) == 2
 
 
