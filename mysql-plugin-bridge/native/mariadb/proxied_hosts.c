@@ -77,7 +77,11 @@ static int read_login(struct login_channel *channel, unsigned char **payload) {
         return result;
     }
     // A header that came late or in pieces was overlooked. The binary form, which begins with a return, comes from no endpoint.
-    return names->host && !is_loopback(names->address) && *first != '\r' ? -1 : result;
+    if (names->host && !is_loopback(names->address) && *first != '\r') {
+        shutdown(login_socket(channel), SHUT_RDWR); // after a mere failure the server would try the account's other plugins
+        return -1;
+    }
+    return result;
 }
 
 // Every login begins with this plugin, whichever one its account has. Only then has a session on the socket neither user nor address.
