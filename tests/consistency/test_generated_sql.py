@@ -43,9 +43,9 @@ class TestMysql:
         with Nodes('mysql', is_uneven=True) as nodes:
             yield nodes
 
-    @pytest.mark.parametrize('seeds', [range(1, 3), pytest.param(range(3, 21), marks=pytest.mark.full)], ids=str)
-    def test_seeded_programs_leave_the_nodes_equal(self, nodes, seeds):
-        run_seeds(nodes, seeds)
+    @pytest.mark.full
+    def test_seeded_programs_leave_the_nodes_equal(self, nodes):
+        run_seeds(nodes, range(1, 21))
 
     @pytest.mark.parametrize('file', sorted(HERE.glob('programs/*.txt')), ids=lambda file: file.stem)
     def test_kept_program_leaves_the_nodes_equal(self, nodes, file):

@@ -375,6 +375,7 @@ def outcomes(request, nodes):
         drain(cluster, node, '--off')
 
 
+@pytest.mark.full
 @pytest.mark.parametrize('name', STORIES)
 def test_story_is_as_on_one_server(outcomes, name):
     if outcomes[name] is not None:

@@ -31,6 +31,7 @@ def await_unready(nodes, node, words):
     until(lambda: words in get(nodes.http(node), '/ready')[1], f'/ready of n{node} says "{words}"', PATIENCE_S)
 
 
+@pytest.mark.full
 def test_nodes_that_start_alike_begin_one_cluster_that_keeps_two_voters(empty_nodes):
     nodes = empty_nodes
     nodes.settings['SSL'] = '1'

@@ -9,7 +9,8 @@ from rig.plain_server import PlainServer
 
 
 @pytest.mark.servers(NODES='1')
-@pytest.mark.parametrize('channel', [pytest.param('', marks=pytest.mark.full), 'shop'])
+@pytest.mark.full
+@pytest.mark.parametrize('channel', ['', 'shop'])
 def test_each_state_of_a_channel_is_shown(shared_cluster, place, channel):
     http = shared_cluster.http(1)
 

@@ -11,6 +11,8 @@ import pytest
 
 from rig import ROOT, until
 
+pytestmark = pytest.mark.full
+
 SQL_COMMANDS = (['check'], ['alter', '--dry-run', 'OPTIMIZE TABLE nowhere.t'], ['doctor'])
 AS_ROOT = ('--defaults-file=/dev/null', '--user=root')
 
@@ -28,7 +30,6 @@ def state(cluster, node):
     return Path(cluster.socket(node)).with_name('data.carillon')
 
 
-@pytest.mark.full
 @pytest.mark.parametrize(('node', 'option'), [(1, '--dir={}'), (2, '--state={}'), (3, '--socket={}/admin.sock')])
 def test_one_option_leads_to_a_sidecar_and_to_its_server(shared_cluster, node, option):
     choice = option.format(state(shared_cluster, node))
@@ -72,7 +73,6 @@ def test_doctor_judges_no_other_files_for_a_directory_without_a_node(shared_clus
     assert done.returncode == 3 and 'is not the state directory of a node' in said(done)
 
 
-@pytest.mark.full
 def test_one_socket_of_a_quickstart_leads_to_its_running_nodes_and_a_dead_one_is_named(cluster, place):
     Path(place, '.carillon-quickstart').touch()
     for node in cluster.nodes:
@@ -85,7 +85,6 @@ def test_one_socket_of_a_quickstart_leads_to_its_running_nodes_and_a_dead_one_is
     assert 'names 3 nodes, and the cluster has 2 now' in report['notes'][0]
 
 
-@pytest.mark.full
 @pytest.mark.root
 def test_the_machines_own_server_counts_before_a_quickstart_beside_it(tmp_path):
     trial = tmp_path / 'carillon-quickstart'

@@ -12,6 +12,8 @@ from pymysql.constants import CR
 from rig import ROOT, until
 from rig.mysql_clients import DEADLOCK, Writers, error_of, fresh, run
 
+pytestmark = pytest.mark.full
+
 TABLES = ('create table t (id int primary key)', 'create table copy like t')
 COPIES = 'create trigger copies after insert on t for each row insert into copy values (new.id)'
 

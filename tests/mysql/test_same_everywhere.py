@@ -11,6 +11,8 @@ from pymysql.constants import CLIENT
 from rig import LogTail, until
 from rig.mysql_clients import DEADLOCK, error_of, fresh, numbers, run
 
+pytestmark = pytest.mark.full
+
 DAYS = 'create table t (id int primary key, at timestamp, day date as (date(at)) stored)'
 MIDNIGHT = "'2024-01-02 00:30:00'"
 FAMILY = ('create table p (id int primary key)', 'insert into p values (1), (2)')
@@ -274,7 +276,6 @@ def test_routine_is_the_same_after_another_node_has_altered_its_database(shared_
     assert column_on_all(group, query) == [['latin1 do 1;']] * 3
 
 
-@pytest.mark.full
 def test_uncommitted_duplicate_does_not_fail_another_nodes_unique_index(shared_mysql_group):
     group = shared_mysql_group
     fresh(group, 'd', 'create table t (id int primary key, v int)', 'set cte_max_recursion_depth = 100000',
@@ -300,7 +301,6 @@ def test_uncommitted_duplicate_does_not_fail_another_nodes_unique_index(shared_m
     group.require_equal('d')
 
 
-@pytest.mark.full
 @pytest.mark.parametrize('limit, length', [(16 << 10, None), (128 << 20, 80_000_000)])
 def test_expressions_have_the_packet_limit_of_their_origin(shared_mysql_group, limit, length):
     group = shared_mysql_group
@@ -360,7 +360,6 @@ def test_full_text_ids_are_committed_in_their_order(shared_mysql_group):
     assert column_on_all(group, 'select s from t') == [['second']] * 3
 
 
-@pytest.mark.full
 @pytest.mark.parametrize('statement', ['alter table c add {}', 'create table late (id int primary key, {})'])
 def test_delete_before_a_new_foreign_key_cannot_commit_after_it(shared_mysql_group, statement):
     group = shared_mysql_group
@@ -373,7 +372,6 @@ def test_delete_before_a_new_foreign_key_cannot_commit_after_it(shared_mysql_gro
     assert column_on_all(group, 'select id from p join c using (id)') == [[1]] * 3
 
 
-@pytest.mark.full
 def test_dump_of_all_databases_loads(shared_mysql_group):
     group = shared_mysql_group
     fresh(group, 'd', 'create table t (id int primary key)', 'insert into t values (1)', 'create user app', 'grant select on d.* to app')

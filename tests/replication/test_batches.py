@@ -91,6 +91,7 @@ def test_vote_after_a_failed_batch_is_on_the_member_that_fails(cluster):
     cluster.require_equal('shop')
 
 
+@pytest.mark.full
 def test_members_of_a_failed_batch_are_applied_once(cluster):
     fail_a_batch(cluster, POSITION_WRITTEN)
     change_second_node_only(cluster, f'insert into shop.item (id) values ({MISSING_ROW})')

@@ -8,6 +8,7 @@ from rig import repair
 from rig.check import on_one_node
 
 
+@pytest.mark.full
 class TestRepair(RepairScenarios):
     @pytest.fixture
     def nodes(self, shared_cluster):
@@ -18,7 +19,6 @@ class TestRepair(RepairScenarios):
         nodes.do('stop', node)
         nodes.do('start', node)
 
-    @pytest.mark.full
     def test_uuids_and_addresses_are_copied_as_text(self, nodes, sql):
         sql('create table visit (id uuid primary key, v6 inet6, v4 inet4)',
             "insert into visit values ('27292c28-2727-4c5c-a727-275c27272727', '2727:5c27::27', '39.92.39.0')")
@@ -27,7 +27,6 @@ class TestRepair(RepairScenarios):
         assert outcome.status == 0 and repair.saved(outcome), outcome.said
         assert nodes.sql(2, 'select * from shop.visit') == sql('select * from visit')
 
-    @pytest.mark.full
     def test_tables_that_may_stay_local_are_left_alone(self, nodes, sql):
         sql('create table cache (id int primary key) engine MEMORY', 'insert into cache values (1)')
         outcome = repair.run(nodes, 'repair', '--yes')

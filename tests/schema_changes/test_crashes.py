@@ -59,6 +59,7 @@ def crash_at_each_point(cluster, victims, end=shop.kill):
 
 
 @pytest.mark.servers(**DURABLE)
+@pytest.mark.full
 def test_killed_node_runs_the_statement_again_before_it_is_synced(cluster):
     shop.create(cluster)
     log = LogTail(cluster, 3)

@@ -12,6 +12,7 @@ import io.carillon.wsrep.WriteSetFlags;
 import io.carillon.wsrep.WriteSetLayout;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No size of a write set makes one step of its certification long. */
@@ -88,6 +89,7 @@ final class CertifierStepsTest {
     }
 
     @Test
+    @Tag("full")
     void fullIndexChangesLittleInEachStep() {
         final int count = 1_000_000;
         for (long round = 0; round < 4; round++) {

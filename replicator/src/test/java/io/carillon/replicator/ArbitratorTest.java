@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,6 +131,7 @@ class ArbitratorTest {
 
     /** Two of three go on, and each is needed then; when one of them is gone for good, the other has what both acknowledged. */
     @Test
+    @Tag("full")
     void whatOneNodeAndTheArbitratorHeldIsNotLostWithThatNode() throws Exception {
         b.isolate(1);
         votes(a, 2);

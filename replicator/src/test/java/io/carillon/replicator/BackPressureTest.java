@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ class BackPressureTest {
     }
 
     @Test
+    @Tag("full")
     void callersWaitHoweverMuchWaitsAndAreAnsweredWhenThePrimaryViewIsLost(@TempDir final Path directory) {
         final ToyServer a = cluster.seed();
         a.replicator.waitingDirectory(directory);

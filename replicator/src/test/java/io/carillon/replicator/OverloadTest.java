@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.carillon.wsrep.NodeState;
 import java.util.List;
 import java.util.function.IntPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The clients of one node write more than the other servers apply, in simulated time. Each client waits for its commit. */
@@ -72,6 +73,7 @@ final class OverloadTest {
     }
 
     @Test
+    @Tag("full")
     void firstStandstillAndLongOnesCostNoNodeItsState() {
         assertTrue(overload(STEPS / 10, _ -> false) > 2 * BacklogCeiling.LEAST);
         overload(3, _ -> true);

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -149,6 +150,7 @@ class RealClusterTest {
 
     /** Its whole process stands still: it can take no part in its leaving, and comes back when all is over. */
     @Test
+    @Tag("full")
     void whoHangsIsEvictedAllTheSameAndHearsOfItLater() throws Exception {
         startThree();
         final MemberId hanging = c.on(c.group::self);
@@ -220,6 +222,7 @@ class RealClusterTest {
 
     /** By an operator's word both halves go on, and write; then they meet. */
     @Test
+    @Tag("full")
     void ofTwoDivergedHistoriesTheLoserStartsOverFromASnapshot() throws Exception {
         a = start("a", "gcomm://", null);
         synced(a);
@@ -367,6 +370,7 @@ class RealClusterTest {
     }
 
     @Test
+    @Tag("full")
     void whoBeginsAGroupThatItWasInLosesNothingThatTheOthersHave() throws Exception {
         startThree();
         load(50, 14, a, b, c);
@@ -427,6 +431,7 @@ class RealClusterTest {
 
     /** Of two, neither can have committed anything without the other. */
     @Test
+    @Tag("full")
     void oneOfTwoBeginsWithoutTheOther() throws Exception {
         a = start("a", "gcomm://", null);
         synced(a);

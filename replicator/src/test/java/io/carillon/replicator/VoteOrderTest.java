@@ -11,6 +11,7 @@ import io.carillon.replicator.members.Votes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,6 +81,7 @@ class VoteOrderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
+    @Tag("full")
     void anyResultsOfThreeServersLeaveServersThatAgree(final int policy) {
         final List<String> words = List.of("..", ".x", ".y", "x.", "xx", "xy", "y.", "yx", "yy");
         for (int number = 0; number < 9 * 9 * 9; number++) {

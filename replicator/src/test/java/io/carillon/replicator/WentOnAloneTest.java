@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,7 @@ class WentOnAloneTest {
     }
 
     @Test
+    @Tag("full")
     void theMajorityKeepsItsDataWhenItIsBack() throws Exception {
         final RealNode a = start("a", null, null);
         final RealNode b = start("b", null, a);

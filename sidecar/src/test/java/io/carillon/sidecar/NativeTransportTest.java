@@ -9,6 +9,7 @@ import io.carillon.group.transport.EngineLoop;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,6 +23,7 @@ final class NativeTransportTest {
     }
 
     @Test
+    @Tag("full")
     void itIsMissedOnce() throws IOException {
         final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Dio.netty.transport.noNative=true", "-cp", System.getProperty("java.class.path"), NativeTransportTest.class.getName())

@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every later version must read these objects. Each line of the file has a name, and the object in Base64. */
 class ArchiveFormatTest {
     @Test
+    @Tag("full")
     void readsFormat1() throws IOException {
         final ModelLog log = new ModelLog(new Random(1)).write(2).mark(1000).restart();
         log.writeOfLength(0);

@@ -31,6 +31,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -198,6 +199,7 @@ final class ClusterFeedTest {
 
     /** A process that stands still keeps its connections. */
     @Test
+    @Tag("full")
     void anEndpointThatAsksNoMoreLosesItsAddress() throws Exception {
         try (Node a = new Node("a", 1, null);
             ClusterFeed feed = new ClusterFeed(a.state);

@@ -40,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -312,6 +313,7 @@ class PeerServerTest {
 
     /** Signs of life keep it open for longer than the limit. */
     @Test
+    @Tag("full")
     void anIdleLinkStaysOpen() throws Exception {
         final PeerStream.Limits limits = new PeerStream.Limits(10_000, 1000);
         final LinkBed.Opened opened = bed.open(LinkBed.Way.CLEAR, limits);

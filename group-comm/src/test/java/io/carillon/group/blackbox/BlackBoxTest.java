@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -166,6 +167,7 @@ final class BlackBoxTest {
     }
 
     @Test
+    @Tag("full")
     void theOldestMakeRoomAndMembersKeepTheirNames() throws Exception {
         box.peerUp(0, 0, B, "n2");
         final int events = 300_000;

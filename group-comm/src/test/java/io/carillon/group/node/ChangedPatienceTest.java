@@ -11,6 +11,7 @@ import io.carillon.group.transport.tcp.MeshNode;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,7 @@ final class ChangedPatienceTest {
 
     /** {@link TestNode}s have five minutes of patience with each other, longer than this test may take. */
     @Test
+    @Tag("full")
     void whoHangsIsSuspectedByThePatienceSetMeanwhile() throws Exception {
         final CountDownLatch hangs = new CountDownLatch(1);
         try (TestNode a = new TestNode("a", LOOPBACK); TestNode b = new TestNode("b", LOOPBACK); TestNode c = new TestNode("c", LOOPBACK)) {

@@ -10,6 +10,7 @@ import io.carillon.group.GroupOrigin;
 import io.carillon.group.transport.tcp.MeshNode;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,6 +25,7 @@ final class DataGuardTest {
     }
 
     @Test
+    @Tag("full")
     void aLinkThatIsOlderThanThePeersGroupLeadsNoNodeIntoThatGroup() throws Exception {
         try (TestNode empty = new TestNode("empty", MeshNode.loopback()); TestNode full = new TestNode("full", MeshNode.loopback())) {
             full.on(() -> {

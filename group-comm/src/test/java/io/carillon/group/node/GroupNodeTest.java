@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +65,7 @@ class GroupNodeTest {
     }
 
     @Test
+    @Tag("full")
     void largeEntriesAreCarried() throws Exception {
         try (TestNode a = new TestNode("a", LOOPBACK); TestNode b = new TestNode("b", LOOPBACK); TestNode c = new TestNode("c", LOOPBACK)) {
             three(a, b, c);
@@ -118,6 +120,7 @@ class GroupNodeTest {
     }
 
     @Test
+    @Tag("full")
     void aMemberLeavesAndJoinsAgainAsItself() throws Exception {
         try (TestNode a = new TestNode("a", LOOPBACK); TestNode b = new TestNode("b", LOOPBACK); TestNode c = new TestNode("c", LOOPBACK)) {
             three(a, b, c);
@@ -184,6 +187,7 @@ class GroupNodeTest {
 
     /** Whoever offers again at the end of each pass must not make the loop go round for nothing else. */
     @Test
+    @Tag("full")
     void whatIsRefusedForNowCostsNoPassOfItsOwn() throws Exception {
         try (TestNode a = new TestNode("a", LOOPBACK); TestNode b = new TestNode("b", LOOPBACK); TestNode c = new TestNode("c", LOOPBACK)) {
             three(a, b, c);

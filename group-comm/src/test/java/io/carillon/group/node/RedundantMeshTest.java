@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -136,6 +137,7 @@ class RedundantMeshTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeThatComesBackAsItselfIsNewOnAllLinks() throws Exception {
         try (LinkedNode a = new LinkedNode(1, config(LinkMode.ACTIVE)); LinkedNode b = new LinkedNode(2, config(LinkMode.ACTIVE))) {
             a.start();

@@ -17,6 +17,7 @@ import io.carillon.group.transport.tcp.MeshNode;
 import io.carillon.group.transport.udp.UdpNode;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -37,6 +38,7 @@ final class StrangersTest {
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "udp"})
     @Execution(CONCURRENT)
+    @Tag("full")
     void aNodeOfAnotherClusterAtAMembersAddressJoinsItsOwn(final String transport) throws Exception {
         try (TestNode a = new TestNode("a", config(transport)); TestNode former = new TestNode("b", config(transport));
             TestNode other = new TestNode("other", config(transport))) {
@@ -83,6 +85,7 @@ final class StrangersTest {
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "udp"})
     @Execution(CONCURRENT)
+    @Tag("full")
     void aCloneEndsAndTheMemberKeepsItsLink(final String transport) throws Exception {
         try (TestNode a = new TestNode("a", config(transport)); TestNode b = new TestNode("b", config(transport))) {
             a.join(true).awaitVoters(1);

@@ -10,6 +10,7 @@ import io.carillon.group.transport.tcp.MeshNode;
 import io.carillon.group.transport.udp.UdpNode;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,7 @@ final class SuspendedNodesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "udp"})
+    @Tag("full")
     void noLinkEndsAsSilent(final String transport) throws Exception {
         final TransportConfig config = (transport.equals("tcp") ? MeshNode.loopback() : UdpNode.config(UdpNode.KEY))
             .withPatience(3000 * MS, PING_NS, SILENT_NS);

@@ -17,6 +17,7 @@ import io.carillon.group.message.PacketType;
 import java.util.List;
 import java.util.UUID;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rings whose view is stable nowhere: each leaves an entry in the log of whoever holds its token. */
@@ -38,6 +39,7 @@ class FruitlessRingsTest {
 
     /** There were 255 of them once, and from then on each refused what the other said of its log. */
     @Test
+    @Tag("full")
     void aGroupReturnsHoweverManyThereWere() {
         final RingWorld world = nothingArrives();
         final long fromEpoch = world.node(0).core.epoch();

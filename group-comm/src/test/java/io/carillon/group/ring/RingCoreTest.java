@@ -13,6 +13,7 @@ import io.carillon.group.message.PacketType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RingCoreTest {
@@ -100,6 +101,7 @@ class RingCoreTest {
     }
 
     @Test
+    @Tag("full")
     void aSilentMemberWhoIsNotNeededCostsNothing() {
         final RingWorld world = new RingWorld(3);
         world.form();

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Dependency graphs and the definition of a model say the same of every small history whose lists are read in the end. */
@@ -16,6 +17,7 @@ class BruteForceJudgeTest {
     private static final int HISTORIES = Integer.getInteger("carillon.fuzz.histories", 40_000);
 
     @Test
+    @Tag("full")
     void graphsAndDefinitionsAgree() {
         final SmallHistories histories = new SmallHistories(7);
         final Map<Model, Integer> valid = new HashMap<>();

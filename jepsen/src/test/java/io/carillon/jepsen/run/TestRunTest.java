@@ -18,6 +18,7 @@ import io.carillon.jepsen.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whole runs against a store in memory: without a bug every promise is kept, and each bug is seen from the history alone. */
@@ -30,6 +31,7 @@ class TestRunTest {
     private static final long PAUSE_NS = 200_000;
 
     @Test
+    @Tag("full")
     void aGoodStoreKeepsWhatItPromises() throws InterruptedException {
         for (final Load load : Load.values()) {
             final List<Finding> findings = run(load, STRONG, Bug.NONE);
@@ -38,6 +40,7 @@ class TestRunTest {
     }
 
     @Test
+    @Tag("full")
     void everyBugIsSeen() throws InterruptedException {
         assertBroken(Load.APPEND, STRONG, Bug.LOST_UPDATES, STRONG);
         assertBroken(Load.APPEND, STRONG, Bug.NO_SNAPSHOT, STRONG);
@@ -62,6 +65,7 @@ class TestRunTest {
 
     /** Also where the promised model allows that nobody had seen them. */
     @Test
+    @Tag("full")
     void lostCommitsAreSeenInTheEnd() throws InterruptedException {
         for (final Load load : List.of(Load.APPEND, Load.REGISTER, Load.BANK, Load.SET)) {
             assertBroken(load, SNAPSHOTS, Bug.LOST_COMMITS, "nothing acknowledged is lost");

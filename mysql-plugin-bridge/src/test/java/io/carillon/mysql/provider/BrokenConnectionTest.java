@@ -11,6 +11,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The connection between provider and sidecar breaks, and both go on. */
@@ -40,6 +41,7 @@ final class BrokenConnectionTest extends RealEngineFixture {
     }
 
     @Test
+    @Tag("full")
     void clientsGoOn() throws Exception {
         final FakeServer a = founder();
         final FakeServer b = joiner(1, a);

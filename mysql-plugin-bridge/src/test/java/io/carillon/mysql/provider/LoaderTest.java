@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** From the loader to the first view, and what may go wrong on that way. */
@@ -42,6 +43,7 @@ final class LoaderTest extends ProviderFixture {
     }
 
     @Test
+    @Tag("full")
     void aMissingSidecarFailsInitWithItsPathInTheServersLog() {
         final FakeServer server = new FakeServer("n0", "carillon.sidecar=unix:" + directory.resolve("nobody"));
         assertEquals(NODE_FAIL, server.init());

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many clients of one node commit at once: together more than the group takes at once, and than the sidecar keeps in memory. */
@@ -19,6 +20,7 @@ final class ProviderBackPressureTest extends RealEngineFixture {
     private static final int LENGTH = 250_000;
 
     @Test
+    @Tag("full")
     void everyClientWaitsUntilItsWriteSetIsTaken() throws Exception {
         final FakeServer a = founder();
         final FakeServer b = joiner(1, a);

@@ -40,6 +40,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -183,6 +184,7 @@ final class HttpListenerTest {
 
     @Test
     @Execution(CONCURRENT)
+    @Tag("full")
     void halfRequestsAndEndlessHeadersAreRefused() throws IOException {
         listen(NO_SECRETS);
         final Socket slow = send("GET /ready HTTP/1.1\r\nHost: loc");
@@ -231,6 +233,7 @@ final class HttpListenerTest {
 
     @Test
     @Execution(CONCURRENT)
+    @Tag("full")
     void aStreamEndsWhenItsTokenIsReplaced() throws IOException {
         listen(withToken(TOKEN));
         try (Socket client = send("GET /events HTTP/1.1\r\nAuthorization: Bearer " + TOKEN + "\r\n\r\n")) {

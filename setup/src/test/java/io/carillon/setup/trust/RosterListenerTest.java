@@ -118,6 +118,7 @@ final class RosterListenerTest {
     }
 
     @Test
+    @Tag("full")
     void aCertificateCountsOnlyInItsRoleAndUntilItExpiresOrIsRotatedOrRemoved() throws Exception {
         listen(60);
         final TrustDirectory n2 = enrolEndpoint();

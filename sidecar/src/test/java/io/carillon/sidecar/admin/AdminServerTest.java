@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ final class AdminServerTest {
     }
 
     @Test
+    @Tag("full")
     void clientsThatSayNothingAreDropped() throws Exception {
         final List<SocketChannel> clients = new ArrayList<>();
         try (AdminServer _ = AdminServer.start(path, request -> "answer to " + request)) {
@@ -60,6 +62,7 @@ final class AdminServerTest {
     }
 
     @Test
+    @Tag("full")
     void aClientThatDoesNotTakeItsAnswerIsDropped() throws Exception {
         final String more = "x".repeat(10_000_000); // than the socket's buffers hold
         final BlockingQueue<String> answered = new LinkedBlockingQueue<>();

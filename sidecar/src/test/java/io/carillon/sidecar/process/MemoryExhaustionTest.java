@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +61,7 @@ final class MemoryExhaustionTest {
     }
 
     @Test
+    @Tag("full")
     void withoutDirectMemoryItEndsWithAMessage() throws Exception {
         final Path socket = start("-XX:MaxDirectMemorySize=8m");
         final List<String> log = new ArrayList<>();

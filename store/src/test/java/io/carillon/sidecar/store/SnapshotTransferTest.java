@@ -20,6 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +72,7 @@ class SnapshotTransferTest {
     }
 
     @Test
+    @Tag("full")
     void brokenConnectionsCostNothingElse() throws IOException {
         joiner = new Side(directory.resolve("joiner"));
         donor = new Side(directory.resolve("donor"));

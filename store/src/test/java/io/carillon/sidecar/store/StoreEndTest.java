@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,7 @@ class StoreEndTest {
     }
 
     @Test
+    @Tag("full")
     void whoHearsThatItEndedMayCloseIt() {
         final Store store = open(true, "");
         final CompletableFuture<Void> closed = store.ended().thenRun(store::close);
@@ -85,6 +87,7 @@ class StoreEndTest {
 
     /** As {@link Store#ended} has it: the disk is well again, and the program was not ended. */
     @Test
+    @Tag("full")
     void whoseLogCannotBeWrittenIsClosedAndOpenedAgain() throws IOException {
         final Path log = directory.resolve("n1/log/log");
         final Path away = directory.resolve("away");

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +72,7 @@ class TlsBadPeersTest extends BesideALink {
 
     /** It is let in by its certificate, and says nothing more. At the patient node, as its TLS handshake has to succeed. */
     @Test
+    @Tag("full")
     void whoIsSilentAfterItsHandshakeIsClosedInTime() throws Exception {
         try (Socket socket = client.connect(b.port())) {
             socket.getOutputStream().write(new byte[] {10, 0, 0});

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +95,7 @@ class TlsMeshTest {
 
     /** It trusts whom it reaches, so only the other side has something against it. */
     @Test
+    @Tag("full")
     void whoIsRefusedForItsCertificateIsToldSo() throws Exception {
         final X509Bundle expired = authority.issue(TestAuthority.expired("late"));
         final X509Bundle foreign = new TestAuthority(directory, "other").issue(TestAuthority.certificate("foreign"));

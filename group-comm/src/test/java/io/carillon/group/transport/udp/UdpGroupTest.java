@@ -36,12 +36,14 @@ class UdpGroupTest {
     }
 
     @Test
+    @Tag("full")
     void whatGoesToAllGoesByMulticast() throws Exception {
         group(UdpNode.multicast(FreePorts.next()), 0, 2000);
     }
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void linksOfSeveralNetworksAreOverUdpToo(final LinkMode mode) throws Exception {
         final LinkConfig.Network second = new LinkConfig.Network(new PeerAddress("127.0.1.1", 0), List.of());
         group(UdpNode.config(UdpNode.KEY).withLinks(LinkConfig.of(List.of(second), mode)), 0, 1000);

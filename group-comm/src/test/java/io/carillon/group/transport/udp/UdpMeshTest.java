@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -33,6 +34,7 @@ class UdpMeshTest {
     private static final TransportConfig KEYED = UdpNode.config(UdpNode.KEY);
 
     @Test
+    @Tag("full")
     void twoNodesLinkAndExchangePacketsOfAnySize() throws Exception {
         for (final RingKey key : new RingKey[] {UdpNode.KEY, null}) {
             try (UdpNode a = new UdpNode(1, UdpNode.config(key)).start(); UdpNode b = new UdpNode(2, UdpNode.config(key)).start(a)) {
@@ -114,6 +116,7 @@ class UdpMeshTest {
     }
 
     @Test
+    @Tag("full")
     void anotherLifeOfAMemberReplacesTheOneThatSaidNothing() throws Exception {
         try (UdpNode a = new UdpNode(1, KEYED).start(); UdpNode b = new UdpNode(2, KEYED).start(a)) {
             a.await("up 2");
@@ -178,6 +181,7 @@ class UdpMeshTest {
     }
 
     @Test
+    @Tag("full")
     void longMessagesArriveThroughABadNetwork() throws Exception {
         try (UdpNode a = new UdpNode(1, KEYED).start(); UdpNode b = new UdpNode(2, KEYED).start(a)) {
             a.await("up 2");
