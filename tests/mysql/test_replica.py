@@ -213,6 +213,25 @@ def test_replica_threads_meet_writers_of_other_nodes(move):
     move.require_equal('shared')
 
 
+def test_channel_goes_on_after_a_waiting_worker_has_blocked_an_applier(move):
+    """The second of three workers has the lock. The third one waits for the second, which waits for the first."""
+    node = move.replicating()
+    if move.source.value(1, 'select @@version') < '8.4':
+        move.source.sql(1, "set global binlog_transaction_dependency_tracking = 'WRITESET'")
+    move.source.sql(1, 'create database queued', 'create table queued.t (id int primary key, n int)',
+                    'insert into queued.t values (1, 0), (2, 0), (3, 0)')
+    move.await_source()
+    waiting = "select count(*) from performance_schema.threads where processlist_state like 'Waiting for preceding transaction%'"
+    with move.group.connect(node) as holder:
+        run(holder, 'begin', 'select * from queued.t where id = 1 for update')
+        move.source.sql(1, *(f'update queued.t set n = 1 where id = {row}' for row in (1, 2, 3)))
+        until(lambda: move.group.value(node, waiting) == 2, 'two workers wait for their turn to commit')
+        move.group.sql(node % 3 + 1, 'update queued.t set n = 2 where id = 2')
+        until(lambda: move.group.value(node, 'select n from queued.t where id = 2') == 2, 'the applier has got its lock')
+    move.require_equal('queued')
+    assert move.replicating() == node
+
+
 @pytest.mark.full
 def test_another_node_takes_over_from_a_killed_one(move):
     with Load(move.source, 'killed') as load:

@@ -11,6 +11,7 @@
 #include "mysql/node/backup_locks.h"
 #include "mysql/node/node.h"
 #include "mysql/replica/channels.h"
+#include "mysql/replica/replica_threads.h"
 #include "mysql/server/closed_connections.h"
 #include "mysql/server/errand.h"
 #include "mysql/server/error_hook.h"
@@ -215,6 +216,11 @@ static void remove_blockers(struct sql *sql, const struct blocker_list *found) {
         const bool aborts = must_be_aborted(blocker);
         if (!(aborts || (!blocker->is_applier && now_ns() - blocker->since >= GRACE)) || commits_include(blocker->id) ||
             !blockers_must_yield(blocker->id)) {
+            continue;
+        }
+        if (!blocker->is_applier && channels_exist() && replica_end_workers(sql, blocker->id)) {
+            server_log(WSREP_LOG_INFO, "A replication channel is interrupted: its worker %u keeps a lock that a write set of another node "
+                       "needs", blocker->id);
             continue;
         }
         const bool is_removed = aborts ? error_hook_abort(sql, blocker->id) : closed_connections_close(sql, blocker->id);

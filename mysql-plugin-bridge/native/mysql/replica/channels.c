@@ -142,6 +142,8 @@ void channels_interrupted(THD *session) {
     }
 }
 
+bool channels_exist(void) { return has_channels; }
+
 const char *channels_state(void) { return role_now().is_own ? "Active" : is_started && has_channels ? "Standby" : "Off"; }
 
 // Relay logs are of no use to a node that starts anew: a crash may have cut them off, and a clone has their names without the files.

@@ -26,6 +26,7 @@ void channels_follow(enum statement_kind kind);
 // NULL: the session is not known.
 void channels_interrupted(THD *session);
 
+bool channels_exist(void);
 // For the status: Active, Standby or Off.
 const char *channels_state(void);
 

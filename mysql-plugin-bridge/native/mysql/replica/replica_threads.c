@@ -8,7 +8,13 @@
 #include "mysql/node/node.h"
 #include "role.h"
 
+#include <string.h>
+
 #define MOMENT (10 * MS)
+
+static const char KILLS_OF_WORKERS[] =
+    "SELECT CONCAT('KILL ', b.processlist_id) FROM performance_schema.threads a "
+    "JOIN performance_schema.threads b USING (name, parent_thread_id) WHERE name = 'thread/sql/replica_worker' AND a.processlist_id =";
 
 static _Atomic int appliers_with_gtids;
 
@@ -43,4 +49,23 @@ bool replica_may_commit(THD *thread) {
         return false;
     }
     return true;
+}
+
+static void add_statement(void *context, const char *const *fields) { text_add(context, fields[0], strlen(fields[0]) + 1); }
+
+// A worker that is killed before its turn to commit keeps its place in the server's queue. The workers behind it would wait for ever, and
+// so would their coordinator and STOP REPLICA.
+bool replica_end_workers(struct sql *sql, uint32_t thread_id) {
+    struct text kills = {0};
+    const bool is_worker = sql_select(sql, add_statement, &kills, "%s %u", KILLS_OF_WORKERS, thread_id) && !kills.failed && kills.length;
+    for (size_t at = 0; is_worker && at < kills.length; at += strlen(kills.at + at) + 1) {
+        if (!sql_run(sql, "%s", kills.at + at) && sql->error != ER_NO_SUCH_THREAD) {
+            server_log(WSREP_LOG_WARN, "Cannot end a worker of a replication channel: %s", sql->message);
+        }
+    }
+    text_free(&kills);
+    if (is_worker) {
+        channels_interrupted(NULL);
+    }
+    return is_worker;
 }

@@ -6,6 +6,7 @@
 #define CARILLON_MYSQL_REPLICA_THREADS_H
 
 #include "mysql/server/server.h"
+#include "mysql/server/sql.h"
 
 // Before any thread's DDL or maintenance. A replica thread waits as for its commit. False: it has an error.
 bool replica_may_define(THD *thread);
@@ -18,5 +19,8 @@ bool replica_may_commit(THD *thread);
 bool replica_must_yield(THD *thread);
 // An applier begins or ends a write set with a source's GTID.
 void replica_note_applier(bool begins);
+
+// If that session is a worker of a channel, ends all workers of this channel, which is then started again. False: it is no worker.
+bool replica_end_workers(struct sql *sql, uint32_t thread_id);
 
 #endif
