@@ -276,7 +276,8 @@ final class Membership {
             return;
         }
         final RingView joinView = views.read(entry);
-        if (!joinView.contains(node.self())) {
+        // A log that was restored, or had fallen behind, also catches up with views that this member had with an earlier server.
+        if (!joinView.contains(node.self()) || node.application != null && node.toView(joinView, Gtid.UNDEFINED).ownIndex() < 0) {
             return;
         }
         final boolean isFounder = node.application != null && !transfer.isAsked() && node.firstStart.beginsHere(joinView, views, found);

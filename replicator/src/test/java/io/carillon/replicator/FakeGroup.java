@@ -38,6 +38,8 @@ final class FakeGroup implements Group {
     final List<MemberId> evicted = new ArrayList<>();
     /** Nothing reaches it. */
     boolean deaf;
+    /** It hears of each stable entry by itself, as over a slow link. */
+    boolean isSlow;
     boolean isMajorityAway;
     boolean hasStartedOver;
     private UUID history;
@@ -91,7 +93,7 @@ final class FakeGroup implements Group {
         if (told == log.endIndex()) {
             return false;
         }
-        told = log.endIndex();
+        told = isSlow ? Math.max(told, log.baseIndex()) + 1 : log.endIndex();
         listener.onStable(told);
         return true;
     }

@@ -37,6 +37,27 @@ class MembershipTest {
     }
 
     @Test
+    void aViewOfAnEarlierServerOfThisMemberIsNotTheOneToEnterWith() {
+        final ToyServer a = cluster.seed();
+        final ToyServer b = cluster.joined("b");
+        b.group.deaf = true;
+        cluster.joined("c");
+        a.write("missed", "1");
+        cluster.settle();
+        cluster.crash(b.group);
+        cluster.settle();
+
+        final ToyServer again = cluster.restarted(b).attach(null);
+        again.group.isSlow = true;
+        again.connect("gcomm://a");
+        cluster.settle();
+
+        assertEquals(a.view.stateId(), again.views.getFirst().stateId());
+        assertEquals(NodeState.SYNCED, again.state);
+        assertEquals(a.rows, again.rows);
+    }
+
+    @Test
     void joinerThatTheLogServesNeedsNoSnapshot() {
         final ToyServer a = cluster.seed();
         final ToyServer b = cluster.joined("b");

@@ -195,6 +195,7 @@ final class ServerFeed {
 
     void view(final View view, final ViewUse use) {
         process.tell("view-" + view.status() + "-" + use, view.stateId().seqno(), view.members().size());
+        Check.that(use == ViewUse.CHANGE || view.ownIndex() >= 0, "a server is in its first view", view.stateId().seqno(), view.number());
         isPrimary = view.status() == View.Status.PRIMARY;
         if (use == ViewUse.SYNTHETIC) {
             marks.hit(NodeMark.FED_FROM_LOG);

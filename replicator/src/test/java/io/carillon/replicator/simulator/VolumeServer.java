@@ -100,6 +100,7 @@ final class VolumeServer implements ReplicatedApplication {
 
     @Override
     public void onView(final View view, final ViewUse use) {
+        run.require(use == ViewUse.CHANGE || view.ownIndex() >= 0, node.name + " is not in its first view");
         if (view.status() != View.Status.PRIMARY || use == ViewUse.CONNECTED_ONLY) {
             return;
         }
