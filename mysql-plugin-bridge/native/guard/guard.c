@@ -146,6 +146,18 @@ bool guard_admits_rows(const struct write_set *ws, uint32_t flags) {
     return !is_on || commit_rules_admit(host.provider, mariadb.session(), ws, flags);
 }
 
+int64_t guard_lacks_gap_locks_since(void) {
+    const void *session = guarded_session();
+    return session && mariadb.isolation(session) <= ISOLATION_READ_COMMITTED ? (int64_t)mariadb.query_id(session) : INT64_MAX;
+}
+
+bool guard_protects_unchecked_rows(void) { return is_on && host.provider->options.strictness != STRICTNESS_OFF; }
+
+bool guard_runs_replica(void) {
+    const void *session = guarded_session();
+    return session && mariadb.is_replica(session);
+}
+
 bool guard_inserts_in_bulk(void) {
     const void *session = guarded_session();
     return session && mariadb.options(session, OPTIONS_WITHOUT_KEY_CHECKS) == OPTIONS_WITHOUT_KEY_CHECKS &&

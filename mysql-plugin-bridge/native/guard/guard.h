@@ -43,6 +43,12 @@ bool guard_runs_statement(void);
 bool guard_admits_rows(const struct write_set *ws, uint32_t flags);
 // Whether the calling thread runs a statement for which InnoDB may fill an empty table in bulk.
 bool guard_inserts_in_bulk(void);
+// The id of the calling thread's statement if its transaction locks no gaps where it looks for children, and else INT64_MAX.
+int64_t guard_lacks_gap_locks_since(void);
+// Whether the functions of unchecked_rows.h are to be called.
+bool guard_protects_unchecked_rows(void);
+// Whether the calling thread applies the transactions of a replica's source.
+bool guard_runs_replica(void);
 // All statements that have begun have lower ids than this.
 uint64_t guard_next_query_id(void);
 // Adds lines as protections_describe_off does.

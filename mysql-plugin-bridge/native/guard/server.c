@@ -31,6 +31,7 @@ static const struct {
     {&mariadb.host, SYMBOL_THD_PRIV_HOST},
     {&mariadb.start_time, SYMBOL_THD_START_UTIME},
     {&mariadb.query_id, SYMBOL_THD_QUERY_ID},
+    {&mariadb.isolation, SYMBOL_THD_TX_ISOLATION},
     {&mariadb.options, SYMBOL_THD_TEST_OPTIONS},
     {&mariadb.moves_tablespace, SYMBOL_THD_TABLESPACE_OP},
     {&mariadb.only_reads, SYMBOL_THD_TX_IS_READ_ONLY},

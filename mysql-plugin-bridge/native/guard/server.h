@@ -21,6 +21,7 @@ enum { PRIVILEGE_SELECT = 1, PRIVILEGE_INSERT = 2, PRIVILEGE_UPDATE = 4, PRIVILE
 enum { PRIVILEGE_REFERENCES = 1 << 11, PRIVILEGE_SUPER = 1 << 15, PRIVILEGE_EXECUTE = 1 << 18, PRIVILEGE_ALTER_ROUTINE = 1 << 24 };
 enum { PRIVILEGE_CREATE_USER = 1 << 25, PRIVILEGE_EVENT = 1 << 26 };
 #define PRIVILEGE_READ_ONLY_ADMIN (1ULL << 33)
+enum { ISOLATION_READ_COMMITTED = 1 };
 enum { ER_ERROR_DURING_COMMIT = 1180 };
 enum { SCOPE_SESSION = 1, SCOPE_GLOBAL = 2, KILL_QUERY = 4, VALUE_BYTES = 256 };
 
@@ -47,6 +48,7 @@ extern struct mariadb {
     unsigned long long (*start_time)(const void *session);
     unsigned long long (*query_id)(const void *session);
     long long (*options)(const void *session, long long mask);
+    int (*isolation)(const void *session);
     int (*moves_tablespace)(const void *session);
     int (*only_reads)(const void *session); // by the access mode of its transaction
     char (*replicates)(const void *session);
@@ -94,7 +96,7 @@ extern struct mariadb {
     const char *creates_users_safely; // safe_user_create
     void *const *binlog_filter;
     _Atomic unsigned long long *wsrep_mode;
-    const _Atomic unsigned long long *next_query_id;
+    _Atomic unsigned long long *next_query_id;
     const struct server_counter *commands;
 } mariadb;
 

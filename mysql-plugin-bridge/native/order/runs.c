@@ -21,7 +21,7 @@ void runs_init(struct runs *runs) { *runs = (struct runs){.pace_ns = BATCH_TIME}
 
 bool runs_admit(struct provider *p, const struct event *event) {
     return p->options.takes_runs && !debug_sync_holds_appliers(&p->debug_sync) && event->data_length <= RUN_MEMBER_BYTES_MAX &&
-           (event->flags & ~WSREP_FLAG_IMPLICIT_DEPS) == (WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END);
+           event->flags == (WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END);
 }
 
 void runs_note_arrival(struct runs *runs) {

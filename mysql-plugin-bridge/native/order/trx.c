@@ -101,6 +101,8 @@ struct trx *trx_new(struct provider *p, uint64_t id, bool listed) {
     trx->seen_at_most = INT64_MAX;
     trx->is_unshielded = false;
     trx->has_missed_foreign_key = false;
+    trx->lacks_gap_locks_since = INT64_MAX;
+    trx->has_unchecked_rows = false;
     trx->fills_in_bulk = false;
     trx->fragment_query_id = 0;
     trx->has_mixed_keys = p->mixed->is_on;

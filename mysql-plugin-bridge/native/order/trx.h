@@ -52,6 +52,8 @@ struct trx {
     bool has_mixed_keys;    // the group was mixed when it began to get keys
     bool has_missed_foreign_key; // perhaps, so it must not commit (parent_writes.h)
     uint64_t known_additions;    // of foreign keys (parent_writes.h)
+    int64_t lacks_gap_locks_since; // a query id (unchecked_rows.h)
+    bool has_unchecked_rows;
     bool fills_in_bulk;          // InnoDB fills an empty table without undo records for its rows
     uint64_t fragment_query_id;  // statements with lower ids began before its latest fragment
     uint64_t ticket;

@@ -8,6 +8,7 @@
 #include "batch_turn.h"
 #include "ddl_waits.h"
 #include "guard/guard.h"
+#include "guard/unchecked_rows.h"
 #include "log_once.h"
 #include "long_ddl.h"
 #include "mariadb/batch_proof.h"
@@ -22,6 +23,7 @@
 #include "session/status.h"
 #include "skip_vote.h"
 #include "watch.h"
+#include "write_set/unchecked_writes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -153,6 +155,15 @@ static void await_logged_write_sets(struct provider *p, struct event *event, voi
     }
 }
 
+// Before a client's write set can claim to have seen it.
+static void note_unchecked_write(const struct event *event) {
+    if (has_plugin()) {
+        unchecked_writes_note(event->names, event->seqno);
+    } else if (guard_protects_unchecked_rows()) {
+        unchecked_rows_note(event->names);
+    }
+}
+
 static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     debug_sync(&p->debug_sync, DEBUG_SYNC_LOCAL_MONITOR_SLAVE_ENTER);
     debug_sync(&p->debug_sync, DEBUG_SYNC_APPLY_MONITOR_SLAVE_ENTER);
@@ -179,6 +190,9 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     const uint32_t flags = event->certified ? event->flags : dummy_flags(event->flags);
     const int64_t began = event->data_length >= LARGE_WRITE_SET || ends_fragments(flags) ? now_ns() : 0;
     const bool is_done = (has_plugin() ? hand_to_plugin : hand_to_server)(p, event, flags, recv_ctx);
+    if (event->certified && event->flags & WSREP_FLAG_IMPLICIT_DEPS) {
+        note_unchecked_write(event);
+    }
     if (event->was_logged) {
         log_once_end(p);
     }

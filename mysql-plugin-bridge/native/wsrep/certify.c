@@ -7,6 +7,7 @@
 #include "base/provider.h"
 #include "commit.h"
 #include "guard/guard.h"
+#include "guard/unchecked_rows.h"
 #include "mariadb/binlog_cache.h"
 #include "mariadb/parallel_replica.h"
 #include "order/shield.h"
@@ -45,7 +46,17 @@ static bool is_to_commit(struct trx *trx) {
     return commits;
 }
 
+// Another client's unchecked rows may have overtaken it on the way to the sidecar. A replay finds them, as the other nodes do.
+static void replay_if_overtaken(struct trx *trx) {
+    if (!(trx->flags & WSREP_FLAG_ROLLBACK) && unchecked_rows_may_be_missed(&trx->ws, trx->lacks_gap_locks_since)) {
+        pthread_mutex_lock(&trx->lock);
+        trx->must_abort = true;
+        pthread_mutex_unlock(&trx->lock);
+    }
+}
+
 static wsrep_status_t ordered_result(struct provider *p, struct trx *trx, const wsrep_seq_cb_t *sequence) {
+    replay_if_overtaken(trx);
     if (sequence) {
         pass_ticket(p, trx, sequence, is_to_commit(trx));
     }

@@ -33,6 +33,9 @@ wsrep_status_t provider_append_key(wsrep_t *w, wsrep_ws_handle_t *handle, const 
     if (is_bulk || (count > 0 && keys[0].key_parts_num == WS_KEY_PARTS_MAX)) {
         binlog_cache_follow_rollbacks();
     }
+    if (trx->ws.key_count == 0 && trx->lacks_gap_locks_since == INT64_MAX) {
+        trx->lacks_gap_locks_since = guard_lacks_gap_locks_since();
+    }
     trx_misses_foreign_key(trx); // before it names a further table, whose foreign keys it does know
     for (size_t i = 0; i < count; i++) {
         if (keys[i].key_parts_num == WS_KEY_PARTS_MAX && (type == WSREP_KEY_UPDATE || type == WSREP_KEY_EXCLUSIVE)) {

@@ -7,6 +7,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "guard/guard.h"
+#include "guard/unchecked_rows.h"
 #include "commit.h"
 #include "ddl_waits.h"
 #include "mariadb/server_locks.h"
@@ -53,6 +54,9 @@ wsrep_status_t provider_replay_trx(wsrep_t *w, const wsrep_ws_handle_t *handle, 
     guard_begin_replay();
     const wsrep_cb_status_t result = p->args.apply_cb(trx_ctx, &own, trx->flags, &data, &meta, &exit_loop);
     watch_leave(p, &replayer);
+    if (trx->has_unchecked_rows) {
+        unchecked_rows_note((struct bytes){trx->ws.names.at, trx->ws.names.length});
+    }
     if (result != WSREP_CB_SUCCESS) {
         provider_log(p, WSREP_LOG_ERROR, "Transaction %llu, committed by the group as %lld, could not be replayed",
             (unsigned long long)trx->id,

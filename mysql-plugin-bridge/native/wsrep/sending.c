@@ -8,6 +8,7 @@
 #include "base/provider.h"
 #include "ddl_waits.h"
 #include "guard/guard.h"
+#include "guard/unchecked_rows.h"
 #include "mariadb/mixed_mariadb.h"
 #include "mariadb/session_author.h"
 #include "order/feed.h"
@@ -143,8 +144,10 @@ static bool may_be_gathered(struct provider *p, uint32_t flags, uint32_t fragmen
            atomic_load_explicit(&p->trxs->count, memory_order_relaxed) > 1;
 }
 
+// A failure would stop a replica. Its transaction is replayed instead, which the source's order makes safe.
 static bool fails_for_foreign_key(struct trx *trx, uint32_t flags) {
-    return !(flags & (WSREP_FLAG_ROLLBACK | WSREP_FLAG_ISOLATION)) && trx_misses_foreign_key(trx);
+    return !(flags & (WSREP_FLAG_ROLLBACK | WSREP_FLAG_ISOLATION)) &&
+           (trx_misses_foreign_key(trx) || (unchecked_rows_may_be_missed(&trx->ws, trx->lacks_gap_locks_since) && !guard_runs_replica()));
 }
 
 static enum send_result send_certify(struct provider *p, struct trx *trx, uint32_t flags, uint32_t fragments) {
@@ -158,7 +161,7 @@ static enum send_result send_certify(struct provider *p, struct trx *trx, uint32
     }
     int64_t last_seen = passing_last_seen(p->passing, (struct bytes){trx->ws.names.at, trx->ws.names.length}, monitor_reached(&p->apply));
     if (fails_for_foreign_key(trx, flags)) {
-        return SEND_DOWN; // the DDL has ended since certify_send asked, so certification would take it as seen
+        return SEND_DOWN; // the DDL or the write has ended since certify_send asked, so certification would take it as seen
     }
     if (last_seen > trx->seen_at_most) {
         last_seen = trx->seen_at_most;
@@ -290,6 +293,22 @@ static bool add_keys_of_mapped_tables(struct write_set *ws) {
     return true;
 }
 
+// False: memory ran out.
+static bool add_lacking_keys(struct trx *trx, uint32_t *flags) {
+    if (!add_keys_of_mapped_tables(&trx->ws)) {
+        return false;
+    }
+    if (!guard_protects_unchecked_rows()) {
+        return true;
+    }
+    const bool ok = unchecked_rows_add_keys(&trx->ws, flags);
+    if (*flags & WSREP_FLAG_IMPLICIT_DEPS) {
+        trx->has_unchecked_rows = true;
+        unchecked_rows_note_own(&trx->ws, &trx->lacks_gap_locks_since);
+    }
+    return ok;
+}
+
 wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags) {
     session_author_annotate(&trx->ws);
     const uint64_t counted = ws_counted_length(&trx->ws);
@@ -299,7 +318,7 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
         return WSREP_SIZE_EXCEEDED;
     }
     const bool lacks_keys = !has_plugin() && !trx->has_mixed_keys && !(flags & WSREP_FLAG_ISOLATION); // a mixed group has no DDL
-    if (!spill_map(p->spills, &trx->ws.data) || (lacks_keys && !add_keys_of_mapped_tables(&trx->ws))) {
+    if (!spill_map(p->spills, &trx->ws.data) || (lacks_keys && !add_lacking_keys(trx, &flags))) {
         provider_log(p, WSREP_LOG_ERROR, "No memory for a write set of %zu bytes", trx->ws.data.length);
         return WSREP_NODE_FAIL;
     }

@@ -27,6 +27,7 @@
 #include "order/trx.h"
 #include "session/session.h"
 #include "write_set/author.h"
+#include "write_set/unchecked_writes.h"
 #include "wsrep/api.h"
 #include "wsrep/commit.h"
 
@@ -37,6 +38,8 @@
 enum { SEQNOS_LEFT_MAX = 256 };
 
 static _Atomic uint64_t last_trx_id;
+// Commits without gap locks that have looked for unchecked writes, and wait for their verdicts. No unchecked write may overtake them.
+static _Atomic int unprotected_commits;
 
 // The commit would wait for all write sets that the node has received. Before it is sent, the client can still be interrupted, or give way,
 // whereas with its verdict it could only overtake. So it waits here while one of them takes long, or if one may need its locks without a
@@ -61,7 +64,8 @@ static bool await_turns(struct trx *trx, const struct changes *changes, THD *thr
             error_conflict();
             return false;
         }
-        if (!is_behind && position_source() != 0 && !changes_are_held(changes)) {
+        const bool could_overtake = changes->keys.has_unchecked_child && unprotected_commits > 0;
+        if (!is_behind && !could_overtake && position_source() != 0 && !changes_are_held(changes)) {
             return true;
         }
         if (replica_must_yield(thread)) {
@@ -148,26 +152,36 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     if (changes.error && *changes.reason) {
         server_raise(changes.error, "%s", changes.reason);
     }
+    const struct bytes names = {trx->ws.names.at, trx->ws.names.length};
+    if (changes.keys.has_unchecked_child) {
+        unchecked_writes_note(names, atomic_load(&node_provider()->session->received) + 1);
+    }
     const bool goes = !changes.error && await_turns(trx, &changes, thread, commit->thread_id) && note_source(commit, &changes);
     if (!goes && (!changes.error || changes.error == ER_LOCK_DEADLOCK)) {
         channels_interrupted(thread);
     }
-    const uint32_t flags = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END | (changes.keys.is_serial ? WSREP_FLAG_PA_UNSAFE : 0);
+    const uint32_t flags = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END | (changes.keys.is_serial ? WSREP_FLAG_PA_UNSAFE : 0) |
+                           (changes.keys.has_unchecked_child ? WSREP_FLAG_IMPLICIT_DEPS : 0);
     commit->is_definition = changes.is_definition;
     changes_free(&changes);
     if (!goes) {
         return false;
     }
+    const int64_t began_at = (int64_t)*session_value(thread, SESSION_BEGAN_AT);
+    const bool lacks_gap_locks = changes.keys.looks_for_children && server.isolation(thread) < ISOLATION_REPEATABLE_READ;
+    unprotected_commits += lacks_gap_locks;
     if (commit->is_definition) {
         isolate(trx, (int64_t)*session_value(thread, SESSION_SAW_EMPTY_TABLE_AT));
         *session_value(thread, SESSION_SAW_EMPTY_TABLE_AT) = 0;
-    } else if (changes.keys.is_ordered || (has_snapshot(thread) && !changes.is_maintenance)) {
-        isolate(trx, (int64_t)*session_value(thread, SESSION_BEGAN_AT));
+    } else if (changes.keys.is_ordered || (has_snapshot(thread) && !changes.is_maintenance) ||
+               (lacks_gap_locks && unchecked_writes_follow(names, began_at))) {
+        isolate(trx, began_at);
     }
     name_author(&trx->ws, thread);
     commits_enlist(commit);
     wsrep_ws_handle_t handle = {.trx_id = trx->id, .opaque = trx};
     const wsrep_status_t status = provider_certify(node_wsrep(), commit->thread_id, &handle, flags, NULL);
+    unprotected_commits -= lacks_gap_locks;
     if (status != WSREP_OK) {
         commits_take(commit->thread_id);
         explain(status, commit->thread_id);

@@ -255,6 +255,9 @@ bool keys_add_rows(struct keys *keys, const struct table *table, struct bytes ev
         cascades |= ok && add_row(keys, table, type, row, after);
     }
     free(row);
+    const uint8_t flags = event.at[ROWS_FLAGS_OFFSET];
+    keys->has_unchecked_child |= keys->latest.refers_anew && flags & ROWS_NO_FOREIGN_KEY_CHECKS;
+    keys->looks_for_children |= keys->latest.leaves_children && !(flags & (ROWS_NO_FOREIGN_KEY_CHECKS | ROWS_CASCADES_ARE_LOGGED));
     if (cascades) {
         add_cascade(keys, table);
     }

@@ -23,6 +23,8 @@ struct keys {
     bool is_ordered; // it must have begun behind the commit of every earlier writer of its keys, also of this server
     bool is_partial; // a row lacks a column of a key
     bool failed;     // memory ran out
+    bool has_unchecked_child; // a row gets a parent while foreign_key_checks is off
+    bool looks_for_children;  // InnoDB has looked for those of a row that is deleted, or gets another key
     struct reference_changes latest; // of the latest event
     struct text scratch;
 };
