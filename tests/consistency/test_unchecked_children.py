@@ -70,6 +70,19 @@ def test_nodes_are_equal_after_both_clients_have_raced(nodes, node, level, actio
     nodes.require_equal('shop')
 
 
+@pytest.mark.parametrize('setting', ['set global log_bin_compress = ON, global log_bin_compress_min_len = 10',
+                                     'set wsrep_trx_fragment_size = 1'], ids=['compressed', 'streaming'])
+def test_other_forms_of_mariadbs_rows_are_protected(shared_cluster, setting):
+    create_tables(shared_cluster, 'cascade')
+    write_and_wait(shared_cluster, 1, *(f"alter table {table} add note char(20) default 'long enough'" for table in (PARENT, 'shop.child')))
+    with shared_cluster.connect(1) as deleter:
+        run(deleter, setting, READ_COMMITTED, 'begin', f'delete from {PARENT} where id = 1')
+        write_and_wait(shared_cluster, 1, setting, UNCHECKED, 'insert into shop.child (id, up) values (1, 1)')
+        assert error_of(deleter.commit)[0] == DEADLOCK
+    shared_cluster.sql(1, 'set global log_bin_compress = OFF')
+    shared_cluster.require_equal('shop')
+
+
 def test_renamed_parent_is_protected(nodes):
     create_tables(nodes, 'cascade')
     write_and_wait(nodes, 2, UNCHECKED, 'insert into shop.child values (2, 2)')

@@ -20,7 +20,7 @@ enum { TABLE_ID_BYTES = 6 };
 static bool has_rows_without_table(struct bytes events) {
     bool has_table = false;
     for (struct bytes event; binlog_next(&events, &event);) {
-        if (binlog_is_rows_v1(event) && !has_table) {
+        if (binlog_is_any_rows_v1(event) && !has_table) {
             return true;
         }
         has_table = binlog_type(event) == BINLOG_TABLE_MAP || (has_table && binlog_type(event) != BINLOG_QUERY);
@@ -30,7 +30,7 @@ static bool has_rows_without_table(struct bytes events) {
 
 static bool only_inserts(struct bytes events) {
     for (struct bytes event; binlog_next(&events, &event);) {
-        if (binlog_type(event) == BINLOG_UPDATE_V1 || binlog_type(event) == BINLOG_DELETE_V1) {
+        if (binlog_plain_type(event) == BINLOG_UPDATE_V1 || binlog_plain_type(event) == BINLOG_DELETE_V1) {
             return false;
         }
     }
@@ -58,7 +58,7 @@ static bool cascades_into_versions(const struct write_set *ws, uint32_t flags) {
 // Whether an update or a delete of that table follows, before the next map of that table.
 static bool looks_for_rows(struct bytes events, struct bytes table_map) {
     for (struct bytes event; binlog_next(&events, &event);) {
-        const enum binlog_type type = binlog_type(event);
+        const enum binlog_type type = binlog_plain_type(event);
         if ((type == BINLOG_TABLE_MAP || type == BINLOG_UPDATE_V1 || type == BINLOG_DELETE_V1) &&
             event.length >= EVENT_HEADER + TABLE_ID_BYTES &&
             memcmp(event.at + EVENT_HEADER, table_map.at + EVENT_HEADER, TABLE_ID_BYTES) == 0) {

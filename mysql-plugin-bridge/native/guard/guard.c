@@ -158,6 +158,11 @@ bool guard_runs_replica(void) {
     return session && mariadb.is_replica(session);
 }
 
+bool guard_has_locked_tables(void) {
+    const void *session = guarded_session();
+    return session && mariadb.options(session, OPTION_TABLE_LOCK);
+}
+
 bool guard_inserts_in_bulk(void) {
     const void *session = guarded_session();
     return session && mariadb.options(session, OPTIONS_WITHOUT_KEY_CHECKS) == OPTIONS_WITHOUT_KEY_CHECKS &&

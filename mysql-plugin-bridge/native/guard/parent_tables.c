@@ -13,10 +13,11 @@
 
 enum { SLOTS = 1024 };
 
-// A name may have any character but the zero, at which an answer would end.
+// A name may have any character but the zero, at which an answer would end. A table that cannot be opened gives no row, and so no dot.
 static const char PARENTS_IN_HEX[] =
-    "SELECT IFNULL(GROUP_CONCAT(DISTINCT HEX(unique_constraint_schema), '00', HEX(referenced_table_name), '00' SEPARATOR ''), '') "
-    "FROM information_schema.referential_constraints WHERE constraint_schema = %d AND table_name = %n";
+    "SELECT CONCAT_WS('', (SELECT GROUP_CONCAT(DISTINCT HEX(unique_constraint_schema), '00', HEX(referenced_table_name), '00' "
+    "SEPARATOR '') FROM information_schema.referential_constraints WHERE constraint_schema = %d AND table_name = %n), '.') "
+    "FROM information_schema.tables WHERE table_schema = %d AND table_name = %n AND row_format IS NOT NULL";
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static _Atomic uint64_t generation = 1;
@@ -40,7 +41,7 @@ bool parent_tables_add(struct object_name child, struct text *names) {
     pthread_mutex_lock(&lock);
     if (slot->child != asked.child || slot->generation != asked.generation) {
         pthread_mutex_unlock(&lock);
-        if (!catalog_read(child, PARENTS_IN_HEX, &asked.parents_in_hex)) {
+        if (!catalog_read(child, PARENTS_IN_HEX, &asked.parents_in_hex) || asked.parents_in_hex.length == 0) {
             text_free(&asked.parents_in_hex);
             return false;
         }

@@ -19,7 +19,7 @@ static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct bytes names_of(const struct write_set *ws) { return (struct bytes){ws->names.at, ws->names.length}; }
 
 static bool is_unchecked(struct bytes event) {
-    return binlog_is_rows_v1(event) && event.length > ROWS_FLAGS_OFFSET && event.at[ROWS_FLAGS_OFFSET] & ROWS_NO_FOREIGN_KEY_CHECKS;
+    return binlog_is_any_rows_v1(event) && event.length > ROWS_FLAGS_OFFSET && event.at[ROWS_FLAGS_OFFSET] & ROWS_NO_FOREIGN_KEY_CHECKS;
 }
 
 // Whether unchecked rows of that table follow within the statement.
@@ -29,7 +29,7 @@ static bool has_unchecked_rows(struct bytes events, struct bytes table_map) {
             memcmp(event.at + EVENT_HEADER, table_map.at + EVENT_HEADER, ROWS_FLAGS_OFFSET - EVENT_HEADER) == 0) {
             return true;
         }
-        if (binlog_is_rows_v1(event) && event.length > ROWS_FLAGS_OFFSET && event.at[ROWS_FLAGS_OFFSET] & ROWS_END_STATEMENT) {
+        if (binlog_is_any_rows_v1(event) && event.length > ROWS_FLAGS_OFFSET && event.at[ROWS_FLAGS_OFFSET] & ROWS_END_STATEMENT) {
             break;
         }
     }
@@ -83,15 +83,16 @@ void unchecked_rows_note_own(const struct write_set *ws, int64_t *since) {
     pthread_mutex_unlock(&lock);
 }
 
-bool unchecked_rows_may_be_missed(const struct write_set *ws, int64_t since) {
-    if (!unchecked_writes_follow(names_of(ws), since)) {
-        return false;
-    }
+bool unchecked_rows_matter_to(const struct write_set *ws) {
     struct bytes events = {ws->data.at, ws->data.length};
     for (struct bytes event; binlog_next(&events, &event);) {
-        if ((binlog_type(event) == BINLOG_UPDATE_V1 || binlog_type(event) == BINLOG_DELETE_V1) && !is_unchecked(event)) {
+        if ((binlog_plain_type(event) == BINLOG_UPDATE_V1 || binlog_plain_type(event) == BINLOG_DELETE_V1) && !is_unchecked(event)) {
             return true;
         }
     }
     return false;
+}
+
+bool unchecked_rows_may_be_missed(const struct write_set *ws, int64_t since) {
+    return unchecked_writes_follow(names_of(ws), since) && unchecked_rows_matter_to(ws);
 }

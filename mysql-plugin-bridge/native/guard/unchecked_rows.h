@@ -16,6 +16,8 @@ bool unchecked_rows_add_keys(struct write_set *ws, uint32_t *flags);
 void unchecked_rows_note(struct bytes names);
 // The same for the calling client's own, which must not count against itself: `since` then moves behind it.
 void unchecked_rows_note_own(const struct write_set *ws, int64_t *since);
+// Whether the write set has updates or deletes for which InnoDB looks for children.
+bool unchecked_rows_matter_to(const struct write_set *ws);
 // Whether the calling client's updates or deletes may have missed such rows, which were noted after the query id `since`.
 bool unchecked_rows_may_be_missed(const struct write_set *ws, int64_t since);
 

@@ -103,6 +103,7 @@ struct trx *trx_new(struct provider *p, uint64_t id, bool listed) {
     trx->has_missed_foreign_key = false;
     trx->lacks_gap_locks_since = INT64_MAX;
     trx->has_unchecked_rows = false;
+    trx->has_unprotected_fragment = false;
     trx->fills_in_bulk = false;
     trx->fragment_query_id = 0;
     trx->has_mixed_keys = p->mixed->is_on;

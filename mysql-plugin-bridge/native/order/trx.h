@@ -54,6 +54,7 @@ struct trx {
     uint64_t known_additions;    // of foreign keys (parent_writes.h)
     int64_t lacks_gap_locks_since; // a query id (unchecked_rows.h)
     bool has_unchecked_rows;
+    bool has_unprotected_fragment; // with updates or deletes, and without gap locks
     bool fills_in_bulk;          // InnoDB fills an empty table without undo records for its rows
     uint64_t fragment_query_id;  // statements with lower ids began before its latest fragment
     uint64_t ticket;

@@ -39,7 +39,9 @@ enum binlog_type {
     BINLOG_COMPRESSED = 40,
     BINLOG_ANNOTATION = 160, // and these three
     BINLOG_MARIADB_GTID = 162,
-    BINLOG_START_ENCRYPTION = 164
+    BINLOG_START_ENCRYPTION = 164,
+    BINLOG_COMPRESSED_INSERT_V1 = 166, // with log_bin_compress; the table's id and the flags stay as they are
+    BINLOG_COMPRESSED_DELETE_V1 = 168
 };
 
 // As MariaDB has it in memory.
@@ -55,6 +57,15 @@ struct bytes {
 };
 
 static inline enum binlog_type binlog_type(struct bytes event) { return event.at[EVENT_TYPE_OFFSET]; }
+// Takes MariaDB's compressed rows for plain ones, for readers that do not look at the values.
+static inline enum binlog_type binlog_plain_type(struct bytes event) {
+    const enum binlog_type type = binlog_type(event);
+    const bool is_compressed = type >= BINLOG_COMPRESSED_INSERT_V1 && type <= BINLOG_COMPRESSED_DELETE_V1;
+    return is_compressed ? type - BINLOG_COMPRESSED_INSERT_V1 + BINLOG_INSERT_V1 : type;
+}
+static inline bool binlog_is_any_rows_v1(struct bytes event) {
+    return binlog_plain_type(event) >= BINLOG_INSERT_V1 && binlog_plain_type(event) <= BINLOG_DELETE_V1;
+}
 static inline bool binlog_is_rows(struct bytes event) { return binlog_type(event) >= BINLOG_INSERT && binlog_type(event) <= BINLOG_DELETE; }
 static inline bool binlog_is_rows_v1(struct bytes event) {
     return binlog_type(event) >= BINLOG_INSERT_V1 && binlog_type(event) <= BINLOG_DELETE_V1;

@@ -36,3 +36,5 @@ bool unchecked_writes_follow(struct bytes names, int64_t moment) {
     }
     return latest_without_names > moment;
 }
+
+int64_t unchecked_writes_latest(void) { return latest; }

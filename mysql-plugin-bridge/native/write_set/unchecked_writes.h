@@ -14,5 +14,7 @@
 void unchecked_writes_note(struct bytes names, int64_t moment);
 // Whether one was noted for any of these tables after that moment. Tables share slots, so it may have been for another table.
 bool unchecked_writes_follow(struct bytes names, int64_t moment);
+// The latest moment of any table.
+int64_t unchecked_writes_latest(void);
 
 #endif

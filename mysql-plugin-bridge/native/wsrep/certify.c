@@ -47,8 +47,10 @@ static bool is_to_commit(struct trx *trx) {
 }
 
 // Another client's unchecked rows may have overtaken it on the way to the sidecar. A replay finds them, as the other nodes do.
+// LOCK TABLES has locked the children, too, and a replay would give those locks up.
 static void replay_if_overtaken(struct trx *trx) {
-    if (!(trx->flags & WSREP_FLAG_ROLLBACK) && unchecked_rows_may_be_missed(&trx->ws, trx->lacks_gap_locks_since)) {
+    if (!(trx->flags & WSREP_FLAG_ROLLBACK) && !trx->is_unshielded && unchecked_rows_may_be_missed(&trx->ws, trx->lacks_gap_locks_since) &&
+        !guard_has_locked_tables()) {
         pthread_mutex_lock(&trx->lock);
         trx->must_abort = true;
         pthread_mutex_unlock(&trx->lock);

@@ -24,6 +24,7 @@
 #include "write_set/binlog.h"
 #include "write_set/mixed.h"
 #include "write_set/spill.h"
+#include "write_set/unchecked_writes.h"
 #include "write_set/write_set.h"
 
 #include <stdlib.h>
@@ -144,10 +145,15 @@ static bool may_be_gathered(struct provider *p, uint32_t flags, uint32_t fragmen
            atomic_load_explicit(&p->trxs->count, memory_order_relaxed) > 1;
 }
 
+// A replay would repeat the earlier fragments, whose tables are forgotten, and would find rows that the other nodes have not found.
 // A failure would stop a replica. Its transaction is replayed instead, which the source's order makes safe.
+static bool fails_for_unchecked_rows(const struct trx *trx) {
+    return trx->has_unprotected_fragment ? unchecked_writes_latest() > trx->lacks_gap_locks_since
+                                         : unchecked_rows_may_be_missed(&trx->ws, trx->lacks_gap_locks_since) && !guard_runs_replica();
+}
+
 static bool fails_for_foreign_key(struct trx *trx, uint32_t flags) {
-    return !(flags & (WSREP_FLAG_ROLLBACK | WSREP_FLAG_ISOLATION)) &&
-           (trx_misses_foreign_key(trx) || (unchecked_rows_may_be_missed(&trx->ws, trx->lacks_gap_locks_since) && !guard_runs_replica()));
+    return !(flags & (WSREP_FLAG_ROLLBACK | WSREP_FLAG_ISOLATION)) && (trx_misses_foreign_key(trx) || fails_for_unchecked_rows(trx));
 }
 
 static enum send_result send_certify(struct provider *p, struct trx *trx, uint32_t flags, uint32_t fragments) {
@@ -300,6 +306,11 @@ static bool add_lacking_keys(struct trx *trx, uint32_t *flags) {
     }
     if (!guard_protects_unchecked_rows()) {
         return true;
+    }
+    if (*flags & WSREP_FLAG_TRX_END) {
+        trx->is_unshielded |= trx->has_unprotected_fragment; // it cannot be replayed if it is overtaken, so it must fail then
+    } else if (trx->lacks_gap_locks_since < INT64_MAX) {
+        trx->has_unprotected_fragment |= unchecked_rows_matter_to(&trx->ws);
     }
     const bool ok = unchecked_rows_add_keys(&trx->ws, flags);
     if (*flags & WSREP_FLAG_IMPLICIT_DEPS) {

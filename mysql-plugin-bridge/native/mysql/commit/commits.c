@@ -40,6 +40,8 @@ enum { SEQNOS_LEFT_MAX = 256 };
 static _Atomic uint64_t last_trx_id;
 // Commits without gap locks that have looked for unchecked writes, and wait for their verdicts. No unchecked write may overtake them.
 static _Atomic int unprotected_commits;
+// While unchecked writes wait for those, further such commits rely on certification, so that the wait ends.
+static _Atomic int waiting_unchecked_writes;
 
 // The commit would wait for all write sets that the node has received. Before it is sent, the client can still be interrupted, or give way,
 // whereas with its verdict it could only overtake. So it waits here while one of them takes long, or if one may need its locks without a
@@ -156,7 +158,9 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     if (changes.keys.has_unchecked_child) {
         unchecked_writes_note(names, atomic_load(&node_provider()->session->received) + 1);
     }
+    waiting_unchecked_writes += changes.keys.has_unchecked_child;
     const bool goes = !changes.error && await_turns(trx, &changes, thread, commit->thread_id) && note_source(commit, &changes);
+    waiting_unchecked_writes -= changes.keys.has_unchecked_child;
     if (!goes && (!changes.error || changes.error == ER_LOCK_DEADLOCK)) {
         channels_interrupted(thread);
     }
@@ -169,7 +173,9 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     }
     const int64_t began_at = (int64_t)*session_value(thread, SESSION_BEGAN_AT);
     const bool lacks_gap_locks = changes.keys.looks_for_children && server.isolation(thread) < ISOLATION_REPEATABLE_READ;
-    unprotected_commits += lacks_gap_locks;
+    trx->is_unshielded |= lacks_gap_locks && waiting_unchecked_writes > 0;
+    const bool is_unprotected = lacks_gap_locks && !trx->is_unshielded;
+    unprotected_commits += is_unprotected;
     if (commit->is_definition) {
         isolate(trx, (int64_t)*session_value(thread, SESSION_SAW_EMPTY_TABLE_AT));
         *session_value(thread, SESSION_SAW_EMPTY_TABLE_AT) = 0;
@@ -181,7 +187,7 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     commits_enlist(commit);
     wsrep_ws_handle_t handle = {.trx_id = trx->id, .opaque = trx};
     const wsrep_status_t status = provider_certify(node_wsrep(), commit->thread_id, &handle, flags, NULL);
-    unprotected_commits -= lacks_gap_locks;
+    unprotected_commits -= is_unprotected;
     if (status != WSREP_OK) {
         commits_take(commit->thread_id);
         explain(status, commit->thread_id);
