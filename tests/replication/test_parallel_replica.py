@@ -3,12 +3,13 @@
 """A node without a binary log replicates from another server with several workers, which must take their seqnos in the source's order."""
 import pytest
 
-from rig import check
+from rig import check, until
 from rig.plain_server import PlainServer
 
 pytestmark = [pytest.mark.full, pytest.mark.servers(NODES='2')]
 
 ROWS = 300
+BEFORE_APPLYING = 'apply_monitor_slave_enter_sync'
 
 
 def write_own_row(choices):
@@ -41,6 +42,34 @@ def test_parallel_replica_catches_up(cluster, place):
             for node in cluster.nodes:
                 cluster.drained(node)
                 assert cluster.sql(node, checksums) == source.sql(checksums), mode
+
+
+@pytest.mark.parametrize('threads', [0, 4, pytest.param(2, marks=pytest.mark.servers(EXTRA='--log-bin=binlog --log-slave-updates'))])
+def test_certified_transaction_gives_its_lock_to_an_earlier_write_set(cluster, place, threads):
+    def status(name):
+        return cluster.sql(1, 'set wsrep_sync_wait = 0', f"show global status like '{name}'")[0][1]
+
+    def await_source():
+        position = source.sql('select @@gtid_binlog_pos')[0][0]
+        assert cluster.sql(1, 'set wsrep_sync_wait = 0', f"select master_gtid_wait('{position}', 30)") == ((0,),)
+        cluster.require_equal('shop')
+    with PlainServer(f'{place}/source', '--log-bin=binlog', '--binlog-format=ROW', '--server-id=99', '--gtid-domain-id=9') as source:
+        follow(cluster, source)
+        source.sql('create database shop', 'create table shop.parent (id int primary key, n int)', 'insert into shop.parent values (1, 0)',
+                   'create table shop.child (id int primary key, up int, foreign key (up) references shop.parent (id))')
+        cluster.sql(1, f'set global slave_parallel_threads = {threads}', 'start slave')
+        await_source()
+        cluster.option(1, 'dbug', f'd,{BEFORE_APPLYING}')
+        cluster.sql(2, 'update shop.parent set n = 1')
+        until(lambda: status('wsrep_debug_sync_waiters') == BEFORE_APPLYING, 'the applier waits')
+        source.sql('insert into shop.child values (1, 1)')
+        until(lambda: cluster.sql(2, 'select id from shop.child'), 'the cluster has committed the child')
+        cluster.option(1, 'dbug', '')
+        cluster.option(1, 'signal', BEFORE_APPLYING)
+        source.sql('insert into shop.child values (2, 1)')
+        await_source()
+        assert status('wsrep_local_replays') == '1'
+        assert cluster.sql(1, 'select id from shop.child') == ((1,), (2,))
 
 
 def test_definer_gets_its_privileges_on_all_nodes(cluster, place):

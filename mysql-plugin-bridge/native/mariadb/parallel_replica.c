@@ -7,6 +7,7 @@
 #include "parallel_replica.h"
 
 #include "base/symbols.h"
+#include "server_locks.h"
 
 #include <pthread.h>
 
@@ -26,4 +27,20 @@ bool parallel_replica_await_prior_commits(void) {
     pthread_once(&looked_for, find_symbols);
     void *session = server.is_found ? server.session() : NULL;
     return !session || !server.fails_to_await(session);
+}
+
+// The server leaves the rollback of a worker's failed commit to its retry, and a transaction that is replayed gets no retry. It would keep
+// its row locks from the earlier write set for which the replay waits. For a replica without workers nothing is left to roll back.
+void parallel_replica_roll_back(uint64_t connection) {
+    char (*is_replica)(const void *session) = NULL;
+    void (*enter)(void *session) = NULL;
+    int (*roll_back)(void *session, bool all) = NULL;
+    void *worker = server_own_thread(connection);
+    if (worker && symbol_bind(&is_replica, SYMBOL_THD_IS_SLAVE) && is_replica(worker) && symbol_bind(&enter, SYMBOL_SET_CURRENT_THD) &&
+        symbol_bind(&roll_back, SYMBOL_HA_ROLLBACK_TRANS)) {
+        void *replayer = server_thread();
+        enter(worker);
+        roll_back(worker, true);
+        enter(replayer);
+    }
 }

@@ -10,6 +10,7 @@
 #include "guard/unchecked_rows.h"
 #include "commit.h"
 #include "ddl_waits.h"
+#include "mariadb/parallel_replica.h"
 #include "mariadb/server_locks.h"
 #include "order/orphans.h"
 #include "order/trx.h"
@@ -38,6 +39,7 @@ wsrep_status_t provider_replay_trx(wsrep_t *w, const wsrep_ws_handle_t *handle, 
         return WSREP_TRX_FAIL;
     }
     // Its locks are given back, so whatever precedes it can finish.
+    parallel_replica_roll_back(trx->connection_id);
     server_release_locks(trx->connection_id);
     struct waiter waiter = {0};
     monitor_wait(&p->apply, &waiter, trx->depends_on, PARK_FOREVER);
