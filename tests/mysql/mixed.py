@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A cluster moves from MySQL to MariaDB and back while clients write. Each step continues where the one before has ended."""
 from concurrent.futures import ThreadPoolExecutor
+from itertools import product
 from typing import Any
 
 from rig import require, until
@@ -10,6 +11,7 @@ from rig.mysql_mixed import MixedGroup
 
 MYSQL, MARIADB, SECOND_MARIADB, NEW_MYSQL = 2, 3, 4, 5
 DURING_COMMIT = 1180
+OWNERS = 16
 REST = 0.03  # a node that catches up must be faster than the clients, on the same processors
 # Types whose keys are the same on both, each with a value. {} tells the values of two rounds apart.
 ALIKE = {'tinyint': '-{}', 'mediumint unsigned': '7000{}', 'bigint': '-5{}', 'decimal(20, 6)': '-12.{}', 'date': "'2026-12-1{}'",
@@ -28,6 +30,10 @@ TABLES = (
     'create table middle (id int primary key, top int, v int, foreign key (top) references top (id) on delete cascade)',
     'insert into middle select id, id, 0 from top',
     'create table bottom (id int primary key, middle int, foreign key (middle) references middle (id))',
+    'create table owner (id int primary key)', f'insert into owner values {", ".join(f"({row})" for row in range(OWNERS))}',
+    'create table shelf (id int primary key, foreign key (id) references owner (id) on delete cascade)',
+    'insert into shelf select id from owner',
+    'create table item (id int primary key, foreign key (id) references shelf (id) on delete cascade)',
     'create table numbered (id int primary key, n int unique)', 'insert into numbered values (1, 11), (2, 12), (3, 13), (4, 14)',
     'create table by_number (id int primary key, n int, foreign key (n) references numbered (n))',
     'create table named (id varchar(9) collate utf8mb4_general_ci primary key)', 'create table heap (a int)',
@@ -168,6 +174,29 @@ def keys(group: MixedGroup) -> str:
     return f'{count} pairs'
 
 
+def unchecked_children(group: MixedGroup) -> str:
+    """A child that is written with foreign_key_checks off conflicts with the delete of its parent."""
+    owners = iter(range(OWNERS))
+    inserts = {MYSQL: 'insert /*+ set_var(foreign_key_checks = off) */ into item values ({})',
+               MARIADB: 'set statement foreign_key_checks = 0 for insert into item values ({})'}
+    for writer, deleter, table in product(inserts, inserts, ('shelf', 'owner')):
+        insert, delete = inserts[writer].format, f'delete from {table} where id = {{}}'.format
+        case = f'an insert on n{writer} and a delete from {table} on n{deleter}'
+        row = next(owners)
+        with group.connect(deleter, database='m') as client:
+            group.drained(deleter)
+            run(client, 'set session transaction isolation level read committed', 'begin', delete(row))
+            group.sql(writer, insert(row), database='m')
+            group.drained(deleter)
+            require(error_of(client.commit)[0] == DEADLOCK, f'{case}: the delete has missed the child, and commits')
+        if writer != deleter:
+            first, second = next(owners), next(owners)
+            require(conflicts(group, writer, insert(first), deleter, delete(first)), f'{case} do not conflict')
+            require(conflicts(group, deleter, delete(second), writer, insert(second)), f'{case} do not conflict if the delete is first')
+    group.require_equal('m')
+    return f'{OWNERS} pairs'
+
+
 def all_write(group: MixedGroup) -> str:
     """Both kinds write the same rows; a second MariaDB takes its snapshot from the first; a node of each kind is killed."""
     with Writers(group, 'w', begins=False, rest=REST) as writers:
@@ -207,4 +236,4 @@ def back_to_mysql(group: MixedGroup) -> str:
     return said
 
 
-STEPS = [to_mariadb, rows, refusals, keys, all_write, back_to_mysql]
+STEPS = [to_mariadb, rows, refusals, keys, unchecked_children, all_write, back_to_mysql]

@@ -301,7 +301,7 @@ static bool add_keys_of_mapped_tables(struct write_set *ws) {
 
 // False: memory ran out.
 static bool add_lacking_keys(struct trx *trx, uint32_t *flags) {
-    if (!add_keys_of_mapped_tables(&trx->ws)) {
+    if (!trx->has_mixed_keys && !add_keys_of_mapped_tables(&trx->ws)) { // a mixed group has no DDL
         return false;
     }
     if (!guard_protects_unchecked_rows()) {
@@ -328,7 +328,7 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
         provider_log(p, WSREP_LOG_INFO, "Write set of %llu bytes exceeds repl.max_ws_size", (unsigned long long)counted);
         return WSREP_SIZE_EXCEEDED;
     }
-    const bool lacks_keys = !has_plugin() && !trx->has_mixed_keys && !(flags & WSREP_FLAG_ISOLATION); // a mixed group has no DDL
+    const bool lacks_keys = !has_plugin() && !(flags & WSREP_FLAG_ISOLATION);
     if (!spill_map(p->spills, &trx->ws.data) || (lacks_keys && !add_lacking_keys(trx, &flags))) {
         provider_log(p, WSREP_LOG_ERROR, "No memory for a write set of %zu bytes", trx->ws.data.length);
         return WSREP_NODE_FAIL;
