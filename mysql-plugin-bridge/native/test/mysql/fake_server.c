@@ -222,6 +222,11 @@ void client_commit(THD *client) {
 
 static THD *current_thread(void) { return current; }
 
+static int isolation(const THD *thread) {
+    (void)thread;
+    return ISOLATION_REPEATABLE_READ;
+}
+
 static int is_killed(const THD *thread) {
     ((THD *)thread)->asked_if_killed++;
     return thread->is_killed;
@@ -491,6 +496,7 @@ void fake_server_start(void) {
     server = (struct server){.version_text = "8.0.33", .folds_names = &folds_names, .port = &port, .outcome = &outcome, .session = &session,
                              .session_info = &session_info, .security = &security, .command = &command, .shut_down = shut_down,
                              .raise = raise_error, .skip_grants = skip_grants, .current_thread = current_thread, .is_killed = is_killed,
+                             .isolation = isolation,
                              .cache_length = cache_length, .cache_begin = cache_begin, .cache_next = cache_next, .charset = charset_of,
                              .to_lower = to_lower, .convert = convert, .connection_instrument = &instrument,
                              .new_instrumented = new_instrumented, .set_instrumented = set_instrumented, .end_instrumented = deinit_thread,

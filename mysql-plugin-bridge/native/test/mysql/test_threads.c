@@ -113,6 +113,8 @@ static void commits_and_refusals(void) {
     CHECK(commit("+t 1|a") == 102);
     AWAIT(applied() == 102);
     CHECK(commit("INSERT INTO t VALUES (2, 'a')") == -ER_NOT_SUPPORTED_YET && ordered() == 102);
+    CHECK(commit("-owner 1|1") == 103); // a cascade, which seldom gets past the definitions of all_at_once
+    AWAIT(applied() == 103);
 }
 
 static void commits_keep_the_order(void) {
