@@ -6,6 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from rig import until
 from rig.mysql_clients import DEADLOCK, error_of, run
 
 pytestmark = pytest.mark.full
@@ -13,6 +14,7 @@ pytestmark = pytest.mark.full
 READ_COMMITTED, UNCHECKED = 'set session transaction isolation level read committed', 'set foreign_key_checks = 0'
 PARENT = 'shop.`parent/ä`'
 PARENTS, ROW_IS_REFERENCED = 150, 1451
+AFTER_VERDICT = 'after_replicate_sync'
 
 
 @pytest.fixture(params=['shared_cluster', 'shared_mysql_group'])
@@ -80,6 +82,32 @@ def test_other_forms_of_mariadbs_rows_are_protected(shared_cluster, setting):
         write_and_wait(shared_cluster, 1, setting, UNCHECKED, 'insert into shop.child (id, up) values (1, 1)')
         assert error_of(deleter.commit)[0] == DEADLOCK
     shared_cluster.sql(1, 'set global log_bin_compress = OFF')
+    shared_cluster.require_equal('shop')
+
+
+@pytest.mark.parametrize('action', ['cascade', 'set null', 'restrict'])
+def test_replayed_delete_leaves_a_later_child_alone(shared_cluster, action):
+    """The delete is ordered first, but hears of the child with its verdict. Its replay then meets that child's uncommitted row."""
+    def status(name):
+        return shared_cluster.sql(1, 'set wsrep_sync_wait = 0', f"show global status like '{name}'")[0][1]
+    create_tables(shared_cluster, action)
+    replays = int(status('wsrep_local_replays'))
+    with shared_cluster.connect(1) as deleter, shared_cluster.connect(1) as inserter, ThreadPoolExecutor() as pool:
+        run(inserter, 'set wsrep_sync_wait = 0', UNCHECKED)
+        run(deleter, READ_COMMITTED, 'begin', f'delete from {PARENT} where id = 1')
+        shared_cluster.option(1, 'dbug', f'd,{AFTER_VERDICT}')
+        try:
+            delete = pool.submit(deleter.commit)
+            until(lambda: status('wsrep_debug_sync_waiters') == AFTER_VERDICT, 'the delete has its verdict')
+            shared_cluster.option(1, 'dbug', '')
+            insert = pool.submit(run, inserter, 'insert into shop.child values (1, 1)')
+            until(lambda: shared_cluster.sql(2, 'select id from shop.child'), 'the cluster has committed the child')
+        finally:
+            shared_cluster.option(1, 'signal', AFTER_VERDICT)
+        delete.result()
+        insert.result()
+    assert int(status('wsrep_local_replays')) == replays + 2
+    assert shared_cluster.sql(1, 'select * from shop.child') == ((1, 1),)
     shared_cluster.require_equal('shop')
 
 
