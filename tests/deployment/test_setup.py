@@ -123,7 +123,8 @@ def test_killed_commands_continue_and_the_first_node_is_not_special(site):
     n3.shell(f'systemctl restart {site.server}')
     until(lambda: 'n3 was removed from the cluster' in n3.do('journalctl'), 'the removed node says why it does not start', 120, 1)
     assert 'another key' in refusal(n3, 'join', early)
-    until(lambda: n1.is_up() and 'this member was removed' in n1.do('journalctl'), 'the node that was left behind hears why', 180, 1)
+    until(n1.takes_logins, 'the node that was left behind boots', 180, 1)
+    until(lambda: 'this member was removed' in n1.do('journalctl'), 'the node that was left behind hears why', 180, 1)
     assert document(n2, 'status')['view'] == view
     for node in n1, n3:
         carillon(node, 'join', token(n2))

@@ -187,10 +187,17 @@ class Machine:
 
     def is_up(self):
         """All has been started that is to be started at boot, or has failed."""
+        return self.boot_state() in ('running', 'degraded')
+
+    def takes_logins(self):
+        """This is also true while a server waits for its cluster, and so keeps the boot from finishing."""
+        return self.boot_state() in ('starting', 'running', 'degraded')
+
+    def boot_state(self):
         pid = self.process.pid
         with open(f'/proc/{pid}/task/{pid}/children', encoding='utf-8') as file:
             self.init = file.read().strip()
-        return self.init and self.shell('systemctl is-system-running || true').stdout.strip() in ('running', 'degraded')
+        return self.init and self.shell('systemctl is-system-running || true').stdout.strip()
 
     def shell(self, script, text=None, seconds=120):
         """What a login shell of root's says there, which reads `text`, and its status; the first command that fails ends it."""
