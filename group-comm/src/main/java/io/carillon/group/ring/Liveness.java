@@ -90,7 +90,8 @@ final class Liveness {
     }
 
     private long quickNs(final Peer peer) {
-        return Math.min(peer.silence.patienceNs(machine.config.quickSuspectNs()), machine.config.suspectNs());
+        final long usualNs = Math.max(machine.config.quickSuspectNs(), peer.diskPatienceNs);
+        return Math.min(peer.silence.patienceNs(usualNs), machine.config.suspectNs());
     }
 
     /** By slot: whether a member was heard lately, or with {@code heard} false, was not. The next call fills the same array. */

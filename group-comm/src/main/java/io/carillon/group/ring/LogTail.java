@@ -180,6 +180,9 @@ final class LogTail {
         }
         final long seqno = log.endSeqno() + (kind.counts() ? 1 : 0);
         log.append(index, seqno, epoch, originMsb, originLsb, originSeq, kind, payload, offset, length);
+        if (kind == EntryKind.FRAGMENT) {
+            machine.diskBacklog.add(machine.nowNs, length);
+        }
         lengthSinceConfiguration = configuration != null ? 0 : lengthSinceConfiguration + length;
         if (configuration != null) {
             configurations.add(configuration);

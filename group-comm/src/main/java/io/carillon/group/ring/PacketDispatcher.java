@@ -34,6 +34,7 @@ final class PacketDispatcher {
     }
 
     private void onHeard(final Peer from) {
+        from.diskPatienceNs = machine.diskBacklog.patienceNs(machine.nowNs);
         if (from.suspected) {
             from.suspected = false;
             machine.trace(TraceEvent.HEARD_AGAIN, from.handle, from.silence.lengthNs(machine.nowNs), 0);

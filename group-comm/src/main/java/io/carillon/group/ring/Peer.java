@@ -15,6 +15,8 @@ final class Peer {
     final MemberId id;
     int slot = NO_SLOT;
     final SilenceTracker silence;
+    /** What {@link DiskBacklog} allowed when it was last heard. The deadline of a silence does not move once that has begun. */
+    long diskPatienceNs;
     long sentNs;
     /** What it said last of itself; null before that. */
     ControlMessage.Join join;

@@ -21,6 +21,7 @@ final class RingMachine {
     final PeerTable peers = new PeerTable();
     final PayloadPool pool = new PayloadPool();
     final OwnOffers own = new OwnOffers(pool);
+    final DiskBacklog diskBacklog = new DiskBacklog();
     final LogTail tail;
     final Transmitter transmitter;
     final StabilityTracker horizons;
