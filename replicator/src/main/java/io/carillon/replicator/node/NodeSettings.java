@@ -156,8 +156,9 @@ public final class NodeSettings {
     RingConfig ring() {
         final RingConfig defaults = RingConfig.defaults(name);
         final long suspectNs = options.durationNs("evs.suspect_timeout");
+        final long holderNs = Math.max(defaults.quickSuspectNs(), Math.min(options.durationNs("carillon.ring.holder_timeout"), suspectNs));
         return new RingConfig(name, weight(), keepaliveNs(suspectNs), defaults.memberKeepaliveNs(), suspectNs,
-            defaults.quickSuspectNs(), defaults.joinNs(), defaults.installNs(), defaults.pauseNs(), defaults.entryLengthMax(),
+            holderNs, defaults.joinNs(), defaults.installNs(), defaults.pauseNs(), defaults.entryLengthMax(),
             defaults.offeredBytesMax(), defaults.heldBytesMax(), defaults.pullBytes(), defaults.tokenPassAfter(), replicator().logReach(),
             "all".equals(options.text("carillon.ring.stability")), rotation());
     }

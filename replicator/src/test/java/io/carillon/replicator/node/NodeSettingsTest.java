@@ -121,6 +121,18 @@ final class NodeSettingsTest {
     }
 
     @Test
+    void holderTimeoutLiesBetweenItsDefaultAndTheSuspectTimeout() throws OptionException {
+        final NodeSettings settings = settings("", "", "");
+        assertEquals(450_000_000L, settings.ring().quickSuspectNs());
+        settings.change("carillon.ring.holder_timeout=PT2S");
+        assertEquals(2_000_000_000L, settings.ring().quickSuspectNs());
+        settings.change("evs.suspect_timeout=PT1S");
+        assertEquals(1_000_000_000L, settings.ring().quickSuspectNs());
+        settings.change("carillon.ring.holder_timeout=0");
+        assertEquals(450_000_000L, settings.ring().quickSuspectNs());
+    }
+
+    @Test
     void aPeerGivesTwoSignsOfLifeBeforeItIsSuspected() throws OptionException {
         final NodeSettings settings = settings("", "", "");
         settings.change("evs.inactive_timeout=PT100M; evs.suspect_timeout=PT1S");
