@@ -52,6 +52,14 @@ def directory(request):
         shutil.rmtree(path)
 
 
+def patient_if_shared(request, settings, name):
+    """The settings, whose provider options are under `name`. Shared nodes serve tests of SQL, and must not drop each other when another
+    job's copies keep the disk busy."""
+    if request.scope != 'module':
+        return settings
+    return {**settings, name: f'carillon.ring.holder_timeout=PT5S;{settings.get(name, "")}'.rstrip(';')}
+
+
 def new_place(request):
     """An empty directory that the servers' user can enter, unlike pytest's tmp_path."""
     with directory(request) as path:
@@ -60,7 +68,8 @@ def new_place(request):
 
 def new_cluster(request):
     """A rig.Cluster of three synced MariaDB nodes."""
-    with directory(request) as path, running_cluster(path, **{'BASE': str(BASES[request.scope]), **marked(request, 'servers')}) as nodes:
+    settings = patient_if_shared(request, marked(request, 'servers'), 'OPTS')
+    with directory(request) as path, running_cluster(path, **{'BASE': str(BASES[request.scope]), **settings}) as nodes:
         yield nodes
 
 
@@ -91,7 +100,8 @@ def new_lone_server(request):
 
 def new_mysql_group(request):
     """A rig.mysql.Group of three synced nodes of stock MySQL."""
-    with directory(request) as path, running_group(path, MYSQL_BASES[request.scope], **marked(request, 'mysql_settings')) as group:
+    settings = patient_if_shared(request, marked(request, 'mysql_settings'), 'wsrep_provider_options')
+    with directory(request) as path, running_group(path, MYSQL_BASES[request.scope], **settings) as group:
         yield group
 
 

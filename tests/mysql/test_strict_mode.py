@@ -148,7 +148,7 @@ def require_refused(group, words, *statements):
     with group.connect(1, database='d') as connection:
         run(connection, *statements[:-1])
         number, message = error_of(lambda: run(connection, statements[-1]))
-    assert number == REFUSED and words in message
+    assert number == REFUSED and words in message, f'{message}\n{group.log_since(1, 0)[-1000:]}'
     group.sql(1, 'set sql_log_bin = 0', 'drop table if exists d.own')
     group.require_equal('d')
     return message

@@ -169,7 +169,8 @@ class TestAlter(AlterScenarios):
     def test_a_member_of_the_released_version_is_named(self, nodes):
         released = versions.build(os.environ.get('RIG', '/var/tmp/carillon-bench/upgrade'), RELEASED)
         nodes.do('stop', 3)
-        Cluster(f'{released}/lib/libcarillon.so', **{**nodes.settings, 'PROVIDER': f'{released}/lib/libcarillon.so'}).do('start', 3)
+        provider = f'{released}/lib/libcarillon.so'
+        Cluster(provider, **{**nodes.settings, 'PROVIDER': provider, 'OPTS': ''}).do('start', 3)  # it does not know the newer options
         try:
             nodes.await_healthy()
             assert 'n3 runs a version of Carillon that cannot' in alter.run(nodes, ADD, status=alter.REFUSED)
