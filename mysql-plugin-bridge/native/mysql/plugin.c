@@ -53,15 +53,21 @@ static bool is_initializing(void) {
     return initializes && *initializes;
 }
 
+// The service first looks the session up, and the frames of that search may reach the object that statement_stack.h protects.
+static const struct command_service *direct_commands(void) {
+    static struct command_service direct;
+    return symbol_bind(&direct.run, SYMBOL_SESSION_EXECUTE_COMMAND) ? &direct : command_service;
+}
+
 static int start(void *plugin) {
     server.outcome = rpl_transaction_ctx_service;
     server.session = srv_session_service;
     server.session_info = srv_session_info_service;
     server.security = security_context_service;
-    server.command = command_service;
     if (!server_bind(plugin)) {
         refuse_start();
     }
+    server.command = direct_commands();
     if (is_initializing()) {
         return 0;
     }

@@ -4,6 +4,7 @@
 #include "sql.h"
 
 #include "base/lexer.h"
+#include "statement_stack.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -20,6 +21,7 @@ static pthread_mutex_t limits_lock = PTHREAD_MUTEX_INITIALIZER;
 
 struct result {
     struct sql *sql;
+    const struct command_query *query;
     sql_row *row;
     void *context;
     struct text fields; // each with its zero
@@ -102,13 +104,19 @@ static const struct command_callbacks callbacks = {
     on_begin_columns, on_column, on_end_columns, on_begin_row, on_end_row, on_abort_row, capabilities, on_null, on_integer,
     on_long_integer, on_other, on_real, on_other, on_time, on_time, on_text, on_ok, on_error, on_shutdown, is_alive};
 
-static bool execute(struct sql *sql, const char *text, size_t length, sql_row *row, void *context) {
-    struct result result = {.sql = sql, .row = row, .context = context};
-    const struct command_query query = {.text = text, .length = (unsigned)length};
-    sql->error = 0;
-    if (server.command->run(sql->session, COMMAND_QUERY, &query, NULL, &callbacks, RESULTS_AS_TEXT, &result) && !sql->error) {
+static void run_query(void *context) {
+    struct result *result = context;
+    struct sql *sql = result->sql;
+    if (server.command->run(sql->session, COMMAND_QUERY, result->query, NULL, &callbacks, RESULTS_AS_TEXT, result) && !sql->error) {
         fail(sql, ER_SESSION_WAS_KILLED, "the server ended the plugin's session");
     }
+}
+
+static bool execute(struct sql *sql, const char *text, size_t length, sql_row *row, void *context) {
+    const struct command_query query = {.text = text, .length = (unsigned)length};
+    struct result result = {.sql = sql, .query = &query, .row = row, .context = context};
+    sql->error = 0;
+    statement_stack_run(run_query, &result);
     text_free(&result.fields);
     if (sql->error && server.is_killed(server.session_info->thread(sql->session))) {
         sql_close(sql);
@@ -278,15 +286,21 @@ char *sql_value(struct sql *sql, const char *format, ...) {
 
 bool sql_is_own_thread(void) { return is_own_thread; }
 
+// The server counts thread_stack from where this runs, and an applier needs as much of it as the client at the origin had.
+static void register_thread(void *context) {
+    (void)context;
+    if (server.session->init_thread(server.plugin)) {
+        server_log(WSREP_LOG_ERROR, "The server refuses a thread of the plugin, which cannot work without it");
+        abort();
+    }
+}
+
 static void *thread_main(void *argument) {
     struct sql_thread *thread = argument;
     is_own_thread = true;
     // Else the performance schema does not show for whose locks the thread waits.
     server.set_instrumented(server.new_instrumented(*server.connection_instrument, 0, thread, 0));
-    if (server.session->init_thread(server.plugin)) {
-        server_log(WSREP_LOG_ERROR, "The server refuses a thread of the plugin, which cannot work without it");
-        abort();
-    }
+    statement_stack_run(register_thread, NULL);
     thread->run(&thread->sql, thread->context);
     sql_close(&thread->sql);
     text_free(&thread->sql.statement);

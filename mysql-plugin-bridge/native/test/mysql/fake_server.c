@@ -380,6 +380,10 @@ static void keep_gtids(THD *session, const char *statement) {
 static int run(void *session, int command, const struct command_query *query, const CHARSET *charset,
                const struct command_callbacks *callbacks, int results, void *context) {
     CHECK(command == COMMAND_QUERY && results == RESULTS_AS_TEXT);
+    // SHOW PROCESSLIST may still read the frame of this thread's former statement.
+    static _Thread_local uintptr_t former_frame;
+    CHECK(!former_frame || former_frame == (uintptr_t)__builtin_frame_address(0));
+    former_frame = (uintptr_t)__builtin_frame_address(0);
     struct text statement = {0};
     if (query->length > 8 && memcmp(query->text, "BINLOG '", 8) == 0) {
         read_binlog(query->text + 8, query->text + query->length - 1, &statement);
