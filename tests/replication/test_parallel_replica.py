@@ -1,9 +1,9 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""A node without a binary log replicates from another server with several workers, which must take their seqnos in the source's order."""
+"""A node replicates from another server. Its workers, and the appliers of the other nodes, must keep the source's order."""
 import pytest
 
-from rig import check, until
+from rig import binlogs, check, until
 from rig.plain_server import PlainServer
 
 pytestmark = [pytest.mark.full, pytest.mark.servers(NODES='2')]
@@ -84,3 +84,25 @@ def test_definer_gets_its_privileges_on_all_nodes(cluster, place):
         for node in cluster.nodes:
             cluster.drained(node)
             assert cluster.sql(node, 'select user from mysql.procs_priv order by 1') == (('partly',), ('plain',))
+
+
+@pytest.mark.servers(EXTRA=binlogs.CLUSTER_GTIDS, THREADS='8')
+def test_other_node_knows_the_position_from_which_it_would_follow(cluster, place):
+    """With an earlier position, a channel that moves to the second node would apply some transactions twice."""
+    with PlainServer(f'{place}/source', '--log-bin=binlog', '--binlog-format=ROW', '--server-id=99', '--gtid-domain-id=9') as source:
+        follow(cluster, source)
+        cluster.sql(1, 'alter table mysql.gtid_slave_pos engine = InnoDB', 'start slave')
+        source.sql('create database shop', 'create table shop.t (id int auto_increment primary key)')
+        wrong = []
+        for turn in range(100):
+            with cluster.connect(2) as backup:  # its lock lets write sets pile up, so that appliers begin at once behind the DDL
+                backup.query('flush tables with read lock')
+                source.sql(f"alter table shop.t comment '{turn}'", *['insert into shop.t values ()'] * (2 + turn % 7))
+                position = source.sql('select @@gtid_binlog_pos')[0][0]
+                assert cluster.sql(1, f"select master_gtid_wait('{position}', 60)") == ((0,),)
+            cluster.drained(2)
+            known = cluster.sql(2, 'select @@gtid_slave_pos')[0][0]
+            if known != position:
+                wrong.append((position, known))
+        assert wrong == []
+        cluster.require_equal('shop')

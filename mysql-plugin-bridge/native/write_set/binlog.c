@@ -331,6 +331,15 @@ bool binlog_read_query(struct bytes event, struct query *query) {
     return !in.failed && !settings.failed;
 }
 
+bool binlog_has_mariadb_gtid(struct bytes events) {
+    for (struct bytes event; binlog_next(&events, &event);) {
+        if (binlog_type(event) == BINLOG_MARIADB_GTID) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool binlog_is_remark(struct bytes event) {
     static const char savepoint[] = "SAVEPOINT ";
     struct query query;

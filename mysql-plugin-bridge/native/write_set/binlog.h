@@ -77,6 +77,8 @@ bool binlog_is_remark(struct bytes event);
 bool binlog_add_rows(struct text *to, struct bytes event);
 // Takes the first event from `rest`. False: that has no whole one.
 bool binlog_next(struct bytes *rest, struct bytes *event);
+// Whether a write set of MariaDB brings its own GTID, as one does that its origin has got as a replica.
+bool binlog_has_mariadb_gtid(struct bytes events);
 // The header of an event with `body` more bytes.
 void binlog_add_header(struct text *to, enum binlog_type type, size_t body);
 // The event that tells a server how to read the others.

@@ -77,13 +77,8 @@ static bool is_same(const struct tail_transaction *logged, const struct event *w
 
 // A transaction that the cluster has as a replica keeps the GTID of its source, whose domain may be the cluster's.
 static bool is_counted(const struct tail_transaction *logged, const struct event *write_set) {
-    struct bytes events = {write_set->data, write_set->data_length};
-    for (struct bytes event; binlog_next(&events, &event);) {
-        if (binlog_type(event) == BINLOG_MARIADB_GTID) {
-            return false;
-        }
-    }
-    return server_has_cluster_gtids() && logged->gtid.domain == gtid_domain();
+    return !binlog_has_mariadb_gtid((struct bytes){write_set->data, write_set->data_length}) && server_has_cluster_gtids() &&
+           logged->gtid.domain == gtid_domain();
 }
 
 bool log_once_begin(struct provider *p, const struct event *event) {

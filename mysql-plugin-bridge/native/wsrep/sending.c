@@ -9,6 +9,7 @@
 #include "ddl_waits.h"
 #include "guard/guard.h"
 #include "guard/unchecked_rows.h"
+#include "mariadb/commit_settings.h"
 #include "mariadb/mixed_mariadb.h"
 #include "mariadb/session_author.h"
 #include "order/feed.h"
@@ -156,6 +157,11 @@ static bool fails_for_foreign_key(struct trx *trx, uint32_t flags) {
     return !(flags & (WSREP_FLAG_ROLLBACK | WSREP_FLAG_ISOLATION)) && (trx_misses_foreign_key(trx) || fails_for_unchecked_rows(trx));
 }
 
+// A server's gtid_slave_pos is the source's GTID that an applier has begun last, not the one that has committed last.
+static bool must_be_applied_alone(const struct write_set *ws) {
+    return server_has_cluster_gtids() && binlog_has_mariadb_gtid((struct bytes){ws->data.at, ws->data.length});
+}
+
 static enum send_result send_certify(struct provider *p, struct trx *trx, uint32_t flags, uint32_t fragments) {
     uint8_t head[CERTIFY_HEAD];
     struct iovec iov[5] = {{.iov_base = head, .iov_len = sizeof head}};
@@ -165,6 +171,7 @@ static enum send_result send_certify(struct provider *p, struct trx *trx, uint32
         count += sections_iov(&trx->ws, iov + 1);
         length += ws_sections_length(&trx->ws);
     }
+    const uint32_t alone = must_be_applied_alone(&trx->ws) ? WSREP_FLAG_PA_UNSAFE : 0;
     int64_t last_seen = passing_last_seen(p->passing, (struct bytes){trx->ws.names.at, trx->ws.names.length}, monitor_reached(&p->apply));
     if (fails_for_foreign_key(trx, flags)) {
         return SEND_DOWN; // the DDL or the write has ended since certify_send asked, so certification would take it as seen
@@ -177,7 +184,7 @@ static enum send_result send_certify(struct provider *p, struct trx *trx, uint32
     }
     const bool is_shielded = !trx->is_unshielded && shield_holds(p->shield, last_seen);
     const uint32_t scheme = trx->has_mixed_keys ? WS_FLAG_MIXED_KEYS : has_plugin() ? WS_FLAG_PLUGIN_KEYS : 0;
-    const struct ws_header header = {.flags = flags | scheme | (is_shielded ? 0 : WS_FLAG_UNSHIELDED),
+    const struct ws_header header = {.flags = flags | alone | scheme | (is_shielded ? 0 : WS_FLAG_UNSHIELDED),
                                      .trx_id = trx->id,
                                      .connection_id = trx->connection_id,
                                      .last_seen = last_seen,
