@@ -16,7 +16,7 @@ import pytest
 
 import rig.endpoints
 import rig.machines
-from rig.clusters import cluster_of_services, running_cluster
+from rig.clusters import PATIENT_RING, cluster_of_services, running_cluster
 from rig.host import scratch, worker_port
 from rig.mysql_groups import running_group
 from rig.mysql_services import mysql_services
@@ -53,11 +53,10 @@ def directory(request):
 
 
 def patient_if_shared(request, settings, name):
-    """The settings, whose provider options are under `name`. Shared nodes serve tests of SQL, and must not drop each other when another
-    job's copies keep the disk busy."""
+    """The settings, whose provider options are under `name`. The tests that share nodes expect no view change but their own."""
     if request.scope != 'module':
         return settings
-    return {**settings, name: f'carillon.ring.holder_timeout=PT5S;{settings.get(name, "")}'.rstrip(';')}
+    return {**settings, name: f'{PATIENT_RING};{settings.get(name, "")}'.rstrip(';')}
 
 
 def new_place(request):

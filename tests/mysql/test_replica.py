@@ -11,6 +11,7 @@ import pymysql
 import pytest
 
 from rig import ROOT, mysql, until, versions
+from rig.clusters import PATIENT_RING
 from rig.mysql_clients import REFUSED, error_of, run
 from rig.mysql_source import PASSWORD, Load, change_source, contents, gtids, replica_errors, replica_status, running_move
 from rig.observers import await_problem, overview
@@ -23,7 +24,7 @@ ROUTINES = ('select routine_name, definer, routine_definition from information_s
 
 @pytest.fixture(name='move', scope='module')
 def followed_source(shared_place):
-    with running_move(shared_place) as move:
+    with running_move(shared_place, wsrep_provider_options=PATIENT_RING) as move:
         move.follow()
         yield move
 

@@ -9,6 +9,9 @@ from rig.external import External
 from rig.mysql_services import mysql_services
 from rig.server_kind import IS_MYSQL
 
+# A provider option for nodes that must not drop each other when another job keeps the machine busy.
+PATIENT_RING = 'carillon.ring.holder_timeout=PT5S'
+
 
 @contextmanager
 def running_cluster(place: str, **settings: str) -> Iterator[Cluster]:

@@ -125,9 +125,9 @@ class Move:
 
 
 @contextmanager
-def running_move(place: str | Path) -> Iterator[Move]:
+def running_move(place: str | Path, **settings: Any) -> Iterator[Move]:
     """An empty source, and a cluster whose nodes have no channel yet."""
-    with running_group(Path(place, 'nodes')) as group, Source('source', mysql.BASE + 50).running() as source:
+    with running_group(Path(place, 'nodes'), **settings) as group, Source('source', mysql.BASE + 50).running() as source:
         create_account(source)
         yield Move(source, group)
 
