@@ -292,7 +292,7 @@ def test_node_that_has_replicated_outside_of_the_cluster_takes_a_snapshot(move):
         load.await_commits()
     move.group.launch(node, '--wsrep-cluster-address=')
     move.group.await_up(node, lambda: bool(move.group.sql(node, 'select 1')))
-    move.group.sql(node, 'reset replica', 'start replica')
+    move.group.sql(node, 'stop replica', 'reset replica', 'start replica')
     move.await_source()
     move.group.stop(node)
     move.group.start(node)
