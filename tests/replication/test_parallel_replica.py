@@ -1,6 +1,8 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """A node replicates from another server. Its workers, and the appliers of the other nodes, must keep the source's order."""
+import random
+
 import pytest
 
 from rig import binlogs, check, until
@@ -9,6 +11,7 @@ from rig.plain_server import PlainServer
 pytestmark = [pytest.mark.full, pytest.mark.servers(NODES='2')]
 
 ROWS = 300
+CONTENDED_TRANSACTIONS = 1500
 BEFORE_APPLYING = 'apply_monitor_slave_enter_sync'
 
 
@@ -42,6 +45,35 @@ def test_parallel_replica_catches_up(cluster, place):
             for node in cluster.nodes:
                 cluster.drained(node)
                 assert cluster.sql(node, checksums) == source.sql(checksums), mode
+
+
+def contended_transaction(choices):
+    """A short transaction overtakes a long one, and takes a lock that the long one needs."""
+    def padding(*lengths):
+        return ['insert into padding values ()'] * choices.choice(lengths)
+    key, value = choices.randrange(4), choices.randrange(4)
+    changes = [f'replace into hot values ({key}, {value}, 0)', f'delete from hot where id = {key}', 'update hot set n = n + 1']
+    return ['begin', *padding(0, 0, 1, 5, 40), choices.choice(changes), *padding(0, 0, 0, 3), 'commit']
+
+
+@pytest.mark.parametrize('node_log', ['off', pytest.param('on', marks=pytest.mark.servers(EXTRA=binlogs.CLUSTER_GTIDS))])
+def test_workers_retry_whenever_an_earlier_transaction_kills_them(cluster, place, node_log):
+    choices = random.Random(node_log)
+    with PlainServer(f'{place}/source', '--log-bin=binlog', '--server-id=99', '--gtid-domain-id=9') as source:
+        follow(cluster, source)
+        source.sql('create database shop', 'create table shop.hot (id int primary key, value int unique, n int)',
+                   'create table shop.padding (id int auto_increment primary key)')
+        for binlog_format in ('ROW', 'MIXED'):
+            source.sql('use shop', f'set binlog_format = {binlog_format}',
+                       *(statement for _ in range(CONTENDED_TRANSACTIONS) for statement in contended_transaction(choices)))
+        position = source.sql('select @@gtid_binlog_pos')[0][0]
+        cluster.sql(1, 'set global slave_parallel_threads = 8', 'set global slave_parallel_mode = optimistic', 'start slave')
+        assert cluster.sql(1, f"select master_gtid_wait('{position}', 100)") == ((0,),), cluster.sql(1, 'show slave status')
+        assert int(cluster.sql(1, "show global status like 'slave_retried_transactions'")[0][1]) > 100
+        checksums = 'checksum table shop.hot, shop.padding'
+        for node in cluster.nodes:
+            cluster.drained(node)
+            assert cluster.sql(node, checksums) == source.sql(checksums)
 
 
 @pytest.mark.parametrize('threads', [0, 4, pytest.param(2, marks=pytest.mark.servers(EXTRA='--log-bin=binlog --log-slave-updates'))])

@@ -11,6 +11,7 @@
 #include "ddl_waits.h"
 #include "log_once.h"
 #include "long_ddl.h"
+#include "mariadb/parallel_replica.h"
 #include "mariadb/unlogged_commit.h"
 #include "order/event.h"
 #include "order/feed.h"
@@ -194,6 +195,8 @@ wsrep_status_t provider_release(wsrep_t *w, wsrep_ws_handle_t *handle) {
         provider_log(p, WSREP_LOG_ERROR,
             "The server gave up transaction %llu, which the group committed as %lld: this node's data may differ",
                      (unsigned long long)trx->id, (long long)trx->seqno);
+    } else if (trx->seqno < 0) {
+        parallel_replica_report_kill();
     }
     conflict_tell(p, trx);
     trx_leave_order(p, trx);
