@@ -72,7 +72,7 @@ class Session:
                     raise
 
     def await_end(self) -> None:
-        """KILL CONNECTION closes the socket at once. But MariaDB forgets a KILL that meets a commit, and a procedure then goes on."""
+        """KILL CONNECTION closes the socket at once. But with Galera a KILL that meets a commit is lost, and a procedure goes on."""
         def has_ended() -> bool:
             self.interrupt('CONNECTION')
             return not self.player.nodes.admins[self.node].rows(f'SELECT 1 FROM information_schema.processlist WHERE id = {thread}')

@@ -62,3 +62,8 @@ size_t symbol_size(enum symbol symbol) {
 }
 
 const char *symbol_names(enum symbol symbol) { return carillon_symbols[symbol].names; }
+
+bool server_is_debug_build(void) {
+    const char *version = symbol_address(SYMBOL_SERVER_VERSION);
+    return version && strstr(version, "-debug");
+}

@@ -28,5 +28,7 @@ const char *symbol_names(enum symbol symbol);
 
 // Test drivers, MySQL and other programs load the library, too.
 static inline bool server_is_mariadb(void) { return symbol_address(SYMBOL_MARK_OF_MARIADB) != NULL; }
+// Such a server asserts how its functions are called.
+bool server_is_debug_build(void);
 
 #endif

@@ -52,6 +52,11 @@ bool client_statement_is_outermost(void *session) {
     return outermost.session == session && (uintptr_t)mariadb.text(session)->at - (uintptr_t)outermost.text.at < outermost.text.length;
 }
 
+bool client_statement_is_in_request(void *session) {
+    return request.session == session && (uintptr_t)mariadb.text(session)->at - (uintptr_t)request.text.at < request.text.length &&
+           mariadb.protocol_command(session) == COMMAND_QUERY;
+}
+
 static const char *current_database_of(void *session) { return mariadb.database(session)->at ? mariadb.database(session)->at : ""; }
 
 // The server drops the old table at once, and tells the other nodes only if the statement commits.
@@ -193,12 +198,11 @@ bool client_statement_begin(struct provider *p, void *session) {
 }
 
 void client_statement_look_ahead(struct provider *p, void *session, bool has_succeeded) {
-    const struct server_string *ended = mariadb.text(session);
-    const size_t offset = (uintptr_t)ended->at - (uintptr_t)request.text.at;
-    if (request.session != session || offset >= request.text.length || mariadb.protocol_command(session) != COMMAND_QUERY) {
+    if (!client_statement_is_in_request(session)) {
         return;
     }
-    const size_t next = offset + ended->length + 1; // behind the semicolon
+    const struct server_string *ended = mariadb.text(session);
+    const size_t next = (size_t)(ended->at - request.text.at) + ended->length + 1; // behind the semicolon
     if (!has_succeeded || next >= request.text.length) {
         request.session = NULL;
     } else if (mariadb.replicates(session)) {

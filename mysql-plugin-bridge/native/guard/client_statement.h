@@ -17,6 +17,8 @@ bool client_statement_begin(struct provider *p, void *session);
 bool client_statement_end(void *session);
 // Whether the session runs the text that its client has sent, and no prepared statement or stored program.
 bool client_statement_is_outermost(void *session);
+// The same for all of the statements that the client has sent together.
+bool client_statement_is_in_request(void *session);
 bool client_statement_is_in_row_format(void *session);
 // The server announces only the first statement of a request. This looks at the one behind the statement that has just ended.
 void client_statement_look_ahead(struct provider *p, void *session, bool has_succeeded);

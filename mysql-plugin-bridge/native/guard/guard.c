@@ -7,6 +7,7 @@
 #include "audit.h"
 #include "base/protections.h"
 #include "broken_triggers.h"
+#include "client_statement.h"
 #include "commit_rules.h"
 #include "common_globals.h"
 #include "completion.h"
@@ -156,6 +157,11 @@ bool guard_protects_unchecked_rows(void) { return is_on && host.provider->option
 bool guard_runs_replica(void) {
     const void *session = guarded_session();
     return session && mariadb.is_replica(session);
+}
+
+bool guard_runs_client_text(void) {
+    void *session = guarded_session();
+    return session && client_statement_is_in_request(session);
 }
 
 bool guard_has_locked_tables(void) {

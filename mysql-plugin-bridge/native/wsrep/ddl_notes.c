@@ -26,8 +26,7 @@ static struct {
 
 // A server that was built for debugging aborts if it is asked for the error of a statement that has none.
 static void find_symbols(void) {
-    const char *version = symbol_address(SYMBOL_SERVER_VERSION);
-    server.is_found = server_is_mariadb() && !(version && strstr(version, "-debug")) && symbol_bind(&server.session, SYMBOL_CURRENT_THD) &&
+    server.is_found = server_is_mariadb() && !server_is_debug_build() && symbol_bind(&server.session, SYMBOL_CURRENT_THD) &&
                       symbol_bind(&server.error_number, SYMBOL_THD_GET_ERROR_NUMBER);
 }
 
