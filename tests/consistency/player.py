@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Sends the steps of a program to the nodes, whatever errors they get. Each session has a thread, so one that waits stops no other."""
 import re
+import time
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from contextlib import suppress
 
@@ -22,6 +23,8 @@ PATIENCE_SECONDS = 0.25
 SLOW_SECONDS = 3
 # A handler of a stored program can swallow the error of KILL QUERY, and the program then goes on.
 INTERRUPTIONS = ('QUERY', 'QUERY', 'QUERY', 'CONNECTION')
+# A KILL that the server has refused is sent again after this time.
+REFUSED_KILL_SECONDS = 0.02
 SESSION_SETTINGS = 'SET lock_wait_timeout = 1, innodb_lock_wait_timeout = 1'
 OK = 0
 
@@ -63,13 +66,16 @@ class Session:
         elif locking := re.match(r'(un)?lock\s+table|flush\b.*\b(lock|export)\b', sql, re.IGNORECASE):
             self.locks_tables = not locking[1]
 
-    def interrupt(self, what: str) -> None:
+    def interrupt(self, what: str) -> bool:
+        """Returns False if the server refuses: MariaDB lets nobody stop DDL that has its turn."""
         if self.connection:
             try:
                 self.player.nodes.admins[self.node].execute(f'KILL {what} {self.connection.link.thread_id()}')
             except pymysql.MySQLError as error:
-                if error.args[0] not in (ER.NO_SUCH_THREAD, ER.KILL_DENIED_ERROR):  # MariaDB lets nobody stop DDL that has its turn
+                if error.args[0] not in (ER.NO_SUCH_THREAD, ER.KILL_DENIED_ERROR):
                     raise
+                return error.args[0] == ER.NO_SUCH_THREAD
+        return True
 
     def await_end(self) -> None:
         """KILL CONNECTION closes the socket at once. But with Galera a KILL that meets a commit is lost, and a procedure goes on."""
@@ -136,7 +142,9 @@ class Player:
         for what in INTERRUPTIONS:
             if wait([answer], SLOW_SECONDS).done:
                 break
-            session.interrupt(what)
+            deadline = time.monotonic() + SLOW_SECONDS  # a loop of DDL takes a KILL only between its statements
+            while not session.interrupt(what) and time.monotonic() < deadline and not wait([answer], REFUSED_KILL_SECONDS).done:
+                pass
         self.await_answers()
         if what == 'CONNECTION':
             session.await_end()

@@ -358,6 +358,20 @@ def test_kill_does_not_stop_a_statement_that_the_other_nodes_have_run(nodes):
 
 
 @pytest.mark.full
+def test_killed_connection_finishes_its_ddl_and_runs_nothing_after_it(nodes):
+    with session(nodes) as run, ThreadPoolExecutor(1) as thread:
+        (connection,), = run(f'{ROWS}; select connection_id()')
+        program = 'begin not atomic alter table t add c int default 5, algorithm = copy;\ndrop table t;\nend'
+        with behind_a_write_of_n2(nodes, 'insert into shop.t values (3, 3)') as await_statement:
+            error = thread.submit(error_of, run, program)
+            await_statement()
+            nodes.sql(1, f'kill connection {connection}')
+        assert error.result()[0] == 2013
+    until(lambda: not nodes.sql(1, f'select 1 from information_schema.processlist where id = {connection}'), 'the session has ended')
+    assert answers(nodes, 'select sum(c) from t') == [((15,),)] * 3
+
+
+@pytest.mark.full
 @pytest.mark.parametrize('origin', [1, 2])
 def test_ddl_is_not_the_victim_of_a_deadlock_with_lock_tables(nodes, origin):
     """LOCK TABLES has a weak lock, and waits behind a writer for a stronger one. DDL then waits for the weak lock."""

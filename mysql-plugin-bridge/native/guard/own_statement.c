@@ -10,11 +10,14 @@
 #include "server.h"
 #include "statement_timer.h"
 
+enum { ER_CONNECTION_KILLED = 1927 };
+
 static _Atomic int running;
 
 static _Thread_local struct own {
     bool has_begun;
     bool may_lack_client;
+    bool is_killed; // the session ends after this statement
     unsigned row_lock_seconds; // the session gets them back afterwards
 } own;
 
@@ -27,10 +30,13 @@ static unsigned *row_lock_seconds(void *session) {
 void own_statement_begin(void *session) {
     running++;
     statement_timer_stop(session);
+    // A replica has yet to record its position when the statement has ended.
+    const bool is_killed = mariadb.kill_error(session) == ER_CONNECTION_KILLED && !mariadb.is_replica(session);
     mariadb.forget_kill(session);
     deadlock_weight_raise(session);
     unsigned *seconds = row_lock_seconds(session);
-    own = (struct own){.has_begun = true, .may_lack_client = absent_client_allow(session), .row_lock_seconds = *seconds};
+    own = (struct own){.has_begun = true, .may_lack_client = absent_client_allow(session), .is_killed = is_killed,
+                       .row_lock_seconds = *seconds};
     *seconds = *seconds < ROW_LOCK_SECONDS ? ROW_LOCK_SECONDS : *seconds;
     const struct statement statement = mariadb_statement(session);
     broken_triggers_begin_ddl(&statement);
@@ -46,6 +52,9 @@ void own_statement_end(void *session) {
         absent_client_forbid(session);
     }
     deadlock_weight_reset(session);
+    if (own.is_killed) {
+        mariadb.stop(session, KILL_CONNECTION, 0, NULL);
+    }
     running--;
 }
 

@@ -47,6 +47,7 @@ static const struct {
     {&mariadb.raise_error, SYMBOL_MY_PRINTF_ERROR},
     {&mariadb.warn, SYMBOL_MARIADB_PUSH_WARNING},
     {&mariadb.stop, SYMBOL_THD_SET_KILLED},
+    {&mariadb.kill_error, SYMBOL_THD_KILLED_ERRNO},
     {&mariadb.forget_kill, SYMBOL_THD_RESET_KILLED},
     {&mariadb.time_out, SYMBOL_THD_KILL_TIMEOUT},
     {&mariadb.end_timer, SYMBOL_THR_TIMER_END},

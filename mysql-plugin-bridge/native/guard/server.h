@@ -23,7 +23,7 @@ enum { PRIVILEGE_CREATE_USER = 1 << 25, PRIVILEGE_EVENT = 1 << 26 };
 #define PRIVILEGE_READ_ONLY_ADMIN (1ULL << 33)
 enum { ISOLATION_READ_COMMITTED = 1 };
 enum { ER_ERROR_DURING_COMMIT = 1180 };
-enum { SCOPE_SESSION = 1, SCOPE_GLOBAL = 2, KILL_QUERY = 4, VALUE_BYTES = 256 };
+enum { SCOPE_SESSION = 1, SCOPE_GLOBAL = 2, KILL_QUERY = 4, KILL_CONNECTION = 12, VALUE_BYTES = 256 };
 
 struct server_string {
     const char *at;
@@ -63,6 +63,7 @@ extern struct mariadb {
     void (*raise_error)(unsigned error, const char *format, unsigned long flags, ...);
     void (*warn)(void *session, int level, unsigned error, const char *message);
     void (*stop)(void *session, int level, int error, const char *message);
+    int (*kill_error)(void *session);
     void (*forget_kill)(void *session);
     void (*time_out)(void *session);
     void (*end_timer)(void *timer);
