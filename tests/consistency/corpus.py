@@ -28,7 +28,8 @@ LEFT_OUT = {reason: re.compile(pattern, re.DOTALL) for reason, pattern in {
         r'\bevent_scheduler\s*:?=',
     'locks the judge out':
         r'^(drop\s+user|rename\s+user|alter\s+user|revoke|set\s+password|grant)\b.*\broot\b'
-        r'|^drop\s+(database|schema)\s+mysql\b|^drop\s+view\s+user\b|^delete\s+from\s+tables_priv$|^rename\s+table\s+proc\b'
+        r'|^drop\s+(database|schema)\s+mysql\b|^drop\s+view\s+user\b|^rename\s+table\s+proc\b'
+        r'|^(delete\s+from|truncate\s+table)\s+(mysql\.)?tables_priv$'
         r'|^(delete\s+from|update|truncate|drop|rename|alter)\s+(table\s+)?(mysql\.)?(user|global_priv)\b'
         r'(?!.*\bwhere\s+user\s*(=|like)\s*.(?!root))'
         r'|^drop\s+(table|view)\b.*\bmysql\.(plugin|proc|func|event|servers|roles_mapping|user|db|\w+_priv)\b'
