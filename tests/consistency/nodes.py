@@ -252,6 +252,11 @@ class Nodes:
             found += [f'n{node}: {" ".join(" | ".join(thread).split())}' for thread in threads if 'Sleep' not in thread]
         return found
 
+    def logged_warnings(self) -> list[str]:
+        """The provider's latest warnings tell whether a node was dropped or too far behind. Such a node refuses causal reads at once."""
+        return [f'n{node}: {line[:600]}' for node, log in self.logs.items()
+                for line in log.lines(r'(?i)\[Warning\].*(wsrep|carillon)')[-5:]]
+
     def logged_errors(self) -> list[str]:
         """The errors with which each node has left, or else its latest ones. MariaDB also logs each DDL that fails on all nodes."""
         found = []
