@@ -380,6 +380,7 @@ void feed_retire(struct feed *feed, struct event *event) {
 void feed_forget_transfers(struct feed *feed) {
     feed->sst_asked = false;
     feed->donates = false;
+    frame_out_free(&feed->unheard_end);
     frame_out_free(&feed->sst_request);
     feed->sst_request = (struct frame_out){0};
 }

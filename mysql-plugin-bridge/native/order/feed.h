@@ -54,6 +54,7 @@ struct feed {
     uint64_t donations; // asked of the server so far
     uint32_t donation_mark; // of the request for the latest of them
     bool donates;       // in the latest of them; no sidecar has yet heard how it ended
+    struct frame_out unheard_end; // its SST_SENT, if that has found no sidecar since the latest HELLO
     uint64_t sending;   // that for which a script of the server runs, perhaps of a group that it has left; 0: none does
     bool sst_waiting;
     bool sst_done;

@@ -7,6 +7,7 @@
 #include "base/provider.h"
 #include "feed.h"
 #include "session/post.h"
+#include "session/session.h"
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
@@ -60,6 +61,20 @@ void sst_donation_asked(struct provider *p, const void *request, size_t length) 
     p->feed->donations++;
     p->feed->donates = !p->feed->closed;
     pthread_mutex_unlock(&p->feed->lock);
+}
+
+void sst_post_unheard_end(struct provider *p) {
+    struct frame_out end = {0};
+    pthread_mutex_lock(&p->feed->lock);
+    if (atomic_load(&p->session->fd) >= 0) {
+        end = p->feed->unheard_end;
+        p->feed->unheard_end = (struct frame_out){0};
+    }
+    pthread_mutex_unlock(&p->feed->lock);
+    if (end.length > 0) {
+        session_post_frame(p, &end);
+    }
+    frame_out_free(&end);
 }
 
 void sst_answered(struct provider *p, uint16_t type, int32_t status) {

@@ -11,6 +11,7 @@
 #include "order/feed.h"
 #include "order/passing.h"
 #include "order/progress.h"
+#include "order/transfers.h"
 #include "session/calls.h"
 #include "session/child.h"
 #include "session/ddl_report.h"
@@ -66,6 +67,7 @@ static bool build_hello(struct provider *p, struct frame_out *out, int64_t *rele
     const int64_t received = p->feed->fed ? atomic_load(&s->received) : WSREP_SEQNO_UNDEFINED;
     const uint32_t gives = FRAME_HELLO_GIVES_SNAPSHOT | p->feed->donation_mark << FRAME_HELLO_MARK_SHIFT;
     const uint32_t flags = (p->feed->sst_asked ? FRAME_HELLO_AWAITS_SNAPSHOT : 0) | (p->feed->donates ? gives : 0);
+    frame_out_free(&p->feed->unheard_end);
     pthread_mutex_unlock(&p->feed->lock);
     frame_begin(out, FRAME_HELLO, 0);
     frame_put_u32(out, FRAME_PROTOCOL);
@@ -245,6 +247,7 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
         provider_log(p, WSREP_LOG_INFO, "Connected to the sidecar at %s, version %s", s->socket_path, sidecar);
     }
     ddl_report_repeat(p);
+    sst_post_unheard_end(p);
     s->lost_reported = false;
     s->child_served = !s->external;
     session_set_state(s, SESSION_UP, NULL);

@@ -34,6 +34,8 @@ static void serve(struct fake *f, int fd, uint8_t *buffer) {
         }
         pthread_mutex_lock(&f->lock);
         while (f->hangs && !f->stop) {
+            f->hangs_at = get_u16(buffer + 4);
+            pthread_cond_broadcast(&f->changed);
             pthread_cond_wait(&f->changed, &f->lock);
         }
         fake_on_frame(f, buffer, length);
@@ -129,6 +131,19 @@ void fake_hang(struct fake *f, bool hangs) {
     pthread_mutex_lock(&f->lock);
     f->hangs = hangs;
     pthread_cond_broadcast(&f->changed);
+    pthread_mutex_unlock(&f->lock);
+}
+
+void fake_hang_at_hello(struct fake *f) {
+    pthread_mutex_lock(&f->lock);
+    while (f->fd >= 0) {
+        pthread_cond_wait(&f->changed, &f->lock);
+    }
+    f->hangs = f->accept = true;
+    pthread_cond_broadcast(&f->changed);
+    while (f->hangs_at != FRAME_HELLO) {
+        pthread_cond_wait(&f->changed, &f->lock);
+    }
     pthread_mutex_unlock(&f->lock);
 }
 

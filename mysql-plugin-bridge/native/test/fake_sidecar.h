@@ -28,6 +28,7 @@ struct fake {
     bool hold;     // verdicts wait for fake_verdict
     bool accept;   // false: connections wait
     bool hangs;    // reads nothing, but for the frame at hand, and acts upon none
+    int hangs_at;  // the type of that frame
     bool conflict; // of the next verdicts
     bool connect_snapshot;
     bool bootstrap; // as the latest CONNECT has it
@@ -69,6 +70,8 @@ void fake_stop(struct fake *f);
 void fake_drop(struct fake *f, bool accept_again);
 void fake_accept(struct fake *f);
 void fake_hang(struct fake *f, bool hangs);
+// After fake_drop without `accept_again`: takes the next connection, and returns when it hangs with the HELLO at hand.
+void fake_hang_at_hello(struct fake *f);
 void fake_await_sessions(struct fake *f, int count);
 void fake_await_count(struct fake *f, int type, int count);
 void fake_await_held(struct fake *f, int count);

@@ -171,6 +171,24 @@ static void another_sidecar_hears_that_a_snapshot_is_given(void) {
     node_end(n);
 }
 
+static void a_sidecar_that_starts_slowly_hears_that_the_donation_has_ended(void) {
+    struct node *n = node_begin("carillon.sidecar_grace=PT0.5S", 1);
+    server_await_synced(&n->s, 1);
+    donate(n, 101);
+    server_await_donations(&n->s, 1);
+    fake_drop(&n->f, false);
+    fake_hang_at_hello(&n->f);
+    const wsrep_gtid_t state = {.uuid = n->f.group, .seqno = 101};
+    CHECK(n->s.w.sst_sent(&n->s.w, &state, -EINVAL) == WSREP_CONN_FAIL);
+    fake_hang(&n->f, false);
+    fake_await_count(&n->f, FRAME_SST_SENT, 1);
+    CHECK(gives(&n->f));
+    fake_drop(&n->f, true);
+    fake_await_sessions(&n->f, 3);
+    CHECK(hello_flags(&n->f) == 0);
+    node_end(n);
+}
+
 // What happens in `scenario` ends its process.
 static void ends_the_server(void (*scenario)(struct node *n), int wanted) {
     const pid_t child = fork();
@@ -365,6 +383,7 @@ int main(void) {
     another_sidecar_hears_that_the_snapshot_came();
     a_server_that_waits_is_told_of_no_loss();
     another_sidecar_hears_that_a_snapshot_is_given();
+    a_sidecar_that_starts_slowly_hears_that_the_donation_has_ended();
     nothing_moves_under_a_donation();
     nothing_moves_under_a_dump_that_outlives_the_call();
     gives_nothing_to_who_speaks_to_the_shell();

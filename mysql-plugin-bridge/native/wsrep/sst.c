@@ -130,19 +130,22 @@ wsrep_status_t sst_request(struct provider *p, struct event *event) {
     return WSREP_OK;
 }
 
-static wsrep_status_t send_outcome(struct provider *p, uint16_t type, const wsrep_gtid_t *gtid, int rcode) {
+static struct frame_out outcome_frame(uint16_t type, const wsrep_gtid_t *gtid, int rcode) {
     struct frame_out out;
     frame_begin(&out, type, 0);
     frame_put(&out, gtid->uuid.data, sizeof gtid->uuid.data);
     frame_put_u64(&out, (uint64_t)gtid->seqno);
     frame_put_u32(&out, (uint32_t)rcode);
+    return out;
+}
+
+static wsrep_status_t send_outcome(struct provider *p, struct frame_out *outcome) {
     struct call call = {0};
-    const wsrep_status_t status = session_call(p, &out, &call, PARK_FOREVER);
+    const wsrep_status_t status = session_call(p, outcome, &call, PARK_FOREVER);
     if (status != WSREP_OK && call.text && *call.text) {
         provider_log(p, WSREP_LOG_WARN, "State transfer: %s", call.text);
     }
     call_clear(&call);
-    frame_out_free(&out);
     return status;
 }
 
@@ -169,7 +172,9 @@ wsrep_status_t provider_sst_received(wsrep_t *w, const wsrep_gtid_t *gtid, const
         monitor_reset(&p->apply, gtid->seqno);
         shield_reset(p->shield, gtid->seqno);
     }
-    const wsrep_status_t status = send_outcome(p, FRAME_SST_RECEIVED, gtid, rcode);
+    struct frame_out outcome = outcome_frame(FRAME_SST_RECEIVED, gtid, rcode);
+    const wsrep_status_t status = send_outcome(p, &outcome);
+    frame_out_free(&outcome);
     pthread_mutex_lock(&feed->lock);
     feed->sst_done = true;
     feed->sst_code = rcode != 0 ? rcode : status != WSREP_OK ? -EPROTO : 0;
@@ -182,10 +187,17 @@ static wsrep_status_t end_donation(struct provider *p, const wsrep_gtid_t *gtid,
     pthread_mutex_lock(&p->feed->lock);
     const uint64_t donation = p->feed->donations;
     pthread_mutex_unlock(&p->feed->lock);
-    const wsrep_status_t status = send_outcome(p, FRAME_SST_SENT, gtid, rcode);
+    struct frame_out outcome = outcome_frame(FRAME_SST_SENT, gtid, rcode);
+    const wsrep_status_t status = send_outcome(p, &outcome);
     pthread_mutex_lock(&p->feed->lock);
-    p->feed->donates &= p->feed->donations != donation; // also where there was nobody to hear it
+    if (p->feed->donates && p->feed->donations == donation) { // no sidecar has answered
+        p->feed->donates = false;
+        p->feed->unheard_end = outcome;
+    } else {
+        frame_out_free(&outcome);
+    }
     pthread_mutex_unlock(&p->feed->lock);
+    sst_post_unheard_end(p);
     return status;
 }
 
