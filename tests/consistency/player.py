@@ -78,7 +78,7 @@ class Session:
         return True
 
     def await_end(self) -> None:
-        """KILL CONNECTION closes the socket at once. But with Galera a KILL that meets a commit is lost, and a procedure goes on."""
+        """KILL CONNECTION can close the socket before the session has ended. Until then its procedure may still write."""
         def has_ended() -> bool:
             self.interrupt('CONNECTION')
             return not self.player.nodes.admins[self.node].rows(f'SELECT 1 FROM information_schema.processlist WHERE id = {thread}')

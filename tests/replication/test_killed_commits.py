@@ -111,7 +111,7 @@ def test_kill_takes_effect_after_the_commit(shared_cluster, sent, statement, ans
                                   "execute immediate 'insert into item values (?)' using n"])
 def test_kill_stops_an_endless_procedure_at_any_moment(shared_cluster, statement, body):
     def has_stopped(thread, answer):
-        if statement == 'kill query':  # any MariaDB drops one that arrives just as a statement of the procedure has succeeded
+        if statement == 'kill query':  # the server drops one that arrives just as a statement of the procedure has succeeded
             cluster.sql(2, f'kill query {thread}')
             return answer.done()
         return not cluster.sql(2, f'select 1 from information_schema.processlist where id = {thread}')
