@@ -13,6 +13,8 @@ pytestmark = [pytest.mark.full, pytest.mark.servers(NODES='2')]
 ROWS = 300
 CONTENDED_TRANSACTIONS = 1500
 BEFORE_APPLYING = 'apply_monitor_slave_enter_sync'
+ENDINGS = {'empty-on-replica': 'delete from hot', 'empty-on-source': 'do 1', 'temporary-table': 'insert into scratch values (1)',
+           'load-data': "load data infile 'row' into table scratch"}
 
 
 def write_own_row(choices):
@@ -74,6 +76,37 @@ def test_workers_retry_whenever_an_earlier_transaction_kills_them(cluster, place
         for node in cluster.nodes:
             cluster.drained(node)
             assert cluster.sql(node, checksums) == source.sql(checksums)
+
+
+@pytest.mark.parametrize('node_log', ['off', pytest.param('on', marks=pytest.mark.servers(EXTRA=binlogs.CLUSTER_GTIDS))])
+@pytest.mark.parametrize('ending', ENDINGS)
+def test_worker_goes_on_although_the_server_forgets_its_kill(cluster, place, node_log, ending):
+    """The later transaction locks the gap for the earlier one's row. Its kill mostly meets a SAVEPOINT, which does not notice it."""
+    def await_source():
+        position = source.sql('select @@gtid_binlog_pos')[0][0]
+        assert cluster.sql(1, f"select master_gtid_wait('{position}', 40)") == ((0,),), cluster.sql(1, 'show processlist')
+
+    def has_later_worker_begun():
+        return cluster.sql(1, "select id from information_schema.processlist where info like 'savepoint%' or state like '%prior trans%'")
+    with PlainServer(f'{place}/source', '--log-bin=binlog', '--binlog-format=STATEMENT', '--server-id=99', '--gtid-domain-id=9') as source:
+        follow(cluster, source)
+        source.sql('create database shop', 'use shop', 'create table hot (id int primary key)', "select 1 into outfile 'row'",
+                   'create table gate (id int primary key, n int)', 'insert into gate values (1, 0)')
+        cluster.sql(1, 'set global slave_parallel_threads = 4', 'set global slave_parallel_mode = optimistic', 'start slave')
+        await_source()
+        for key in range(3):
+            temporary = ['create temporary table scratch (n int)'] if 'scratch' in ENDINGS[ending] else []
+            with cluster.connect(1) as gate:
+                gate.query('begin')
+                gate.query('select n from shop.gate for update')
+                source.sql('use shop', *temporary, 'begin', 'update gate set n = n + 1', f'insert into hot values ({key})', 'commit',
+                           'begin', 'delete from hot where id = 99', 'for i in 1..20000 do savepoint padding; end for', ENDINGS[ending],
+                           'savepoint last', 'commit')
+                until(has_later_worker_begun, 'the later transaction has begun')
+            await_source()
+        for node in cluster.nodes:
+            cluster.drained(node)
+            assert cluster.sql(node, 'select * from shop.hot') == source.sql('select * from shop.hot'), node_log
 
 
 @pytest.mark.parametrize('threads', [0, 4, pytest.param(2, marks=pytest.mark.servers(EXTRA='--log-bin=binlog --log-slave-updates'))])

@@ -23,6 +23,7 @@
 #include "mariadb/coordinator.h"
 #include "mariadb/gtid_domain.h"
 #include "mariadb/recovery.h"
+#include "mariadb/replica_events.h"
 #include "mariadb/unsafe_settings.h"
 #include "order/feed.h"
 #include "order/hold.h"
@@ -229,6 +230,7 @@ wsrep_status_t provider_init(wsrep_t *w, const struct wsrep_init_args *args) {
     binlog_cache_init();
     prepare_order_init();
     binlog_writer_init();
+    replica_events_init();
     guarding_start(p);
     if (!server_may_be_node(p)) {
         w->ctx = NULL;
