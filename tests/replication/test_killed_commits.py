@@ -86,6 +86,8 @@ def error_of_request(connection, request):
     (f'begin not atomic {TWO_INSERTS}; end', 'kill query', {ER.QUERY_INTERRUPTED}, 1),
     (TWO_INSERTS, 'kill connection', {CONNECTION_KILLED, CONNECTION_LOST}, 1),
     (TWO_INSERTS, 'kill query', {None}, 2),
+    ("execute immediate 'insert into shop.item values (1)'; insert into shop.item values (2)", 'kill query', {None}, 2),
+    ('begin not atomic insert into shop.item values (1); end; insert into shop.item values (2)', 'kill query', {ER.QUERY_INTERRUPTED}, 1),
     (f'do 0; {TWO_INSERTS}', 'kill query', {None}, 2)])
 def test_kill_takes_effect_after_the_commit(shared_cluster, sent, statement, answers, last_row):
     cluster = shared_cluster
@@ -103,6 +105,12 @@ def test_kill_takes_effect_after_the_commit(shared_cluster, sent, statement, ans
         assert error.result() in answers
     for node in cluster.nodes:
         assert cluster.sql(node, 'set wsrep_sync_wait = 15', 'select max(id) from shop.item') == ((last_row,),)
+
+
+@pytest.mark.full
+@pytest.mark.servers(EXTRA='--loose-carillon-guard=OFF')
+def test_node_without_the_guard_sends_all_announced_results(cluster):
+    test_kill_takes_effect_after_the_commit(cluster, TWO_INSERTS, 'kill query', {None}, 2)
 
 
 @pytest.mark.full

@@ -64,7 +64,7 @@ struct plugin {
 };
 
 static const struct guard_host *_Atomic served;
-static _Atomic bool is_begun;
+static _Atomic bool is_begun, is_working;
 static _Atomic size_t tail_offset; // 0: not known yet
 static _Thread_local bool has_engine_rolled_back; // in the thread's statement
 
@@ -182,9 +182,9 @@ static void notify(void *session, unsigned class, const void *event) {
 static int begin(void *plugin) {
     (void)plugin;
     is_begun = true;
-    const bool works = mariadb_find() && client_statement_prepare() && write_rules_prepare();
-    protection_set(PROTECTION_WRITE_GUARD, works);
-    return !works;
+    is_working = mariadb_find() && client_statement_prepare() && write_rules_prepare();
+    protection_set(PROTECTION_WRITE_GUARD, is_working);
+    return !is_working;
 }
 
 static const struct {
@@ -250,3 +250,5 @@ void audit_install(void) {
 }
 
 void audit_serve(const struct guard_host *host) { served = host; }
+
+bool audit_hears_statements(void) { return is_working && served; }

@@ -13,5 +13,6 @@
 void audit_install(void);
 // `host` is NULL when the provider goes.
 void audit_serve(const struct guard_host *host);
+bool audit_hears_statements(void);
 
 #endif

@@ -159,9 +159,9 @@ bool guard_runs_replica(void) {
     return session && mariadb.is_replica(session);
 }
 
-bool guard_runs_client_text(void) {
+bool guard_may_run_client_text(void) {
     void *session = guarded_session();
-    return session && client_statement_is_in_request(session);
+    return !session || !audit_hears_statements() || client_statement_is_in_request(session);
 }
 
 bool guard_has_locked_tables(void) {

@@ -49,8 +49,8 @@ int64_t guard_lacks_gap_locks_since(void);
 bool guard_protects_unchecked_rows(void);
 // Whether the calling thread applies the transactions of a replica's source.
 bool guard_runs_replica(void);
-// Whether the calling thread runs text that its client has sent, and no prepared statement or stored program.
-bool guard_runs_client_text(void);
+// False if the calling thread surely runs no text that its client has sent, but a prepared statement or a stored program.
+bool guard_may_run_client_text(void);
 // Whether the calling client is under LOCK TABLES.
 bool guard_has_locked_tables(void);
 // All statements that have begun have lower ids than this.

@@ -193,7 +193,7 @@ wsrep_status_t provider_release(wsrep_t *w, wsrep_ws_handle_t *handle) {
     }
     if (through) {
         atomic_fetch_add_explicit(&p->counters->local_commits, 1, memory_order_relaxed);
-        postponed_kill_restore(guard_runs_client_text());
+        postponed_kill_restore(guard_may_run_client_text());
     } else if (trx->seqno >= 0 && !trx->commit_left && (trx->state == TRX_CERTIFIED || trx->state == TRX_MUST_REPLAY)) {
         provider_log(p, WSREP_LOG_ERROR,
             "The server gave up transaction %llu, which the group committed as %lld: this node's data may differ",
