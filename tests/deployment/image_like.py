@@ -86,7 +86,9 @@ class Container:
 
         def probe():
             assert node.poll() is None, self.log.read_text()
-            return inside(f'{self.place}/dist/bin/carillon', 'run', 'ready')
+            answer = inside(f'{self.place}/dist/bin/carillon', 'run', 'ready')
+            assert ('The node is ready.' in answer.stdout) == (answer.returncode == 0), answer
+            return answer
         try:
             if first:
                 until(lambda: first[0] in probe().stdout, f'the probe says "{first[0]}"', 300, 0.3)

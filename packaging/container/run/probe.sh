@@ -22,14 +22,15 @@ ask() {
     [[ $answer == HTTP/1.?' 200 '* ]]
 }
 
+# `kubectl get events` shows only the first line of a failure, so the node's answer is printed only if it decides.
 probe() {
-    local asked=$NODE_HTTP status=0
+    local asked=$NODE_HTTP status=0 answer
     if cat "$MAKES_FIRST_DATA" 2>/dev/null; then # a restore may take hours
         [ "$1" = live ]
         return
     fi
     [ -e "$RUNTIME/my.cnf" ] || asked=$ENDPOINT_HTTP
-    ask "$asked" "/$1" || status=$?
+    answer=$(ask "$asked" "/$1") || status=$?
     if [ $status = $REFUSED ]; then
         # A server may recover from a crash for long before it starts its sidecar, and a restart would not help it.
         cat "$WHY_NO_SIDECAR" 2>/dev/null || echo "The container starts."
@@ -37,12 +38,12 @@ probe() {
     elif [ "$1" = ready ] && [ -e "$LOGIN_ERROR" ]; then
         cat "$LOGIN_ERROR"
         return 1
-    elif [ $status = 0 ] && [ "$1" = ready ] && [ "$asked" = "$NODE_HTTP" ]; then
+    elif [ $status = 0 ] && [ "$1" = ready ] && [ "$asked" = "$NODE_HTTP" ] && ! ask "$ENDPOINT_HTTP" /live >/dev/null; then
         # Other endpoints reach the server only through the endpoint beside it.
-        ! ask "$ENDPOINT_HTTP" /live >/dev/null || return 0
         cat "$WHY_NO_ENDPOINT" 2>/dev/null || echo "The node's endpoint starts."
         return 1
     else
+        echo "$answer"
         return $status
     fi
 }
