@@ -28,4 +28,4 @@ def run_blocks(text: str, directory: str | Path, before: str = '') -> None:
     require(done.returncode == 0, f'a command of the page has failed:\n{done.stdout[-3000:]}')
     for command, shown in zip(parts, parts[1:]):
         if command[3] and shown[1] == 'text' and not text[command.end():shown.start()].strip():
-            require(shown[2] in done.stdout, f'the page shows\n{shown[2]}but its commands print:\n{done.stdout[-3000:]}')
+            require(shown[2] in done.stdout, f'the page shows\n{shown[2]}but its commands print:\n{done.stdout}')
