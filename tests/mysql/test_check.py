@@ -34,3 +34,12 @@ class TestCheck(CheckScenarios):
             for node in nodes.nodes:
                 nodes.sql(node, 'set global sql_mode = default')
         assert (found(report), report['unchecked']) == ({('rows', 'a\\b', 'n2')}, [])
+
+    def test_view_that_the_server_cannot_parse_is_named(self, nodes, sql):
+        """The second byte of this character is that of a backslash."""
+        sql('set names big5', b"create view broken as select hex('\xe0\\'), hex('\xe0\\t')")
+        report = check.run(nodes)
+        assert report['result'] == 'incomplete'
+        assert 'cannot parse its stored text of `shop`.`broken`' in report['unchecked'][0]['reason']
+        sql('drop view broken')
+        assert check.run(nodes)['result'] == 'equal'

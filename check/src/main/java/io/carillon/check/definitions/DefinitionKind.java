@@ -36,6 +36,7 @@ public enum DefinitionKind {
     private static final String BEFORE_TRIGGER_BODY = "(?si)^.*?\\bFOR\\s+EACH\\s+ROW\\b\\s*";
     /** The beginning of an event has its status. */
     private static final String BEFORE_EVENT_BODY = "(?s)^.*? PRESERVE (?:ENABLE|DISABLE ON \\w+|DISABLE) ";
+    private static final int PARSE_ERROR = 1064;
 
     /** As reports name it. */
     public String label() {
@@ -82,7 +83,13 @@ public enum DefinitionKind {
     }
 
     private static String showCreate(final Server node, final String type, final String name, final String label) throws StepFailure {
-        final String text = node.query("SHOW CREATE " + type + ' ' + name).getFirst().text(label);
+        final String text;
+        try {
+            text = node.query("SHOW CREATE " + type + ' ' + name).getFirst().text(label);
+        } catch (final StepFailure failure) {
+            throw failure.errorCode() != PARSE_ERROR ? failure : new StepFailure(StepFailure.Kind.REJECTED, node,
+                "the server cannot parse its stored text of " + name + ", so replace or drop that object: " + failure.reason());
+        }
         if (text.isEmpty()) {
             throw new StepFailure(StepFailure.Kind.REJECTED, node, "the server does not show the text of " + name + " to this account");
         }
