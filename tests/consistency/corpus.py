@@ -37,6 +37,8 @@ LEFT_OUT = {reason: re.compile(pattern, re.DOTALL) for reason, pattern in {
         r'|^(rename|alter)\s+table\s+mysql\.(db|proc|event|\w+_priv|roles_mapping)\b|geometrycolumn\(.., .mysql.',
     'can hang any MySQL that has GTIDs':
         r'^flush\s+tables?\s+.+\s(for\s+export|with\s+read\s+lock)',
+    'leaves any MySQL with a view that it cannot parse, and that no judge can read':
+        r"^create\s+view\s+v1\s+as\s+select\s+hex\('.\\'\)",
     'changes tens of thousands of rows without a key, for each of which an applier of MariaDB reads the table':
         r'^update\s+(ignore\s+)?t1\s+set\s+a\s*=\s*unhex\(code\)|^insert\s+t1\s+select\s+0,seq\s+from\s+seq_1_to_128000',
     'only waits':
