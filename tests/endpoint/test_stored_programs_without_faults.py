@@ -13,6 +13,9 @@ from rig.server_kind import ISOLATION
 
 pytestmark = [pytest.mark.full, pytest.mark.usefixtures('patient_endpoints')]
 
+# The endpoint reads this setting back with a query of its own.
+DISPLACED_COUNT = (' union all '.join(['select 1'] * 300), 'set @@collation_server = utf8mb4_unicode_ci')
+
 
 def value(connection, *statements):
     with connection.cursor() as cursor:
@@ -115,3 +118,24 @@ def test_session_keeps_the_defaults_of_its_login_at_another_server(beside):
         until(has_moved, 'a read-only transaction runs beside the endpoint')
         assert value(client, "select concat_ws(' ', @@time_zone, @@sql_mode, @@completion_type)") == '+03:00 ANSI_QUOTES CHAIN'
         assert value(client, f'select {ISOLATION}') == 'READ-UNCOMMITTED'
+
+
+@pytest.mark.parametrize('database, between', [
+    ('after_ddl', 'create table copy like t'), ('after_call', 'call nothing()'),
+    ('after_subquery', 'delete from t where id = (select 7)'), ('after_key', 'insert into t select 7, last_insert_id()')])
+def test_dynamic_sql_finds_a_large_count_that_the_endpoint_had_displaced(beside, database, between):
+    cluster, node, other = beside
+    define(cluster, node, database, 'create procedure nothing() begin end',
+           'create procedure run(query text) begin set @query = query; prepare s from @query; execute s; deallocate prepare s; end')
+    statements = [*DISPLACED_COUNT, between, "call run('select found_rows()')"]
+    with closing(cluster.connect(node, database=database)) as direct, closing(other.connect(database=database)) as client:
+        expected = value(direct, *statements)
+        value(direct, 'drop table if exists copy', 'delete from t where id = 7')
+        assert value(client, *statements) == expected
+
+
+def test_putting_a_large_count_back_leaves_the_next_transaction_its_access_mode(beside):
+    cluster, node, other = beside
+    define(cluster, node, 'access_mode')
+    with closing(other.connect(database='access_mode')) as client, pytest.raises(pymysql.MySQLError, match='READ ONLY transaction'):
+        value(client, *DISPLACED_COUNT, 'set transaction read only', 'insert into t select 7, 7')

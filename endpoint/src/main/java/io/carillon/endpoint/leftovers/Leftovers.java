@@ -139,9 +139,11 @@ public final class Leftovers {
         if (pending == 0 && command.isStatement() && (isKeyDue || !isInPlace(asks))) {
             restore(asks);
         }
-        final boolean wouldLose = asks == 0 && wouldLoseFoundRows(command);
+        final boolean wouldLose = (asks & ~KEY) == 0 && wouldLoseFoundRows(command);
         if (wouldLose && pending == 0 && hasFewFoundRows()) {
             send(Restoration.fewFoundRows(foundRows), FOUND_ROWS, false);
+        } else if (wouldLose && pending == 0 && (isMysql || warnings == Warnings.NONE || clearsWarnings(command))) {
+            restore(FOUND_ROWS);
         }
         waiter = pending > 0 && (asks != 0 || isKeyDue || wouldLose) && command.isStatement() ? then : null;
         return waiter != null;
@@ -308,12 +310,16 @@ public final class Leftovers {
 
     private void noteWarnings(final Command command) {
         final boolean hasOwn = command.errorCode != 0 || command.warnings > 0 && !command.has(WARNINGS);
-        if (hasOwn || command.has(SqlFacts.OPENS_TABLE) && command.isStatement() && !command.has(OPAQUE)) {
+        if (hasOwn || clearsWarnings(command)) {
             warnings = hasOwn ? Warnings.UNKNOWN : Warnings.NONE;
             displaced &= ~WARNINGS;
         } else if (warnings != Warnings.NONE && (command.has(SqlFacts.MAY_OPEN_TABLE | OPAQUE) || command.isDefinition())) {
             warnings = Warnings.UNKNOWN; // it may have cleared them
         }
+    }
+
+    private static boolean clearsWarnings(final Command command) {
+        return command.has(SqlFacts.OPENS_TABLE) && command.isStatement() && !command.has(OPAQUE);
     }
 
     private void noteWarningsInMysql(final Command command) {
