@@ -85,9 +85,15 @@ def dump(cluster: Cluster, node: int, database: str) -> list[bytes]:
     cluster.drained(node)
     is_mariadb = 'MariaDB' in cluster.sql(node, 'select version()')[0][0]
     program = ['mariadb-dump', '--no-defaults'] if is_mariadb else [f'{home()}/bin/mysqldump', '--no-defaults', '--set-gtid-purged=OFF']
+    # MySQL's program fails on a view with a backslash in its name.
+    views = [] if is_mariadb else [name for name, kind in cluster.sql(node, 'show full tables', database=database)
+                                   if kind == 'VIEW' and '\\' in name]
+    program += [f'--ignore-table={database}.{name}' for name in views]
     lines = subprocess.run([*program, '-uroot', '-S', cluster.socket(node), '--single-transaction', '--skip-comments', '--hex-blob',
                             '--skip-extended-insert', '--routines', '--events', '--default-character-set=binary', database],
                            stdout=subprocess.PIPE, check=True).stdout.splitlines()
+    lines += [repr(cluster.sql(node, 'set character_set_results = binary', f'show create view `{name}`', database=database)).encode()
+              for name in views]
     return sorted(re.sub(rb' AUTO_INCREMENT=\d+| DISABLE ON \w+| DISABLE', b'', line) for line in lines)
 
 
