@@ -107,6 +107,7 @@ class ArbitratorTest {
                     return node;
                 }
             }
+            assertFalse(Thread.interrupted(), "the test has timed out");
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
     }

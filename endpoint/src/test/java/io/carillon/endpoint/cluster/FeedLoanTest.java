@@ -227,6 +227,7 @@ final class FeedLoanTest {
     void anEndpointThatStartsWhileItsNodeIsDownFindsTheOthers() throws Exception {
         final Path file = directory.resolve("1").resolve(KnownEndpoints.FILE);
         while (!Files.exists(file)) {
+            assertFalse(Thread.interrupted(), "the test has timed out");
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         feed.close();

@@ -120,6 +120,7 @@ class MemberLinksTest {
         final Callable<Boolean> awaitsOne = () -> links.reserve(loop).keepOnly(List.of(member.endpoint())).isEmpty();
         loop.execute(() -> links.refill(loop, List.of(member)));
         while (loop.submit(awaitsOne).get()) {
+            assertFalse(Thread.interrupted(), "the test has timed out");
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         assertEquals(0, peers.connections());

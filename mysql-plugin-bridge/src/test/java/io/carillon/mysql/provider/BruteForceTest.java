@@ -4,6 +4,7 @@
 package io.carillon.mysql.provider;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,7 @@ final class BruteForceTest extends ProviderFixture {
 
     private void awaitUnordered() throws Exception {
         while (cluster.onLoop(() -> cluster.nodes.get(0).unorderedCount()) == 0) {
+            assertFalse(Thread.interrupted(), "the test has timed out");
             Thread.onSpinWait();
         }
     }

@@ -92,6 +92,7 @@ final class CommitTest extends ProviderFixture {
         b.await("applied 3 alter table t");
         assertTrue((b.applied.get(0).flags() & WriteSetFlags.ISOLATION) != 0);
         while (b.lastCommitted() < 3) {
+            assertFalse(Thread.interrupted(), "the test has timed out");
             Thread.onSpinWait(); // else the next one may say that it has not seen it, and conflicts
         }
         assertEquals(OK, new ServerTransaction(b, 1).writes("db", "t", "1").data("1").commit());

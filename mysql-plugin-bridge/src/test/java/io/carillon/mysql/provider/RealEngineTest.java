@@ -112,6 +112,7 @@ final class RealEngineTest extends RealEngineFixture {
         assertTrue(Double.parseDouble(a.statistics().get("cert_deps_distance")) > 0);
         a.provider.call(Wsrep.Slot.STATS_RESET);
         while (Double.parseDouble(a.statistics().get("cert_deps_distance")) > 0) {
+            assertFalse(Thread.interrupted(), "the test has timed out");
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
     }

@@ -4,6 +4,7 @@
 package io.carillon.service.tls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -96,6 +97,7 @@ class TlsFilesTest {
             assertSame(old, files.get());
             write("key.pem", second.getPrivateKeyPEM());
             while (files.get() == old) {
+                assertFalse(Thread.interrupted(), "the test has timed out");
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
             }
             assertEquals(List.of(), List.copyOf(warnings), "it is said once");

@@ -4,6 +4,7 @@
 package io.carillon.sidecar.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -74,6 +75,7 @@ final class ReleasedJsonTest {
             server.hello(address, "gmcast.listen_addr=tcp://" + address);
             server.found();
             while (!Files.exists(AdminSocket.of(state))) {
+                assertFalse(Thread.interrupted(), "the test has timed out");
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
             }
             for (final String command : ANSWERS.keySet()) {

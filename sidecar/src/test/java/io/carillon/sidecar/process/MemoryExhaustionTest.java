@@ -4,6 +4,7 @@
 package io.carillon.sidecar.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -42,6 +43,7 @@ final class MemoryExhaustionTest {
         sidecar = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(directory.resolve("output").toFile()).start();
         while (!Files.exists(socket)) {
             assertTrue(sidecar.isAlive(), () -> "the sidecar ended: " + output());
+            assertFalse(Thread.interrupted(), "the test has timed out");
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         return socket;

@@ -255,6 +255,7 @@ final class SidecarTest {
     private JsonNode ask(final String request) throws Exception {
         final Path admin = AdminSocket.of(directory.resolve("state"));
         while (!Files.exists(admin)) {
+            assertFalse(Thread.interrupted(), "the test has timed out");
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         return new ObjectMapper().readTree(AdminClient.ask(admin, request));

@@ -66,6 +66,7 @@ final class SuccessorTest {
         });
         Thread.ofPlatform().daemon().start(first);
         while (!Files.exists(begun)) {
+            assertFalse(Thread.interrupted(), "the test has timed out");
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         final IOException second = assertThrows(IOException.class, successor::start);

@@ -5,6 +5,7 @@ package io.carillon.sidecar.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -109,6 +110,7 @@ final class ReleasedStateTest {
         final long end = members.getLast().server.position().seqno();
         for (final Member member : members) {
             while (member.server.position().seqno() < end) {
+                assertFalse(Thread.interrupted(), "the test has timed out");
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
             }
             assertEquals(List.of(), List.copyOf(member.server.events));

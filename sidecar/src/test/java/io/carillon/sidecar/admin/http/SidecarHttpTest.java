@@ -4,6 +4,7 @@
 package io.carillon.sidecar.admin.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -62,6 +63,7 @@ final class SidecarHttpTest {
     }
 
     @BeforeEach
+    @Timeout(60)
     void start() {
         server = start("0.0.0.0", 0);
         address = listening(server);
@@ -76,6 +78,7 @@ final class SidecarHttpTest {
 
     private static InetSocketAddress listening(final SidecarHttp server) {
         while (server.boundAddress() == null) {
+            assertFalse(Thread.interrupted(), "the test has timed out");
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         return server.boundAddress();
@@ -180,6 +183,7 @@ final class SidecarHttpTest {
             second = start("127.0.0.1", taken.getLocalPort());
             address = new InetSocketAddress(InetAddress.getLoopbackAddress(), taken.getLocalPort());
             while (!second.isTakenSaid()) {
+                assertFalse(Thread.interrupted(), "the test has timed out");
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
             }
         }
