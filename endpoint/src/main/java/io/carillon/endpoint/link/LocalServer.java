@@ -73,6 +73,11 @@ public final class LocalServer {
 
     private void connect(final Path to, final Vouching vouching, final EventLoop loop, final ChannelInboundHandler handler,
         final Promise<? super LocalLink> opened, final long until) {
+        if (!loop.inEventLoop()) {
+            // Otherwise the loop could read all that the server says before it closes, while the channel still lacks its handler.
+            loop.execute(() -> connect(to, vouching, loop, handler, opened, until));
+            return;
+        }
         new Bootstrap().group(loop).channel(EpollDomainSocketChannel.class)
             .option(ChannelOption.AUTO_READ, false) // the link begins to read when its owner has it
             .option(ChannelOption.WRITE_BUFFER_WATER_MARK, PeerStream.MARKS)

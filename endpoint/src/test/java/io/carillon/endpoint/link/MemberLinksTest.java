@@ -53,6 +53,7 @@ class MemberLinksTest {
     /** A writer counts as stopped when so many waits brought no room: together they are longer than what makes a silent peer a dead one. */
     private static final int WAITS = 60;
     private static final long WAIT_MS = 20;
+    private static final int RACES = 2000;
     private static final PeerStream.Limits IMPATIENT = new PeerStream.Limits(10_000, 1000);
     private static final PeerStream.Limits LIMITS = new PeerStream.Limits(10_000, 10_000);
 
@@ -195,6 +196,26 @@ class MemberLinksTest {
         final Opened opened = bed.open(way, LIMITS);
         assertEquals("too many connections", new String(opened.received().await(20)));
         opened.received().awaitEnd();
+        served.get();
+    }
+
+    /** The event loop can connect, and read to the server's end, before the thread that opens the link runs again. */
+    @Test
+    void lastWordsOfAServerArriveHoweverTheThreadsRun() throws Exception {
+        final CompletableFuture<Void> served = CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < RACES; i++) {
+                try (SocketChannel server = bed.accept()) {
+                    LinkBed.write(server, "no");
+                } catch (final IOException e) {
+                    throw new java.io.UncheckedIOException(e);
+                }
+            }
+        });
+        for (int i = 0; i < RACES; i++) {
+            final Opened opened = bed.open(Way.LOCAL, LIMITS);
+            opened.received().awaitEnd();
+            assertEquals(2, opened.received().size(), "bytes on link " + i);
+        }
         served.get();
     }
 
