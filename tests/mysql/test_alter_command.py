@@ -3,10 +3,11 @@
 """`carillon alter` on MySQL nodes."""
 import shutil
 
+import pymysql
 import pytest
 
-from replication.alter_scenarios import ADD, AlterScenarios, blocked, indexed_nodes, inserting
-from rig import alter
+from replication.alter_scenarios import ADD, AlterScenarios, blocked, indexed_nodes, inserting, is_altering
+from rig import alter, until
 
 pytestmark = pytest.mark.long  # three more MySQL servers take most of a minute to start
 
@@ -50,4 +51,34 @@ class TestAlter(AlterScenarios):
                 assert 'Lock wait timeout' not in run.await_line('n2: retrying the statement')
             run.finish()
         assert (indexed_nodes(nodes), inserters[0].errors) == ([1, 2, 3], [])
+        nodes.require_same_gtids()
+
+    def test_an_open_transaction_is_named_as_the_cause_and_keeps_its_connection(self, nodes):
+        with inserting(nodes, [nodes.connect(1)]), nodes.connect(2) as connection, connection.cursor() as cursor:
+            cursor.execute('begin')
+            cursor.execute('select 1 from shop.t limit 1')
+            assert 'an open transaction that has used the table' in alter.run(nodes, ADD, status=alter.STOPPED)
+            cursor.execute('commit')
+        alter.run(nodes, ADD)
+        assert indexed_nodes(nodes) == [1, 2, 3]
+
+    def test_a_commit_gives_way_if_it_waits_for_an_applier_behind_the_statement(self, nodes):
+        """The statement waits for the client's lock, the applier waits behind the statement, and the commit waits for the applier."""
+        expected = [(20002,)]
+        with nodes.connect(2) as connection, connection.cursor() as cursor:
+            cursor.execute('begin')
+            cursor.execute('insert into shop.t values (20001, 1, 1)')
+            with alter.running(nodes, ADD) as run:
+                until(lambda: is_altering(nodes, 2), 'the statement waits on n2', 60)
+                nodes.sql(1, 'insert into shop.t values (20002, 1, 1)')
+                try:
+                    cursor.execute('commit')
+                    expected.insert(0, (20001,))
+                except pymysql.MySQLError as error:
+                    if error.args[0] != 1213:
+                        raise
+                assert 'retrying' not in run.finish()
+        for node in nodes.nodes:
+            nodes.drained(node)
+            assert list(nodes.sql(node, 'select id from shop.t where id > 20000 order by id')) == expected
         nodes.require_same_gtids()

@@ -19,6 +19,7 @@ struct blocker {
     int64_t seen_at; // when the latest such look began
     bool waits;      // for a row lock itself
     bool is_applier;
+    bool is_indirect; // it only keeps the statement of carillon alter from its lock, and the write set waits behind that statement
 };
 
 struct blocker_list {

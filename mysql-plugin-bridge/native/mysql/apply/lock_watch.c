@@ -4,6 +4,7 @@
 #include "lock_watch.h"
 
 #include "apply.h"
+#include "base/lease.h"
 #include "base/park.h"
 #include "blockers.h"
 #include "mysql/commit/commit_list.h"
@@ -104,6 +105,11 @@ static bool is_table_maintenance(const char *text) {
            !statement_has_pair(&statement, "UPDATE DROP ", "HISTOGRAM ");
 }
 
+static bool runs_carillon_alter(uint32_t id) {
+    struct provider *p = node_provider();
+    return p && lease_is_held_by(p->lease, id);
+}
+
 // Whoever that session waits for is in the way of the write set.
 static void look_behind(struct look *look, uint32_t id, int64_t seqno) {
     struct applier_state *known = find_waiting(look, id, look->count);
@@ -135,14 +141,20 @@ static void on_blocker(void *context, const char *const *fields) {
     if (!is_applier && !commits_include(id)) {
         look_behind(look, errands_session(), waiting->seqno);
     }
+    // The statement may wait for a commit that waits for the applier. On a busy node every attempt would end in that deadlock.
+    if (runs_carillon_alter(id)) {
+        look_behind(look, id, waiting->seqno);
+    }
     struct blocker *blocker = blockers_find(found, id);
     if (!blocker && found->count < BLOCKERS_MAX) {
         blocker = &found->all[found->count++];
-        *blocker = (struct blocker){.id = id, .blocks = waiting->seqno, .seen_at = look->began_at, .is_applier = is_applier};
+        *blocker = (struct blocker){
+            .id = id, .blocks = waiting->seqno, .seen_at = look->began_at, .is_applier = is_applier, .is_indirect = true};
     }
     if (blocker) {
         blocker->blocks = waiting->seqno < blocker->blocks ? waiting->seqno : blocker->blocks;
         blocker->waits |= *fields[2] == '1';
+        blocker->is_indirect &= runs_carillon_alter(waiting->id);
     }
 }
 
@@ -209,13 +221,17 @@ static bool must_be_aborted(const struct blocker *blocker) {
                                : settings_keep_order() && blocker->waits;
 }
 
+// If carillon alter waits for a client that does not give way, its statement is disconnected, and not that client.
+static bool must_be_disconnected(const struct blocker *blocker) {
+    return !blocker->is_applier && !blocker->is_indirect && now_ns() - blocker->since >= GRACE;
+}
+
 // Whoever waits for a verdict lets go when it comes.
 static void remove_blockers(struct sql *sql, const struct blocker_list *found) {
     for (size_t i = 0; i < found->count; i++) {
         const struct blocker *blocker = &found->all[i];
         const bool aborts = must_be_aborted(blocker);
-        if (!(aborts || (!blocker->is_applier && now_ns() - blocker->since >= GRACE)) || commits_include(blocker->id) ||
-            !blockers_must_yield(blocker->id)) {
+        if (!(aborts || must_be_disconnected(blocker)) || commits_include(blocker->id) || !blockers_must_yield(blocker->id)) {
             continue;
         }
         if (!blocker->is_applier && channels_exist() && replica_end_workers(sql, blocker->id)) {

@@ -89,12 +89,23 @@ final class NodeChange {
             if (plan.hasJustChanged(node)) {
                 return; // the connection was closed while the statement committed
             }
-            if (!mayPass || attempt == ATTEMPTS) {
+            if (!mayPass) {
                 throw failure.get();
+            }
+            if (attempt == ATTEMPTS) {
+                throw afterLastAttempt(failure.get());
             }
             say("retrying the statement after: " + failure.get().reason());
             cluster.awaitCaughtUp(node);
         }
+    }
+
+    /** A closed connection has no error number, and the driver's message does not tell why it was closed. */
+    private StepFailure afterLastAttempt(final StepFailure last) {
+        return last.errorCode() > 0 ? last : new StepFailure(Kind.DISTURBED, node.server(), "the statement has failed " + ATTEMPTS
+            + " times, and its last connection was lost (" + last.reason() + "). A node disconnects the statement if it delays the writes"
+            + " of other nodes for a second, as when it waits for an open transaction that has used the table. End such transactions"
+            + " on this node");
     }
 
     /** Returns the error of the statement itself. If anything else fails, or the user interrupts, the statement is killed. */
