@@ -5,6 +5,7 @@ import base64
 import json
 import socket
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pymysql
@@ -80,6 +81,34 @@ def test_failed_ddl_and_unreplicated_changes_are_noted(site):
     assert [(note['failedSeqno'], note['error']) for note in of_kind('FailedDdl', records)] == ([] if IS_MYSQL else [(before + 1, 1060)])
     assert [(note['database'], note['statement']) for note in of_kind('Altered', records)] == [
         ('notes', "ALTER TABLE `notes`.`t` ADD INDEX `by;v` (v), COMMENT='für=alle', ROW_FORMAT=compact")]
+
+
+@pytest.mark.mariadb  # MySQL replicates only DDL that has succeeded
+@pytest.mark.parametrize(('trigger', 'errors'), [('trigger', [1359]), ('trigger if not exists', [])])
+def test_ddl_that_an_applier_runs_for_its_client_is_noted_if_it_fails(site, trigger, errors):
+    """Both nodes create one trigger. The later client already locks its name, so it gives way, and an applier runs its statement."""
+    cluster, point = site.cluster, 'apply_monitor_slave_enter_sync'
+    statement = f'create {trigger} twice.g before insert on twice.t for each row set new.id = 1'
+    site.sql(1, 'create database twice', 'create table twice.t (id int primary key)')
+    cluster.drained(2)
+    before = site.seqno(2)
+    with cluster.connect(2) as connection, connection.cursor() as cursor, ThreadPoolExecutor() as threads:
+        cursor.execute('set wsrep_sync_wait = 0, wsrep_retry_autocommit = 0')
+        cluster.option(2, 'dbug', f'd,{point}')
+        try:
+            site.sql(1, statement)
+            until(lambda: cluster.status(2, 'wsrep_debug_sync_waiters') == point, 'an applier of node 2 waits')
+            later = threads.submit(cursor.execute, statement)
+            until(lambda: site.seqno(1) == before + 2, 'node 1 has run both statements')
+        finally:
+            cluster.option(2, 'dbug', '')
+            cluster.option(2, 'signal', point)
+        with pytest.raises(pymysql.MySQLError, match='1213'):
+            later.result(PATIENCE_S)
+    cluster.drained(2)  # DROP TRIGGER locks the name early, too, and would have to give way to the applier.
+    site.sql(2, 'drop trigger twice.g', 'drop database twice')  # The first waits for the applier, so the second comes after its note.
+    notes = of_kind('FailedDdl', records_after(site, before, (2, 1, 3)))
+    assert [(note['failedSeqno'], note['error']) for note in notes] == [(before + 2, error) for error in errors]
 
 
 @pytest.mark.needs_mysql  # only MySQL skips write sets

@@ -139,6 +139,8 @@ static void on_general(const struct guard_host *host, void *session, const struc
         if (client_statement_begin(host->provider, session)) {
             write_rules_look_again(host->provider, session);
         }
+    } else if (announces(event, "Query") && mariadb.is_isolated(session)) { // an applier announces a statement after it has run
+        host->has_applied_statement();
     } else if (announces(event, "Execute")) {
         client_statement_check_uniqueness(session);
         if (mariadb_runs(session, "create_table ") && mariadb.replicates(session)) {

@@ -18,6 +18,8 @@ struct guard_host {
     void (*catch_up)(struct provider *p);
     // Whether the write set keeps rows that the server has undone, now that the statement with that id has failed.
     bool (*keeps_undone_rows)(struct provider *p, uint64_t transaction, uint64_t query_id, bool has_engine_rolled_back);
+    // The calling thread is an applier that has just run a statement in total order. Its session still has the error, if there is one.
+    void (*has_applied_statement)(void);
 };
 
 void guard_start(struct guard_host host);

@@ -6,6 +6,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "batch_turn.h"
+#include "ddl_notes.h"
 #include "ddl_waits.h"
 #include "guard/guard.h"
 #include "guard/unchecked_rows.h"
@@ -204,6 +205,7 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
             saved_state_doubt(p); // before its record goes: the vote comes later
         }
         long_ddl_end(p, event->seqno);
+        ddl_note_applier_failure(p, event);
     }
     if (!remote.commit_left) {
         monitor_leave(&p->commit, event->seqno);

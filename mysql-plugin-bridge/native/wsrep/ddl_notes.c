@@ -8,7 +8,11 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "base/symbols.h"
+#include "base/uuid.h"
+#include "order/event.h"
 #include "session/calls.h"
+#include "session/identity.h"
+#include "session/post.h"
 #include "session/session.h"
 
 #include <pthread.h>
@@ -23,6 +27,8 @@ static struct {
     unsigned (*error_number)(const void *session);
     bool is_found;
 } server;
+
+static _Thread_local unsigned applier_error;
 
 // A server that was built for debugging aborts if it is asked for the error of a statement that has none.
 static void find_symbols(void) {
@@ -40,22 +46,52 @@ static bool order(struct provider *p, struct frame_out *note) {
 }
 
 // By default the server hides the error from its provider: see wsrep_ignore_apply_errors.
-void ddl_note_failure(struct provider *p, int64_t seqno) {
+static unsigned current_error(void) {
     static pthread_once_t looked_for = PTHREAD_ONCE_INIT;
     pthread_once(&looked_for, find_symbols);
     const void *session = server.is_found ? server.session() : NULL;
-    const unsigned error = session ? server.error_number(session) : 0;
-    if (error == 0) {
-        return;
-    }
+    return session ? server.error_number(session) : 0;
+}
+
+static struct frame_out note_of_failure(int64_t seqno, unsigned error) {
     struct frame_out note;
     frame_begin(&note, FRAME_DDL_FAILED, 0);
     frame_put_u64(&note, (uint64_t)seqno);
     frame_put_u32(&note, error);
-    if (!order(p, &note)) {
-        provider_log(p, WSREP_LOG_INFO, "DDL statement %lld has failed with error %u, and the group may have no record of that. A restore "
-                     "that stops there needs --accept %lld", (long long)seqno, error, (long long)seqno);
+    return note;
+}
+
+static void say_unrecorded(struct provider *p, int64_t seqno, unsigned error) {
+    provider_log(p, WSREP_LOG_INFO, "DDL statement %lld has failed with error %u, and the group may have no record of that. A restore "
+                 "that stops there needs --accept %lld", (long long)seqno, error, (long long)seqno);
+}
+
+void ddl_note_failure(struct provider *p, int64_t seqno) {
+    const unsigned error = current_error();
+    if (error == 0) {
+        return;
     }
+    struct frame_out note = note_of_failure(seqno, error);
+    if (!order(p, &note)) {
+        say_unrecorded(p, seqno, error);
+    }
+}
+
+void ddl_keep_applier_error(void) { applier_error = current_error(); }
+
+// The applier does not wait until the note is ordered, because earlier write sets may need it first.
+void ddl_note_applier_failure(struct provider *p, const struct event *event) {
+    const unsigned error = applier_error;
+    applier_error = 0;
+    const wsrep_uuid_t own = session_id(p->session);
+    if (error == 0 || !uuid_equal(&event->stid.node, &own)) {
+        return;
+    }
+    struct frame_out note = note_of_failure(event->seqno, error);
+    if (!p->session->takes_ddl_notes || !session_post_frame(p, &note)) {
+        say_unrecorded(p, event->seqno, error);
+    }
+    frame_out_free(&note);
 }
 
 bool ddl_note_request(struct provider *p, const char *request) {

@@ -3,6 +3,7 @@
 
 #include "guarding.h"
 
+#include "ddl_notes.h"
 #include "guard/guard.h"
 #include "order/trx.h"
 #include "pause.h"
@@ -24,4 +25,4 @@ static bool keeps_undone_rows(struct provider *p, uint64_t transaction, uint64_t
     return keeps;
 }
 
-void guarding_start(struct provider *p) { guard_start((struct guard_host){p, pause_catch_up, keeps_undone_rows}); }
+void guarding_start(struct provider *p) { guard_start((struct guard_host){p, pause_catch_up, keeps_undone_rows, ddl_keep_applier_error}); }
