@@ -24,6 +24,7 @@ wsrep_provider_options = "carillon.backup={place};{more}"
 def begin_cluster(machine, more=''):
     machine.write('/etc/mysql/mariadb.conf.d/70-carillon.cnf', SETTINGS.format(place=PLACE, more=more))
     machine.do('galera_new_cluster')
+    until(lambda: machine.do('mariadb', '-Ne', "show status like 'wsrep_ready'").split()[-1] == 'ON', 'the node accepts statements', 60)
 
 
 def await_backup(machine):
