@@ -37,7 +37,7 @@ LABELS = {'/usr/lib/carillon/bin/carillon': 'carillon_exec_t', '/opt/carillon-1.
           '/opt/carillon-1.0.0/lib/libcarillon.so': 'lib_t', '/var/lib/carillon-trust/link.pem': 'carillon_var_lib_t',
           '/run/carillon/server.sock': 'carillon_runtime_t'}
 # The emulator is slow, and its node must not be dropped for that.
-PATIENT = ('--options', 'evs.suspect_timeout=PT120S;carillon.sidecar_grace=PT120S;carillon.scrub=no')
+PATIENT = ('--options', 'evs.suspect_timeout=PT120S;carillon.ring.holder_timeout=PT120S;carillon.sidecar_grace=PT120S;carillon.scrub=no')
 # Debian's policy lacks the labels of RHEL's paths. The emptied node must take a snapshot.
 BEFORE_EMULATION = f"""
 systemctl disable --now carillon-endpoint mariadb

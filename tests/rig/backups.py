@@ -19,7 +19,7 @@ from typing import Any, NamedTuple
 import pymysql
 
 from rig import Cluster, Failure, mysql, observers, own_tmpdir, require, until
-from rig.clusters import running_cluster
+from rig.clusters import PATIENT_RING, running_cluster
 from rig.contents import Contents, read_contents, rows
 from rig.host import SERVER_USER, give_to_server, mariadb_basedir, worker_port
 from rig.mysql_groups import CopiedGroup, is_running, running_group
@@ -30,7 +30,7 @@ BASE = worker_port(24100)
 # The longest wait for anything. A busy machine needs minutes for a base.
 PATIENCE_S = int(os.environ.get('RIG_PATIENCE', 300))
 # Bases and restores take the processors from the nodes, which must not suspect each other for that.
-PATIENT_NODES = 'carillon.sidecar_grace=PT30S;evs.suspect_timeout=PT20S'
+PATIENT_NODES = f'carillon.sidecar_grace=PT30S;evs.suspect_timeout=PT20S;{PATIENT_RING}'
 FRUGAL_MYSQL = {'innodb_log_writer_threads': 'OFF', 'innodb_sync_spin_loops': 0, 'loose_innodb_redo_log_capacity': '32M'}
 
 
