@@ -1,6 +1,10 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""A machine with Debian's own kernel in QEMU, for what that kernel enforces. It needs no KVM, and is then some thirty times slower."""
+"""A machine with Debian's own kernel in QEMU, for what that kernel enforces.
+
+It is always emulated, and so some thirty times slower than its host. A host that is itself virtual can offer a /dev/kvm that opens
+but cannot run this kernel; QEMU then pauses the machine for good, and does not fall back to emulation.
+"""
 import shlex
 import shutil
 import subprocess
@@ -36,7 +40,7 @@ class VirtualMachine:
         run('ip', '-n', self.name, 'link', 'set', 'eth0', 'down')
         run('ip', '-n', HUB, 'tuntap', 'add', 'virtual', 'mode', 'tap')
         run('ip', '-n', HUB, 'link', 'set', 'virtual', 'master', 'bridge0', 'up')
-        command = ['ip', 'netns', 'exec', HUB, 'qemu-system-x86_64', '-machine', 'accel=kvm:tcg', '-cpu', 'Westmere', '-smp', '2',
+        command = ['ip', 'netns', 'exec', HUB, 'qemu-system-x86_64', '-machine', 'accel=tcg', '-cpu', 'Westmere', '-smp', '2',
                    '-m', '3G', '-nodefaults', '-display', 'none', '-serial', f'file:{self.place}/console', '-device', 'virtio-rng',
                    '-drive', f'file={disk},format=raw,if=virtio,cache=unsafe',
                    '-nic', 'tap,ifname=virtual,script=no,downscript=no,model=virtio',
