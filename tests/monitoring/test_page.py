@@ -5,6 +5,7 @@ import os
 import re
 import shutil
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from pathlib import Path
 
 import pymysql
@@ -97,6 +98,7 @@ def test_names_and_keys_stay_text(page):
 
 
 def test_a_killed_node_is_missing_and_then_catches_up(page):
+    build_gate(page.cluster)
     page.cluster.do('kill', 3)
     page.await_text('h1', 'survives no further failure', 5)
     page.await_text('#problems', 'n3 is missing: its connection was closed, as after a crash.', 5)
@@ -108,12 +110,35 @@ def test_a_killed_node_is_missing_and_then_catches_up(page):
     by_keyboard(page)
     before = int(page.cluster.status(1, 'wsrep_last_committed'))
     until(lambda: int(page.cluster.status(1, 'wsrep_last_committed')) > before + 30000, 'n3 has missed much', 120, 0.5)
-    with ThreadPoolExecutor() as pool:
-        start = pool.submit(page.cluster.do, 'start', 3)
+    with started_behind_gate(page.cluster):
         page.await_text('#transfers', 'n3 catches up from the log')
         page.photograph('catching-up')
-        start.result()
     page.await_text('h1', 'survives 1 more failure')
+
+
+def build_gate(cluster):
+    """Only n3 gets a trigger, which holds the applier of a row of shop.gate for as long as a variable says so."""
+    cluster.sql(1, 'create table shop.gate (id int primary key)')
+    cluster.drained(3)
+    cluster.sql(3, 'set wsrep_on = OFF',
+                'create trigger shop.hold before insert on shop.gate for each row '
+                'while @@global.slow_query_log do do sleep(0.05); end while')
+
+
+@contextmanager
+def started_behind_gate(cluster):
+    """Starts n3, which cannot catch up before the block ends. Left alone, it may do so between two updates of the page."""
+    cluster.sql(1, 'insert into shop.gate values (1)')
+    cluster.settings['EXTRA3'] = '--slave-run-triggers-for-rbr=YES --slow-query-log=ON'
+    with ThreadPoolExecutor() as pool:
+        start = pool.submit(cluster.do, 'start', 3)
+        try:
+            yield
+        finally:
+            cluster.sql(3, 'set global slow_query_log = OFF')
+        start.result()
+    del cluster.settings['EXTRA3']
+    cluster.sql(3, 'set wsrep_on = OFF', 'set global slave_run_triggers_for_rbr = NO', 'drop trigger shop.hold')
 
 
 def by_keyboard(page):
