@@ -82,18 +82,21 @@ def test_endpoint_that_guards_another_system_user_is_refused(shared_endpoints):
 @pytest.mark.long
 def test_restart_of_every_node_and_a_kill_close_no_connection(shared_endpoints, alone):
     cluster = alone.cluster
-    with Ledger(lambda: alone.connect(database='shop')) as client:
-        for member in shared_endpoints:
-            client.await_commits()
-            drain(cluster, member.node)
-            cluster.do('stop', member.node)
-            member.stop()
-            cluster.do('start', member.node)
-            member.__enter__()
+    with Ledger(lambda: alone.connect(database='shop', autocommit=False)) as client:
+        # This one stops before the kill: a write outside of a transaction gets error 1927 if it is committed and its answer is lost.
+        with Ledger(lambda: alone.connect(database='shop')) as autocommit_client:
+            for member in shared_endpoints:
+                client.await_commits()
+                autocommit_client.await_commits()
+                drain(cluster, member.node)
+                cluster.do('stop', member.node)
+                member.stop()
+                cluster.do('start', member.node)
+                member.__enter__()
         killed = shared_endpoints[int(writer(shared_endpoints)[1]) - 1]
         killed.process.kill()
         cluster.do('kill', killed.node)
         client.await_commits()
-    assert not client.errors
+    assert not client.errors + autocommit_client.errors
     with closing(alone.connect(database='shop')) as connection:
-        assert not ledger.missing(connection, client.acknowledged)
+        assert not ledger.missing(connection, client.acknowledged + autocommit_client.acknowledged)

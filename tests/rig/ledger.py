@@ -32,6 +32,8 @@ class Ledger(threading.Thread):
                 connection = connection or self.connect()
                 key = time.time_ns()
                 connection.cursor().execute('insert into ledger values (%s)', (key,))
+                if not connection.get_autocommit():
+                    connection.commit()
                 self.acknowledged.append(key)
                 self.longest_gap, last = max(self.longest_gap, time.monotonic() - last), time.monotonic()
             except pymysql.MySQLError as error:
