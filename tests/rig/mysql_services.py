@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 
-from rig import mysql, require
+from rig import mysql, until
 from rig.external import External
 from rig.host import give_to_server
 from rig.mysql import Settings
@@ -45,7 +45,8 @@ class ServedGroup(CopiedGroup):
         elif command == 'stop':
             self.stop(node)
         elif command == 'start':
-            require(self.started[node].poll() is not None, f'n{node} runs already')
+            # The other nodes can notice a kill, and choose another writer, before the killed process has exited.
+            until(lambda: self.started[node].poll() is not None, f'the earlier server of n{node} has exited', 30)
             self.start(node)
         elif command in ('pause', 'cont'):
             os.kill(self.started[node].pid, signal.SIGSTOP if command == 'pause' else signal.SIGCONT)
