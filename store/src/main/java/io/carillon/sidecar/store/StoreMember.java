@@ -43,7 +43,7 @@ final class StoreMember implements ReplicatedApplication {
     private UUID group = Gtid.UNDEFINED_UUID;
     private long nextCall;
     private CompletableFuture<Void> synced = new CompletableFuture<>();
-    private volatile NodeState state = NodeState.UNDEFINED;
+    private volatile boolean isSynced;
     private volatile int members;
     /** Why nobody will be answered any more; null while the node works. */
     private StoreException gone;
@@ -82,7 +82,7 @@ final class StoreMember implements ReplicatedApplication {
 
     /** Any thread. */
     boolean isSynced() {
-        return state == NodeState.SYNCED || state == NodeState.DONOR;
+        return isSynced;
     }
 
     /** Any thread. */
@@ -228,7 +228,9 @@ final class StoreMember implements ReplicatedApplication {
 
     @Override
     public void onState(final NodeState newState, final String comment) {
-        state = gone == null ? newState : NodeState.ERROR;
+        // A donor returns to SYNCED by way of JOINED, and has missed nothing. A node that is too far behind has another comment.
+        final boolean endsDonation = isSynced && newState == NodeState.JOINED && comment.equals(NodeState.JOINED.comment());
+        isSynced = gone == null && (newState == NodeState.SYNCED || newState == NodeState.DONOR || endsDonation);
     }
 
     @Override
@@ -292,7 +294,7 @@ final class StoreMember implements ReplicatedApplication {
             return;
         }
         transfer.giveUp();
-        state = NodeState.ERROR;
+        isSynced = false;
         gone = new StoreException(StoreException.Reason.UNAVAILABLE, why);
         commits.values().forEach(commit -> commit.answer.completeExceptionally(new StoreException(StoreException.Reason.UNKNOWN, why)));
         syncPoints.values().forEach(answer -> answer.completeExceptionally(gone));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.group.transport.FreePorts;
 import io.carillon.sidecar.store.StoreTransaction.Isolation;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -166,6 +168,22 @@ class StoreTest {
         assertEquals("new", get(nodes.get(2), "k5"));
         put(nodes.get(2), "k7", "w7");
         assertEquals("w7", get(nodes.get(0), "k7"));
+    }
+
+    /** A donor is JOINED for a moment between its donation and SYNCED, so the test has to ask without a pause. */
+    @Test
+    void aDonorStaysReady() throws IOException {
+        nodes.get(2).close();
+        StoreFiles.delete(directory.resolve("n2"));
+        final CompletableFuture<Store> joined = CompletableFuture.supplyAsync(() -> start(2, false));
+        boolean wereReady = true;
+        while (!joined.isDone()) {
+            wereReady &= nodes.get(0).isReady() && nodes.get(1).isReady();
+        }
+        nodes.set(2, joined.join());
+        assertTrue(wereReady, "a node refused transactions while it gave a copy, or just after it");
+        put(nodes.get(0), "k", "v");
+        assertEquals("v", get(nodes.get(1), "k"));
     }
 
     @Test
