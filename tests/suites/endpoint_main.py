@@ -8,6 +8,7 @@ import os
 import re
 import subprocess
 import tempfile
+import time
 import urllib.request
 from collections import Counter
 from contextlib import ExitStack
@@ -29,6 +30,8 @@ MODES = ('through', 'moving', 'alternating')
 SAME, DIFFERS, UNSTEADY = 'the same', 'different', 'not even the same directly'
 # A login for each statement makes a test of short statements so much slower.
 SLOWER = 40
+# A test that races its own statements may pass once by luck, so one direct run does not show all that the server itself prints.
+DIRECT_REPEATS = 20
 # The endpoint reads the stored programs some time after DDL, which SHOW TABLE_STATISTICS then counts.
 READS_OF_PROGRAMS = re.compile(r'^mysql\tproc\t\d+\t0\t0\n', re.MULTILINE)
 
@@ -123,7 +126,18 @@ class Results:
         self.path(test, 'json').write_text(json.dumps({'verdict': result.verdict, 'seconds': result.seconds, **more}), encoding='utf-8')
 
 
-def compare(bed: Bed, test: str, seconds: int, direct: Results, through: Results) -> None:
+def is_printed_directly(bed: Bed, test: str, seconds: int, output: str) -> bool:
+    """Tells whether one of some more runs without the endpoint prints exactly `output`."""
+    deadline = time.monotonic() + 3 * seconds
+    for _ in range(DIRECT_REPEATS):
+        if bed.run(test, 3 * seconds, True)[0].output == output:
+            return True
+        if time.monotonic() > deadline:
+            break
+    return False
+
+
+def compare(bed: Bed, test: str, seconds: int, is_known: bool, direct: Results, through: Results) -> None:
     first, expected = direct.facts(test), extern_suite.read(direct.path(test, 'out'))
     result, figures = bed.run(test, seconds + first['seconds'] * (SLOWER if bed.moving else 3), False)
     outcome = SAME if (result.verdict, result.output) == (first['verdict'], expected) or result.verdict == PASSED else DIFFERS
@@ -132,6 +146,8 @@ def compare(bed: Bed, test: str, seconds: int, direct: Results, through: Results
     if outcome == DIFFERS and first['verdict'] != PASSED:  # it may print times, or numbers of connections
         second, _ = bed.run(test, 3 * seconds, True)
         outcome = SAME if second.output == result.output else DIFFERS if second.output == expected else UNSTEADY
+    if outcome == DIFFERS and not is_known and is_printed_directly(bed, test, seconds, result.output):
+        outcome = SAME
     through.keep(test, result, outcome=outcome, **figures)
     through.path(test, 'diff').unlink(missing_ok=True)
     if outcome != SAME:
@@ -157,7 +173,7 @@ def main_suite(place: str, options: argparse.Namespace) -> None:
                     continue
                 before = through.facts(test).get('outcome')
                 if not options.again or before is None or before == DIFFERS and test not in known:
-                    compare(bed, test, options.seconds, direct, through)
+                    compare(bed, test, options.seconds, test in known, direct, through)
                 compared.append(through.facts(test))
                 if compared[-1]['outcome'] == DIFFERS and test not in known:
                     unexplained += 1
