@@ -52,7 +52,9 @@ final class ModelChecker {
             }
             Files.writeString(place.resolve("Models.cfg"), model.configuration());
             final Path output = place.resolve("output");
+            // TLC unpacks its standard modules into the temporary directory, where a run beside this one would overwrite them.
             final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Djava.io.tmpdir=" + place,
                 "-XX:+UseParallelGC", "-XX:TieredStopAtLevel=" + (workers == 1 ? 1 : 4), "-Xmx3g", "-cp", jar(), "tlc2.TLC",
                 "-workers", String.valueOf(workers), "-metadir", place.resolve("states").toString(), "Models.tla")
                 .directory(place.toFile()).redirectErrorStream(true).redirectOutput(output.toFile()).start();
