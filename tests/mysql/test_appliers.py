@@ -15,7 +15,7 @@ def test_appliers_grow_to_an_eighth_of_the_connections(mysql_group):
         try:
             until(lambda: mysql_group.status(2, 'wsrep_applier_thread_count') == '10', 'the second node has added appliers')
         finally:
-            load.kill()
+            mysql_group.sysbench_kill(load)
     mysql_group.require_equal('sb')
     assert [mysql_group.status(node, 'wsrep_applier_thread_count') for node in mysql_group.nodes] == ['2', '10']
     mysql_group.stop(2)

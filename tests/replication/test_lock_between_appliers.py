@@ -69,6 +69,6 @@ def test_flush_beside_parallel_appliers_does_not_hang(shared_cluster):
                 until(lambda enough=enough: last_seqno(cluster) > enough, 'the second node commits')
                 assert error_on_second_node(cluster, 'flush tables sb.sbtest1') in (None, DEADLOCK, INTERRUPTED)
         finally:
-            load.kill()
+            cluster.sysbench_kill(load)
     cluster.await_healthy()
     cluster.require_equal('sb')

@@ -305,6 +305,12 @@ class Cluster:
         command = self.sysbench_command(workload, nodes, tables, size, [*options, f'--threads={threads}', f'--time={seconds}', 'run'])
         return subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
+    def sysbench_kill(self, run):
+        """Ends a run early. The statements that it has sent can still commit, so this waits until its sessions have ended."""
+        run.kill()
+        sessions = "select 1 from information_schema.processlist where user = 'root' and db = 'sb'"
+        until(lambda: not any(self.sql(node, sessions) for node in self.nodes), f'{self.label}: the sessions of sysbench have ended')
+
     def sysbench_result(self, run):
         text = run.communicate()[0]
 
