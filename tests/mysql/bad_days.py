@@ -110,7 +110,7 @@ def wrong_account(group: Group) -> str:
         group.stop(1)
         group.start(1, f'--wsrep-node-incoming-address=127.0.0.1:{stranger.base + 1}')
         with without_third(group):
-            require_refused(group, 'Access denied', '--wsrep-sst-donor=n1')
+            require_refused(group, 'Check wsrep_node_incoming_address on the donor', '--wsrep-sst-donor=n1')
             group.own[3] = {'wsrep_sst_donor': 'n2'}
     del group.own[3]
     group.stop(1)

@@ -115,6 +115,15 @@ static bool fails_for_the_first_time(const struct address *donor) {
     return is_first && !failed_donors.failed;
 }
 
+// The clone plugin gives the error of its login only as text. MySQL hides that an account is unknown behind an authentication plugin
+// that it picks by the name, so the same mistake gives "Access denied" or "Plugin ... is not loaded".
+static const char *advice_for(const struct cloning *cloning) {
+    const bool is_login_refused = strstr(cloning->message, "Connect failed: 1045 ") || strstr(cloning->message, "Connect failed: 1524 ");
+    return is_login_refused ? ". The server at that address refuses the account that the donor has made, and may be another server. "
+                              "Check wsrep_node_incoming_address on the donor"
+                            : "";
+}
+
 // Tells whether another donor is to be waited for.
 static bool after_failure(struct sql *sql, const struct cloning *cloning, bool is_gone, const struct text *schemas) {
     const enum clone_stage stage = snapshot_failed_at(sql, position_clone_began());
@@ -125,11 +134,11 @@ static bool after_failure(struct sql *sql, const struct cloning *cloning, bool i
         return true;
     }
     if (fails_for_the_first_time(&cloning->donor) && (is_untouched || (stage == CLONE_DROPPING && snapshot_drop_schemas(sql)))) {
-        server_log(WSREP_LOG_WARN, "The clone of %s failed with error %u: %s. Asking for a donor again", cloning->donor.text,
-                   cloning->error, cloning->message);
+        server_log(WSREP_LOG_WARN, "The clone of %s failed with error %u: %s%s. Asking for a donor again", cloning->donor.text,
+                   cloning->error, cloning->message, advice_for(cloning));
         return true;
     }
-    node_fail("the clone of %s failed with error %u: %s%s", cloning->donor.text, cloning->error, cloning->message,
+    node_fail("the clone of %s failed with error %u: %s%s%s", cloning->donor.text, cloning->error, cloning->message, advice_for(cloning),
               is_untouched ? ". It has not changed this server's data" : "");
     return false;
 }
