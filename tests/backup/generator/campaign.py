@@ -1,6 +1,7 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """Makes a list of actions from a seed, lets a new cluster live through them, and calls the judge."""
+import json
 import os
 import random
 import shutil
@@ -12,7 +13,7 @@ from pathlib import Path
 
 import pymysql
 
-from rig import HERE, Failure, clocks, until
+from rig import HERE, Failure, clocks, observers, until
 from rig.backups import PATIENCE_S, new_place, running_site, server_directory, write_key
 from rig.host import scratch
 from rig.s3 import Fault, running_store
@@ -31,7 +32,8 @@ ACTIONS = {action.__name__: action for action in (
     changes.unrepeatable_ddl, faults.killed_base, faults.retention, faults.new_key, faults.killed_node, faults.killed_archivers,
     faults.paused_archiver, faults.paused_node, faults.outage, faults.forced_bootstrap, faults.moved_clock)}
 IN_EACH_HISTORY = ('program', 'undo', 'base')
-NEED_THE_STORE = ('base', 'streaming', 'retention', 'forced_bootstrap', 'undo')
+# An archiver that waits for the store does not read the log, so it would miss the open vote of skipped_write_set.
+NEED_THE_STORE = ('base', 'streaming', 'retention', 'forced_bootstrap', 'undo', 'skipped_write_set')
 # So many seeds in a row have all actions between them.
 ROUND = 3
 
@@ -52,9 +54,20 @@ def prepare() -> None:
     os.environ['CARILLON_DIST'] = str(dist)
 
 
+def await_lasting_archiver(history: History) -> None:
+    """The writer hands the work on soon after the first base. An action that began meanwhile could end before the next archiver reads."""
+    def is_off_the_writer() -> bool:
+        overview = json.loads(observers.get(history.site.http_addresses[0], '/api/status')[1])['overview']
+        return any(member['name'] == overview['backup']['archiver'] and not member['writer'] for member in overview['members'])
+    until(is_off_the_writer, 'another node than the writer archives', PATIENCE_S, 0.5)
+    history.bank.await_commits()
+    history.site.await_restorable()
+
+
 def live(history: History, actions: Sequence[str]) -> None:
     site, choices = history.site, history.choices
     site.sql(1, *changes.SCHEMA)
+    await_lasting_archiver(history)
     for name in actions:
         history.drain()
         if name == 'unrepeatable_ddl' or choices.random() < 0.2:
