@@ -32,8 +32,7 @@ ACTIONS = {action.__name__: action for action in (
     changes.unrepeatable_ddl, faults.killed_base, faults.retention, faults.new_key, faults.killed_node, faults.killed_archivers,
     faults.paused_archiver, faults.paused_node, faults.outage, faults.forced_bootstrap, faults.moved_clock)}
 IN_EACH_HISTORY = ('program', 'undo', 'base')
-# An archiver that waits for the store does not read the log, so it would miss the open vote of skipped_write_set.
-NEED_THE_STORE = ('base', 'streaming', 'retention', 'forced_bootstrap', 'undo', 'skipped_write_set')
+NEED_THE_STORE = ('base', 'streaming', 'retention', 'forced_bootstrap', 'undo')
 # So many seeds in a row have all actions between them.
 ROUND = 3
 
@@ -64,15 +63,17 @@ def await_lasting_archiver(history: History) -> None:
     history.site.await_restorable()
 
 
-def live(history: History, actions: Sequence[str]) -> None:
+def live(history: History, actions: Sequence[str], is_calm: bool) -> None:
+    """In a calm history only the actions disturb the archiver. It does not read the log while it is handed on or waits for the store."""
     site, choices = history.site, history.choices
     site.sql(1, *changes.SCHEMA)
-    await_lasting_archiver(history)
+    if is_calm:
+        await_lasting_archiver(history)
     for name in actions:
         history.drain()
         if name == 'unrepeatable_ddl' or choices.random() < 0.2:
             history.note()
-        has_bad_store = name not in NEED_THE_STORE and choices.random() < 0.3
+        has_bad_store = name not in NEED_THE_STORE and choices.random() < 0.3 and not is_calm
         say(f'{name} with a bad store' if has_bad_store else name)
         with history.store.faulty(faults.bad_store(choices) if has_bad_store else Fault.NONE):
             ACTIONS[name](history)
@@ -82,7 +83,7 @@ def live(history: History, actions: Sequence[str]) -> None:
     site.await_restorable(history.note().seqno)
 
 
-def run(seed: int, actions: Sequence[str], tally: Counter[str]) -> str:
+def run(seed: int, actions: Sequence[str], tally: Counter[str], is_calm: bool) -> str:
     """Returns the finding, or an empty text. After a finding the files of the nodes, the store and the commands stay."""
     directory = PLACE / f'{KIND}-{seed}'
     shutil.rmtree(directory, ignore_errors=True)
@@ -97,7 +98,7 @@ def run(seed: int, actions: Sequence[str], tally: Counter[str]) -> str:
             with running_site(directory, new_place(directory, store), nodes=3, options=';'.join(options), character_set_server='utf8mb4',
                               event_scheduler='OFF', log_bin_trust_function_creators='ON') as site, banking(site) as bank:
                 history = History(seed, site, store, bank, tally)
-                live(history, actions)
+                live(history, actions, is_calm)
             Judge(history).judge()
     except (Failure, Finding, AssertionError, pymysql.MySQLError) as finding:
         traceback.print_tb(finding.__traceback__)
