@@ -14,7 +14,7 @@ public record ProtocolRange(int oldest, int newest) {
     /** What members speak that say nothing of it: they are from before that could differ. */
     public static final ProtocolRange FIRST = new ProtocolRange(1, 1);
     /** What this program speaks. */
-    public static final ProtocolRange OWN = new ProtocolRange(1, 6);
+    public static final ProtocolRange OWN = new ProtocolRange(1, 7);
 
     public ProtocolRange {
         Check.that(oldest >= 1 && oldest <= newest, "versions of a protocol ascend from 1", oldest, newest);
