@@ -11,8 +11,8 @@ from rig.host import shared_scratch
 
 # Members say since then which versions of the protocol they speak.
 VERSIONS_CAME_WITH = 'group-comm/src/main/java/io/carillon/group/ProtocolRange.java'
-# The last release before 1.0.0.
-RELEASED = '929097bf'
+with open(os.path.join(ROOT, 'build/last-release'), encoding='ascii') as last_release:
+    RELEASED_VERSION, RELEASED = last_release.read().split()
 NEXT = os.path.join(ROOT, 'tests/deployment/next-version.patch')
 # Nothing of it is in a distribution.
 BESIDE = ('bench', 'docs', 'verify.d', 'README.md')
