@@ -90,6 +90,7 @@ struct provider {
     int64_t skip_awaited;            // the seqno on which an applier has voted last
     _Atomic uint32_t is_skip_agreed; // of that seqno
     struct success_wait *success_waits;
+    struct text uncompared; // see uncompared.h
 
     _Atomic bool primary;
     _Atomic bool closing;

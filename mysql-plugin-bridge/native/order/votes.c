@@ -11,10 +11,12 @@
 
 #include "base/frames.h"
 #include "base/provider.h"
+#include "feed.h"
 #include "mariadb/saved_state.h"
 #include "session/post.h"
 #include "session/session.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #define XXH_INLINE_ALL
@@ -22,6 +24,7 @@
 
 // After so many more write sets a vote is history: what differed was found out, or nobody remembers what it was about.
 enum { VOTE_TEXT_MAX = 16 << 10, VOTE_SEQNOS = 1024 }; // a post is short
+enum { REASON_MAX = 1200 };
 
 #define HASH_OF_ABSTENTION UINT64_MAX
 
@@ -62,6 +65,17 @@ void vote(struct provider *p, int64_t seqno, const void *error, size_t length) {
 }
 
 void vote_abstain(struct provider *p, int64_t seqno, const char *reason) { cast(p, seqno, HASH_OF_ABSTENTION, reason, strlen(reason)); }
+
+void node_differs(struct provider *p, int64_t seqno, const char *format, ...) {
+    char reason[REASON_MAX];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(reason, sizeof reason, format, arguments);
+    va_end(arguments);
+    provider_lose(p, seqno);
+    vote_abstain(p, seqno, reason);
+    feed_fail(p, reason);
+}
 
 // Runs on the reader's thread. The oldest vote goes first, because the group decides in the order of seqnos.
 void votes_again(struct provider *p) {

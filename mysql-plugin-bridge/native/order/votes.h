@@ -13,6 +13,8 @@ struct provider;
 void vote(struct provider *p, int64_t seqno, const void *error, size_t length);
 // The server cannot continue after `seqno`, whatever the others have made of it. Such nodes must not outvote those that can continue.
 void vote_abstain(struct provider *p, int64_t seqno, const char *reason);
+// The server's data is not the group's from `seqno` on. The node tells the others why, and its server does nothing more.
+void node_differs(struct provider *p, int64_t seqno, const char *format, ...) __attribute__((format(printf, 3, 4)));
 // There is a primary component again.
 void votes_again(struct provider *p);
 void votes_forget(struct provider *p);

@@ -231,6 +231,7 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     s->takes_skip_votes = takes & FRAME_WELCOME_TAKES_SKIP_VOTES;
     s->takes_success_votes = takes & FRAME_WELCOME_TAKES_SUCCESS_VOTES;
     s->takes_ddl_notes = takes & FRAME_WELCOME_TAKES_DDL_NOTES;
+    s->takes_outcomes = takes & FRAME_WELCOME_TAKES_OUTCOMES;
     s->takes_ddl = takes & FRAME_WELCOME_TAKES_DDL && !has_plugin();
     const bool again = describe_server(p, fd) && ddl_report_greet(p, fd) && (!s->ever_up || send_connect_again(p, fd));
     const bool ok = again && repeat_calls(p, fd);

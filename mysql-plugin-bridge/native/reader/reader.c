@@ -72,6 +72,7 @@ static bool on_rejected(struct incoming *f) {
 static bool on_result(struct incoming *f) {
     const int32_t status = (int32_t)frame_get_u32(&f->in);
     const int64_t value = (int64_t)frame_get_u64(&f->in);
+    struct frame_in at_text = f->in;
     char *text = frame_get_text(&f->in);
     struct call *call;
     if (!frame_read(&f->in) || !is_status(status) || !calls_answer(f->p->calls, f->id, FRAME_RESULT, &call)) {
@@ -88,6 +89,7 @@ static bool on_result(struct incoming *f) {
     call->status = status;
     call->value = value;
     call->text = text;
+    call->text_length = frame_get_u32(&at_text);
     sst_answered(f->p, get_u16(call->frame->bytes + 4), status);
     call_done(call);
     return true;

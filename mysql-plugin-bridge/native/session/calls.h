@@ -30,6 +30,7 @@ struct call {
     bool conflict;
     bool lost; // CERTIFY: never ordered, with nothing wrong but that who had it is gone: it may be sent again
     char *text;
+    size_t text_length; // RESULT: the text may have zeros
 };
 
 // A write set whose client went away before its fate was known. If it is ordered after all, this node applies it like a remote one.

@@ -71,6 +71,7 @@ struct session {
     _Atomic bool takes_skip_votes; // the sidecar answers a vote to skip a write set
     _Atomic bool takes_success_votes;
     _Atomic bool takes_ddl_notes;
+    _Atomic bool takes_outcomes;
     _Atomic bool takes_ddl;        // the sidecar knows LONG_DDL
     struct posts posts;
     struct gathered gathered;

@@ -122,6 +122,7 @@ static char *copy(const char *text) { return strdup(text ? text : ""); }
 void provider_destroy(struct provider *p) {
     guard_stop(p);
     votes_forget(p);
+    text_free(&p->uncompared);
     pthread_mutex_destroy(&p->vote_lock);
     pthread_mutex_destroy(&p->startup->lock);
     feed_destroy(p->feed);

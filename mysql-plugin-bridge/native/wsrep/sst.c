@@ -16,6 +16,7 @@
 #include "order/feed.h"
 #include "order/shield.h"
 #include "order/transfers.h"
+#include "order/uncompared.h"
 #include "pause.h"
 #include "session/calls.h"
 #include "session/session.h"
@@ -162,6 +163,7 @@ wsrep_status_t provider_sst_received(wsrep_t *w, const wsrep_gtid_t *gtid, const
     if (rcode == 0) {
         startup_over(p);
         ddl_repeat_forget(p);
+        uncompared_forget(p);
         // Before the sidecar hears of it: what it feeds then counts from here.
         pthread_mutex_lock(&p->lock);
         p->group = gtid->uuid;

@@ -9,7 +9,9 @@
 #include "ddl_repeat.h"
 #include "order/event.h"
 #include "order/feed.h"
+#include "order/outcomes.h"
 #include "order/shield.h"
+#include "order/uncompared.h"
 #include "order/votes.h"
 #include "startup.h"
 
@@ -66,12 +68,17 @@ wsrep_status_t views_handle(struct provider *p, struct event *event, void *recv_
     if (synthetic && primary) {
         start_order_at(p, event->seqno);
     }
+    const wsrep_gtid_t position = {view->state_id.uuid, event->seqno - changes_order(event)};
     if (event->starts) {
-        ddl_repeat_begin_at(p, &(wsrep_gtid_t){view->state_id.uuid, event->seqno - changes_order(event)});
+        ddl_repeat_begin_at(p, &position);
+        uncompared_load(p);
     }
     const wsrep_status_t result = give_to_server(p, event, recv_ctx);
     if (event->starts && !atomic_load(&p->inconsistent)) {
         ddl_repeat_run(p, recv_ctx);
+    }
+    if (primary) {
+        outcomes_settle_postponed(p, &position);
     }
     if (changes_order(event)) {
         monitor_leave(&p->commit, event->seqno);

@@ -87,6 +87,9 @@ final class GroupEventHandler implements GroupListener {
             node.ddl.rejected(m.control());
             node.archive.settled(m.control());
             node.notes.rejected(m.control());
+            if (m.control() instanceof Control.Outcome) {
+                node.ddlOutcomes.orderAgain();
+            }
             node.answer(m.call(), WsrepStatus.TRX_FAIL, "not in a primary view");
         } else {
             sender.rejected(tag, reason);
@@ -148,6 +151,7 @@ final class GroupEventHandler implements GroupListener {
         transfer.donation().announce();
         ownState.announce(feed.isCaughtUp());
         node.ddl.announce();
+        node.ddlOutcomes.step(feed.delivery());
         node.notes.sendWaiting();
     }
 }

@@ -213,6 +213,16 @@ final class LongDdls {
         }).toList();
     }
 
+    /** Tells whether {@code member} has said in this view that the statement {@code seqno} is a long one there. */
+    boolean isReported(final MemberId member, final long seqno) {
+        return reports.containsKey(member) && reports.get(member).ddl.seqno() == seqno;
+    }
+
+    /** For how long this node's server has been at the statement {@code seqno}; 0 for a short one. */
+    long runningNs(final long seqno) {
+        return own.ddl.seqno() == seqno ? TimeUnit.MILLISECONDS.toNanos(own.asOf(node.now()).runningMs()) : 0;
+    }
+
     private long longestRunNs(final long seqno) {
         return TimeUnit.MILLISECONDS.toNanos(reports.values().stream().map(Report::ddl)
             .filter(ddl -> ddl.seqno() == seqno && ddl.phase() == LongDdl.Phase.ENDED).mapToLong(LongDdl::runningMs).max().orElse(0));

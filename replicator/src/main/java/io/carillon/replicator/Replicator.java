@@ -25,6 +25,7 @@ import io.carillon.replicator.submission.SubmissionQueue;
 import io.carillon.sst.DonorChoice;
 import io.carillon.sst.StateTransfer;
 import io.carillon.wsrep.ClusterView;
+import io.carillon.wsrep.DdlOutcome;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.LongDdl;
 import io.carillon.wsrep.LostTransaction;
@@ -428,6 +429,28 @@ public final class Replicator implements ReplicationEngine {
     }
 
     @Override
+    public boolean takesOutcomes() {
+        return true;
+    }
+
+    @Override
+    public void reportsOutcomes(final boolean on) {
+        node.ddlOutcomes.serverReports(on);
+    }
+
+    @Override
+    public void outcome(final long call, final DdlOutcome own) {
+        node.ddlOutcomes.ask(call, own.seqno(), own);
+        node.ddlOutcomes.step(feed.delivery());
+    }
+
+    @Override
+    public void outcomeWanted(final long call, final long seqno) {
+        node.ddlOutcomes.ask(call, seqno, null);
+        node.ddlOutcomes.step(feed.delivery());
+    }
+
+    @Override
     public void ddlFailed(final long call, final long seqno, final int error) {
         if (!node.repeatable.isRepeated(call, node.application)) {
             node.notes.failed(call, new Control.DdlFailed(seqno, error));
@@ -488,7 +511,8 @@ public final class Replicator implements ReplicationEngine {
     public long nextDeadlineNs() {
         final long stepNs = node.handover != null && node.handover.term().isClosing() && node.lifecycle.primary ? Handover.POLL_NS
             : TICK_NS;
-        return feed.canGoOn() || outcomes.canGoOn() ? node.now() : Math.min(tickNs + stepNs, flow.deadlineNs(node.now()));
+        return feed.canGoOn() || outcomes.canGoOn() || node.ddlOutcomes.canGoOn() ? node.now()
+            : Math.min(tickNs + stepNs, flow.deadlineNs(node.now()));
     }
 
     /** To be called when {@link #nextDeadlineNs} is due. */

@@ -28,7 +28,10 @@ import io.carillon.wsrep.NodePhase;
 import io.carillon.wsrep.NodeState;
 import io.carillon.wsrep.ReplicatedApplication;
 import io.carillon.wsrep.View;
+import io.carillon.wsrep.WriteSetFlags;
+import io.carillon.wsrep.WriteSetLayout;
 import io.carillon.wsrep.WsrepStatus;
+import java.nio.ByteOrder;
 import java.util.Comparator;
 import java.util.UUID;
 import java.util.function.LongSupplier;
@@ -55,6 +58,7 @@ public final class ReplicatorContext {
     final Drains drains = new Drains(this);
     final LongDdls ddl = new LongDdls(this);
     final DdlNotes notes = new DdlNotes(this);
+    final OutcomeExchange ddlOutcomes = new OutcomeExchange(this);
     final SkippedWriteSets skipped = new SkippedWriteSets(this);
     final Ballot ballot = new Ballot(this);
     final ReadableLog readable = new ReadableLog(this);
@@ -132,6 +136,12 @@ public final class ReplicatorContext {
     boolean isOwn(final LogEntry entry) {
         final MemberId self = self();
         return entry.originMsb == self.msb() && entry.originLsb == self.lsb();
+    }
+
+    /** Tells whether an entry that was just read is a statement in total order isolation. */
+    static boolean isIsolated(final LogEntry entry) {
+        return entry.kind == EntryKind.WRITE_SET
+            && (entry.payload.getInt(WriteSetLayout.FLAGS_OFFSET, ByteOrder.LITTLE_ENDIAN) & WriteSetFlags.ISOLATION) != 0;
     }
 
     /** Has a control message ordered; {@code call} waits for it, or {@link SubmissionQueue#NOBODY}. */

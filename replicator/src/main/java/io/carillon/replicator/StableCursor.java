@@ -67,6 +67,9 @@ final class StableCursor {
                 case CONFIG -> node.state.config(views.read(entry));
                 case WRITE_SET -> {
                     if (node.isOwn(entry)) {
+                        if (ReplicatorContext.isIsolated(entry) && !node.local.isStockMySql()) { // MySQL isolates only its turns
+                            node.ddlOutcomes.ownDdl(entry.seqno);
+                        }
                         sender.writeSetStable(entry.originSeq);
                         ownState.wrote();
                     }
@@ -98,6 +101,7 @@ final class StableCursor {
         flow.view(node.now());
         node.eviction.view(view);
         node.ddl.view(view);
+        node.ddlOutcomes.orderAgain();
         node.archive.view();
         ownState.view();
         if (node.handover != null) {
@@ -185,7 +189,7 @@ final class StableCursor {
                     transfer.verdictsCame(c);
                 }
             }
-            case Control.Withdraw _ -> {
+            case Control.Withdraw _, Control.Outcome _ -> {
             }
             case Control.Fence c -> {
                 node.ddl.fenced(c);

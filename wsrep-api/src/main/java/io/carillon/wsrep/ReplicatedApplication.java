@@ -134,6 +134,11 @@ public interface ReplicatedApplication {
     /** Answer to the calls that have no answer of their own. */
     void onResult(long call, WsrepStatus status, long value, String text);
 
+    /** The group's outcome of the DDL statement for which {@code call} has asked. Empty: there is none to compare with. */
+    default void onOutcome(final long call, final byte[] outcome) {
+        // Only an application that has DDL asks.
+    }
+
     /** The group skips the write set {@code seqno}, as this application has voted. The application goes on without that write set. */
     default void onSkipAgreed(final long seqno) {
         // Only an application that votes for skipping waits for this.

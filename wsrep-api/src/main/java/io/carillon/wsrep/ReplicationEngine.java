@@ -64,6 +64,26 @@ public interface ReplicationEngine {
     default void longDdl(final long call, final LongDdl ddl) {
     }
 
+    /** Tells whether this engine answers {@link #outcome} and {@link #outcomeWanted}. */
+    default boolean takesOutcomes() {
+        return false;
+    }
+
+    /**
+     * The application has ended a DDL statement, and waits for the group's outcome of it. {@link ReplicatedApplication#onOutcome} answers,
+     * or {@code onResult} with a failure while the node is in no primary view.
+     */
+    default void outcome(final long call, final DdlOutcome own) {
+    }
+
+    /** The application is about to run the DDL statement {@code seqno}. Answered like {@link #outcome}, at the latest after a moment. */
+    default void outcomeWanted(final long call, final long seqno) {
+    }
+
+    /** Whether the application calls {@link #outcome}, as all do but the providers of release 1.0.0; before it connects. */
+    default void reportsOutcomes(final boolean on) {
+    }
+
     /** Notes in the log that the application's own DDL statement {@code seqno} has failed. {@code onResult} answers once it is ordered. */
     default void ddlFailed(final long call, final long seqno, final int error) {
     }

@@ -85,6 +85,8 @@ public final class Frames {
     public static final int FACTS_OF_OTHERS = 74;
     public static final int DDL_FAILED = 75;
     public static final int ALTERED = 76;
+    public static final int OUTCOME = 77;
+    public static final int OUTCOME_WANTED = 78;
 
     /** HELLO flag: the server was asked for its request, and waits for a snapshot. */
     public static final int HELLO_AWAITS_SNAPSHOT = 1;
@@ -114,6 +116,8 @@ public final class Frames {
     public static final int WELCOME_TAKES_FACTS = 2048;
     /** WELCOME flag: the sidecar knows DDL_FAILED and ALTERED. */
     public static final int WELCOME_TAKES_DDL_NOTES = 4096;
+    /** WELCOME flag: the sidecar knows OUTCOME and OUTCOME_WANTED, and skips no write set. */
+    public static final int WELCOME_TAKES_OUTCOMES = 8192;
     /** SERVER flag: the provider knows RELEASED_WANTED. */
     public static final int SERVER_TAKES_WANTED = 1;
     /** SERVER flag: the provider knows OPTIONS_CHANGED. */
@@ -122,6 +126,8 @@ public final class Frames {
     public static final int SERVER_TAKES_DDL = 4;
     /** SERVER flag: the provider knows versions at the end of VIEW. */
     public static final int SERVER_TAKES_VERSIONS = 8;
+    /** SERVER flag: the provider sends OUTCOME. */
+    public static final int SERVER_REPORTS_OUTCOMES = 16;
     /** CONNECT flag: the connection broke, and the server takes itself for a member still. */
     public static final int CONNECT_AGAIN = 1;
     /** Of a DISCONNECT: the server cannot go on, and has dropped what it was given and had not committed. */

@@ -3,6 +3,7 @@
 
 package io.carillon.mysql.ipc;
 
+import io.carillon.wsrep.DdlOutcome;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.LongDdl;
 import io.carillon.wsrep.LostTransaction;
@@ -56,6 +57,8 @@ final class NodeCalls {
             case Frames.LONG_DDL -> onLongDdl(frame);
             case Frames.DDL_FAILED -> onDdlFailed(frame);
             case Frames.ALTERED -> onAltered(frame);
+            case Frames.OUTCOME -> onOutcome(frame);
+            case Frames.OUTCOME_WANTED -> onOutcomeWanted(frame);
             case PAUSE -> onPause(frame);
             case Frames.PEER_ANSWER -> onPeerAnswer(frame);
             case Frames.LOST -> onLost(frame);
@@ -178,6 +181,21 @@ final class NodeCalls {
         final String error = frame.str();
         frame.end();
         engine.vote(seqno, hash, error);
+    }
+
+    private void onOutcome(final FrameReader frame) throws FrameFormatException {
+        final DdlOutcome own = new DdlOutcome(frame.i64(), frame.u8() != 0, frame.bytes());
+        frame.end();
+        if (own.bytes().length > DdlOutcome.LENGTH_MAX) {
+            throw new FrameFormatException("OUTCOME: " + own.bytes().length + " bytes");
+        }
+        engine.outcome(frame.id(), own);
+    }
+
+    private void onOutcomeWanted(final FrameReader frame) throws FrameFormatException {
+        final long seqno = frame.i64();
+        frame.end();
+        engine.outcomeWanted(frame.id(), seqno);
     }
 
     private void onDdlFailed(final FrameReader frame) throws FrameFormatException {

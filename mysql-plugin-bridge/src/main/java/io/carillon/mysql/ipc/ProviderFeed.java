@@ -271,6 +271,11 @@ final class ProviderFeed implements ReplicatedApplication {
     }
 
     @Override
+    public void onOutcome(final long call, final byte[] outcome) {
+        out.begin(Frames.RESULT, 0, call).i32(WsrepStatus.OK.code()).i64(0).bytes(outcome).end();
+    }
+
+    @Override
     public void onSkipAgreed(final long seqno) {
         out.begin(Frames.SKIP_AGREED, 0, 0).i64(seqno).end();
     }

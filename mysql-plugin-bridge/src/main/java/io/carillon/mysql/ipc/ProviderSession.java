@@ -172,11 +172,12 @@ public final class ProviderSession {
     private void welcome(final WsrepStatus status, final String message, final String options, final String version) {
         final FrameWriter first = new FrameWriter(channel, flush -> () -> { });
         final int encrypts = status == WsrepStatus.OK && attachment.encryptsLog() ? Frames.WELCOME_ENCRYPTS_LOG : 0;
+        final int compares = status == WsrepStatus.OK && engine.takesOutcomes() ? Frames.WELCOME_TAKES_OUTCOMES : 0;
         final int takes = Frames.WELCOME_TAKES_HEALTH | Frames.WELCOME_TAKES_SERVER | Frames.WELCOME_TAKES_PRODUCT
             | Frames.WELCOME_TAKES_SKIP_VOTES | Frames.WELCOME_TAKES_DDL | Frames.WELCOME_TAKES_NOTICES
             | Frames.WELCOME_TAKES_SUCCESS_VOTES | Frames.WELCOME_TAKES_SUSPECTS | Frames.WELCOME_TAKES_FACTS
             | Frames.WELCOME_TAKES_DDL_NOTES;
-        first.begin(Frames.WELCOME, takes | encrypts, 0).i32(status.code()).str(message).str(options).str(version).end();
+        first.begin(Frames.WELCOME, takes | encrypts | compares, 0).i32(status.code()).str(message).str(options).str(version).end();
         first.flush();
     }
 
@@ -257,6 +258,7 @@ public final class ProviderSession {
         if ((frame.flags() & Frames.SERVER_TAKES_VERSIONS) != 0) {
             feed.takeVersions();
         }
+        engine.reportsOutcomes((frame.flags() & Frames.SERVER_REPORTS_OUTCOMES) != 0);
         engine.describeProduct(product);
         engine.describe(protocol, gtidDomain, isSure);
     }

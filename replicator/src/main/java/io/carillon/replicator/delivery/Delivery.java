@@ -83,6 +83,8 @@ public final class Delivery implements CertifiedOrder {
     private boolean isCut;
     /** Of the latest view taken. */
     private int protocol = ProtocolRange.OWN.newest();
+    /** Seqno of the view that has ended the latest view without outcomes of DDL. */
+    private long outcomesSince = -1;
 
     public Delivery(final CertifierConfig config, final ViewReader views, final ControlCodec codec, final Listener listener) {
         this.views = views;
@@ -168,6 +170,7 @@ public final class Delivery implements CertifiedOrder {
     /** Forgets the history, too: the log does not continue it, and counts in another way. */
     public void forgetHistory() {
         reset();
+        outcomesSince = -1;
         shared.certified(-1);
     }
 
@@ -238,6 +241,7 @@ public final class Delivery implements CertifiedOrder {
     private void view(final LogEntry e) {
         final RingView view = views.read(e);
         entries.view(e.seqno, view);
+        outcomesSince = protocol < Control.Outcome.SINCE ? e.seqno : outcomesSince;
         protocol = view.protocol();
         if (journal != null) {
             journal.view(e);
@@ -329,6 +333,11 @@ public final class Delivery implements CertifiedOrder {
     /** Tells whether the next entry is a large write set whose certification has begun, and needs more passes. */
     public boolean isCertifying() {
         return entries.isOpen();
+    }
+
+    /** Tells whether the group has had a member of release 1.0.0 since the delivered {@code statement}, which may then have no outcome. */
+    public boolean lacksOutcomesSince(final long statement) {
+        return statement <= seqno && protocol < Control.Outcome.SINCE || statement < outcomesSince;
     }
 
     /** Index of the last entry taken. */

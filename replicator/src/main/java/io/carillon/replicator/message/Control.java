@@ -5,6 +5,7 @@ package io.carillon.replicator.message;
 
 import io.carillon.group.MemberId;
 import io.carillon.sst.TransferMessage;
+import io.carillon.wsrep.DdlOutcome;
 import io.carillon.wsrep.LongDdl;
 import io.carillon.wsrep.NodeState;
 import java.util.List;
@@ -194,6 +195,16 @@ public sealed interface Control {
         @Override
         public int since() {
             return Archived.SINCE;
+        }
+    }
+
+    /** What a DDL statement did on the sender's server. The first outcome of a statement in the log is the group's. */
+    record Outcome(DdlOutcome outcome) implements Control {
+        public static final int SINCE = 7;
+
+        @Override
+        public int since() {
+            return SINCE;
         }
     }
 

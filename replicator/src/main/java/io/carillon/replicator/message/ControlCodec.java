@@ -5,6 +5,7 @@ package io.carillon.replicator.message;
 
 import io.carillon.group.MemberId;
 import io.carillon.sst.TransferMessage;
+import io.carillon.wsrep.DdlOutcome;
 import io.carillon.wsrep.LongDdl;
 import io.carillon.wsrep.NodeState;
 import java.util.ArrayList;
@@ -56,6 +57,7 @@ public final class ControlCodec {
     private static final int ARCHIVE_BID = 30;
     private static final int DDL_FAILED = 31;
     private static final int ALTERED = 32;
+    private static final int OUTCOME = 33;
     /** The same of a member of version 1, which does not say which life. */
     private static final int EVICT_ANY = 17;
 
@@ -86,6 +88,7 @@ public final class ControlCodec {
                 .u8(c.fitness().ordinal()).u8(c.claims() ? 1 : 0);
             case Control.DdlFailed c -> out.u8(DDL_FAILED).i64(c.seqno()).i32(c.error());
             case Control.Altered c -> out.u8(ALTERED).str(c.database()).str(c.statement());
+            case Control.Outcome(DdlOutcome c) -> out.u8(OUTCOME).i64(c.seqno()).u8(c.hasFailed() ? 1 : 0).bytes(c.bytes());
             case Control.Desync c -> out.u8(DESYNC).u8(c.on() ? 1 : 0);
             case Control.Vote c -> out.u8(VOTE).i64(c.seqno()).i64(c.hash());
             case Control.Position c -> out.u8(POSITION).i64(c.released());
@@ -142,6 +145,7 @@ public final class ControlCodec {
                 oneOf(Control.ArchiveBid.Fitness.values()), in.u8() != 0);
             case DDL_FAILED -> new Control.DdlFailed(in.i64(), in.i32());
             case ALTERED -> new Control.Altered(in.str(Control.Altered.LENGTH_MAX), in.str(Control.Altered.LENGTH_MAX));
+            case OUTCOME -> new Control.Outcome(new DdlOutcome(in.i64(), in.u8() != 0, in.bytes(DdlOutcome.LENGTH_MAX)));
             case DESYNC -> new Control.Desync(in.u8() != 0);
             case VOTE -> new Control.Vote(in.i64(), in.i64());
             case POSITION -> new Control.Position(in.i64());
