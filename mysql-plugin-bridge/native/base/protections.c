@@ -36,9 +36,11 @@ static const uint64_t protected_by[SYMBOL_COUNT] = {
 #include "needs.def"
 };
 
-static _Atomic bool has_failed_probe[PROTECTION_COUNT];
+static _Atomic bool has_failed_probe[PROTECTION_COUNT], is_waived[PROTECTION_COUNT];
 
 void protection_set(enum protection protection, bool works) { has_failed_probe[protection] = !works; }
+
+void protection_waive(enum protection protection) { is_waived[protection] = true; }
 
 static bool is_needed(enum protection protection) {
     const struct protection_row *row = &carillon_protections[protection];
@@ -60,7 +62,7 @@ static const char *missing_symbol(enum protection protection) {
 }
 
 bool protection_is_off(enum protection protection) {
-    return is_needed(protection) && (has_failed_probe[protection] || missing_symbol(protection));
+    return is_needed(protection) && (is_waived[protection] || has_failed_probe[protection] || missing_symbol(protection));
 }
 
 static const char *name_of(enum protection protection, char name[WORDS_BYTES]) {
@@ -80,7 +82,10 @@ bool protections_allow_start(const struct provider *p) {
         const char *missing = missing_symbol(protection);
         const char *cause = missing ? "does not export " : "works otherwise than Carillon expects";
         char name[WORDS_BYTES];
-        if (strcmp(row->necessity, "optional") == 0) {
+        if (is_waived[protection]) {
+            provider_log(p, WSREP_LOG_WARN, "The protection %s is turned off by this node's options. %s", name_of(protection, name),
+                         row->consequence);
+        } else if (strcmp(row->necessity, "optional") == 0) {
             provider_log(p, WSREP_LOG_WARN, "The protection %s is off, because the server %s%s. %s", name_of(protection, name), cause,
                          missing ? missing : "", row->consequence);
         } else {

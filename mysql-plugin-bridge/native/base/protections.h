@@ -21,6 +21,8 @@ enum protection {
 // Notes the result of a probe at run time. A protection whose symbol is missing stays off.
 void protection_set(enum protection protection, bool works);
 static inline void protection_turn_off(enum protection protection) { protection_set(protection, false); }
+// The operator has turned the protection off by name, so the node starts without it.
+void protection_waive(enum protection protection);
 bool protection_is_off(enum protection protection);
 // Logs each protection that is off. Returns false if one of them is required.
 bool protections_allow_start(const struct provider *p);

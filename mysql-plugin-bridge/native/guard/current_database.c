@@ -46,8 +46,10 @@ void current_database_refresh(void *session) {
     char name[NAME_BYTES]; // the server frees its own copy
     snprintf(name, sizeof name, "%s", mariadb.database(session)->at);
     const struct server_string own = {name, strlen(name)};
-    if (mariadb.use_database(session, &own, true) != 0 || mariadb.use_database(session, &(struct server_string){"", 0}, true) != 0 ||
-        mariadb.use_database(session, &own, true) != 0) {
-        mariadb.clear_error(session, true);
+    struct muting muting;
+    mariadb_mute(session, &muting);
+    if (mariadb.use_database(session, &own, true) == 0 && mariadb.use_database(session, &(struct server_string){"", 0}, true) == 0) {
+        mariadb.use_database(session, &own, true);
     }
+    mariadb_unmute(session);
 }

@@ -66,11 +66,11 @@ static bool names_other_definer(void *session, const struct statement *sent) {
 }
 
 bool definers_is_forbidden(void *session, const struct statement *sent) {
-    if (!names_other_definer(session, sent) || !mariadb.refuses_definer(session)) {
-        return false;
-    }
-    mariadb.clear_error(session, true);
-    return true;
+    struct muting muting;
+    mariadb_mute(session, &muting);
+    const bool is_forbidden = names_other_definer(session, sent) && mariadb.refuses_definer(session);
+    mariadb_unmute(session);
+    return is_forbidden;
 }
 
 // Of two characteristics that contradict each other the last one counts. No function's body has these words.

@@ -29,7 +29,11 @@ static struct guard_host host;
 static _Atomic bool is_on;
 
 void guard_start(struct guard_host of_provider) {
-    if (!mariadb_find()) {
+    const bool is_wanted = options_bool(of_provider.provider->options.for_sidecar, "carillon.guard", true);
+    if (!is_wanted) {
+        protection_waive(PROTECTION_GUARD);
+    }
+    if (!is_wanted || !mariadb_find()) {
         protection_turn_off(PROTECTION_WRITE_GUARD);
         return;
     }

@@ -7,10 +7,9 @@
 #include "broken_triggers.h"
 #include "deadlock_weight.h"
 #include "lock_timeouts.h"
+#include "own_kill.h"
 #include "server.h"
 #include "statement_timer.h"
-
-enum { ER_CONNECTION_KILLED = 1927 };
 
 static _Atomic int running;
 
@@ -53,7 +52,7 @@ void own_statement_end(void *session) {
     }
     deadlock_weight_reset(session);
     if (own.is_killed) {
-        mariadb.stop(session, KILL_CONNECTION, 0, NULL);
+        own_kill(session, KILL_CONNECTION, 0, NULL);
     }
     running--;
 }

@@ -5,6 +5,7 @@
 
 #include "base/protections.h"
 #include "base/symbols.h"
+#include "own_kill.h"
 #include "sql/statement.h"
 
 #include <pthread.h>
@@ -46,12 +47,12 @@ static const struct {
     {&mariadb.abort_transaction, SYMBOL_WSREP_THD_SELF_ABORT},
     {&mariadb.raise_error, SYMBOL_MY_PRINTF_ERROR},
     {&mariadb.warn, SYMBOL_MARIADB_PUSH_WARNING},
-    {&mariadb.stop, SYMBOL_THD_SET_KILLED},
     {&mariadb.kill_error, SYMBOL_THD_KILLED_ERRNO},
     {&mariadb.forget_kill, SYMBOL_THD_RESET_KILLED},
     {&mariadb.time_out, SYMBOL_THD_KILL_TIMEOUT},
     {&mariadb.end_timer, SYMBOL_THR_TIMER_END},
-    {&mariadb.clear_error, SYMBOL_THD_CLEAR_ERROR},
+    {&mariadb.add_error_handler, SYMBOL_PUSH_INTERNAL_HANDLER},
+    {&mariadb.remove_error_handler, SYMBOL_POP_INTERNAL_HANDLER},
     {&mariadb.lacks_privilege, SYMBOL_CHECK_GLOBAL_ACCESS},
     {&mariadb.lacks_on_database, SYMBOL_MARIADB_CHECK_ACCESS},
     {&mariadb.definer, SYMBOL_CREATE_DEFAULT_DEFINER},
@@ -105,6 +106,10 @@ static void find(void) {
     is_found = server_is_mariadb() && !protection_is_off(PROTECTION_GUARD) && !getenv("CARILLON_TEST_WITHOUT_GUARD");
     for (size_t i = 0; is_found && i < sizeof symbols / sizeof symbols[0]; i++) {
         is_found = symbol_bind(symbols[i].place, symbols[i].symbol);
+    }
+    if (is_found && !own_kill_prepare()) {
+        protection_turn_off(PROTECTION_GUARD);
+        is_found = false;
     }
     if (is_found) {
         name_commands();
@@ -165,6 +170,17 @@ bool mariadb_is_on(const char *name, void *session) {
 
 unsigned long *mariadb_choice_of(void *variable, void *session) { return mariadb.session_value(variable, session, &no_base); }
 
+static bool handles_all(void) { return true; }
+
+// The server calls only the last of a handler's methods. The first two are its destructors.
+void mariadb_mute(void *session, struct muting *muting) {
+    static bool (*const methods[])(void) = {handles_all, handles_all, handles_all};
+    *muting = (struct muting){.methods = methods};
+    mariadb.add_error_handler(session, muting);
+}
+
+void mariadb_unmute(void *session) { mariadb.remove_error_handler(session); }
+
 // A definer begins with its name. The definer for the session's user shows that this server agrees.
 const char *mariadb_active_role(void *session) {
     size_t length = 0;
@@ -173,10 +189,10 @@ const char *mariadb_active_role(void *session) {
     if (!definer || definer->at != user || definer->length != length) {
         return "";
     }
+    struct muting muting;
+    mariadb_mute(session, &muting);
     definer = mariadb.definer(session, true);
-    if (!definer) {
-        mariadb.clear_error(session, true);
-    }
+    mariadb_unmute(session);
     return definer ? definer->at : "";
 }
 
@@ -190,6 +206,6 @@ bool mariadb_has_temporary_table(void *session, const char *database, const char
 
 void mariadb_run_on_all_nodes(void *session, const char *database, const char *table) {
     if (mariadb.isolate(session, database, table, NULL, NULL, NULL, NULL) != 0) {
-        mariadb.stop(session, KILL_QUERY, 0, NULL);
+        own_kill(session, KILL_QUERY, 0, NULL);
     }
 }

@@ -23,7 +23,7 @@ enum { PRIVILEGE_CREATE_USER = 1 << 25, PRIVILEGE_EVENT = 1 << 26 };
 #define PRIVILEGE_READ_ONLY_ADMIN (1ULL << 33)
 enum { ISOLATION_READ_COMMITTED = 1 };
 enum { ER_ERROR_DURING_COMMIT = 1180 };
-enum { SCOPE_SESSION = 1, SCOPE_GLOBAL = 2, KILL_QUERY = 4, KILL_CONNECTION = 12, VALUE_BYTES = 256 };
+enum { SCOPE_SESSION = 1, SCOPE_GLOBAL = 2, VALUE_BYTES = 256 };
 
 struct server_string {
     const char *at;
@@ -35,6 +35,12 @@ struct server_counter {
     const char *name;
     void *value;
     int type;
+};
+
+// The server's Internal_error_handler.
+struct muting {
+    const void *methods;
+    void *outer;
 };
 
 extern struct mariadb {
@@ -62,12 +68,12 @@ extern struct mariadb {
     void (*abort_transaction)(void *session);
     void (*raise_error)(unsigned error, const char *format, unsigned long flags, ...);
     void (*warn)(void *session, int level, unsigned error, const char *message);
-    void (*stop)(void *session, int level, int error, const char *message);
     int (*kill_error)(void *session);
     void (*forget_kill)(void *session);
     void (*time_out)(void *session);
     void (*end_timer)(void *timer);
-    void (*clear_error)(void *session, bool all);
+    void (*add_error_handler)(void *session, struct muting *handler);
+    void *(*remove_error_handler)(void *session);
     bool (*lacks_privilege)(void *session, unsigned long long privilege, bool is_silent);
     bool (*lacks_on_database)(void *session, unsigned long long privileges, const char *database, void *found, void *cache,
                               bool ignores_tables, bool is_silent);
@@ -117,6 +123,9 @@ long long mariadb_number_of(void *variable, void *session, int scope);
 bool mariadb_is_on(const char *name, void *session);
 // Where the session keeps the number of its choice, for a variable such as binlog_format.
 unsigned long *mariadb_choice_of(void *variable, void *session);
+// Between these two the server's errors and warnings do not reach the session. `muting` must last until then.
+void mariadb_mute(void *session, struct muting *muting);
+void mariadb_unmute(void *session);
 // Empty if the session has none.
 const char *mariadb_active_role(void *session);
 bool mariadb_has_temporary_table(void *session, const char *database, const char *table);

@@ -3,6 +3,7 @@
 
 #include "strict.h"
 
+#include "own_kill.h"
 #include "server.h"
 
 #include <stdarg.h>
@@ -46,7 +47,7 @@ bool strict_allows_write(const struct provider *p, void *session, const char *fo
     const bool allows = only_warns(p, session, reason);
     if (!allows) {
         strict_refusals++;
-        mariadb.stop(session, KILL_QUERY, ER_NOT_SUPPORTED_YET, message);
+        own_kill(session, KILL_QUERY, ER_NOT_SUPPORTED_YET, message);
     }
     return allows;
 }

@@ -11,6 +11,8 @@
 
 #include <pthread.h>
 
+enum { EVENT_WORDS = 512 };
+
 typedef int (*apply_event)(void *event, void *group);
 
 static struct {
@@ -40,11 +42,27 @@ static int apply_query(void *event, void *group) { return apply_in_order(server.
 
 static int apply_load(void *event, void *group) { return apply_in_order(server.apply_load, event, group, false); }
 
+static bool would_commit(const char *query) {
+    const char *event[EVENT_WORDS]; // a stand-in, in which any word may be the event's text
+    for (size_t i = 0; i < EVENT_WORDS; i++) {
+        event[i] = query;
+    }
+    return server.is_commit(event);
+}
+
+// The function is inline, so a server need not export it. It is the last but one in the table of its class.
+static bool find_is_commit(void) {
+    bool (*const *methods)(void *query_event) = symbol_address(SYMBOL_QUERY_EVENT_VTABLE);
+    const size_t count = symbol_size(SYMBOL_QUERY_EVENT_VTABLE) / sizeof *methods;
+    server.is_commit = count > 2 ? methods[count - 2] : NULL;
+    return server.is_commit && would_commit("COMMIT") && !would_commit("ROLLBACK");
+}
+
 static bool find_symbols(void) {
     return symbol_bind(&server.session, SYMBOL_CURRENT_THD) && symbol_bind(&server.is_replica, SYMBOL_THD_IS_SLAVE) &&
            symbol_bind(&server.has_temporary_tables, SYMBOL_CHANNEL_HAS_TEMPORARY_TABLES) &&
            symbol_bind(&server.begin_statement, SYMBOL_THD_RESET_FOR_NEXT_COMMAND) &&
-           symbol_bind(&server.is_commit, SYMBOL_QUERY_EVENT_IS_COMMIT) && symbol_bind(&server.apply_xid, SYMBOL_XID_EVENT_APPLY) &&
+           find_is_commit() && symbol_bind(&server.apply_xid, SYMBOL_XID_EVENT_APPLY) &&
            symbol_bind(&server.apply_query, SYMBOL_QUERY_EVENT_APPLY) && symbol_bind(&server.apply_load, SYMBOL_LOAD_EVENT_APPLY);
 }
 

@@ -6,12 +6,13 @@
 #include "base/protections.h"
 #include "base/symbols.h"
 
+#include <dlfcn.h>
 #include <pthread.h>
 #include <sched.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { SESSION_BYTES_MAX = 256 << 10, CONTEXT_BYTES_MAX = 64, TABLE_HEAD = 2 };
+enum { SESSION_BYTES_MAX = 256 << 10, CONTEXT_BYTES_MAX = 64 };
 
 static struct {
     void *(*stages)(void);
@@ -23,7 +24,6 @@ static struct {
     uint64_t (*back)(const void *manager);
     void (*open_next)(void *manager, int options);
     void (*assign)(void *context);
-    void *const *context_functions;
     const bool *orders_commits;
 } tickets;
 
@@ -35,8 +35,18 @@ static bool bind_symbols(void) {
            symbol_bind(&tickets.await_turn, SYMBOL_TICKET_AWAIT_TURN) && symbol_bind(&tickets.finish, SYMBOL_TICKET_FINISH) &&
            symbol_bind(&tickets.manager, SYMBOL_TICKET_MANAGER) && symbol_bind(&tickets.front, SYMBOL_TICKET_FRONT) &&
            symbol_bind(&tickets.back, SYMBOL_TICKET_BACK) && symbol_bind(&tickets.open_next, SYMBOL_TICKET_OPEN_NEXT) &&
-           symbol_bind(&tickets.assign, SYMBOL_TICKET_ASSIGN) && symbol_bind(&tickets.context_functions, SYMBOL_TICKET_CONTEXT_VTABLE) &&
-           symbol_bind(&tickets.orders_commits, SYMBOL_OPT_BINLOG_ORDER_COMMITS);
+           symbol_bind(&tickets.assign, SYMBOL_TICKET_ASSIGN) && symbol_bind(&tickets.orders_commits, SYMBOL_OPT_BINLOG_ORDER_COMMITS);
+}
+
+static bool is_in_program(const void *address) { return address && dladdr(address, &(Dl_info){0}) != 0; }
+
+// With link-time optimisation the server does not export this table. But the word before its functions leads to the name of the class.
+static bool is_table_of_context(const void *functions) {
+    const struct type {
+        const void *functions;
+        const char *name;
+    } *type = is_in_program(functions) ? ((const struct type *const *)functions)[-1] : NULL;
+    return is_in_program(type) && is_in_program(type->name) && strstr(type->name, "Binlog_group_commit_ctx");
 }
 
 // The place differs between builds. For a session without a ticket the server only sets one flag of the ticket's context, so a blank
@@ -52,7 +62,7 @@ static size_t find_context(const THD *thread) {
     free(blank);
     for (size_t offset = flag_offset & ~(sizeof(void *) - 1); offset > 0 && flag_offset - offset < CONTEXT_BYTES_MAX;
          offset -= sizeof(void *)) {
-        if (*(void *const *const *)((const char *)thread + offset) == tickets.context_functions + TABLE_HEAD) {
+        if (is_table_of_context(*(const void *const *)((const char *)thread + offset))) {
             return offset;
         }
     }

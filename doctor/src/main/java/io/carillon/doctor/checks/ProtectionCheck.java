@@ -32,7 +32,9 @@ final class ProtectionCheck implements Examination {
             final String lack = program.path() + " does not export " + Advice.listed(protection.missing()) + ", so ";
             final String refusal = lack + "the node would not start: it needs the protection " + protection.name() + ". "
                 + protection.consequence();
-            if (protection.isOptional()) {
+            final boolean isTurnedOff =
+                protection.canBeTurnedOff() && !machine.configuration().options().bool("carillon." + protection.name());
+            if (protection.isOptional() || isTurnedOff) {
                 advice.warning(lack + "the protection " + protection.name() + " is off with this program. " + protection.consequence(),
                     OTHER_VERSION, "");
             } else if (!protection.isReplacedByBinaryLog()) {

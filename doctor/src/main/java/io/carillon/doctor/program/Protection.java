@@ -50,6 +50,11 @@ public record Protection(String name, String necessity, String consequence, List
         return necessity.equals("optional");
     }
 
+    /** Whether the node starts without this protection if the option {@code carillon.NAME} is off. */
+    public boolean canBeTurnedOff() {
+        return necessity.equals("required unless turned off");
+    }
+
     /** Whether a server with a binary log does without this protection. */
     public boolean isReplacedByBinaryLog() {
         return necessity.equals("required without log_bin");

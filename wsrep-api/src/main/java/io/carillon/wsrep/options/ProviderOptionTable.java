@@ -204,6 +204,7 @@ final class ProviderOptionTable {
         add(fixed("carillon.expect", INTEGER, null).within(0, 255));
         add(fixed("carillon.fate_timeout", DURATION, null));
         add(dynamic("carillon.gather", BOOL, null));
+        add(fixed("carillon.guard", BOOL, null));
         add(fixed("carillon.http", TEXT, null));
         add(fixed("carillon.http.answer_silence", BOOL_OR_AUTO, null));
         add(fixed("carillon.http.ssl_cert", TEXT, null));

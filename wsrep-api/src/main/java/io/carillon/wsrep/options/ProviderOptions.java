@@ -45,6 +45,7 @@ public final class ProviderOptions {
         Map.entry("carillon.ddl.passing", "yes"),
         Map.entry("carillon.fate_timeout", "PT10S"),
         Map.entry("carillon.gather", "yes"),
+        Map.entry("carillon.guard", "yes"),
         Map.entry("carillon.http", "127.0.0.1:9200"),
         Map.entry("carillon.http.answer_silence", "auto"),
         Map.entry("carillon.local_tables", "all"),
