@@ -15,15 +15,20 @@ enum column_type {
     TYPE_LONG = 3,
     TYPE_FLOAT = 4,
     TYPE_DOUBLE = 5,
+    TYPE_OLD_TIMESTAMP = 7,
     TYPE_LONGLONG = 8,
     TYPE_INT24 = 9,
     TYPE_DATE = 10,
+    TYPE_OLD_TIME = 11,
+    TYPE_OLD_DATETIME = 12,
     TYPE_YEAR = 13,
     TYPE_VARCHAR = 15,
     TYPE_BIT = 16,
     TYPE_TIMESTAMP = 17,
     TYPE_DATETIME = 18,
     TYPE_TIME = 19,
+    TYPE_COMPRESSED_BLOB = 140,
+    TYPE_COMPRESSED_VARCHAR = 141,
     TYPE_VECTOR = 242,
     TYPE_JSON = 245,
     TYPE_DECIMAL = 246,
@@ -168,8 +173,11 @@ static struct column read_column(enum column_type type, struct reader *metadata)
     case TYPE_YEAR: return fixed(1);
     case TYPE_SHORT: return fixed(2);
     case TYPE_INT24:
+    case TYPE_OLD_TIME:
     case TYPE_DATE: return fixed(3);
+    case TYPE_OLD_TIMESTAMP:
     case TYPE_LONG: return fixed(4);
+    case TYPE_OLD_DATETIME:
     case TYPE_LONGLONG: return fixed(8);
     case TYPE_FLOAT:
     case TYPE_DOUBLE:
@@ -188,10 +196,12 @@ static struct column read_column(enum column_type type, struct reader *metadata)
         metadata->failed |= scale > precision;
         return fixed(digits_length(precision - scale) + digits_length(scale));
     }
+    case TYPE_COMPRESSED_VARCHAR:
     case TYPE_VARCHAR: return (struct column){COLUMN_STRING, take_number(metadata, 2) > UINT8_MAX ? 2 : 1, 0};
     case TYPE_CHAR: return read_char(metadata);
     case TYPE_VECTOR:
     case TYPE_JSON:
+    case TYPE_COMPRESSED_BLOB:
     case TYPE_BLOB:
     case TYPE_GEOMETRY: {
         const uint64_t length_bytes = take_number(metadata, 1);
@@ -216,11 +226,13 @@ bool binlog_read_rows(struct bytes event, struct rows *rows) {
     struct reader in = body_of(event);
     rows->table_id = take_number(&in, TABLE_ID_BYTES);
     take(&in, 2);
-    take(&in, take_number(&in, 2) - 2); // the length counts itself
+    if (!binlog_is_any_rows_v1(event)) {
+        take(&in, take_number(&in, 2) - 2); // the length counts itself
+    }
     rows->column_count = take_packed(&in);
     in.failed |= rows->column_count > COLUMNS_MAX;
     rows->present[0] = rows->present[1] = take(&in, (rows->column_count + 7) / 8).at;
-    if (!in.failed && binlog_type(event) == BINLOG_UPDATE) {
+    if (!in.failed && (binlog_type(event) == BINLOG_UPDATE || binlog_plain_type(event) == BINLOG_UPDATE_V1)) {
         rows->present[1] = take(&in, (rows->column_count + 7) / 8).at;
     }
     rows->images = in.rest;

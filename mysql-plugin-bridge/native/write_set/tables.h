@@ -7,10 +7,16 @@
 
 #include "binlog.h"
 
+#include <string.h>
+
 struct table_name {
     struct bytes database;
     struct bytes table;
 };
+
+static inline struct table_name table_name_of(const char *database, const char *table) {
+    return (struct table_name){{(const uint8_t *)database, strlen(database)}, {(const uint8_t *)table, strlen(table)}};
+}
 
 // Takes the next table from a section of names, and skips databases. False: there is none.
 bool names_next_table(struct bytes *rest, struct table_name *name);

@@ -7,16 +7,6 @@
 #include "mysql/server/errand.h"
 
 #include <stdio.h>
-#include <string.h>
-
-#define XXH_INLINE_ALL
-#include <xxhash.h>
-
-enum { BUCKETS = 1024 };
-
-static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static struct table *buckets[BUCKETS]; // at most one description of each name
-static _Atomic uint64_t changes;
 
 struct lookup {
     const struct table_map *map;
@@ -25,51 +15,14 @@ struct lookup {
     size_t size;
 };
 
-// Under the lock.
-static struct table **place_of(const struct table_map *map) {
-    const uint64_t hash = XXH3_64bits_withSeed(map->name, strlen(map->name), XXH3_64bits(map->database, strlen(map->database)));
-    struct table **place = &buckets[hash % BUCKETS];
-    while (*place && (strcmp((*place)->name, map->name) != 0 || strcmp((*place)->database, map->database) != 0)) {
-        place = &(*place)->next;
-    }
-    return place;
-}
-
-static struct table *find(const struct table_map *map, uint64_t *as_of) {
-    pthread_mutex_lock(&lock);
-    struct table *table = *place_of(map);
-    if (table && table->id == map->id) {
-        table->holders++;
-    } else {
-        table = NULL;
-    }
-    *as_of = changes;
-    pthread_mutex_unlock(&lock);
-    return table;
-}
-
-static void keep(const struct table_map *map, struct table *table, uint64_t as_of) {
-    pthread_mutex_lock(&lock);
-    if (as_of == changes) {
-        struct table **place = place_of(map);
-        if (*place) {
-            table->next = (*place)->next;
-            catalog_give_back(*place);
-        }
-        table->holders++;
-        *place = table;
-    }
-    pthread_mutex_unlock(&lock);
-}
-
 static bool look_up(struct sql *sql, void *context) {
     struct lookup *lookup = context;
     uint64_t as_of;
-    lookup->table = find(lookup->map, &as_of); // whoever was before in line may have wanted the same
+    lookup->table = catalog_find(lookup->map, &as_of); // whoever was before in line may have wanted the same
     if (!lookup->table) {
         lookup->table = describe(sql, lookup->map, lookup->reason, lookup->size);
         if (lookup->table) {
-            keep(lookup->map, lookup->table, as_of);
+            catalog_keep(lookup->map, lookup->table, as_of);
         }
     }
     return lookup->table != NULL;
@@ -77,31 +30,10 @@ static bool look_up(struct sql *sql, void *context) {
 
 struct table *catalog_take(const struct table_map *map, char *reason, size_t size) {
     uint64_t as_of;
-    struct lookup lookup = {map, find(map, &as_of), reason, size};
+    struct lookup lookup = {map, catalog_find(map, &as_of), reason, size};
     if (!lookup.table) {
         snprintf(reason, size, "the server shuts down");
         errand_run(look_up, &lookup);
     }
     return lookup.table;
-}
-
-void catalog_give_back(struct table *table) {
-    if (--table->holders == 0) {
-        describe_free(table);
-    }
-}
-
-uint64_t catalog_changes(void) { return changes; }
-
-void catalog_forget(void) {
-    pthread_mutex_lock(&lock);
-    changes++;
-    for (size_t i = 0; i < BUCKETS; i++) {
-        while (buckets[i]) {
-            struct table *table = buckets[i];
-            buckets[i] = table->next;
-            catalog_give_back(table);
-        }
-    }
-    pthread_mutex_unlock(&lock);
 }

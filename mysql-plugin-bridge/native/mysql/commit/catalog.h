@@ -5,14 +5,9 @@
 #ifndef CARILLON_MYSQL_CATALOG_H
 #define CARILLON_MYSQL_CATALOG_H
 
-#include "table.h"
+#include "keys/catalog.h"
 
 // The caller's transaction has written to the table, so its definition stands still. NULL: `reason` says why there is none.
 struct table *catalog_take(const struct table_map *map, char *reason, size_t size);
-void catalog_give_back(struct table *table);
-// Some definition has changed. Through foreign keys that concerns tables which the server does not read anew.
-void catalog_forget(void);
-// How often that has happened.
-uint64_t catalog_changes(void);
 
 #endif

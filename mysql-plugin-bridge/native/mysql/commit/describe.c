@@ -4,7 +4,9 @@
 #include "describe.h"
 
 #include "dependence.h"
+#include "keys/catalog.h"
 #include "sql/statement.h"
+#include "write_set/mixed.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -99,6 +101,7 @@ static void on_key_part(void *context, const char *const *fields) {
         return;
     }
     key->is_primary = strcmp(fields[3], "1") == 0;
+    key->first_byte = key->role >= KEY_REFERENCED ? KEY_OF_FOREIGN : key->is_primary ? KEY_OF_PRIMARY : KEY_OF_UNIQUE;
     if (key->role == KEY_PARENT) {
         copy_name(key->database, fields[4]);
         copy_name(key->table, fields[5]);
@@ -108,6 +111,7 @@ static void on_key_part(void *context, const char *const *fields) {
     for (size_t i = 0; i < table->column_count && key->part_count < KEY_PARTS_MAX; i++) {
         if (strcasecmp(d->columns[i].name, fields[1]) == 0 && (!prefix || d->columns[i].has_countable_characters)) {
             key->parts[key->part_count] = d->columns[i].part;
+            key->parts[key->part_count].may_be_padded = key->role >= KEY_REFERENCED && d->columns[i].part.ignores_no_blanks;
             key->parts[key->part_count++].prefix = prefix;
             // An event need not have the old value that the index has: the server may overwrite a string, or compute another value.
             table->is_opaque |= d->columns[i].is_virtual &&
@@ -237,7 +241,7 @@ static void read_expressions(struct describing *d) {
 // NULL, or what is wrong.
 static const char *fill(struct describing *d, const struct table_map *map) {
     struct table *table = d->table;
-    *table = (struct table){.id = map->id, .column_count = map->column_count, .holders = 1};
+    *table = (struct table){.id = map->id, .column_count = map->column_count, .collator = &server_collator, .holders = 1};
     copy_name(table->database, map->database);
     copy_name(table->name, map->name);
     table->columns = calloc(map->column_count, sizeof *table->columns);
@@ -272,16 +276,7 @@ struct table *describe(struct sql *sql, const struct table_map *map, char *reaso
     }
     snprintf(reason, size, "%s", wrong);
     if (d.table) {
-        describe_free(d.table);
+        catalog_give_back(d.table);
     }
     return NULL;
-}
-
-void describe_free(struct table *table) {
-    free(table->columns);
-    free(table->keys);
-    text_free(&table->cascaded);
-    text_free(&table->cascaded_parents);
-    text_free(&table->changed_words);
-    free(table);
 }

@@ -5,11 +5,10 @@
 #ifndef CARILLON_MYSQL_DESCRIBE_H
 #define CARILLON_MYSQL_DESCRIBE_H
 
+#include "keys/table.h"
 #include "mysql/server/sql.h"
-#include "table.h"
 
 // With one holder. NULL: `reason` says why there is none.
 struct table *describe(struct sql *sql, const struct table_map *map, char *reason, size_t size);
-void describe_free(struct table *table);
 
 #endif

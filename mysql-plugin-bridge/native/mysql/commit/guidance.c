@@ -58,7 +58,7 @@ static bool has_foreign_keys(const struct table *table) {
 // keeps its check, whose lock on the parent keeps the applier's own clients from deleting that unseen.
 static void drop_needless_checks(struct guidance *guidance, const struct table *table, struct bytes event,
                                  struct reference_changes changes) {
-    if (!has_flag(event, ROWS_CASCADES_ARE_LOGGED) || has_flag(event, ROWS_NO_FOREIGN_KEY_CHECKS) || changes.refers_anew ||
+    if (!has_flag(event, ROWS_CASCADES_ARE_LOGGED) || has_flag(event, ROWS_NO_FOREIGN_KEY_CHECKS) || changes.new_parents ||
         binlog_type(event) == BINLOG_INSERT || !has_foreign_keys(table)) {
         return;
     }

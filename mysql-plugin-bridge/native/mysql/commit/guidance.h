@@ -7,7 +7,6 @@
 
 #include "evaluation.h"
 #include "keys.h"
-#include "table.h"
 
 // Of one write set. It is all zero at first, but for `is_mixed`.
 struct guidance {

@@ -5,7 +5,7 @@
 #ifndef CARILLON_MYSQL_KEYLESS_H
 #define CARILLON_MYSQL_KEYLESS_H
 
-#include "table.h"
+#include "keys/table.h"
 
 // Whether that may break a unique or foreign key which the origin's order has kept, or miss a row that the event changes twice.
 bool keyless_depends_on_order(const struct table *table, struct bytes event);

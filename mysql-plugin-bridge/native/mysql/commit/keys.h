@@ -5,29 +5,7 @@
 #ifndef CARILLON_MYSQL_KEYS_H
 #define CARILLON_MYSQL_KEYS_H
 
-#include "base/text.h"
-#include "table.h"
-#include "write_set/write_set.h"
-
-// What the rows of an event do to foreign keys.
-struct reference_changes {
-    bool refers_anew;   // a row gets a parent, or another one
-    bool leaves_children; // a row that others may refer to is deleted, or gets another key
-};
-
-struct keys {
-    struct write_set *ws;
-    bool is_mixed;   // they must also meet MariaDB's
-    uint8_t lane;    // then this node's
-    bool is_serial;  // it has effects that no key names, so nothing is applied beside it
-    bool is_ordered; // it must have begun behind the commit of every earlier writer of its keys, also of this server
-    bool is_partial; // a row lacks a column of a key
-    bool failed;     // memory ran out
-    bool has_unchecked_child; // a row gets a parent while foreign_key_checks is off
-    bool looks_for_children;  // InnoDB has looked for those of a row that is deleted, or gets another key
-    struct reference_changes latest; // of the latest event
-    struct text scratch;
-};
+#include "keys/row_keys.h"
 
 // Once for each table that a transaction writes to.
 void keys_add_table(struct keys *keys, const struct table *table);

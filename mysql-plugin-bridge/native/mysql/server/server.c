@@ -4,6 +4,7 @@
 #include "server.h"
 
 #include "base/symbols.h"
+#include "keys/collation.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -227,15 +228,20 @@ void server_raise(enum server_error error, const char *format, ...) {
     server.raise(error, "%s", 0, text);
 }
 
+static int compare_texts(const void *collation, struct bytes a, struct bytes b) {
+    const CHARSET *charset = collation;
+    return charset->collation->compare(charset, a.at, a.length, b.at, b.length);
+}
+
+static void hash_text(const void *collation, struct bytes text, uint64_t *hash, uint64_t *step) {
+    const CHARSET *charset = collation;
+    charset->collation->hash(charset, text.at, text.length, hash, step);
+}
+
+const struct collator server_collator = {.compare = compare_texts, .hash = hash_text};
+
 uint64_t server_collation_hash(const CHARSET *charset, const uint8_t *text, size_t length) {
-    // The older collations' hash is weak: short texts such as "a1" and "b0" often meet. They hardly do from two starts.
-    uint64_t first = 1;
-    uint64_t first_step = 4;
-    uint64_t second = 0x9E3779B97F4A7C15;
-    uint64_t second_step = 0xC2B2AE3D27D4EB4F;
-    charset->collation->hash(charset, text, length, &first, &first_step);
-    charset->collation->hash(charset, text, length, &second, &second_step);
-    return first * 0xFF51AFD7ED558CCD + second;
+    return collation_hash(&server_collator, charset, (struct bytes){text, length});
 }
 
 const char *server_variable_name(enum server_variable variable) { return variable_names[variable]; }

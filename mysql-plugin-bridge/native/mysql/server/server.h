@@ -147,6 +147,7 @@ void server_log(wsrep_log_level_t level, const char *format, ...) __attribute__(
 void server_raise(enum server_error error, const char *format, ...) __attribute__((format(printf, 2, 3)));
 // The same for all texts that the collation takes for equal.
 uint64_t server_collation_hash(const CHARSET *charset, const uint8_t *text, size_t length);
+extern const struct collator server_collator;
 const char *server_variable_name(enum server_variable variable);
 // The session's value of a variable that the server computes.
 uint64_t server_computed_number(THD *thread, enum server_variable variable);

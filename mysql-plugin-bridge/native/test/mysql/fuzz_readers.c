@@ -98,10 +98,11 @@ static void read_rows(const struct table_map *map, struct bytes event) {
         const size_t column = below(map->column_count);
         const bool is_string = columns[column].kind >= COLUMN_STRING;
         key.parts[i] = (struct key_part){.column = column, .collation = is_string && below(2) ? server.charset(COLLATION_LATIN1, 0) : NULL,
-                                         .prefix = is_string ? below(4) : 0, .is_utf8 = below(2), .ignores_no_blanks = below(2)};
+                                         .prefix = is_string ? below(4) : 0, .is_utf8 = below(2), .ignores_no_blanks = below(2),
+                                         .may_be_padded = below(2), .is_period = !below(4), .is_version_end = !below(4)};
     }
     const struct table table = {.database = "d", .name = "t", .column_count = map->column_count, .columns = columns, .key_count = 1,
-                                .keys = &key};
+                                .keys = &key, .collator = &server_collator};
     struct write_set ws = {0};
     struct keys keys = {.ws = &ws};
     taken.rows += keys_add_rows(&keys, &table, event);
