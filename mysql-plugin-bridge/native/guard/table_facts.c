@@ -3,7 +3,7 @@
 
 #include "table_facts.h"
 
-#include "parent_tables.h"
+#include "keys/catalog.h"
 #include "server.h"
 
 #include <fcntl.h>
@@ -150,7 +150,7 @@ bool table_facts_is_versioned(struct object_name table) {
 
 void table_facts_forget(struct object_name table) {
     slots[hash_of(table) % SLOTS].table = 0;
-    parent_tables_forget();
+    catalog_forget();
 }
 
 void table_facts_begin_change(struct object_name table) {
@@ -161,7 +161,7 @@ void table_facts_begin_change(struct object_name table) {
 
 void table_facts_end_change(void) {
     if (changing) {
-        parent_tables_forget();
+        catalog_forget();
         changing->table = 0;
         changing->changes--;
         changing = NULL;

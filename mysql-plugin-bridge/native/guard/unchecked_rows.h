@@ -1,8 +1,8 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// With foreign_key_checks off, InnoDB neither locks the parent of a row nor adds a key for it. A change of that parent would then cascade
-// to the row on some nodes, and miss it on others (docs/internals/certification.md).
+// With foreign_key_checks off, InnoDB does not lock the parent of a row. A change of that parent could then cascade to the row
+// on some nodes, and miss it on others (docs/internals/certification.md).
 #ifndef CARILLON_GUARD_UNCHECKED_ROWS_H
 #define CARILLON_GUARD_UNCHECKED_ROWS_H
 
@@ -10,9 +10,7 @@
 
 struct write_set;
 
-// If the write set has such rows, adds a key for each of their parent tables, and IMPLICIT_DEPS to `flags`. False: memory ran out.
-bool unchecked_rows_add_keys(struct write_set *ws, uint32_t *flags);
-// A write set with that flag has got all of its rows on this node.
+// A write set with such rows has the flag IMPLICIT_DEPS. One has got all of its rows on this node.
 void unchecked_rows_note(struct bytes names);
 // The same for the calling client's own, which must not count against itself: `since` then moves behind it.
 void unchecked_rows_note_own(const struct write_set *ws, int64_t *since);

@@ -13,6 +13,7 @@ struct collator {
     void (*hash)(const void *collation, struct bytes text, uint64_t *hash, uint64_t *step);
     // The bytes of the text's first characters. NULL: prefixes are only of UTF-8, or of characters of one byte.
     size_t (*prefix_length)(const void *collation, struct bytes text, size_t characters);
+    bool hashes_as_it_pads; // the hash leaves out every last character that compares like a blank
 };
 
 uint64_t collation_hash(const struct collator *collator, const void *collation, struct bytes text);

@@ -69,7 +69,7 @@ static void add_value(struct text *to, const struct table *table, const struct k
     if (part->collation) {
         if (part->may_be_padded) {
             value.length = collation_trimmed_length(table->collator, part->collation, value, part->is_utf8);
-        } else if (!part->ignores_no_blanks) {
+        } else if (!part->ignores_no_blanks && !table->collator->hashes_as_it_pads) {
             value.length = collation_unpadded_length(table->collator, part->collation, value);
         }
         const uint64_t hash = collation_hash(table->collator, part->collation, value);

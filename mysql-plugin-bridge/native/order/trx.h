@@ -53,6 +53,8 @@ struct trx {
     bool has_missed_foreign_key; // perhaps, so it must not commit (parent_writes.h)
     uint64_t known_additions;    // of foreign keys (parent_writes.h)
     int64_t lacks_gap_locks_since; // a query id (unchecked_rows.h)
+    int64_t described_after;       // the seqno, and catalog_changes(), when the keys of its rows were made (lacking_keys.h)
+    uint64_t described_as_of;
     bool has_unchecked_rows;
     bool has_unprotected_fragment; // with updates or deletes, and without gap locks
     bool fills_in_bulk;          // InnoDB fills an empty table without undo records for its rows

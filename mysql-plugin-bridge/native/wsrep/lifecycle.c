@@ -22,6 +22,7 @@
 #include "mariadb/binlog_writer.h"
 #include "mariadb/coordinator.h"
 #include "mariadb/gtid_domain.h"
+#include "mariadb/lacking_keys.h"
 #include "mariadb/recovery.h"
 #include "mariadb/replica_events.h"
 #include "mariadb/unsafe_settings.h"
@@ -229,6 +230,7 @@ wsrep_status_t provider_init(wsrep_t *w, const struct wsrep_init_args *args) {
     }
     debug_sync_set(&p->debug_sync, args->options ? args->options : "");
     binlog_cache_init();
+    lacking_keys_init();
     prepare_order_init();
     binlog_writer_init();
     replica_events_init();

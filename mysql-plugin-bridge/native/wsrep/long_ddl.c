@@ -5,7 +5,7 @@
 
 #include "base/park.h"
 #include "base/provider.h"
-#include "guard/parent_tables.h"
+#include "keys/catalog.h"
 #include "mariadb/checkpoint.h"
 #include "mariadb/ddl_settings.h"
 #include "mariadb/ddl_tables.h"
@@ -203,7 +203,9 @@ void long_ddl_remove_record(struct provider *p, struct bytes names) {
 }
 
 void long_ddl_end(struct provider *p, int64_t seqno) {
-    parent_tables_forget();
+    if (!has_plugin()) { // which tells definitions from its other isolated write sets
+        catalog_forget();
+    }
     struct long_ddl *ddl = p->long_ddl;
     const enum long_ddl_state state = finish(ddl, seqno);
     if (state == LONG_DDL_NONE) {

@@ -9,7 +9,9 @@
 #include "ddl_waits.h"
 #include "guard/guard.h"
 #include "guard/unchecked_rows.h"
+#include "keys/catalog.h"
 #include "mariadb/commit_settings.h"
+#include "mariadb/lacking_keys.h"
 #include "mariadb/mixed_mariadb.h"
 #include "mariadb/session_author.h"
 #include "order/feed.h"
@@ -162,6 +164,13 @@ static bool must_be_applied_alone(const struct write_set *ws) {
     return server_has_cluster_gtids() && binlog_has_mariadb_gtid((struct bytes){ws->data.at, ws->data.length});
 }
 
+static bool has_servers_keys(uint32_t flags) { return !has_plugin() && !(flags & WSREP_FLAG_ISOLATION); }
+
+// DDL has ended since the keys of its rows were made. The foreign keys may have been read while that DDL was changing them.
+static bool has_outdated_keys(const struct trx *trx, uint32_t flags) {
+    return has_servers_keys(flags) && trx->described_as_of != catalog_changes();
+}
+
 static enum send_result send_certify(struct provider *p, struct trx *trx, uint32_t flags, uint32_t fragments) {
     uint8_t head[CERTIFY_HEAD];
     struct iovec iov[5] = {{.iov_base = head, .iov_len = sizeof head}};
@@ -175,6 +184,9 @@ static enum send_result send_certify(struct provider *p, struct trx *trx, uint32
     int64_t last_seen = passing_last_seen(p->passing, (struct bytes){trx->ws.names.at, trx->ws.names.length}, monitor_reached(&p->apply));
     if (fails_for_foreign_key(trx, flags)) {
         return SEND_DOWN; // the DDL or the write has ended since certify_send asked, so certification would take it as seen
+    }
+    if (last_seen > trx->described_after && has_outdated_keys(trx, flags)) {
+        last_seen = trx->described_after; // so it conflicts with that DDL, if they have a table in common
     }
     if (last_seen > trx->seen_at_most) {
         last_seen = trx->seen_at_most;
@@ -290,25 +302,16 @@ static wsrep_status_t send_once(struct provider *p, struct trx *trx, uint32_t fl
     return window == WINDOW_ABORTED ? WSREP_TRX_FAIL : WSREP_CONN_FAIL;
 }
 
-// MariaDB maps every table that a statement has locked for writing, but adds keys only for rows that change. An applier compares each map
-// with its table, so the write set must conflict with DDL on all of them. False: memory ran out.
-static bool add_keys_of_mapped_tables(struct write_set *ws) {
-    struct bytes events = {ws->data.at, ws->data.length};
-    struct table_map map;
-    for (struct bytes event; binlog_next(&events, &event);) {
-        if (binlog_type(event) == BINLOG_TABLE_MAP && binlog_read_table_map(event, &map)) {
-            const wsrep_buf_t table[] = {{map.database, strlen(map.database)}, {map.name, strlen(map.name)}};
-            if (!ws_append_key(ws, table, 2, WSREP_KEY_SHARED)) {
-                return false;
-            }
-        }
-    }
-    return true;
+// False: memory ran out.
+static bool add_keys_of_rows(struct provider *p, struct trx *trx, uint32_t *flags) {
+    trx->described_after = monitor_reached(&p->apply);
+    trx->described_as_of = catalog_changes();
+    return lacking_keys_add(p, &trx->ws, flags);
 }
 
 // False: memory ran out.
-static bool add_lacking_keys(struct trx *trx, uint32_t *flags) {
-    if (!trx->has_mixed_keys && !add_keys_of_mapped_tables(&trx->ws)) { // a mixed group has no DDL
+static bool add_lacking_keys(struct provider *p, struct trx *trx, uint32_t *flags) {
+    if (!add_keys_of_rows(p, trx, flags)) {
         return false;
     }
     if (!guard_protects_unchecked_rows()) {
@@ -319,12 +322,11 @@ static bool add_lacking_keys(struct trx *trx, uint32_t *flags) {
     } else if (trx->lacks_gap_locks_since < INT64_MAX) {
         trx->has_unprotected_fragment |= unchecked_rows_matter_to(&trx->ws);
     }
-    const bool ok = unchecked_rows_add_keys(&trx->ws, flags);
     if (*flags & WSREP_FLAG_IMPLICIT_DEPS) {
         trx->has_unchecked_rows = true;
         unchecked_rows_note_own(&trx->ws, &trx->lacks_gap_locks_since);
     }
-    return ok;
+    return true;
 }
 
 wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags) {
@@ -335,15 +337,16 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
         provider_log(p, WSREP_LOG_INFO, "Write set of %llu bytes exceeds repl.max_ws_size", (unsigned long long)counted);
         return WSREP_SIZE_EXCEEDED;
     }
-    const bool lacks_keys = !has_plugin() && !(flags & WSREP_FLAG_ISOLATION);
-    if (!spill_map(p->spills, &trx->ws.data) || (lacks_keys && !add_lacking_keys(trx, &flags))) {
+    const uint32_t servers_flags = flags;
+    const bool lacks_keys = has_servers_keys(flags);
+    if (!spill_map(p->spills, &trx->ws.data) || (lacks_keys && !add_lacking_keys(p, trx, &flags))) {
         provider_log(p, WSREP_LOG_ERROR, "No memory for a write set of %zu bytes", trx->ws.data.length);
         return WSREP_NODE_FAIL;
     }
     if (p->mixed->is_on && !has_plugin() && !mixed_admit(p, &trx->ws, flags)) {
         return WSREP_SIZE_EXCEEDED; // the server takes that for final, and leaves the client the reason
     }
-    if (!(flags & (WSREP_FLAG_ISOLATION | WSREP_FLAG_ROLLBACK)) && !guard_admits_rows(&trx->ws, flags)) {
+    if (!(flags & (WSREP_FLAG_ISOLATION | WSREP_FLAG_ROLLBACK)) && !guard_admits_rows(&trx->ws, servers_flags)) {
         return WSREP_SIZE_EXCEEDED;
     }
     trx->call.frame = NULL;
@@ -355,6 +358,10 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
         status = ddl_hold_back(p, trx, flags);
         if (status != WSREP_OK) {
             return status;
+        }
+        if (has_outdated_keys(trx, flags) && !add_keys_of_rows(p, trx, &flags)) {
+            provider_log(p, WSREP_LOG_ERROR, "No memory for a write set of %zu bytes", trx->ws.data.length);
+            return WSREP_NODE_FAIL;
         }
         if (fails_for_foreign_key(trx, flags)) {
             return WSREP_TRX_FAIL; // only after the wait for the DDL, so that a retry can succeed
