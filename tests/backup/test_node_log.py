@@ -111,19 +111,15 @@ def test_ddl_that_an_applier_runs_for_its_client_is_noted_if_it_fails(site, trig
     assert [(note['failedSeqno'], note['error']) for note in notes] == [(before + 2, error) for error in errors]
 
 
-@pytest.mark.needs_mysql  # only MySQL skips write sets
-def test_a_write_set_that_the_majority_skips_is_read_as_lost(site):
-    """This test comes last, because n1 leaves."""
-    site.sql(1, 'create database skips', 'create table skips.t (id int primary key)')
+@pytest.mark.needs_mysql
+def test_a_write_set_that_the_majority_cannot_apply_is_read_as_committed(site):
+    """This test comes last, because n2 and n3 stop."""
+    site.sql(1, 'create database uneven', 'create table uneven.t (id int primary key)')
     for node in (2, 3):
         before = site.seqno(node)
-        site.sql(node, 'set sql_log_bin = 0', 'insert into skips.t values (1)')
-    with site.cluster.connect(3) as holder, holder.cursor() as cursor:
-        cursor.execute('flush tables with read lock')
-        site.sql(1, 'insert into skips.t values (1)')
-        until(lambda: reach(site, 1)['settledSeqno'] >= before, 'the earlier seqnos are settled')
-        assert (reach(site, 1)['settledSeqno'], reach(site, 1)['certifiedSeqno']) == (before, before + 1)
-    until(lambda: site.cluster.status(2, 'wsrep_cluster_size') == '2', 'n1 has left')
-    site.sql(2, 'insert into skips.t values (2)')
-    write_sets = of_kind('WriteSet', records_after(site, before, (2, 3)))
-    assert [(record['commits'], bool(record['data'])) for record in write_sets] == [(False, False), (True, True)]
+        site.sql(node, 'set sql_log_bin = 0', 'insert into uneven.t values (1)')
+    site.sql(1, 'insert into uneven.t values (1)')
+    until(lambda: all(site.cluster.status(node, 'wsrep_local_state_comment') == 'Inconsistent' for node in (2, 3)), 'n2 and n3 stop')
+    site.sql(1, 'insert into uneven.t values (2)')
+    write_sets = of_kind('WriteSet', records_after(site, before, (1,)))
+    assert [(record['commits'], bool(record['data'])) for record in write_sets] == [(True, True), (True, True)]

@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// The vote by which the origin of a write set learns that the group will not skip it (docs/internals/replication.md, "5. Votes").
+// The vote by which the origin of a write set learns that members of release 1.0.0 will not skip it.
 #ifndef CARILLON_SUCCESS_VOTE_H
 #define CARILLON_SUCCESS_VOTE_H
 

@@ -1,12 +1,12 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// Results of applying that are not success: the group votes on them. A vote that was on its way when the sidecar died, or
-// cast while there was no primary component, would be lost, and with it the knowledge that this node differs. So the
-// latest are said again with each primary view; whoever hears one twice counts it once.
+// Results of applying that are not success. The sidecar decides what follows from them; beside release 1.0.0 the group votes. A result
+// that was on its way when the sidecar died, or given while there was no primary component, would be lost, and with it the knowledge that
+// this node differs. So the latest are said again with each primary view; whoever hears one twice counts it once.
 //
-// The server's tables are behind a write set that it could not apply. So that it does not go on from there when it is started anew before
-// the group's decision is known, its saved state names no history from before the vote on. The sidecar puts the name back.
+// The server's tables are behind a write set that it could not apply. So that it does not go on from there when it is started anew, its
+// saved state names no history from before the report on. The sidecar puts the name back if the error was the group's, too.
 #include "votes.h"
 
 #include "base/frames.h"
@@ -24,9 +24,10 @@
 
 // After so many more write sets a vote is history: what differed was found out, or nobody remembers what it was about.
 enum { VOTE_TEXT_MAX = 16 << 10, VOTE_SEQNOS = 1024 }; // a post is short
-enum { REASON_MAX = 1200 };
+enum { REASON_MAX = 1200, ERROR_SHOWN_MAX = 400 };
 
 #define HASH_OF_ABSTENTION UINT64_MAX
+#define HASH_OF_DIFFERENCE 2
 
 static void make_frame(struct frame_out *out, const struct vote *vote) {
     frame_begin(out, FRAME_VOTE, 0);
@@ -59,9 +60,15 @@ static void cast(struct provider *p, int64_t seqno, uint64_t hash, const void *e
 }
 
 void vote(struct provider *p, int64_t seqno, const void *error, size_t length) {
-    provider_log(p, WSREP_LOG_INFO, "Write set %lld was not applied as elsewhere; the group votes: %.*s", (long long)seqno,
-                 (int)(length < 400 ? length : 400), (const char *)error);
+    provider_log(p, WSREP_LOG_INFO, "Write set %lld has failed here, and the other nodes' results decide: %.*s", (long long)seqno,
+                 (int)(length < ERROR_SHOWN_MAX ? length : ERROR_SHOWN_MAX), (const char *)error);
     cast(p, seqno, XXH3_64bits(error, length) | 1ULL << 63, error, length); // 0 means success
+}
+
+static void stop(struct provider *p, int64_t seqno, uint64_t hash, const char *reason) {
+    atomic_store(&p->inconsistent, true); // before the sidecar ends this node's calls
+    cast(p, seqno, hash, reason, strlen(reason));
+    feed_fail(p, reason);
 }
 
 void vote_abstain(struct provider *p, int64_t seqno, const char *reason) { cast(p, seqno, HASH_OF_ABSTENTION, reason, strlen(reason)); }
@@ -73,8 +80,19 @@ void node_differs(struct provider *p, int64_t seqno, const char *format, ...) {
     vsnprintf(reason, sizeof reason, format, arguments);
     va_end(arguments);
     provider_lose(p, seqno);
-    vote_abstain(p, seqno, reason);
-    feed_fail(p, reason);
+    stop(p, seqno, p->session->takes_outcomes ? HASH_OF_DIFFERENCE : HASH_OF_ABSTENTION, reason);
+}
+
+void write_set_failed(struct provider *p, int64_t seqno, const char *error, size_t length) {
+    if (!p->session->takes_outcomes) {
+        vote(p, seqno, error, length); // to a restore, or to a sidecar of release 1.0.0
+        return;
+    }
+    // MariaDB lists warnings first, and puts a blank before each condition and a semicolon and a zero behind the last one.
+    length = strnlen(error, length);
+    length -= length > 0 && error[length - 1] == ';';
+    const size_t left_out = length > ERROR_SHOWN_MAX ? length - ERROR_SHOWN_MAX : length > 0 && *error == ' ';
+    node_differs(p, seqno, "write set %lld cannot be applied: %.*s", (long long)seqno, (int)(length - left_out), error + left_out);
 }
 
 // Runs on the reader's thread. The oldest vote goes first, because the group decides in the order of seqnos.

@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// Votes on write sets that the server could not apply.
+// Tells the sidecar of write sets that the server could not apply.
 #ifndef CARILLON_VOTES_H
 #define CARILLON_VOTES_H
 
@@ -10,11 +10,14 @@
 
 struct provider;
 
+// The server goes on after the error, unless the sidecar stops it.
 void vote(struct provider *p, int64_t seqno, const void *error, size_t length);
-// The server cannot continue after `seqno`, whatever the others have made of it. Such nodes must not outvote those that can continue.
+// The server has not passed `seqno`, and stops there whatever the others have made of it.
 void vote_abstain(struct provider *p, int64_t seqno, const char *reason);
 // The server's data is not the group's from `seqno` on. The node tells the others why, and its server does nothing more.
 void node_differs(struct provider *p, int64_t seqno, const char *format, ...) __attribute__((format(printf, 3, 4)));
+// The server has rolled back the transaction `seqno`, and its position has passed it. No commit is skipped, so the server stops.
+void write_set_failed(struct provider *p, int64_t seqno, const char *error, size_t length);
 // There is a primary component again.
 void votes_again(struct provider *p);
 void votes_forget(struct provider *p);

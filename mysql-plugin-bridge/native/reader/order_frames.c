@@ -32,11 +32,8 @@ static bool read_dependency(struct incoming *f, int64_t seqno, int64_t *depends_
 
 // The others apply it, and nobody has it here. Not to be, and if it is, this node's data are not the group's any more.
 static void commit_is_missing(struct provider *p, uint64_t id, int64_t seqno) {
-    char reason[160];
-    snprintf(reason, sizeof reason, "the group committed write set %lld of this node's call %llu, of which the provider knows nothing",
-             (long long)seqno, (unsigned long long)id);
-    vote_abstain(p, seqno, reason);
-    feed_fail(p, reason);
+    node_differs(p, seqno, "the group committed write set %lld of this node's call %llu, of which the provider knows nothing",
+                 (long long)seqno, (unsigned long long)id);
 }
 
 bool on_verdict(struct incoming *f) {

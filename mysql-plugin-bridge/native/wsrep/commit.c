@@ -105,6 +105,7 @@ wsrep_status_t provider_commit_order_leave(wsrep_t *w, const wsrep_ws_handle_t *
     struct provider *p = provider_of(w);
     struct trx *trx = trx_of(p, handle);
     int64_t seqno = meta->gtid.seqno;
+    bool is_ddl = false;
     if (trx) {
         pthread_mutex_lock(&trx->lock);
         seqno = trx->seqno;
@@ -126,7 +127,8 @@ wsrep_status_t provider_commit_order_leave(wsrep_t *w, const wsrep_ws_handle_t *
             }
             seqno = remote->seqno;
             remote->commit_left = true;
-            if (remote->event && remote->event->flags & WSREP_FLAG_ISOLATION) {
+            is_ddl = remote->event && remote->event->flags & WSREP_FLAG_ISOLATION;
+            if (is_ddl) {
                 long_ddl_finish(p, seqno);
             }
         }
@@ -134,8 +136,10 @@ wsrep_status_t provider_commit_order_leave(wsrep_t *w, const wsrep_ws_handle_t *
             return WSREP_TRX_MISSING;
         }
     }
-    if (error_given(error)) {
+    if (error_given(error) && is_ddl) {
         vote(p, seqno, error->ptr, error->len);
+    } else if (error_given(error)) {
+        write_set_failed(p, seqno, error->ptr, error->len);
     }
     monitor_leave(&p->commit, seqno);
     return WSREP_OK;

@@ -66,7 +66,7 @@ wsrep_status_t provider_replay_trx(wsrep_t *w, const wsrep_ws_handle_t *handle, 
         return WSREP_NODE_FAIL;
     }
     if (trx->has_failed_replay) {
-        // The server would answer OK. The vote decides only later whether any node has the transaction.
+        // The server would answer OK. This node has stopped, and does not know whether any other has the transaction.
         provider_log(p, WSREP_LOG_INFO, "Connection %llu is ended: the replay of its transaction has failed, and other nodes may have it",
                      (unsigned long long)trx->connection_id);
         if (!server_end_replayed(trx->connection_id)) {

@@ -106,7 +106,7 @@ void apply_run(struct provider *p, struct event *run, void *recv_ctx) {
     bool is_retry = false;
     for (struct event *member = run; member; member = member->next) {
         last_seqno = member->seqno;
-        if (!member->was_batched && member->next && batches_are_on(p)) {
+        if (!member->was_batched && member->next && batches_are_on(p) && member->seqno < p->lost) {
             is_retry = try_batch(p, member, recv_ctx) == FAILED;
             logged_batch_end(p);
         }

@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// The vote on a write set that the plugin for stock MySQL cannot apply (docs/internals/replication.md, "5. Votes").
+// The vote on a write set that the plugin for stock MySQL cannot apply.
 //
 // That server rolls back all of a write set that fails, so the error does not matter: the data either has the write set or lacks it. The
 // seqno stays a hole in the server's GTIDs until the group has decided. After a crash the write set comes again, and so does the vote.

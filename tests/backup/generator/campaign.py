@@ -26,7 +26,8 @@ from backup.generator.judge import Judge
 from consistency.judge import Finding
 
 PLACE = Path(scratch('tests'), 'histories')
-OF_THIS_SERVER = (changes.skipped_write_set,) if IS_MYSQL else (changes.streaming, changes.orphaned_streaming, changes.passed_ddl)
+OF_THIS_SERVER = ((changes.write_set_that_most_fail_at,) if IS_MYSQL
+                  else (changes.streaming, changes.orphaned_streaming, changes.passed_ddl))
 ACTIONS = {action.__name__: action for action in (
     changes.program, changes.undo, faults.base, changes.large_write_set, changes.failed_ddl, changes.rolling_change, *OF_THIS_SERVER,
     changes.unrepeatable_ddl, faults.killed_base, faults.retention, faults.new_key, faults.killed_node, faults.killed_archivers,

@@ -94,18 +94,17 @@ def rolling_change(history: History) -> None:
     history.site.sql(history.any_node(), 'alter table shop.item rename index by_kind to of_kind')
 
 
-def skipped_write_set(history: History) -> None:
-    """Two MySQL nodes cannot apply it, and outvote its origin. The vote is open long enough for a hasty archiver."""
-    site, (origin, quick, late) = history.site, history.shuffled_nodes()
-    for node in (quick, late):
+def write_set_that_most_fail_at(history: History) -> None:
+    """Two nodes cannot apply it, and take snapshots of its origin. One of them may be the archiver."""
+    site, (origin, *failing) = history.site, history.shuffled_nodes()
+    for node in failing:
         check.on_one_node(site.cluster, node, f'insert into {UNEVEN_TABLE} values (1)')
-    with site.cluster.connect(late) as holder:
-        rows(holder, 'flush tables with read lock')
-        site.sql(origin, 'begin', 'insert into shop.item (id) values (2001)', f'insert into {UNEVEN_TABLE} values (1)', 'commit')
-        history.last(4, 10)
-    until(lambda: site.cluster.status(origin, 'wsrep_local_state_comment') == 'Inconsistent', f'n{origin} is outvoted', PATIENCE_S, 0.2)
-    site.stop(origin)
-    site.start(origin)
+    site.sql(origin, 'begin', 'insert into shop.item (id) values (2001)', f'insert into {UNEVEN_TABLE} values (1)', 'commit')
+    until(lambda: all(site.cluster.status(node, 'wsrep_local_state_comment') == 'Inconsistent' for node in failing),
+          f'the servers {failing} have stopped', PATIENCE_S, 0.2)
+    for node in failing:
+        site.stop(node)
+        site.start(node)
 
 
 def unrepeatable_ddl(history: History) -> None:

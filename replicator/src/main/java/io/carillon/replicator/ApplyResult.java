@@ -11,11 +11,10 @@ import java.util.zip.CRC32C;
 /**
  * What a server reports of a write set that it could not apply.
  *
- * @param reportedHash the provider's hash of the whole text, on which members before protocol 5 vote.
  * @param hash the hash of the error alone, without the warnings before it.
  * @param error the server's text.
  */
-record ApplyResult(long reportedHash, long hash, String error) {
+record ApplyResult(long hash, String error) {
     /** MariaDB lists all conditions of its thread, oldest first, and ends each one with this text. */
     private static final Pattern END_OF_CONDITION = Pattern.compile(" Error_code: (\\d{1,9});");
 
@@ -27,7 +26,7 @@ record ApplyResult(long reportedHash, long hash, String error) {
             hash = hashOf(Long.parseLong(end.group(1)), error.substring(start, end.start()).strip());
         }
         // MariaDB ends its text with a zero, which must not reach status and the health checks.
-        return new ApplyResult(reportedHash, hash, error.replace("\0", ""));
+        return new ApplyResult(hash, error.replace("\0", ""));
     }
 
     /** The highest bit tells an error from the other results. */
@@ -35,10 +34,5 @@ record ApplyResult(long reportedHash, long hash, String error) {
         final CRC32C checksum = new CRC32C();
         checksum.update(message.getBytes(StandardCharsets.UTF_8));
         return Long.MIN_VALUE | code << Integer.SIZE | checksum.getValue();
-    }
-
-    /** Tells whether this is the result that the group has decided on, in whichever protocol version. */
-    boolean matches(final long decision) {
-        return decision == hash || decision == reportedHash;
     }
 }

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's part in {@link Votes}: says its own results, and stops it when the group's differs. */
+/** This node's part in the {@link Votes} of a group with release 1.0.0: says its own results, and stops it when the group's differs. */
 final class Ballot {
     private static final Logger LOG = LoggerFactory.getLogger(Ballot.class);
     private static final int KEPT_MAX = 1024;
@@ -30,14 +30,10 @@ final class Ballot {
     /** The application's results that wait for a decision. */
     private final NavigableMap<Long, ApplyResult> own = new TreeMap<>();
     private final Set<Long> said = new LinkedHashSet<>();
-    /** Late votes of this view that were, or are being, answered. */
-    private final Set<Long> answered = new LinkedHashSet<>();
     /** Decided elsewhere before this node had a result. */
     private final Map<Long, Long> awaited = new LinkedHashMap<>();
     /** A server that was running before this sidecar repeats its errors before it releases this seqno. */
     private long errorsKnownAt = -1;
-    /** Whether the server leaves whatever the group decides. Its vote must not remove the members that could go on. */
-    private boolean hasGivenUp;
     /** Why this node has lost a vote, or null. */
     private String lostBecause;
 
@@ -45,44 +41,17 @@ final class Ballot {
         this.node = node;
     }
 
-    /** The application's result for {@code seqno}. */
+    /** Tells whether the view has a member of release 1.0.0. */
+    boolean isInUse() {
+        return node.state.protocol() >= Control.RoundVote.SINCE && node.state.protocol() < Control.Outcome.SINCE;
+    }
+
+    /** The application's result for {@code seqno}: success, or the hash of an error. */
     void cast(final long seqno, final long hash, final String error) {
-        if (hash == Votes.SKIPS) {
-            castSkip(seqno, error);
-            return;
-        }
         if (hash != Votes.SUCCESS) {
             node.saved.doubt(seqno);
         }
-        if (hash == Votes.ABSTAINS) {
-            giveUp(seqno);
-        } else {
-            keep(seqno, ApplyResult.of(hash, error));
-        }
-    }
-
-    /** The last node with data keeps its saved position, because nobody could give it a snapshot. */
-    private void giveUp(final long seqno) {
-        hasGivenUp = true;
-        if (node.isActive() && node.state.members().stream().allMatch(member -> !member.hasData() || member.id().equals(node.self()))) {
-            node.saved.agreed(seqno);
-        }
-    }
-
-    /** The server has not passed {@code seqno}, so its saved position is in no doubt. It repeats its vote until it has an answer. */
-    private void castSkip(final long seqno, final String error) {
-        if (!node.isActive()) {
-            return;
-        }
-        if (node.state.protocol() < SkippedWriteSets.SINCE) {
-            leave("applying write set " + seqno + " failed, and the group cannot skip it while it has members of an earlier release");
-            return;
-        }
-        node.skipped.await(seqno);
-        if (!own.containsKey(seqno) && votes.decision(seqno) == null && node.skipped.isRecorded(seqno)) {
-            votes.adopt(seqno, Votes.SKIPS);
-        }
-        keep(seqno, new ApplyResult(Votes.SKIPS, Votes.SKIPS, error));
+        keep(seqno, ApplyResult.of(hash, error));
     }
 
     private void keep(final long seqno, final ApplyResult result) {
@@ -108,20 +77,6 @@ final class Ballot {
         }
     }
 
-    /** An ordered vote in the form before protocol 5. */
-    void vote(final MemberId from, final Control.Vote vote) {
-        if (isCountedInRounds()) {
-            return; // The vote was on its way when the last older member left. Its sender repeats it in the new form.
-        }
-        if (votes.vote(from, vote.seqno(), vote.hash(), node.state.members(), node.config.votePolicy())) {
-            decide(vote.seqno());
-        } else if (!from.equals(node.self()) && votes.isDecidedEarlier(vote.seqno())) {
-            answer(vote.seqno());
-        }
-        shareResultOfDonor(from, vote.seqno());
-        released();
-    }
-
     private void shareResultOfDonor(final MemberId voter, final long seqno) {
         if (voter.equals(node.progress.copiedFrom) && isCopied(seqno) && node.progress.released >= seqno) {
             decide(seqno); // the others may have been quicker than the donor
@@ -135,10 +90,6 @@ final class Ballot {
             lowest = Math.min(lowest, seqno);
         }
         return lowest;
-    }
-
-    private boolean isCountedInRounds() {
-        return node.state.protocol() >= Control.RoundVote.SINCE;
     }
 
     private void countRound() {
@@ -170,25 +121,13 @@ final class Ballot {
         }
     }
 
-    /** Who was away when the others decided, or has forgotten it, must not stay with another result. */
-    private void answer(final long seqno) {
-        // Who skips a write set sends that result anyway, and no other member may: it is the sender's record.
-        if (node.lifecycle.primary && votes.decision(seqno) != Votes.SKIPS && answered.add(seqno)) {
-            node.send(new Control.VoteResult(seqno, votes.decision(seqno)), SubmissionQueue.NOBODY);
+    /** The ordered record of a skip. It counts for whoever has a result to compare, and knows no decision. */
+    void result(final Control.VoteResult record) {
+        if (record.seqno() == rounds.seqno()) {
+            endRound(record.result(), true);
         }
-    }
-
-    /** An ordered answer to a late vote. It counts for whoever has a result to compare, and knows no decision. */
-    void result(final Control.VoteResult answer, final boolean isOwn) {
-        answered.add(answer.seqno());
-        if (answer.seqno() == rounds.seqno()) {
-            endRound(answer.result(), true);
-        }
-        if (votes.adopt(answer.seqno(), answer.result()) && own.containsKey(answer.seqno())) {
-            decide(answer.seqno());
-        }
-        if (isOwn && answer.result() == Votes.SKIPS) {
-            node.skipped.recorded(answer.seqno());
+        if (votes.adopt(record.seqno(), record.result()) && own.containsKey(record.seqno())) {
+            decide(record.seqno());
         }
     }
 
@@ -205,12 +144,10 @@ final class Ballot {
 
     /**
      * A member for which a vote waits may have lost its server, or have asked for a snapshot. Or one that has voted counts only now, since
-     * it has reported its data. Earlier versions count again only with the next vote or view, and all members must decide alike.
+     * it has reported its data.
      */
     void statesMayHaveChanged() {
-        if (node.state.protocol() >= SkippedWriteSets.SINCE) {
-            count();
-        }
+        countRound();
         compareAwaited();
         sendVotes();
     }
@@ -218,26 +155,17 @@ final class Ballot {
     /** Members changed: rounds may be decided, and what was under way may be lost. */
     void view() {
         said.clear();
-        answered.clear();
-        votes.view();
+        if (!isInUse()) {
+            own.clear(); // The server repeats these results in this view.
+        }
         rounds.restart(node.progress.stateCursor);
         fewerVote();
     }
 
     /** Who was waited for is gone, or too slow: rounds may be decided. */
     void fewerVote() {
-        count();
+        countRound();
         released();
-    }
-
-    private void count() {
-        if (isCountedInRounds()) {
-            countRound();
-            return;
-        }
-        final Iterable<Long> open = votes.open();
-        votes.evaluate(node.state.members(), node.config.votePolicy());
-        open.forEach(this::decide);
     }
 
     /** More is released: whatever is voted on below that was a success here. */
@@ -253,22 +181,8 @@ final class Ballot {
     }
 
     private void sendVotes() {
-        if (!node.lifecycle.primary || hasGivenUp || lostBecause != null) {
-            return;
-        }
-        final long firstError = own.isEmpty() ? VoteRounds.NONE : own.firstKey();
-        if (isCountedInRounds()) {
-            sendRoundVote(Math.min(firstError, firstOpenSeqno()));
-            return;
-        }
-        // Older members also count the votes of a loser. So this node keeps back all that follows its first undecided error.
-        for (final long seqno : votes.open()) {
-            if (seqno < firstError && hasResult(seqno)) {
-                say(seqno, resultWithoutError(seqno));
-            }
-        }
-        if (!own.isEmpty()) {
-            say(firstError, own.get(firstError).reportedHash());
+        if (node.lifecycle.primary && isInUse() && lostBecause == null && node.failures.own() == null) {
+            sendRoundVote(Math.min(own.isEmpty() ? VoteRounds.NONE : own.firstKey(), firstOpenSeqno()));
         }
     }
 
@@ -285,18 +199,14 @@ final class Ballot {
         }
     }
 
-    /**
-     * Tells whether this node would stay if it won a round: it has data, and has compared its results with all decisions. A server that
-     * waits to skip a write set cannot reach the later seqnos first.
-     */
+    /** Tells whether this node would stay if it won a round: it has data, and has compared its results with all decisions. */
     private boolean mayWin() {
         final MemberState self = node.state.member(node.self());
-        return node.application != null && self != null && self.hasData() && areErrorsKnown()
-            && (awaited.isEmpty() || node.skipped.isAwaited());
+        return node.application != null && self != null && self.hasData() && areErrorsKnown() && awaited.isEmpty();
     }
 
     private boolean areErrorsKnown() {
-        return node.progress.released >= errorsKnownAt || node.skipped.isAwaited();
+        return node.progress.released >= errorsKnownAt;
     }
 
     /** Tells whether the application has ended {@code seqno}, and would have reported an error by now. */
@@ -320,12 +230,8 @@ final class Ballot {
 
     /** An own vote was not sent. */
     void rejected(final Control control) {
-        if (control instanceof Control.Vote v) {
+        if (control instanceof Control.RoundVote v) {
             said.remove(v.seqno());
-        } else if (control instanceof Control.RoundVote v) {
-            said.remove(v.seqno());
-        } else if (control instanceof Control.VoteResult r) {
-            answered.remove(r.seqno());
         }
     }
 
@@ -337,25 +243,17 @@ final class Ballot {
     /** The node enters the group with the view that has the seqno {@code viewSeqno}. */
     void entered(final long viewSeqno) {
         errorsKnownAt = node.local.session != null && node.local.session.isRunning() ? viewSeqno : -1;
-        hasGivenUp = false;
         lostBecause = null;
         rounds.restart(node.progress.stateCursor);
         votes.clear();
         own.clear();
         said.clear();
-        answered.clear();
         awaited.clear();
     }
 
     private static void bound(final Map<Long, ?> kept) {
         if (kept.size() > KEPT_MAX) {
             kept.remove(kept.keySet().iterator().next());
-        }
-    }
-
-    private void say(final long seqno, final long hash) {
-        if (said.add(seqno)) {
-            node.send(new Control.Vote(seqno, hash), SubmissionQueue.NOBODY);
         }
     }
 
@@ -374,7 +272,7 @@ final class Ballot {
             bound(awaited);
             return;
         }
-        if (decision == Votes.SKIPS && settlesSkip(seqno, mine)) {
+        if (decision == Votes.SKIPS && mine == null && settlesSkip(seqno)) {
             return;
         }
         final Long copied = mine == null && isCopied(seqno) ? votes.of(node.progress.copiedFrom, seqno) : null;
@@ -385,7 +283,7 @@ final class Ballot {
         if (decision != Votes.SUCCESS && decision != Votes.SKIPS) {
             node.skipped.outvoted(seqno, hash == Votes.SUCCESS);
         }
-        if (mine != null ? mine.matches(decision) : hash == decision) {
+        if (hash == decision) {
             node.saved.agreed(seqno);
             if (mine != null && decision == Votes.SUCCESS && node.application != null) {
                 node.application.onSuccessAgreed(seqno);
@@ -401,14 +299,7 @@ final class Ballot {
     }
 
     /** The group skips {@code seqno}. False: this node has another result, and must leave. */
-    private boolean settlesSkip(final long seqno, final ApplyResult mine) {
-        if (mine != null && mine.hash() == Votes.SKIPS) {
-            node.skipped.agree(seqno);
-            return true;
-        }
-        if (mine != null) {
-            return false;
-        }
+    private boolean settlesSkip(final long seqno) {
         if (node.lastResort.isUndecided()) {
             awaited.put(seqno, Votes.SKIPS);
             return true;

@@ -110,7 +110,7 @@ final class Bootstrap {
             goesOn ? "the history continues from there" : "a new history begins");
         if (node.log().endIndex() > 0) {
             final boolean isOfTheData = position.isDefined() && position.uuid().equals(logged);
-            final long afterSeqno = isOfTheData ? position.seqno() : node.log().baseSeqno();
+            final long afterSeqno = isOfTheData ? position.seqno() : node.data.keptUpTo().orElse(node.log().baseSeqno());
             node.group.abandonLog(afterSeqno, "a cluster begins from other data than the log's");
         }
         node.log().reset(0, Math.max(position.seqno(), 0), 0);

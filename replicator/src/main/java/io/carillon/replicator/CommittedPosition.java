@@ -58,7 +58,7 @@ final class CommittedPosition {
 
     /** Tells the others if much was committed since the last time. */
     void tellStep() {
-        if (node.isActive() && node.progress.released - told >= TELL_STEP) {
+        if (node.isActive() && (node.progress.released - told >= TELL_STEP || node.failures.awaitPosition(told))) {
             tell();
         }
     }
@@ -70,6 +70,9 @@ final class CommittedPosition {
 
     /** From time to time tells the others, and purges. */
     void tick(final long nowNs) {
+        if (node.isActive() && node.failures.awaitPosition(told)) {
+            tell();
+        }
         if (nowNs - tickNs < TELL_NS) {
             return;
         }

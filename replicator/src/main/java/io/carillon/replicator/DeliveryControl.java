@@ -112,7 +112,8 @@ final class DeliveryControl implements Delivery.Listener {
     long limit() {
         final boolean leaves = node.lifecycle.is(NodePhase.LEAVING) || node.lifecycle.is(NodePhase.DRAINING);
         // Who leaves before it was fed keeps what an earlier membership gave it, and needs a position to go on from.
-        return node.lifecycle.is(NodePhase.FEEDING) || leaves && transfer.hasFed() ? node.progress.stateCursor : delivery.cursor();
+        final boolean isFed = node.lifecycle.is(NodePhase.FEEDING) || leaves && transfer.hasFed() && node.failures.own() == null;
+        return isFed ? node.progress.stateCursor : delivery.cursor();
     }
 
     /** Tells whether the next pass would deliver something. */

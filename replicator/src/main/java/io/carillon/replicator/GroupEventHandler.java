@@ -89,6 +89,8 @@ final class GroupEventHandler implements GroupListener {
             node.notes.rejected(m.control());
             if (m.control() instanceof Control.Outcome) {
                 node.ddlOutcomes.orderAgain();
+            } else if (m.control() instanceof Control.Failed) {
+                node.failures.sayAgain();
             }
             node.answer(m.call(), WsrepStatus.TRX_FAIL, "not in a primary view");
         } else {
@@ -135,7 +137,7 @@ final class GroupEventHandler implements GroupListener {
         if (node.lifecycle.primary) {
             node.offers.retryMessages(); // what the node says of itself it says without a server, too
         }
-        if (node.application != null) {
+        if (node.application != null && !node.lifecycle.is(NodePhase.LOGGING)) {
             if (node.isActive()) {
                 sender.retry();
                 node.syncPoints.start();
@@ -152,6 +154,7 @@ final class GroupEventHandler implements GroupListener {
         ownState.announce(feed.isCaughtUp());
         node.ddl.announce();
         node.ddlOutcomes.step(feed.delivery());
+        membership.followFailure();
         node.notes.sendWaiting();
     }
 }

@@ -81,7 +81,8 @@ final class Handover implements OwnTerm.Gate {
 
     private OwnTerm.Server server() {
         final ServerReach reach = node.local.reach;
-        return node.application == null || reach.isLost() || reach.endpoint().isEmpty() ? OwnTerm.Server.UNUSABLE
+        return node.application == null || node.failures.own() != null || reach.isLost() || reach.endpoint().isEmpty()
+            ? OwnTerm.Server.UNUSABLE
             : node.local.isDraining && !reach.isReadOnly() ? OwnTerm.Server.DRAINED : OwnTerm.Server.ANSWERS;
     }
 

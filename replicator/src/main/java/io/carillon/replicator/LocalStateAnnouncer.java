@@ -150,7 +150,7 @@ final class LocalStateAnnouncer {
         underWay &= !isAboutState(control);
         servesUnderWay &= !isAboutServing(control);
         final boolean isDesync = control instanceof Control.Desync desync && countDesync(desync, counted);
-        if (node.application == null) {
+        if (node.application == null || node.failures.own() != null) {
             return; // it is gone, and the data with it
         }
         switch (control) {

@@ -149,8 +149,10 @@ final class Membership {
         // A sidecar that was replaced under a running server founds nothing, whatever the server was started with:
         // the group goes on without it.
         final boolean resumed = node.local.session.isRunning() && !feed.delivery().isStarted();
-        found = !resumed && !transfer.isAsked() && (bootstrap || address.addresses().isEmpty() && node.data.discardedFor() == null);
-        if (!node.lastResort.connects(found) && found && !node.saved.safeToBootstrap()) {
+        final boolean isChosen = node.data.keptUpTo().isPresent();
+        found = !resumed && !transfer.isAsked()
+            && (bootstrap || isChosen || address.addresses().isEmpty() && node.data.discardedFor() == null);
+        if (!node.lastResort.connects(found && !isChosen) && found && !isChosen && !node.saved.safeToBootstrap()) {
             node.answer(call, WsrepStatus.NODE_FAIL,
                 "It may not be safe to bootstrap the cluster from this node. It was not the last one to leave the"
                 + " cluster and may not contain all the updates. "
@@ -192,6 +194,7 @@ final class Membership {
     private void join(final boolean resumed) {
         restored.beforeJoin(found);
         node.dataWait.reset();
+        node.failures.begin();
         node.lifecycle.enter(NodePhase.CONNECTING, "the application connects");
         node.progress.stableIndex = 0;
         // What was committed in another group says nothing here; the same is known again as soon as it is fed.
@@ -240,7 +243,28 @@ final class Membership {
 
     void giveUp() {
         departure.givesUp();
-        leave();
+        if (!node.lifecycle.is(NodePhase.LOGGING)) {
+            leave();
+        }
+    }
+
+    /** The server has just failed. Nothing more is delivered to it, so nobody learns what becomes of its calls. */
+    void serverFailed() {
+        if (node.lifecycle.is(NodePhase.LOGGING)) {
+            node.offers.rejectWaitingWriteSets(RingResult.CLOSED);
+            sender.left();
+            node.syncPoints.fail();
+            node.archive.interrupted();
+            transfer.missed().end();
+        }
+        followFailure();
+    }
+
+    /** A node whose server has failed leaves as soon as the others do not need its log. */
+    void followFailure() {
+        if (node.failures.step()) {
+            leave();
+        }
     }
 
     private void leave() {
@@ -394,7 +418,9 @@ final class Membership {
         if (node.log().baseSeqno() < node.progress.stableSeqno) { // otherwise the group has merely purged what this node lacked
             transfer.historyGivenUp();
         }
-        if (!node.lifecycle.is(NodePhase.CONNECTING) && !node.lifecycle.isDeparting()) {
+        if (node.lifecycle.is(NodePhase.LOGGING)) {
+            leave();
+        } else if (!node.lifecycle.is(NodePhase.CONNECTING) && !node.lifecycle.isDeparting()) {
             // Back among the others, with another history: enter as a joiner does.
             node.lifecycle.enter(NodePhase.CONNECTING, "the group has another history");
             transfer.begin(donors, false);

@@ -14,6 +14,7 @@ import io.carillon.wsrep.NodePhase;
 import io.carillon.wsrep.PositionStore;
 import java.time.Instant;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +30,7 @@ final class OwnData implements DataGuard {
     private final ReplicatorContext node;
     /** The cluster for whose snapshot an operator has given the data up. */
     private @Nullable UUID discardedFor;
+    private OptionalLong keptUpTo = OptionalLong.empty();
     private boolean hadTablesAtStart;
     private Gtid positionAtStart = Gtid.UNDEFINED;
 
@@ -43,6 +45,7 @@ final class OwnData implements DataGuard {
     /** The node is about to look for its group. */
     void connects() {
         discardedFor = store().discardedFor();
+        keptUpTo = store().keptUpTo();
         if (node.progress.position.isDefined() && node.progress.position.uuid().equals(discardedFor)) {
             keep(); // MySQL restarts with its snapshot
         }
@@ -64,6 +67,9 @@ final class OwnData implements DataGuard {
     /** The server has the group's data. */
     void fed() {
         keep();
+        if (keptUpTo.isPresent()) {
+            keepUpTo(OptionalLong.empty());
+        }
         noteView(node.group.view());
     }
 
@@ -89,6 +95,16 @@ final class OwnData implements DataGuard {
     void discardFor(final UUID group) {
         store().discardFor(group);
         discardedFor = group;
+    }
+
+    /** See {@link PositionStore#keptUpTo}. */
+    OptionalLong keptUpTo() {
+        return keptUpTo;
+    }
+
+    void keepUpTo(final OptionalLong seqno) {
+        store().keepUpTo(seqno);
+        keptUpTo = seqno;
     }
 
     /** The cluster that the data is of, also where its position is lost; null if nothing names one. */

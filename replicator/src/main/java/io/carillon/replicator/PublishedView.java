@@ -4,6 +4,7 @@
 package io.carillon.replicator;
 
 import io.carillon.wsrep.ClusterView;
+import io.carillon.wsrep.NodePhase;
 
 /**
  * The {@link ClusterView} as of the engine's last pass.
@@ -25,9 +26,11 @@ final class PublishedView {
 
     /** A pass of the engine ends. */
     void update() {
-        if (node.state.changes() != changes || node.lifecycle.primary != latest.isPrimary()) {
+        // A node that only logs certifies nothing, so endpoints must not go by what it says.
+        final boolean isPrimary = node.lifecycle.primary && !node.lifecycle.is(NodePhase.LOGGING);
+        if (node.state.changes() != changes || isPrimary != latest.isPrimary()) {
             changes = node.state.changes();
-            latest = node.state.seenBy(node.self(), node.groupUuid, node.lifecycle.primary);
+            latest = node.state.seenBy(node.self(), node.groupUuid, isPrimary);
         }
     }
 }

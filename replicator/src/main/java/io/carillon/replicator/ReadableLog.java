@@ -75,7 +75,8 @@ public final class ReadableLog {
         final VerdictJournal journal = parts.log.journal();
         final LogExtent extent = parts.log.publish(Math.max(node.progress.stateCursor, journal.lastIndex()));
         final boolean maySkip = node.local.isStockMySql() || node.state.members().stream().anyMatch(MemberState::isStockMySql);
-        final long decided = maySkip ? Math.min(committedByMost(), node.ballot.firstOpenSeqno() - 1) : journal.lastSeqno();
+        final long decided = maySkip && node.ballot.isInUse() ? Math.min(committedByMost(), node.ballot.firstOpenSeqno() - 1)
+            : journal.lastSeqno();
         settled = extent.edition() == settledEdition ? Math.max(settled, decided) : decided;
         settledEdition = extent.edition();
         return new LogReach(extent, Math.min(firstSeqno(), journal.lastSeqno() + 1), Math.min(settled, journal.lastSeqno()),

@@ -10,8 +10,12 @@ import io.carillon.group.message.Configuration;
 import io.carillon.replicator.members.DataAtStart;
 import io.carillon.replicator.members.MemberInfo;
 import io.carillon.replicator.members.MemberState;
+import io.carillon.wsrep.NodePhase;
+import io.carillon.wsrep.NodeState;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +52,33 @@ public final class RecoveryCommands {
             requireData(view);
             node.group.bootstrap();
         }
+    }
+
+    /** Tells whether the node's server has failed at a write set, and the node waits for others to apply that, or for an operator. */
+    public boolean isLogging() {
+        return node.lifecycle.is(NodePhase.LOGGING);
+    }
+
+    /** Has a new history begin from the data of a node that {@link #isLogging}, at its server's next start. Says what happens next. */
+    public String keepData(final boolean isForced) throws CommandRefusedException {
+        final long seqno = Objects.requireNonNull(node.failures.own()).seqno();
+        final List<String> running = node.state.members().stream()
+            .filter(member -> node.lifecycle.primary && !member.id().equals(node.self()) && member.state() != NodeState.UNDEFINED)
+            .map(member -> MemberInfo.printable(member.name())).toList();
+        if (!running.isEmpty()) {
+            throw new CommandRefusedException("this node's server has failed at write set " + seqno + ". To continue from its data, and to"
+                + " give up all commits from that one on, first stop the servers of " + String.join(", ", running) + ". To keep these"
+                + " commits, restart this node's server instead");
+        }
+        if (!isForced) {
+            throw new CommandRefusedException("this node's data lacks write set " + seqno + " and all later ones. To keep them, start a"
+                + " node that has them, and restart this node's server. To give them up, use --force");
+        }
+        node.saved.corrupt(); // A position would lead the next start back into the former history.
+        node.data.keepUpTo(OptionalLong.of(seqno - 1));
+        LOG.info("An operator has chosen this node's data, which lacks write set {}, for a new history", seqno);
+        return "A new history begins from this node's data when you restart its server. The node then saves the write sets from " + seqno
+            + " on, and reports their loss. Start the other servers afterwards: they take snapshots.";
     }
 
     /** A primary view without data could serve nobody, and would make the nodes with data that come later give up their history. */

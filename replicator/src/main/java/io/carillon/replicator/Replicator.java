@@ -75,6 +75,7 @@ public final class Replicator implements ReplicationEngine {
     private final ConflictAttribution givenWay;
     private final PublishedView view;
     private final OutcomeInquiries outcomes;
+    private final ServerResults results;
     private EngineOptions options = EngineOptions.NONE;
     private SharedPositions positions = SharedPositions.unshared();
     private long tickNs;
@@ -92,6 +93,7 @@ public final class Replicator implements ReplicationEngine {
         final Departure departure = new Departure(node, feed, sender);
         membership = new Membership(node, views, feed, ownState, sender, ballot, flow, commitCut, departure);
         outcomes = new OutcomeInquiries(node, feed);
+        results = new ServerResults(node, membership);
         final StableCursor stable = new StableCursor(node, views, membership, feed, ownState, sender, ballot, flow, outcomes);
         groupSide = new GroupEventHandler(node, membership, departure, stable, feed, ownState, sender, ballot, flow);
         givenWay = new ConflictAttribution(conflicts());
@@ -113,7 +115,7 @@ public final class Replicator implements ReplicationEngine {
         return node.readable;
     }
 
-    /** Sets who saves and reports a committed write set that this node skips, by its seqno; before anything else. */
+    /** Sets who saves and reports a commit that release 1.0.0 goes on without, by its seqno; before anything else. */
     public void reportSkippedTo(final LongConsumer listener) {
         node.skipped.reportLossTo(listener);
     }
@@ -380,6 +382,11 @@ public final class Replicator implements ReplicationEngine {
         return node.lifecycle.stoppedBecause;
     }
 
+    /** The servers that have stopped at a write set, as far as this node has heard. */
+    public List<FailedServer> failedServers() {
+        return node.failures.all();
+    }
+
     @Override
     public void disconnect(final long call) {
         membership.disconnect(call);
@@ -414,7 +421,9 @@ public final class Replicator implements ReplicationEngine {
     public void progress(final long released, final int queueLength) {
         node.progress.queueLength = queueLength;
         commitCut.released(released);
-        flow.measure(feed.backlog(), node.now());
+        if (!node.lifecycle.is(NodePhase.LOGGING)) {
+            flow.measure(feed.backlog(), node.now());
+        }
         ballot.released();
         commitCut.tellStep();
         membership.tick(node.now());
@@ -499,7 +508,7 @@ public final class Replicator implements ReplicationEngine {
 
     @Override
     public void vote(final long seqno, final long hash, final String error) {
-        ballot.cast(seqno, hash, error);
+        results.reported(seqno, hash, error);
     }
 
     @Override

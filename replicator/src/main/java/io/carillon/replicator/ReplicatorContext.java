@@ -61,6 +61,7 @@ public final class ReplicatorContext {
     final OutcomeExchange ddlOutcomes = new OutcomeExchange(this);
     final SkippedWriteSets skipped = new SkippedWriteSets(this);
     final Ballot ballot = new Ballot(this);
+    final ServerFailures failures = new ServerFailures(this);
     final ReadableLog readable = new ReadableLog(this);
     final LastResort lastResort = new LastResort(this);
     final MinVoters minVoters = new MinVoters(this);

@@ -7,65 +7,31 @@ import io.carillon.group.EntryKind;
 import io.carillon.group.LogEntry;
 import io.carillon.replicator.members.Votes;
 import io.carillon.replicator.message.Control;
-import io.carillon.replicator.submission.SubmissionQueue;
 import io.carillon.wsrep.WriteSetFlags;
 import io.carillon.wsrep.WriteSetLayout;
 import java.nio.ByteOrder;
 import java.util.function.LongConsumer;
 
 /**
- * The write sets that the group skips because most servers could not apply them.
+ * The write sets that members of release 1.0.0 have skipped because most servers could not apply them. This release skips none.
  *
- * <p>A member that skips one first orders a <b>record</b> of that, a {@link Control.VoteResult} with {@link Votes#SKIPS}. Only then does
- * its server go on. So the log tells who has skipped what, also to a node that was down during the vote or has restarted since.
+ * <p>Such a member first orders a <b>record</b> of that, a {@link Control.VoteResult} with {@link Votes#SKIPS}. So the log tells who has
+ * skipped what, also to a node that was down during the vote or has been upgraded since.
  */
 final class SkippedWriteSets {
-    /** The protocol version from which all members count a vote for skipping alike. */
-    static final int SINCE = 4;
-
     private static final long NONE = -1;
 
     private final ReplicatorContext node;
     private final LogEntry entry = new LogEntry();
     private LongConsumer reportLoss = seqno -> { };
-    /** The seqno at which the server waits for the decision. */
-    private long awaited = NONE;
 
     SkippedWriteSets(final ReplicatorContext node) {
         this.node = node;
     }
 
-    /** Sets who saves and reports a write set before this node's server skips it. */
+    /** Sets who saves and reports a write set that the others go on without. */
     void reportLossTo(final LongConsumer listener) {
         reportLoss = listener;
-    }
-
-    /** The server waits at {@code seqno}. */
-    void await(final long seqno) {
-        awaited = seqno;
-    }
-
-    /** Tells whether the server stands before a write set until the group has decided on it. */
-    boolean isAwaited() {
-        return awaited > node.progress.released;
-    }
-
-    /** The group and this node agree to skip {@code seqno}. */
-    void agree(final long seqno) {
-        if (isRecordedHere(seqno)) {
-            recorded(seqno);
-        } else if (node.isActive()) {
-            node.send(new Control.VoteResult(seqno, Votes.SKIPS), SubmissionQueue.NOBODY);
-        }
-    }
-
-    /** This node's record for {@code seqno} is stable. */
-    void recorded(final long seqno) {
-        if (seqno == awaited && node.application != null) {
-            awaited = NONE;
-            reportLoss.accept(seqno);
-            node.application.onSkipAgreed(seqno);
-        }
     }
 
     /**
@@ -90,11 +56,6 @@ final class SkippedWriteSets {
         return find(seqno, true) != NONE;
     }
 
-    /** Tells whether the log says that any member has skipped {@code seqno}. */
-    boolean isRecorded(final long seqno) {
-        return find(seqno, false) != NONE;
-    }
-
     /** Tells whether the entry {@code index} is the first record for {@code seqno}. */
     boolean isFirstRecord(final long index, final long seqno) {
         return find(seqno, false) == index;
@@ -106,7 +67,7 @@ final class SkippedWriteSets {
         long index = node.log().indexOfSeqno(seqno);
         while (index >= 0 && ++index <= node.progress.stateCursor && node.log().read(index, entry)) {
             if (entry.kind == EntryKind.CONTROL && (!onlyOwn || node.isOwn(entry))
-                && record.equals(node.codec.decode(SINCE, entry.payload, 0, entry.payload.capacity()))) {
+                && record.equals(node.codec.decode(record.since(), entry.payload, 0, entry.payload.capacity()))) {
                 return index;
             }
         }

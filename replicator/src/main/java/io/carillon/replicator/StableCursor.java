@@ -102,6 +102,7 @@ final class StableCursor {
         node.eviction.view(view);
         node.ddl.view(view);
         node.ddlOutcomes.orderAgain();
+        node.failures.sayAgain();
         node.archive.view();
         ownState.view();
         if (node.handover != null) {
@@ -168,8 +169,11 @@ final class StableCursor {
             case Control.DdlRelease c -> node.ddl.ordered(from, c);
             case Control.DdlFailed _, Control.Altered _ -> node.answer(call, WsrepStatus.OK, "");
             case Control.RoundVote c -> ballot.vote(from, c);
-            case Control.Vote c -> ballot.vote(from, c);
-            case Control.VoteResult c -> ballot.result(c, own);
+            case Control.VoteResult c -> ballot.result(c);
+            case Control.Failed c -> {
+                node.failures.ordered(from, c);
+                transfer.membersChanged(node.now());
+            }
             case Control.Position c -> node.state.position(from, c.released());
             case Control.StateIs c -> {
                 node.state.correct(from, c);

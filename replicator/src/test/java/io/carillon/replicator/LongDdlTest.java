@@ -235,6 +235,7 @@ final class LongDdlTest {
 
     @Test
     void voteWaitsForTheEndOfTheStatement() {
+        cluster.beginVoting(b);
         openEverywhere();
         b.write("x", "1");
         cluster.settle();
@@ -247,6 +248,7 @@ final class LongDdlTest {
 
     @Test
     void decisionIsComparedWhenTheStatementHasEnded() {
+        cluster.beginVoting(b);
         openEverywhere();
         List.of(a, b).forEach(server -> server.replicator.vote(seqno, 0x77, "duplicate key"));
         end(300, a, b);

@@ -7,18 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.group.EntryKind;
 import io.carillon.replicator.members.Votes;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.carillon.replicator.message.Control;
+import io.carillon.replicator.message.ControlCodec;
+import io.carillon.replicator.message.FlatWriter;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Votes of servers that have rolled a write set back, and wait for the decision. */
+/** A node beside MySQL servers of release 1.0.0, which roll a write set back and vote for skipping it. */
 class SkipVotingTest {
-    private final ToyCluster cluster = new ToyCluster();
+    private final ToyCluster cluster = ToyCluster.voting();
     private final ToyServer origin = cluster.seed();
     private final ToyServer b = cluster.joined("b");
 
@@ -27,16 +28,23 @@ class SkipVotingTest {
         for (final ToyServer server : failing) {
             server.starting = true;
         }
+        origin.group.renew(); // Votes name the last view, which is now the last configuration.
+        cluster.settle();
         origin.write("x", "1");
         cluster.settle();
         return origin.position.seqno();
     }
 
-    private void voteToSkip(final long seqno, final ToyServer... servers) {
+    private void say(final Control message, final ToyServer... servers) {
         for (final ToyServer server : servers) {
-            server.replicator.vote(seqno, Votes.SKIPS, "the server cannot apply it");
+            final FlatWriter encoded = new ControlCodec().encode(message);
+            server.group.offer(EntryKind.CONTROL, encoded.buffer(), 0, encoded.length());
         }
         cluster.settle();
+    }
+
+    private void voteToSkip(final long seqno, final ToyServer... servers) {
+        say(new Control.RoundVote(cluster.configurationIndex(), seqno, Votes.SKIPS, false), servers);
     }
 
     private void goOn(final ToyServer... servers) {
@@ -52,28 +60,13 @@ class SkipVotingTest {
     }
 
     @Test
-    void theMajoritySkipsAndReportsAndTheOriginLeaves() {
+    void aNodeOfThisReleaseLeavesInsteadOfSkipping() {
         final ToyServer c = cluster.joined("c");
-        final List<Long> reported = new ArrayList<>();
-        b.replicator.reportSkippedTo(reported::add);
         final long seqno = writeThatFailsOn(b, c);
-        voteToSkip(seqno, b, b);
-        assertFalse(isInconsistent(origin) || isInconsistent(b) || b.events.contains("skip agreed " + seqno), "c has not voted");
-        voteToSkip(seqno, c);
-        assertTrue(b.events.contains("skip agreed " + seqno) && c.events.contains("skip agreed " + seqno));
-        assertEquals(List.of(seqno), reported);
-        goOn(b, c);
-        assertEquals(List.of(true, false, false), List.of(isInconsistent(origin), isInconsistent(b), isInconsistent(c)));
-    }
-
-    @Test
-    void aMinorityLeavesAndReportsNoLoss() {
-        final ToyServer c = cluster.joined("c");
-        final List<Long> reported = new ArrayList<>();
-        b.replicator.reportSkippedTo(reported::add);
-        voteToSkip(writeThatFailsOn(b), b);
-        assertEquals(List.of(false, true, false), List.of(isInconsistent(origin), isInconsistent(b), isInconsistent(c)));
-        assertEquals(List.of(), reported);
+        List.of(b, c).forEach(server -> server.replicator.vote(seqno, Votes.SKIPS, "the server cannot apply it"));
+        cluster.settle();
+        assertEquals(List.of(false, true, true), List.of(isInconsistent(origin), isInconsistent(b), isInconsistent(c)));
+        assertEquals(1, origin.view.members().size());
     }
 
     @Test
@@ -85,8 +78,6 @@ class SkipVotingTest {
         assertFalse(origin.events.contains("success agreed " + seqno), "no other server has applied it");
         goOn(b);
         assertTrue(origin.events.contains("success agreed " + seqno));
-        voteToSkip(seqno, c);
-        assertEquals(List.of(false, false, true), List.of(isInconsistent(origin), isInconsistent(b), isInconsistent(c)));
     }
 
     @Test
@@ -100,25 +91,6 @@ class SkipVotingTest {
     }
 
     @Test
-    void aVoteWhoseAnswerWasLostIsAnsweredAgain() {
-        final ToyServer c = cluster.joined("c");
-        final long seqno = writeThatFailsOn(b, c);
-        voteToSkip(seqno, b, c);
-        b.events.clear();
-        voteToSkip(seqno, b);
-        assertEquals(List.of("skip agreed " + seqno), b.events);
-    }
-
-    @Test
-    void anUndecidedVoteLeavesTheSavedHistoryAlone(@TempDir final Path dir) throws IOException {
-        final ToyServer c = cluster.server("c").attach(dir);
-        c.connect("gcomm://a");
-        cluster.settle();
-        voteToSkip(writeThatFailsOn(b, c), c);
-        assertTrue(Files.readString(dir.resolve("grastate.dat")).contains(origin.position.uuid().toString()));
-    }
-
-    @Test
     void aNodeThatWasDownDuringTheVoteLeavesIfItHasTheWriteSet(@TempDir final Path dir) {
         final ToyServer c = cluster.joined("c");
         final ToyServer d = cluster.server("d").attach(dir);
@@ -127,7 +99,7 @@ class SkipVotingTest {
         final long seqno = writeThatFailsOn(b, c);
         cluster.crash(d.group);
         cluster.settle();
-        voteToSkip(seqno, b, c);
+        say(new Control.VoteResult(seqno, Votes.SKIPS), b, c);
         goOn(b, c);
         final ToyServer again = cluster.restarted(d).attach(dir);
         again.connect("gcomm://b");

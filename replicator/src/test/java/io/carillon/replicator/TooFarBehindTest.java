@@ -141,6 +141,7 @@ final class TooFarBehindTest {
     /** Two of four say one thing and one another: with the fourth it could be a tie, where success wins. */
     @Test
     void noVoteWaitsForItAfterAView() {
+        cluster.beginVoting(b);
         final ToyServer d = cluster.joined("d");
         fallsBehind(c);
         final ToyServer e = cluster.joined("e");
@@ -158,6 +159,7 @@ final class TooFarBehindTest {
     /** It was waited for, and gives up being in sync: that alone decides. */
     @Test
     void aVoteThatWaitedForItIsDecidedWhenItGivesUp() {
+        cluster.beginVoting(b);
         final ToyServer d = cluster.joined("d");
         c.starting = true;
         a.write("x", "1");

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.carillon.certification.CertifierConfig;
 import io.carillon.group.MemberId;
+import io.carillon.group.ProtocolRange;
+import io.carillon.replicator.message.Control;
 import io.carillon.sst.DonorChoice;
 import io.carillon.sst.TransferMember;
 import io.carillon.wsrep.NodeState;
@@ -27,10 +29,29 @@ public final class ToyCluster extends FakeCluster {
     };
 
     private final ServerNames names = new ServerNames();
+    private ProtocolRange speaks = ProtocolRange.OWN;
+
+    /** A cluster that stays at the protocol of release 1.0.0, whose members vote on errors. */
+    static ToyCluster voting() {
+        final ToyCluster cluster = new ToyCluster();
+        cluster.beginVoting();
+        return cluster;
+    }
+
+    /** From now on {@code members}, and all later ones, speak only the protocol of release 1.0.0. */
+    void beginVoting(final ToyServer... members) {
+        speaks = new ProtocolRange(1, Control.Outcome.SINCE - 1);
+        for (final ToyServer member : members) {
+            member.group.speaks = speaks;
+            member.group.renew();
+        }
+        settle();
+    }
 
     /** A server that is not connected. */
     public ToyServer server(final String name) {
         final FakeGroup group = newGroup(name);
+        group.speaks = speaks;
         return new ToyServer(this, group, new UUID(0xABCD, group.id.lsb()), names);
     }
 

@@ -414,13 +414,13 @@ public final class ToyServer implements ReplicatedApplication {
     }
 
     @Override
-    public void onDdlInGroup(final DdlInGroup now) {
-        ddl = now;
+    public void onOutcome(final long callNumber, final byte[] outcome) {
+        results.put(callNumber, "outcome " + new String(outcome, StandardCharsets.UTF_8));
     }
 
     @Override
-    public void onSkipAgreed(final long seqno) {
-        events.add("skip agreed " + seqno);
+    public void onDdlInGroup(final DdlInGroup now) {
+        ddl = now;
     }
 
     @Override

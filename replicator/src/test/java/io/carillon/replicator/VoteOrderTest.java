@@ -24,7 +24,7 @@ class VoteOrderTest {
 
     /** Servers a, b and so on, which have received some write sets and have reported no result yet. */
     private static final class Servers {
-        private final ToyCluster cluster = new ToyCluster();
+        private final ToyCluster cluster = ToyCluster.voting();
         private final List<ToyServer> all = new ArrayList<>(List.of(cluster.seed()));
         private final long first;
 
@@ -72,7 +72,7 @@ class VoteOrderTest {
 
     @ParameterizedTest
     @CsvSource({
-        "5, 0, .. xz yz, a", "4, 0, .. xz yz, a", "5, 0, ... x.z .yz, a", "5, 0, .x xy xz, b", "5, 0, xz yy zx, a", "5, 0, .x x., a",
+        "5, 0, .. xz yz, a", "6, 0, .. xz yz, a", "5, 0, ... x.z .yz, a", "5, 0, .x xy xz, b", "5, 0, xz yy zx, a", "5, 0, .x x., a",
         "5, 0, xyz xyz xyz, abc", "5, 0, .. .. .z xz yz, ab", "5, 1, .x x. x., a", "5, 2, .. .x x. x. x., a"})
     void theLosersOfOneRoundDoNotCountInTheNext(final int protocol, final int policy, final String results, final String survivors) {
         final String[] each = results.split(" ", -1);
@@ -117,7 +117,7 @@ class VoteOrderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {4, 5})
+    @ValueSource(ints = {5, 6})
     void serversThatLeaveAnywayOutvoteNobody(final int protocol) {
         final Servers servers = new Servers(3, 2, protocol, 0);
         for (final ToyServer server : servers.all.subList(1, 3)) {
@@ -134,13 +134,5 @@ class VoteOrderTest {
         servers.fail(2, 0, DUPLICATE + WARNING + DUPLICATE);
         servers.fail(3, 0, WARNING + DUPLICATE.replace("'1'", "'2'"));
         assertEquals("abc", servers.survivorsOf());
-    }
-
-    @Test
-    void besideOlderMembersTheHashOfTheWholeTextCounts() {
-        final Servers servers = new Servers(2, 1, 4, 0);
-        servers.all.getFirst().replicator.vote(servers.first, (WARNING + DUPLICATE).hashCode() | Long.MIN_VALUE, "");
-        servers.fail(1, 0, WARNING + DUPLICATE);
-        assertEquals("ab", servers.survivorsOf());
     }
 }

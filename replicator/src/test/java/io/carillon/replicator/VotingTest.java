@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.carillon.replicator.members.Votes;
 import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.NodeState;
 import java.io.IOException;
@@ -21,9 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Votes on the result of applying. */
+/** Votes on the result of applying, as beside release 1.0.0. */
 class VotingTest {
-    private final ToyCluster cluster = new ToyCluster();
+    private final ToyCluster cluster = ToyCluster.voting();
 
     @Test
     void whoIsAloneWithAnErrorIsInconsistent() {

@@ -23,7 +23,9 @@ public enum NodePhase {
     /** Leaving. */
     LEAVING,
     /** Left in order; what was stable before is still being delivered. */
-    DRAINING;
+    DRAINING,
+    /** The application has failed at a write set. The node still logs and votes, and delivers nothing. */
+    LOGGING;
 
     /** Tells whether the node can go from here to {@code next}. */
     public boolean mayBecome(final NodePhase next) {
@@ -38,7 +40,8 @@ public enum NodePhase {
             case AWAIT_REQUEST -> EnumSet.of(AWAIT_SNAPSHOT, CONNECTING, LEAVING);
             case AWAIT_SNAPSHOT -> EnumSet.of(AWAIT_VERDICTS, FEEDING, CONNECTING, LEAVING);
             case AWAIT_VERDICTS -> EnumSet.of(AWAIT_REQUEST, FEEDING, CONNECTING, LEAVING);
-            case FEEDING -> EnumSet.of(CONNECTING, LEAVING);
+            case FEEDING -> EnumSet.of(CONNECTING, LOGGING, LEAVING);
+            case LOGGING -> EnumSet.of(LEAVING);
             case LEAVING -> EnumSet.of(DRAINING);
             case DRAINING -> EnumSet.of(CLOSED);
         };

@@ -4,6 +4,7 @@
 package io.carillon.wsrep;
 
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,16 @@ public interface PositionStore {
     /** Keeps that decision over a loss of power and an interrupted snapshot; null takes it back. */
     default void discardFor(final @Nullable UUID group) {
         throw new UnsupportedOperationException("the data of this application cannot be discarded");
+    }
+
+    /** Present if an operator has chosen this data for a new history: the seqno up to which the data has the former history. */
+    default OptionalLong keptUpTo() {
+        return OptionalLong.empty();
+    }
+
+    /** Keeps that decision over a loss of power; empty takes it back. */
+    default void keepUpTo(final OptionalLong seqno) {
+        throw new UnsupportedOperationException("no history can begin from the data of this application");
     }
 
     /** This node begins a cluster, and waits for whoever initialises the place of its data. */

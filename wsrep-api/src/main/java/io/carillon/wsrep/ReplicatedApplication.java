@@ -139,11 +139,6 @@ public interface ReplicatedApplication {
         // Only an application that has DDL asks.
     }
 
-    /** The group skips the write set {@code seqno}, as this application has voted. The application goes on without that write set. */
-    default void onSkipAgreed(final long seqno) {
-        // Only an application that votes for skipping waits for this.
-    }
-
     /** The group keeps the write set {@code seqno}, as this application has voted. No later failure of another member can undo that. */
     default void onSuccessAgreed(final long seqno) {
         // Only an application that votes for success waits for this.

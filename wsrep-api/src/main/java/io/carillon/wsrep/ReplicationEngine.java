@@ -13,6 +13,9 @@ import org.agrona.DirectBuffer;
  * the application's, unique within a session.
  */
 public interface ReplicationEngine {
+    /** For {@link #vote}: the application's data is past the seqno, and is not the group's. */
+    long RESULT_DIFFERS = 2;
+
     /** From the next {@link #connect} on the application is {@code member} in views; without, what it began its session with. */
     void identify(UUID member);
 
@@ -108,10 +111,14 @@ public interface ReplicationEngine {
     void desync(long call, boolean desync);
 
     /**
-     * This node's result of applying {@code seqno}, for the group to vote on: 0, or a hash of the error. An application that has rolled
-     * the write set back may say 1 instead, and repeat that until it gets {@link ReplicatedApplication#onSkipAgreed} or has to leave.
-     * An application that leaves whatever the group decides says -1, and has no vote from then on. An application that says 0 makes the
-     * other members vote, too, and repeats that until it gets {@link ReplicatedApplication#onSuccessAgreed} or has to leave.
+     * This node's result of applying {@code seqno}, where that is not a plain success.
+     *
+     * <ul>
+     *   <li>{@link #RESULT_DIFFERS} or -1: the application has stopped for the reason {@code error}. With -1 it has not passed the seqno.
+     *   <li>A hash with its highest bit set, or 1: it could not apply the write set. Unless its origin has failed at the same DDL, or
+     *       members of release 1.0.0 vote otherwise, {@link ReplicatedApplication#onInconsistent} follows.
+     *   <li>0: it is the origin, and repeats that until it gets {@link ReplicatedApplication#onSuccessAgreed} or has to leave.
+     * </ul>
      */
     void vote(long seqno, long hash, String error);
 

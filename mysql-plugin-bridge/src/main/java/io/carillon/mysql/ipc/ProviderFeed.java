@@ -276,11 +276,6 @@ final class ProviderFeed implements ReplicatedApplication {
     }
 
     @Override
-    public void onSkipAgreed(final long seqno) {
-        out.begin(Frames.SKIP_AGREED, 0, 0).i64(seqno).end();
-    }
-
-    @Override
     public void onSuccessAgreed(final long seqno) {
         out.begin(Frames.SUCCESS_AGREED, 0, 0).i64(seqno).end();
     }

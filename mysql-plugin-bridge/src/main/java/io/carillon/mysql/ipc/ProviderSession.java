@@ -174,7 +174,7 @@ public final class ProviderSession {
         final int encrypts = status == WsrepStatus.OK && attachment.encryptsLog() ? Frames.WELCOME_ENCRYPTS_LOG : 0;
         final int compares = status == WsrepStatus.OK && engine.takesOutcomes() ? Frames.WELCOME_TAKES_OUTCOMES : 0;
         final int takes = Frames.WELCOME_TAKES_HEALTH | Frames.WELCOME_TAKES_SERVER | Frames.WELCOME_TAKES_PRODUCT
-            | Frames.WELCOME_TAKES_SKIP_VOTES | Frames.WELCOME_TAKES_DDL | Frames.WELCOME_TAKES_NOTICES
+            | Frames.WELCOME_TAKES_DDL | Frames.WELCOME_TAKES_NOTICES
             | Frames.WELCOME_TAKES_SUCCESS_VOTES | Frames.WELCOME_TAKES_SUSPECTS | Frames.WELCOME_TAKES_FACTS
             | Frames.WELCOME_TAKES_DDL_NOTES;
         first.begin(Frames.WELCOME, takes | encrypts | compares, 0).i32(status.code()).str(message).str(options).str(version).end();

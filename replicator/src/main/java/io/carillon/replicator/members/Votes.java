@@ -5,12 +5,10 @@ package io.carillon.replicator.members;
 
 import io.carillon.group.MemberId;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -22,7 +20,7 @@ import java.util.TreeMap;
  * <p>A vote for skipping a write set holds up only its own server, and may cost a committed transaction. So such a round also waits for
  * slow members, and for those that are just entering with their data.
  *
- * <p>From protocol 5 on {@link VoteRounds} does the counting, and this class only remembers the votes and decisions that a member has seen.
+ * <p>Nodes vote only beside a member of release 1.0.0, and must count exactly as that does. {@link VoteRounds} leads the rounds.
  */
 public final class Votes {
     /** Result of a member that applied it without error. */
@@ -30,7 +28,7 @@ public final class Votes {
     /** Of a member that has not applied it itself: its data is another's, who votes. */
     public static final long ABSTAINS = -1;
 
-    /** Of a member whose server has rolled the write set back, and waits for the decision. */
+    /** Of a member of release 1.0.0 whose server has rolled the write set back, and waits for the decision. */
     public static final long SKIPS = 1;
 
     private static final int ROUNDS_MAX = 256;
@@ -39,18 +37,6 @@ public final class Votes {
     private final Map<Long, Long> decided = new LinkedHashMap<>();
     /** Who voted what in these, also later. */
     private final Map<Long, Map<MemberId, Long>> closed = new LinkedHashMap<>();
-    /** Rounds decided since the members last changed: whoever is here now has seen how. */
-    private final Set<Long> decidedInView = new HashSet<>();
-
-    /** A VOTE entry. True when it decides its round. */
-    public boolean vote(final MemberId member, final long seqno, final long hash, final List<MemberState> members, final int policy) {
-        remember(member, seqno, hash);
-        if (decided.containsKey(seqno)) {
-            return false;
-        }
-        evaluate(members, policy);
-        return decided.containsKey(seqno);
-    }
 
     /** Remembers a vote without counting it. */
     public void remember(final MemberId member, final long seqno, final long hash) {
@@ -63,16 +49,6 @@ public final class Votes {
     public void decide(final long seqno, final long result) {
         decided.remove(seqno);
         adopt(seqno, result);
-    }
-
-    /** Members changed. */
-    public void view() {
-        decidedInView.clear();
-    }
-
-    /** Tells whether {@code seqno} was decided before the present view, so that some member may not know how. */
-    public boolean isDecidedEarlier(final long seqno) {
-        return decided.containsKey(seqno) && !decidedInView.contains(seqno);
     }
 
     /** Others had decided {@code seqno} before this member was there. False when it knows a decision. */
@@ -112,20 +88,6 @@ public final class Votes {
         open.clear();
         decided.clear();
         closed.clear();
-        decidedInView.clear();
-    }
-
-    /** Decides the rounds that need nobody any more. */
-    public void evaluate(final List<MemberState> members, final int policy) {
-        for (final long seqno : open()) {
-            final Long winner = winner(open.get(seqno), members, policy);
-            if (winner != null) {
-                decided.put(seqno, winner);
-                decidedInView.add(seqno);
-                close(seqno);
-            }
-        }
-        bound(decided);
     }
 
     static Long winner(final Map<MemberId, Long> votes, final List<MemberState> members, final int policy) {

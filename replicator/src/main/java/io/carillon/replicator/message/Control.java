@@ -208,6 +208,23 @@ public sealed interface Control {
         }
     }
 
+    /** The sender's server has stopped at {@code seqno}, and the sender has no data from now on. It is said again after each view. */
+    record Failed(long seqno, String reason) implements Control {
+        public static final int SINCE = 7;
+        /** In bytes. */
+        public static final int REASON_MAX = 3000;
+
+        /** Makes one short line of {@code reason}. A character has at most three bytes. */
+        public static Failed of(final long seqno, final String reason) {
+            return new Failed(seqno, reason.substring(0, Math.min(reason.length(), REASON_MAX / 3)).replaceAll("\\p{Cc}", " ").strip());
+        }
+
+        @Override
+        public int since() {
+            return SINCE;
+        }
+    }
+
     /** {@code carillon alter} has run {@code statement} on all nodes without replicating it. */
     record Altered(String database, String statement) implements Control {
         /** In bytes, for both texts together. */
@@ -246,8 +263,8 @@ public sealed interface Control {
     }
 
     /**
-     * A vote that counts only until the next view or decision ({@link io.carillon.replicator.members.VoteRounds}). It replaces
-     * {@link Vote}.
+     * A vote that counts only until the next view or decision ({@link io.carillon.replicator.members.VoteRounds}). Nodes vote only
+     * beside a member of release 1.0.0.
      *
      * @param asOf index of the last view or decision that the sender has seen.
      * @param isDecision whether {@code result} is what the group has decided earlier, as the answer to a member that votes late.
@@ -259,10 +276,6 @@ public sealed interface Control {
         public int since() {
             return SINCE;
         }
-    }
-
-    /** Result of applying {@code seqno} at the sender: 0, or a hash of its error. */
-    record Vote(long seqno, long hash) implements Control {
     }
 
     /** Everything up to {@code released} is committed at the sender. */
@@ -281,7 +294,7 @@ public sealed interface Control {
     record Flow(int queueLength, int leaseMs) implements Control {
     }
 
-    /** What the group agreed on for {@code seqno}, for a member that was not there and votes late. */
+    /** The record of a member of release 1.0.0 that it skips {@code seqno}. This release only reads it. */
     record VoteResult(long seqno, long result) implements Control {
     }
 }

@@ -31,7 +31,7 @@ public final class ControlCodec {
     private static final int JOINED = 15;
     private static final int SYNCED = 3;
     private static final int DESYNC = 4;
-    private static final int VOTE = 5;
+    /** 5 was a vote before protocol 5. */
     private static final int POSITION = 6;
     private static final int STATE_IS = 7;
     private static final int WITHDRAW = 8;
@@ -58,6 +58,7 @@ public final class ControlCodec {
     private static final int DDL_FAILED = 31;
     private static final int ALTERED = 32;
     private static final int OUTCOME = 33;
+    private static final int FAILED = 34;
     /** The same of a member of version 1, which does not say which life. */
     private static final int EVICT_ANY = 17;
 
@@ -89,8 +90,8 @@ public final class ControlCodec {
             case Control.DdlFailed c -> out.u8(DDL_FAILED).i64(c.seqno()).i32(c.error());
             case Control.Altered c -> out.u8(ALTERED).str(c.database()).str(c.statement());
             case Control.Outcome(DdlOutcome c) -> out.u8(OUTCOME).i64(c.seqno()).u8(c.hasFailed() ? 1 : 0).bytes(c.bytes());
+            case Control.Failed c -> out.u8(FAILED).i64(c.seqno()).str(c.reason());
             case Control.Desync c -> out.u8(DESYNC).u8(c.on() ? 1 : 0);
-            case Control.Vote c -> out.u8(VOTE).i64(c.seqno()).i64(c.hash());
             case Control.Position c -> out.u8(POSITION).i64(c.released());
             case Control.StateIs c -> out.u8(STATE_IS).u8(c.state().code()).i32(c.desyncCount());
             case Control.Withdraw c -> out.u8(WITHDRAW).i64(c.call());
@@ -146,8 +147,8 @@ public final class ControlCodec {
             case DDL_FAILED -> new Control.DdlFailed(in.i64(), in.i32());
             case ALTERED -> new Control.Altered(in.str(Control.Altered.LENGTH_MAX), in.str(Control.Altered.LENGTH_MAX));
             case OUTCOME -> new Control.Outcome(new DdlOutcome(in.i64(), in.u8() != 0, in.bytes(DdlOutcome.LENGTH_MAX)));
+            case FAILED -> new Control.Failed(in.i64(), in.str(Control.Failed.REASON_MAX));
             case DESYNC -> new Control.Desync(in.u8() != 0);
-            case VOTE -> new Control.Vote(in.i64(), in.i64());
             case POSITION -> new Control.Position(in.i64());
             case STATE_IS -> new Control.StateIs(state(), in.i32());
             case WITHDRAW -> new Control.Withdraw(in.i64());

@@ -136,6 +136,16 @@ public final class GroupMember implements LogRetention, AutoCloseable {
         }
     }
 
+    /** See {@link RecoveryCommands#isLogging}. */
+    public boolean isLogging() {
+        return recovery != null && recovery.isLogging();
+    }
+
+    /** See {@link RecoveryCommands#keepData}. */
+    public String keepData(final boolean isForced) throws CommandRefusedException {
+        return recovery.keepData(isForced);
+    }
+
     /** See {@link RecoveryCommands#discardData}. */
     public String discardData(final String cluster) throws CommandRefusedException {
         if (recovery == null) {

@@ -18,13 +18,10 @@ public final class OrderedControls {
     }
 
     /** The vote that a CONTROL entry brings; null for another message. */
-    public Control.Vote vote(final byte[] payload) {
+    public Control.RoundVote vote(final byte[] payload) {
         buffer.wrap(payload);
-        return switch (codec.decode(Control.RoundVote.SINCE, buffer, 0, payload.length)) {
-            case Control.Vote vote -> vote;
-            case Control.RoundVote vote when !vote.isDecision() -> new Control.Vote(vote.seqno(), vote.result());
-            case null, default -> null;
-        };
+        return codec.decode(Control.RoundVote.SINCE, buffer, 0, payload.length) instanceof Control.RoundVote vote && !vote.isDecision()
+            ? vote : null;
     }
 
     /** Tells whether a CONTROL entry brings verdicts for a joiner. */

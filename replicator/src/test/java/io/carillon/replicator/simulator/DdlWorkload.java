@@ -37,6 +37,11 @@ final class DdlWorkload {
         return everyNs > 0;
     }
 
+    /** Tells whether some of them fail. */
+    boolean mayFail() {
+        return happens() && failures > 0;
+    }
+
     Tables tables() {
         return tables;
     }

@@ -50,6 +50,8 @@ enum NodeBug {
     OLD_ROWS_HAVE_SEEN_DDL,
     /** A causal read passes an open DDL statement, whose client may have its answer. */
     READ_PASSES_ANSWERED_DDL,
-    /** As before protocol 5, a node votes on each error at once, and its votes count although it has lost an earlier round. */
-    LOSERS_COUNTED
+    /** A server goes on without a write set that it cannot apply. */
+    FAILED_WRITE_SET_SKIPPED,
+    /** A server goes on after DDL, whatever outcome the group has. */
+    OUTCOME_NOT_COMPARED
 }

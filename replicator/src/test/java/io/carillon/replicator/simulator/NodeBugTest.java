@@ -46,7 +46,7 @@ class NodeBugTest {
 
     /** Makes the kind of run that finds {@code sought}. */
     private static void run(final NodeBug sought, final NodeBug planted, final long seed) {
-        if (sought == NodeBug.LOSERS_COUNTED) {
+        if (sought == NodeBug.FAILED_WRITE_SET_SKIPPED || sought == NodeBug.OUTCOME_NOT_COMPARED) {
             NodeRuns.runWithFailingAppliers(seed, NodeRuns.FEW_EVENTS, planted);
         } else {
             NodeRuns.run(seed, NodeRuns.EVENTS, planted, without(sought));

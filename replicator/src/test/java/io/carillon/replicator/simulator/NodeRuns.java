@@ -39,15 +39,15 @@ final class NodeRuns {
     }
 
     /**
-     * Runs {@code seed} with appliers that fail, and gives the number of nodes that were outvoted. The run leaves out what costs much time,
-     * the operators' bootstraps, and the older protocol versions, whose votes can remove all nodes.
+     * Runs {@code seed} with appliers that fail, and gives what has happened. The run leaves out what costs much time, the operators'
+     * bootstraps, and the older protocol versions, which skip write sets.
      */
-    static long runWithFailingAppliers(final long seed, final long events, final NodeBug bug) {
+    static Set<ObservedFailures.Mark> runWithFailingAppliers(final long seed, final long events, final NodeBug bug) {
         final SimulatedNodes nodes = new SimulatedNodes(seed, bug, Set.of(NodeTrouble.LARGE_WRITE_SETS, NodeTrouble.BOOTSTRAPS),
             ApplyFailures.draw(seed));
         Simulator.run(seed, events, 0, nodes,
             Set.of(Trouble.UPGRADES, Trouble.OUTSIDERS, Trouble.EXTREMES, Trouble.LOAD, Trouble.ROTATION));
-        return nodes.marks().counts()[NodeMark.OUTVOTED.ordinal()];
+        return nodes.observedFailures().marks();
     }
 
     /** Those of {@code names} that are of whole nodes. */

@@ -29,8 +29,8 @@ final class ObservedVotes {
 
     /** The next stable CONTROL entry. */
     void stable(final MemberId origin, final byte[] payload, final ReferenceOrder order) {
-        final Control.Vote vote = controls.vote(payload);
-        if (vote == null || vote.hash() == Votes.ABSTAINS || !order.at(vote.seqno()).isolated()) {
+        final Control.RoundVote vote = controls.vote(payload);
+        if (vote == null || vote.result() == Votes.ABSTAINS || !order.at(vote.seqno()).isolated()) {
             return;
         }
         for (final ServerHost host : hosts) {

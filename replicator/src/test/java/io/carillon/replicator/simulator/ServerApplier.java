@@ -29,6 +29,7 @@ final class ServerApplier {
     private final Runnable progress;
     private final ArrayDeque<Item> queue = new ArrayDeque<>();
     private boolean applying;
+    private boolean hasStopped;
 
     /** {@code progress} runs after each item. */
     ServerApplier(final ServerTasks tasks, final long applyMean, final Xoshiro256 random, final Runnable progress) {
@@ -112,7 +113,12 @@ final class ServerApplier {
     }
 
     private boolean isReady() {
-        return !queue.isEmpty() && queue.peek().isReady();
+        return !hasStopped && !queue.isEmpty() && queue.peek().isReady();
+    }
+
+    /** The server has failed, and applies nothing more. */
+    void stop() {
+        hasStopped = true;
     }
 
     /** What was given is of no use any more. */

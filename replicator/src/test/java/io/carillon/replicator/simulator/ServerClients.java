@@ -307,6 +307,7 @@ final class ServerClients {
         unlock(call);
         if (commit) {
             order.acknowledged(seqno);
+            host.nodes().observedFailures().acknowledged(seqno);
         }
     }
 

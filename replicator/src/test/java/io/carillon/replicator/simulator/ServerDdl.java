@@ -21,6 +21,9 @@ final class ServerDdl {
         final long call;
         Phase phase = Phase.BLOCKING;
         boolean hasBegun;
+        /** An applier has asked for the origin's outcome, and has had an answer. */
+        boolean hasAsked;
+        boolean isAnswered;
         /** The record is on the disk, so the position may go beyond the statement. */
         boolean mayOpen;
         /** It has committed or failed. */
@@ -92,7 +95,7 @@ final class ServerDdl {
         return new ServerApplier.Item() {
             @Override
             public boolean isReady() {
-                if (!run.hasBegun && !isRunning()) {
+                if (!run.hasBegun && !isRunning() && mayBegin(run)) {
                     begin(run);
                 }
                 return run.isExecuted || run.mayOpen;
@@ -125,6 +128,33 @@ final class ServerDdl {
         }
     }
 
+    private boolean mayBegin(final Run run) {
+        if (!comparesOutcomes() || run.call != 0 || isEnding) {
+            return true;
+        }
+        if (!run.hasAsked) {
+            run.hasAsked = true;
+            server.outcomes().beforeDdl(run.seqno, () -> {
+                run.isAnswered = true;
+                resume();
+            });
+        }
+        return run.isAnswered;
+    }
+
+    /** The other runs keep their servers at release 1.0.0, which votes on errors. */
+    private boolean comparesOutcomes() {
+        return host.nodes().failures().happen();
+    }
+
+    private void compare(final Run run) {
+        if (comparesOutcomes() && !run.isExecuted) {
+            server.outcomes().afterDdl(run.seqno, run.statement, run.call != 0, () -> executed(run));
+        } else {
+            executed(run);
+        }
+    }
+
     private void begin(final Run run) {
         host.tell("ddl-begins", run.seqno);
         latest = run;
@@ -134,7 +164,7 @@ final class ServerDdl {
             server.later(workload.passAfterNs(), () -> ask(run));
         }
         // A node that catches up after the faults may have many statements to run, and the time for that is bounded.
-        server.later(host.isHealed() ? 2 * workload.passAfterNs() : workload.runNs(run.statement), () -> executed(run));
+        server.later(host.isHealed() ? 2 * workload.passAfterNs() : workload.runNs(run.statement), () -> compare(run));
     }
 
     private void ask(final Run run) {
@@ -211,7 +241,8 @@ final class ServerDdl {
         table.record(null);
         table.compareRows(Tables.NONE);
         host.completed(table.seqno());
-        if (!isEnding && (run.statement.failsEverywhere() || run.statement.failsOn() == host.number() && !host.isHealed())) {
+        final boolean hasFailed = run.statement.failsEverywhere() || run.statement.failsOn() == host.number() && !host.isHealed();
+        if (hasFailed && !isEnding && !comparesOutcomes()) {
             marks.hit(wasOpen ? NodeMark.OPEN_DDL_FAILED : NodeMark.BLOCKING_DDL_FAILED);
             votes.failed(run.seqno, "duplicate key");
         }

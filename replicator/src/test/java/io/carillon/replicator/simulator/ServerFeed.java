@@ -25,7 +25,7 @@ final class ServerFeed {
     private final ServerApplier applier;
     private final ServerClients clients;
     private final ServerDdl ddl;
-    private final ServerVotes votes;
+    private final ServerOutcomes outcomes;
     private final DdlWorkload workload;
     private final LargeData large = new LargeData();
     private long given;
@@ -35,13 +35,13 @@ final class ServerFeed {
     private int named = Tables.ALL;
 
     ServerFeed(final NodeProcess process, final ServerHost host, final UUID session, final ServerApplier applier,
-        final ServerClients clients, final ServerDdl ddl, final ServerVotes votes) {
+        final ServerClients clients, final ServerDdl ddl, final ServerOutcomes outcomes) {
         this.process = process;
         this.session = session;
         this.applier = applier;
         this.clients = clients;
         this.ddl = ddl;
-        this.votes = votes;
+        this.outcomes = outcomes;
         workload = host.nodes().ddl();
         order = host.nodes().order();
         marks = host.nodes().marks();
@@ -178,9 +178,9 @@ final class ServerFeed {
             final int row = rows[i];
             Check.that(read < seqno, "a writer read what was before", read, row);
         }
-        applier.add(() -> ddl.letsPass(tables), () -> {
+        applier.add(() -> ddl.letsPass(tables) && outcomes.getsThrough(seqno), () -> {
             table.commit(seqno, true, call, rows);
-            votes.applied(seqno);
+            outcomes.applied(seqno);
         });
     }
 

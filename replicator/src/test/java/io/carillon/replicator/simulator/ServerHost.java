@@ -5,9 +5,7 @@ package io.carillon.replicator.simulator;
 
 import io.carillon.certification.log.Durability;
 import io.carillon.certification.log.WriteSetLog;
-import io.carillon.group.Check;
 import io.carillon.group.DurableRingLog;
-import io.carillon.group.EntryKind;
 import io.carillon.group.Group;
 import io.carillon.group.GroupListener;
 import io.carillon.group.MemberId;
@@ -17,9 +15,6 @@ import io.carillon.group.simulator.SimulatedHost;
 import io.carillon.group.simulator.UpperLayer;
 import io.carillon.group.simulator.Xoshiro256;
 import io.carillon.replicator.Replicator;
-import io.carillon.replicator.message.Control;
-import io.carillon.replicator.message.ControlCodec;
-import io.carillon.replicator.message.FlatWriter;
 
 /**
  * A node as it is: the production log, node state, verdicts and replicator, over a simulated disk and below a simulated
@@ -45,6 +40,7 @@ final class ServerHost implements SimulatedHost, UpperLayer {
     private SimulatedServer server;
     private int servers;
     private boolean healed;
+    private boolean isAskedToLeave;
     private Group member;
     /** The highest seqno whose effect, with all before it, the data has ever had. */
     private long completed = -1;
@@ -116,19 +112,17 @@ final class ServerHost implements SimulatedHost, UpperLayer {
         return operations;
     }
 
-    /** The node has lost a vote. Where appliers fail, its next server needs a snapshot, whether or not anybody can give one. */
-    void outvoted(final String reason) {
-        tell("outvoted", 0);
-        if (nodes.failures().happen()) {
-            table.markInconsistent();
-            Check.that(nodes.othersWithData(number) > 0, "after any votes at least one node serves: " + reason);
-        }
+    /** Tells whether this server's node leaves for another reason than a failure. */
+    boolean isAskedToLeave() {
+        return isAskedToLeave;
     }
 
-    /** Lets a planted bug send what the replicator keeps back. */
-    void sendPastReplicator(final Control control) {
-        final FlatWriter encoded = new ControlCodec().encode(control);
-        member.offer(EntryKind.CONTROL, encoded.buffer(), 0, encoded.length());
+    /** An operator restarts the server that has failed. */
+    void restartServer() {
+        process.tell("server-restarts", table.seqno(), 0);
+        replicator.detach();
+        serverDies(0);
+        process.later(0, this::serverComesBack);
     }
 
     /** Tells whether nothing is to fail any more. */
@@ -301,6 +295,7 @@ final class ServerHost implements SimulatedHost, UpperLayer {
         }
         table.recovered();
         servers++;
+        isAskedToLeave = false;
         server = new SimulatedServer(process, replicator, this, nodes.newSession());
         replicator.attach(server.hello("n" + number), server);
         server.ddl().attached();
@@ -396,6 +391,7 @@ final class ServerHost implements SimulatedHost, UpperLayer {
 
     @Override
     public void leave() {
+        isAskedToLeave = true;
         replicator.disconnect(server.clients().newCall());
     }
 

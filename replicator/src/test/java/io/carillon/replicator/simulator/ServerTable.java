@@ -4,6 +4,8 @@
 package io.carillon.replicator.simulator;
 
 import io.carillon.group.Check;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /** The data of a server, which outlives its processes: what its tables hold as of which seqno. */
@@ -18,9 +20,11 @@ final class ServerTable {
     private long flushed = -1;
     private long digest;
     private boolean isInconsistent;
+    /** Seqnos that the position has passed, although the applier has rolled them back. */
+    private Set<Long> lacking = new TreeSet<>();
 
     /** A copy as a donor makes one. */
-    record Snapshot(UUID history, long seqno, long digest, long[] versions) {
+    record Snapshot(UUID history, long seqno, long digest, long[] versions, Set<Long> lacking) {
     }
 
     /** The file {@code carillon.ddl}: a statement that is open, and its table's {@link #definition} from before. */
@@ -37,7 +41,15 @@ final class ServerTable {
         return history;
     }
 
-    /** The node has lost a vote, and must not serve this data again. */
+    void lack(final long rolledBack) {
+        lacking.add(rolledBack);
+    }
+
+    Set<Long> lacking() {
+        return lacking;
+    }
+
+    /** The server has failed, and must not serve this data again. */
     void markInconsistent() {
         isInconsistent = true;
     }
@@ -134,7 +146,7 @@ final class ServerTable {
     }
 
     Snapshot snapshot() {
-        return new Snapshot(history, seqno, digest, versions.clone());
+        return new Snapshot(history, seqno, digest, versions.clone(), new TreeSet<>(lacking));
     }
 
     /** Takes a donor's copy: it is what its seqno says. */
@@ -143,6 +155,7 @@ final class ServerTable {
         seqno = from.seqno;
         digest = from.digest;
         versions = from.versions.clone();
+        lacking = new TreeSet<>(from.lacking);
         flushed = seqno;
         compare();
         compareRows(Tables.NONE);
@@ -152,6 +165,7 @@ final class ServerTable {
     void spoil() {
         history = null;
         isInconsistent = false;
+        lacking.clear();
         record = null;
         seqno = -1;
         flushed = -1;

@@ -3,10 +3,9 @@
 
 package io.carillon.replicator.simulator;
 
-import io.carillon.replicator.message.Control;
 import java.util.ArrayDeque;
 
-/** A server's votes on the DDL statements and write sets that have failed there. */
+/** A server's votes on the DDL statements that have failed there, as beside release 1.0.0. */
 final class ServerVotes {
     /** As many as the provider keeps. */
     private static final int KEPT_MAX = 16;
@@ -21,14 +20,6 @@ final class ServerVotes {
     ServerVotes(final SimulatedServer server, final ServerHost host) {
         this.server = server;
         this.host = host;
-    }
-
-    /** The applier has ended another node's write set, and reports an error if the run has planted one. */
-    void applied(final long seqno) {
-        final String error = host.isHealed() ? null : host.nodes().failures().errorAt(host.number(), seqno);
-        if (error != null) {
-            failed(seqno, error);
-        }
     }
 
     void failed(final long seqno, final String error) {
@@ -55,9 +46,6 @@ final class ServerVotes {
         if (server.replicator() != null) {
             final long hash = failure.error.hashCode() | Long.MIN_VALUE;
             server.replicator().vote(failure.seqno, hash, failure.error);
-            if (host.nodes().bug() == NodeBug.LOSERS_COUNTED) {
-                host.sendPastReplicator(new Control.Vote(failure.seqno, hash));
-            }
         }
     }
 }

@@ -64,6 +64,7 @@ final class SimulatedNodes implements SimulatedHosts {
     private final DdlWorkload ddl;
     private final ApplyFailures failures;
     private final ObservedVotes votes = new ObservedVotes(hosts.values());
+    private final ObservedFailures observedFailures = new ObservedFailures(hosts.values());
     private @Nullable SimulatedArchive archive;
     private int lastBootstrapped = -1;
     private long seqnoAtLastBootstrap = -1;
@@ -93,7 +94,7 @@ final class SimulatedNodes implements SimulatedHosts {
         final CertifierConfig certifier = random.chance(0.2) ? new CertifierConfig(window, 200, 200, 1)
             : new CertifierConfig(window, 1 << 20, 200, Integer.MAX_VALUE);
         final long fateNs = Xoshiro256.stream(seed, "fates").chance(0.5) ? 0 : 10 * SECOND;
-        config = new ReplicatorConfig(certifier, 0, Integer.MAX_VALUE, FOR_EVER_NS, fateNs, failures.votePolicy(),
+        config = new ReplicatorConfig(certifier, 0, Integer.MAX_VALUE, FOR_EVER_NS, fateNs, 0,
             ReplicatorConfig.FlowLimits.of(random.chance(0.5) ? 16 : 200));
         order = new ReferenceOrder(certifier, marks);
         snapshots = new Snapshots(hosts::get, core, marks, Xoshiro256.stream(seed, "snapshots"), bug);
@@ -145,6 +146,10 @@ final class SimulatedNodes implements SimulatedHosts {
 
     ObservedVotes votes() {
         return votes;
+    }
+
+    ObservedFailures observedFailures() {
+        return observedFailures;
     }
 
     /** How many nodes there are. */
@@ -251,15 +256,15 @@ final class SimulatedNodes implements SimulatedHosts {
         };
     }
 
-    /** How replicators read the views in their logs. */
+    /** How replicators read the views in their logs. Where servers vote on failed DDL, a member of release 1.0.0 is among them. */
     ViewReader views() {
-        return bug == NodeBug.LOSERS_COUNTED ? entry -> beforeVoteRounds(Configuration.viewOf(entry)) : Configuration::viewOf;
+        return ddl.mayFail() && !failures.happen() ? entry -> beforeOutcomes(Configuration.viewOf(entry)) : Configuration::viewOf;
     }
 
-    private static RingView beforeVoteRounds(final RingView view) {
-        final ProtocolRange older = new ProtocolRange(1, Control.RoundVote.SINCE - 1);
+    private static RingView beforeOutcomes(final RingView view) {
         return new RingView(view.group(), view.epoch(), view.index(), view.seqno(), view.number(), view.primary(), view.reason(),
-            view.members().stream().map(one -> new RingMember(one.id(), one.name(), one.weight(), one.info(), older)).toList());
+            view.members().stream().map(one -> new RingMember(one.id(), one.name(), one.weight(), one.info(),
+                new ProtocolRange(1, Math.min(one.speaks().newest(), Control.Outcome.SINCE - 1)))).toList());
     }
 
     /** What the replicator of a node hears of it. */
@@ -313,5 +318,6 @@ final class SimulatedNodes implements SimulatedHosts {
                 throw new IllegalStateException("the log of node " + host.number() + " is not readable up to its end");
             }
         }
+        observedFailures.finished();
     }
 }

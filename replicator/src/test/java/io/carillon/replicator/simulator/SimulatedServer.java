@@ -34,6 +34,7 @@ final class SimulatedServer implements ReplicatedApplication {
     private final ServerClients clients;
     private final ServerHost host;
     private final ServerVotes votes;
+    private final ServerOutcomes outcomes;
     private final ServerDdl ddl;
     private final ObservedPositions positions;
     private final ServerFeed feed;
@@ -58,9 +59,10 @@ final class SimulatedServer implements ReplicatedApplication {
         applier = new ServerApplier(tasks, host.applyMean(), host.random(), this::progress);
         clients = new ServerClients(this, host, session);
         votes = new ServerVotes(this, host);
+        outcomes = new ServerOutcomes(this, host, applier);
         ddl = new ServerDdl(this, host, applier, votes);
         positions = new ObservedPositions(ddl);
-        feed = new ServerFeed(process, host, session, applier, clients, ddl, votes);
+        feed = new ServerFeed(process, host, session, applier, clients, ddl, outcomes);
         transfers = new ServerTransfers(process, this, host, feed);
         reads = new ServerReads(this, host);
         operator = new ServerOperator(this, host);
@@ -150,6 +152,14 @@ final class SimulatedServer implements ReplicatedApplication {
         return votes;
     }
 
+    ServerOutcomes outcomes() {
+        return outcomes;
+    }
+
+    ObservedPositions positions() {
+        return positions;
+    }
+
     /** Tells whether it has left because the group had another result of a write set. */
     boolean isOutvoted() {
         return isOutvoted;
@@ -161,7 +171,7 @@ final class SimulatedServer implements ReplicatedApplication {
 
     /** Tells whether clients may write. */
     boolean isOpen() {
-        return feed.isPrimary() && replicator != null;
+        return feed.isPrimary() && replicator != null && !outcomes.hasStopped();
     }
 
     /** Tells whether it could be a donor. */
@@ -192,11 +202,16 @@ final class SimulatedServer implements ReplicatedApplication {
 
     /** The server ends in order: it commits what it was given. */
     void drain() {
-        ddl.finish();
+        if (!outcomes.hasStopped()) {
+            ddl.finish();
+        }
         applier.drain();
     }
 
     private void progress() {
+        if (outcomes.hasStopped()) {
+            return; // It never releases the write set that it lacks.
+        }
         host.completed(ddl.complete());
         reads.goOn();
         if (replicator != null && feed.isFed()) {
@@ -270,6 +285,7 @@ final class SimulatedServer implements ReplicatedApplication {
     public void onSynced() {
         process.tell("synced", table.seqno(), feed.given());
         ddl.synced(replicator.isPrimary());
+        host.nodes().observedFailures().serves(host);
     }
 
     @Override
@@ -298,7 +314,14 @@ final class SimulatedServer implements ReplicatedApplication {
         transfers.answered(call);
         operator.answered(call, status);
         ddl.answered(call, status);
+        outcomes.refused(call);
         process.tell("result-" + status + " " + text, call, value);
+    }
+
+    @Override
+    public void onOutcome(final long call, final byte[] outcome) {
+        calls.remove(call);
+        outcomes.answered(call, outcome);
     }
 
     @Override
@@ -306,7 +329,7 @@ final class SimulatedServer implements ReplicatedApplication {
         if (host.nodes().votes().explain(reason)) {
             host.nodes().marks().hit(NodeMark.OUTVOTED);
             isOutvoted = true;
-            host.outvoted(reason);
+            host.tell("outvoted", 0);
             return;
         }
         // Donors that fail one after the other, or one that runs and whose sidecar comes too late with another log: it ends.
@@ -320,5 +343,6 @@ final class SimulatedServer implements ReplicatedApplication {
     public void onFinal() {
         process.tell("final", table.seqno(), feed.given());
         feed.ended();
+        outcomes.left(host.isAskedToLeave());
     }
 }

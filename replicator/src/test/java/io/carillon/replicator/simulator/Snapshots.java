@@ -34,7 +34,7 @@ final class Snapshots {
 
     private ServerTable.Snapshot cut(final ServerTable.Snapshot copy) {
         return bug != NodeBug.SNAPSHOT_CUT_WRONG ? copy
-            : new ServerTable.Snapshot(copy.history(), copy.seqno() - 1, copy.digest(), copy.versions());
+            : new ServerTable.Snapshot(copy.history(), copy.seqno() - 1, copy.digest(), copy.versions(), copy.lacking());
     }
 
     /**

@@ -5,6 +5,7 @@ package io.carillon.sidecar.admin;
 
 import io.carillon.mysql.ipc.ProviderSession;
 import io.carillon.replicator.CommandRefusedException;
+import io.carillon.replicator.FailedServer;
 import io.carillon.replicator.LogReach;
 import io.carillon.replicator.ReplicationCounts;
 import io.carillon.replicator.members.MemberState;
@@ -45,6 +46,11 @@ public final class NodeReport extends Report {
     @Override
     protected String stoppedBecause() {
         return node.replicator().stoppedBecause();
+    }
+
+    @Override
+    List<FailedServer> failures() {
+        return node.replicator().failedServers();
     }
 
     @Override

@@ -5,6 +5,7 @@ package io.carillon.sidecar.admin;
 
 import io.carillon.group.AbsentPeer;
 import io.carillon.group.RingReport;
+import io.carillon.replicator.FailedServer;
 import io.carillon.replicator.ReplicationCounts;
 import io.carillon.wsrep.ClusterView;
 import java.nio.file.Path;
@@ -24,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param settings the options that should be the same on all nodes.
  */
 public record NodeSample(NodeStatus status, ClusterView view, RingReport ring, List<AbsentPeer> absent, String otherGroupsNode,
-    String stoppedBecause, ReplicationCounts counts, Map<String, MemberProgress> progress, @Nullable ConflictsStatus conflicts, Log log,
-    @Nullable Instant certificateExpiry, Map<String, String> settings) {
+    String stoppedBecause, List<FailedServer> failures, ReplicationCounts counts, Map<String, MemberProgress> progress,
+    @Nullable ConflictsStatus conflicts, Log log, @Nullable Instant certificateExpiry, Map<String, String> settings) {
     /**
      * What the order says of a member's progress.
      *

@@ -7,6 +7,7 @@ import io.carillon.certification.log.LogKeys;
 import io.carillon.group.RingView;
 import io.carillon.group.transport.tls.TlsSecurity;
 import io.carillon.replicator.CommandRefusedException;
+import io.carillon.replicator.FailedServer;
 import io.carillon.replicator.LogReach;
 import io.carillon.replicator.ReplicationCounts;
 import io.carillon.replicator.loss.LossReport;
@@ -86,7 +87,7 @@ public abstract class Report {
     public final NodeSample sample() {
         final TlsSecurity tls = member.tls();
         return new NodeSample(status(), cluster, member.group().report(), member.group().absentPeers(), member.group().otherGroupsNode(),
-            stoppedBecause(), counts(), progress(), latestConflicts(),
+            stoppedBecause(), failures(), counts(), progress(), latestConflicts(),
             new NodeSample.Log(directory(), member.log().locationOf(directory()), member.log().isAlmostFull(), member.log().reachNs()),
             tls == null ? null : tls.expiry(),
             sharedSettings());
@@ -126,6 +127,10 @@ public abstract class Report {
         return "";
     }
 
+    List<FailedServer> failures() {
+        return List.of();
+    }
+
     /** An arbitrator does not follow DDL. */
     List<DdlStatus> ddl() {
         return List.of();
@@ -133,7 +138,8 @@ public abstract class Report {
 
     private String obstacle() {
         if (hasStopped()) {
-            return stoppedBecause() + ". This node has left the cluster: restart its server";
+            return stoppedBecause()
+                + (member.isLogging() ? ". This node only logs" : ". This node has left the cluster: restart its server");
         }
         return Objects.requireNonNullElse(member.group().waitsFor(), "");
     }
@@ -173,6 +179,9 @@ public abstract class Report {
      * are missing, who may have acknowledged more than anybody here, unless {@code force}.
      */
     final String bootstrap(final boolean force) throws RequestRefusedException {
+        if (member.isLogging()) {
+            return keepData(force);
+        }
         final RingView view = member.group().view();
         if (view != null && view.primary()) {
             throw new RequestRefusedException("this node is in a primary view: there is nothing to bootstrap");
@@ -193,6 +202,14 @@ public abstract class Report {
         }
         return "The connected members continue as a primary view" + (missing.isEmpty() ? "" : ", without " + String.join(", ", missing))
             + ".";
+    }
+
+    private String keepData(final boolean force) throws RequestRefusedException {
+        try {
+            return member.keepData(force);
+        } catch (final CommandRefusedException | UncheckedIOException e) {
+            throw new RequestRefusedException(String.valueOf(e.getMessage()));
+        }
     }
 
     /** The answer to {@code carillon discard-data}. */

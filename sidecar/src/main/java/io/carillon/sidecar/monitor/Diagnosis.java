@@ -33,14 +33,17 @@ final class Diagnosis {
     static List<Overview.Problem> of(final ClusterFacts facts) {
         final Diagnosis diagnosis = new Diagnosis(facts);
         diagnosis.majority();
-        facts.missing().forEach(diagnosis::missing);
+        diagnosis.problems.addAll(FailureDiagnosis.of(facts.sample()));
+        facts.missing().stream().filter(member -> !FailureDiagnosis.explains(facts.sample(), member.name())).forEach(diagnosis::missing);
         for (final SeenMember member : facts.members()) {
             final MemberReport report = member.report();
             if (member.isSilent()) {
                 diagnosis.silent(member.name());
                 continue;
             }
-            diagnosis.server(member);
+            if (!FailureDiagnosis.explains(facts.sample(), member.name())) {
+                diagnosis.server(member);
+            }
             diagnosis.replication(member);
             if (report != null) {
                 diagnosis.machine(member, report);
@@ -183,7 +186,7 @@ final class Diagnosis {
     }
 
     private void reported(final String name, final MemberReport report) {
-        if (!report.stoppedBecause().isEmpty()) {
+        if (!report.stoppedBecause().isEmpty() && !FailureDiagnosis.explains(sample, name)) {
             add(Level.ERROR, "inconsistent", name, name + " has left the cluster: " + report.stoppedBecause() + ".",
                 "Restart its server, which takes a snapshot if its data differs:", commands(name).restart());
         }

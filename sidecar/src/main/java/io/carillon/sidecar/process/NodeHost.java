@@ -278,6 +278,11 @@ final class NodeHost implements SessionHost {
             hello.released(), hello.openCalls(), hello.awaitsSnapshot(), hello.gives());
     }
 
+    /** Tells whether the node is still a member although its server has failed. That server does not disconnect when it stops. */
+    boolean isLogging() {
+        return node != null && node.member().isLogging();
+    }
+
     /** The process ends, its server does not: leaves the group in order. {@code left} runs then. */
     void retire(final Runnable left) {
         if (node == null) {

@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
  * @param stoppedBecause why it has left the cluster for good; empty if it has not.
  * @param obstacle why it must get no clients, where missing voters do not explain it; else empty.
  * @param hasTooFewVoters whether it rejects writes because of {@code carillon.min_voters}.
+ * @param isLogging whether its server has failed at a write set, and it is still a member.
  */
 record NodeStanding(boolean isActive, NodeState state, ClusterView view, boolean isInSync, List<String> missingVoters,
-    String stoppedBecause, String obstacle, boolean hasTooFewVoters) {
+    String stoppedBecause, String obstacle, boolean hasTooFewVoters, boolean isLogging) {
     static final String TOO_FEW_VOTERS = "Fewer members vote than carillon.min_voters, so writes are rejected.";
 
     static NodeStanding of(final Node node) {
@@ -38,7 +39,7 @@ record NodeStanding(boolean isActive, NodeState state, ClusterView view, boolean
             .anyMatch(member -> member.id().equals(node.group().self()) && member.inSyncSince() >= 0);
         return new NodeStanding(replicator.isPrimary(), replicator.state(), view, isInSync,
             view.isPrimary() ? List.of() : node.group().missingVoters(), replicator.stoppedBecause(),
-            obstacleOf(node.group()), replicator.hasTooFewVoters());
+            obstacleOf(node.group()), replicator.hasTooFewVoters(), node.member().isLogging());
     }
 
     private static String obstacleOf(final GroupNode group) {
@@ -47,13 +48,20 @@ record NodeStanding(boolean isActive, NodeState state, ClusterView view, boolean
         return obstacle != null && obstacle.kind() == Obstacle.Kind.AWAITED && text.equals(obstacle.text()) ? "" : text;
     }
 
-    /** A sidecar that was started after its server had left the cluster learns that only from the server. */
+    /**
+     * A sidecar that was started after its server had left the cluster learns that only from the server. A node that still logs is live,
+     * because a restart would replace its data before an operator has chosen.
+     */
     @Nullable String whyStopped(final ServerHealth server) {
+        if (isLogging) {
+            return null;
+        }
         return stoppedBecause.isEmpty() && server.hasLeft() ? "The node has left the cluster: the server's log says why." : whyStopped();
     }
 
     private @Nullable String whyStopped() {
-        return stoppedBecause.isEmpty() ? null : "The node has left the cluster: " + stoppedBecause + ".";
+        return stoppedBecause.isEmpty() ? null
+            : (isLogging ? "The server has stopped, and the node only logs: " : "The node has left the cluster: ") + stoppedBecause + ".";
     }
 
     /** A donor stays ready: if it did not, each joiner would take a second node out of service. */

@@ -218,9 +218,9 @@ public final class Sidecar implements SessionListener {
         }
     }
 
-    /** A child ends with its server, which left in order or died. One whose server lives leaves before it ends. */
+    /** A child ends with its server, which left in order or died. One whose server lives, or had failed, leaves before it ends. */
     private void end(final int status) {
-        if (status == OK && (parent == null || retires)) {
+        if (status == OK && (parent == null || retires || host.isLogging())) {
             server.close();
             host.retire(() -> loop.execute(() -> close(status)));
         } else {

@@ -3,14 +3,7 @@
 
 package io.carillon.sidecar.state;
 
-import io.carillon.certification.log.Storage;
-import io.carillon.wsrep.text.Remedy;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -22,38 +15,22 @@ import org.jspecify.annotations.Nullable;
 public final class DiscardFile {
     private static final Pattern LINE = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\n");
 
-    private final Path dataDirectory;
-    private final Path file;
+    private final DecisionFile file;
 
     DiscardFile(final Path dataDirectory) {
-        this.dataDirectory = dataDirectory;
-        file = in(dataDirectory);
+        file = new DecisionFile(in(dataDirectory), LINE);
     }
 
     public static Path in(final Path dataDirectory) {
         return new DataDirectoryFiles(dataDirectory).own("discard");
     }
 
-    /** Null for a file that is missing or torn: the command has then not reported success. */
     @Nullable UUID read() {
-        try {
-            final String line = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
-            return LINE.matcher(line).matches() ? UUID.fromString(line.strip()) : null;
-        } catch (final IOException e) {
-            throw new UncheckedIOException("cannot read " + file + ": " + Remedy.of(e), e);
-        }
+        return file.read().map(UUID::fromString).orElse(null);
     }
 
     /** Null removes the file. */
     void write(final @Nullable UUID cluster) {
-        try {
-            Files.deleteIfExists(file);
-            if (cluster != null) {
-                Files.writeString(file, cluster + "\n", StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
-            }
-            Storage.FILES.forceDirectory(dataDirectory);
-        } catch (final IOException e) {
-            throw new UncheckedIOException("cannot write " + file + ": " + Remedy.of(e), e);
-        }
+        file.write(cluster == null ? null : cluster.toString());
     }
 }

@@ -11,6 +11,7 @@ import io.carillon.wsrep.grastate.GrastateFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,16 @@ public final class StampedPositions implements PositionStore {
     @Override
     public void discardFor(final @Nullable UUID group) {
         new DiscardFile(dataDirectory).write(group);
+    }
+
+    @Override
+    public OptionalLong keptUpTo() {
+        return new KeepFile(dataDirectory).read();
+    }
+
+    @Override
+    public void keepUpTo(final OptionalLong seqno) {
+        new KeepFile(dataDirectory).write(seqno);
     }
 
     @Override

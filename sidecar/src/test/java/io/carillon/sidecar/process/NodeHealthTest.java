@@ -53,7 +53,7 @@ final class NodeHealthTest {
     private static NodeStanding standing(final boolean isPrimary, final NodeState state) {
         final ClusterMember self = new ClusterMember("a", new UUID(0, 1), "n1", "", 0, 1, state, state.comment(), true, "", false);
         return new NodeStanding(isPrimary, state, new ClusterView(new UUID(0, 2), 1, isPrimary, List.of(self), "a"), false,
-            isPrimary ? List.of() : List.of("n2", "n3"), "", "", false);
+            isPrimary ? List.of() : List.of("n2", "n3"), "", "", false, false);
     }
 
     private String troubleOf(final int set) {
@@ -206,8 +206,8 @@ final class NodeHealthTest {
         troubleAs(NodeState.SYNCED);
         assertEquals("The server does not answer.", health.checks().live());
         hear(SERVES);
-        health.look(new NodeStanding(false, NodeState.UNDEFINED, ClusterView.NONE, false, List.of(), "it has lost a vote", "", false),
-            options);
+        health.look(new NodeStanding(false, NodeState.UNDEFINED, ClusterView.NONE, false, List.of(), "it has lost a vote", "", false,
+            false), options);
         assertEquals("The node has left the cluster: it has lost a vote.", health.checks().live());
         final int hasLeft = 512;
         health.heard(new ServerHealth(ALL | hasLeft, SERVES | hasLeft));

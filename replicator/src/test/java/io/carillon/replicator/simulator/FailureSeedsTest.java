@@ -1,0 +1,32 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.replicator.simulator;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.EnumSet;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Short runs of whole nodes whose appliers fail. {@code -Dcarillon.failures.seeds=N} and {@code -Dcarillon.failures.first=N} choose how
+ * many seeds run from where, and {@code -Dcarillon.failures.events=N} makes the runs longer.
+ */
+@Tag("simulation")
+class FailureSeedsTest {
+    private static final long USUAL = 100;
+
+    @Test
+    void noAcknowledgedCommitIsLost() {
+        final long first = Long.getLong("carillon.failures.first", 1);
+        final long count = Long.getLong("carillon.failures.seeds", USUAL);
+        final long events = Long.getLong("carillon.failures.events", NodeRuns.FEW_EVENTS);
+        final Set<ObservedFailures.Mark> missed = EnumSet.allOf(ObservedFailures.Mark.class);
+        for (long seed = first; seed < first + count; seed++) {
+            missed.removeAll(NodeRuns.runWithFailingAppliers(seed, events, NodeBug.NONE));
+        }
+        assertTrue(count < USUAL || missed.isEmpty(), "never met: " + missed);
+    }
+}
