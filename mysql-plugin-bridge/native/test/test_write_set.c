@@ -4,6 +4,8 @@
 // The layout of docs/internals/formats.md, byte by byte.
 #include "base/frames.h"
 #include "fake_sidecar.h"
+#include "write_set/binlog.h"
+#include "write_set/statement_texts.h"
 #include "write_set/write_set.h"
 
 #define XXH_INLINE_ALL
@@ -111,7 +113,32 @@ static void frames_are_read_within_their_bounds(void) {
     free(large);
 }
 
+static void add_event(struct text *events, enum binlog_type type, const char *piece, size_t count) {
+    binlog_add_header(events, type, strlen(piece) * count);
+    for (size_t i = 0; i < count; i++) {
+        text_add(events, piece, strlen(piece));
+    }
+}
+
+static void long_statement_texts_are_cut_between_characters(void) {
+    struct text events = {0};
+    struct text wanted = {0};
+    for (struct text *to = &events; to; to = to == &events ? &wanted : NULL) {
+        add_event(to, BINLOG_ANNOTATION, "x", to == &events ? 5000 : STATEMENT_TEXT_MAX);
+        add_event(to, BINLOG_UPDATE_V1, "row", 2000);
+        add_event(to, BINLOG_ANNOTATION, "y", STATEMENT_TEXT_MAX);
+        add_event(to, BINLOG_ANNOTATION, "\xE2\x82\xAC", to == &events ? 1000 : STATEMENT_TEXT_MAX / 3);
+        add_event(to, BINLOG_QUERY, "q", 2000);
+        text_add(to, "no event", 8);
+    }
+    CHECK(statement_texts_cut((uint8_t *)events.at, events.length) == wanted.length && memcmp(events.at, wanted.at, wanted.length) == 0);
+    CHECK(statement_texts_cut(NULL, 0) == 0);
+    text_free(&events);
+    text_free(&wanted);
+}
+
 int main(void) {
+    long_statement_texts_are_cut_between_characters();
     golden_bytes();
     one_key_a_hash_with_its_strongest_type();
     many_keys_and_tables();

@@ -192,6 +192,13 @@ bool spill_map(const struct spill_place *place, struct spill *spill) {
     return true;
 }
 
+void spill_shorten(struct spill *spill, size_t length) {
+    if (spill->file && length < spill->length) {
+        (void)!ftruncate(spill->file - 1, (off_t)length); // or else the disk gets the room back when the file is closed
+    }
+    spill->length = length;
+}
+
 void spill_clear(struct spill *spill, size_t keep) {
     if (spill->file || spill->capacity > keep) {
         spill_free(spill);

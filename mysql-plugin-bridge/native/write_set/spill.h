@@ -36,6 +36,8 @@ void spill_expect(const struct spill_place *place, struct spill *spill, uint64_t
 bool spill_append(const struct spill_place *place, struct spill *spill, const void *bytes, size_t length);
 // All bytes at `at`, in one piece, until more are appended. False: memory ran out.
 bool spill_map(const struct spill_place *place, struct spill *spill);
+// Keeps only the first `length` bytes. They stay where they are.
+void spill_shorten(struct spill *spill, size_t length);
 // Empties it; a small piece of memory is kept.
 void spill_clear(struct spill *spill, size_t keep);
 void spill_free(struct spill *spill);

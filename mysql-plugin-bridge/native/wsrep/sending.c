@@ -27,6 +27,7 @@
 #include "write_set/binlog.h"
 #include "write_set/mixed.h"
 #include "write_set/spill.h"
+#include "write_set/statement_texts.h"
 #include "write_set/unchecked_writes.h"
 #include "write_set/write_set.h"
 
@@ -348,6 +349,9 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
     }
     if (!(flags & (WSREP_FLAG_ISOLATION | WSREP_FLAG_ROLLBACK)) && !guard_admits_rows(&trx->ws, servers_flags)) {
         return WSREP_SIZE_EXCEEDED;
+    }
+    if (!has_plugin() && !(flags & WSREP_FLAG_ISOLATION)) {
+        spill_shorten(&trx->ws.data, statement_texts_cut(trx->ws.data.at, trx->ws.data.length));
     }
     trx->call.frame = NULL;
     trx->call.trx = trx;
