@@ -65,6 +65,7 @@ static struct {
     long long (*seqno_of)(const void *thread);
     // Optional:
     char (*is_applying)(const void *thread);
+    uint64_t (*transaction_of)(const void *thread);
     // Optional, for the locks of backups:
     const char *const *(*type_name_of)(const void *ticket);
     const void *(*key_of)(const void *ticket);
@@ -93,6 +94,7 @@ static void look_up(void) {
         server.each_ticket = NULL;
     }
     symbol_bind(&server.is_applying, SYMBOL_WSREP_THD_IS_APPLYING);
+    symbol_bind(&server.transaction_of, SYMBOL_WSREP_THD_TRANSACTION_ID);
     symbol_bind(&server.type_name_of, SYMBOL_TICKET_TYPE_NAME);
     symbol_bind(&server.key_of, SYMBOL_TICKET_KEY);
     if (!server.known) {
@@ -239,6 +241,7 @@ static bool on_edge(struct search *search, void *locks) {
     search->seen[search->seen_count++] = locks;
     search->direct_count += search->entered_count == 1;
     holder->connection = connection;
+    holder->transaction = server.transaction_of ? server.transaction_of(thread) : UINT64_MAX;
     holder->is_applier = server.is_applying && server.is_applying(thread);
     holder->is_ordered = is_ordered(thread);
     holder->idle = server.command_of(thread) == COMMAND_SLEEP;

@@ -13,6 +13,7 @@ enum { STATEMENT_MAX = 80, LOCK_HOLDERS_MAX = 16 };
 
 struct lock_holder {
     uint64_t connection;
+    uint64_t transaction; // its number in the provider
     bool idle; // between two statements
     bool is_applier;
     bool is_ordered; // what it runs has a seqno, so it must not fail on this node alone

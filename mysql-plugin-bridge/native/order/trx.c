@@ -202,6 +202,21 @@ void trx_meta(struct provider *p, const struct trx *trx, wsrep_trx_meta_t *meta)
     }
 }
 
+void trx_each(struct provider *p, void (*visit)(struct trx *trx, void *argument), void *argument) {
+    for (int i = 0; i < TRX_SHARDS; i++) {
+        struct trx_shard *shard = &p->trxs->shards[i];
+        pthread_mutex_lock(&shard->lock);
+        for (int j = 0; j < TRX_BUCKETS; j++) {
+            for (struct trx *trx = shard->buckets[j]; trx; trx = trx->next) {
+                pthread_mutex_lock(&trx->lock);
+                visit(trx, argument);
+                pthread_mutex_unlock(&trx->lock);
+            }
+        }
+        pthread_mutex_unlock(&shard->lock);
+    }
+}
+
 void trx_verdict(struct provider *p, struct trx *trx, int64_t seqno, int64_t depends_on, bool conflict) {
     // Tickets are given here, in the order of the verdicts.
     pthread_mutex_lock(&trx->lock);

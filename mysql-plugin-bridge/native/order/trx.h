@@ -74,6 +74,8 @@ struct remote {
     const struct event *event; // of a batch: one that stands for all members
     bool is_sampled;           // for the proof that batches need
     enum { BATCH_OPEN, BATCH_ROLLED_BACK, BATCH_COMMITTING, BATCH_COMMITTED } outcome;
+    bool gives_way;     // the server rolls it back for an earlier write set, and gets it again (applier_commit.h)
+    int64_t began_at;
     int64_t applied_at; // before the prepare for a binary log; 0: there was none
     int64_t arrived_at; // at the commit order; 0: it has not
     int64_t entered_at;
@@ -107,6 +109,8 @@ struct trx *trx_of(struct provider *p, const wsrep_ws_handle_t *handle);
 // For another thread than its owner: the transaction of that number, which is not released until trx_unpin. NULL: there is none.
 struct trx *trx_pin(struct provider *p, uint64_t id);
 void trx_unpin(struct provider *p, const struct trx *trx);
+// Calls `visit` with each listed transaction, under that transaction's lock.
+void trx_each(struct provider *p, void (*visit)(struct trx *trx, void *argument), void *argument);
 // The verdict was read: the transaction is ordered from now on. Called with calls.lock given back, before anything later is read.
 void trx_verdict(struct provider *p, struct trx *trx, int64_t seqno, int64_t depends_on, bool conflict);
 void trx_meta(struct provider *p, const struct trx *trx, wsrep_trx_meta_t *meta);

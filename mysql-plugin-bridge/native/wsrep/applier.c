@@ -3,6 +3,7 @@
 
 #include "applier.h"
 
+#include "applier_commit.h"
 #include "base/park.h"
 #include "base/provider.h"
 #include "batch_turn.h"
@@ -20,7 +21,6 @@
 #include "order/progress.h"
 #include "order/trx.h"
 #include "order/votes.h"
-#include "prepare_order.h"
 #include "session/status.h"
 #include "skip_vote.h"
 #include "watch.h"
@@ -83,7 +83,7 @@ static void count_work(struct provider *p, int64_t began) {
     }
 }
 
-static bool hand_to_server(struct provider *p, const struct event *event, uint32_t flags, void *recv_ctx) {
+static bool call_server(struct provider *p, const struct event *event, uint32_t flags, void *recv_ctx) {
     remote = (struct remote){.kind = HANDLE_REMOTE, .seqno = event_first_seqno(event), .event = event};
     const wsrep_ws_handle_t handle = {.trx_id = event->stid.trx, .opaque = &remote};
     wsrep_trx_meta_t meta = {.stid = event->stid, .depends_on = event->depends_on};
@@ -95,19 +95,32 @@ static bool hand_to_server(struct provider *p, const struct event *event, uint32
         data = (wsrep_buf_t){adapted.at, adapted.length};
     }
     atomic_store_explicit(&applier.seqno, remote.seqno, memory_order_relaxed);
-    const int64_t began = now_ns();
+    remote.began_at = now_ns();
     wsrep_bool_t is_to_exit = false;
-    prepare_order_follow(p, &remote);
+    applier_commit_follow(p, &applier, &remote);
     const wsrep_cb_status_t result = p->args.apply_cb(recv_ctx, &handle, flags, &data, &meta, &is_to_exit);
-    prepare_order_follow(p, NULL);
+    applier_commit_follow(p, &applier, NULL);
     guard_end_applying(flags);
     text_free(&adapted);
     // The server decides that anew with each commit, and after a write set without one repeats its last answer.
     applier.exits_asked += is_to_exit && (!applier.exits_asked || (event->certified && remote.outcome != BATCH_ROLLED_BACK));
     atomic_store_explicit(&applier.seqno, WSREP_SEQNO_UNDEFINED, memory_order_relaxed);
-    count_work(p, began);
+    if (!remote.gives_way) {
+        count_work(p, remote.began_at);
+    }
     remote.event = NULL;
     return result == WSREP_CB_SUCCESS;
+}
+
+static bool hand_to_server(struct provider *p, const struct event *event, uint32_t flags, void *recv_ctx) {
+    if (appliers_work_alone()) {
+        applier_await(p, event_first_seqno(event) - 1, recv_ctx);
+    }
+    bool is_done;
+    while ((is_done = call_server(p, event, flags, recv_ctx)) && remote.gives_way) {
+        applier_await(p, event_first_seqno(event) - 1, recv_ctx);
+    }
+    return is_done;
 }
 
 // The plugin's server lacks an earlier write set, and its node is leaving. Both write sets come again after the next start.

@@ -4,6 +4,7 @@
 #include "commit.h"
 
 #include "api.h"
+#include "applier_commit.h"
 #include "base/park.h"
 #include "base/provider.h"
 #include "batch_turn.h"
@@ -83,10 +84,11 @@ wsrep_status_t provider_commit_order_enter(wsrep_t *w, const wsrep_ws_handle_t *
         return WSREP_TRX_MISSING;
     }
     debug_sync(&p->debug_sync, DEBUG_SYNC_COMMIT_MONITOR_SLAVE_ENTER);
-    struct waiter waiter = {0};
     const int64_t arrived_at = now_ns();
     monitor_arrived(&p->commit, seqno);
-    monitor_wait(&p->commit, &waiter, seqno - 1, PARK_FOREVER);
+    if (!applier_commit_await_turn(p, seqno)) {
+        return WSREP_BF_ABORT;
+    }
     monitor_entered(&p->commit, seqno);
     if (remote && remote->kind == HANDLE_REMOTE && remote->event && !remote->arrived_at) {
         remote->arrived_at = arrived_at;

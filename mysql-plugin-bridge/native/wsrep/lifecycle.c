@@ -4,6 +4,7 @@
 #include "lifecycle.h"
 
 #include "api.h"
+#include "applier_commit.h"
 #include "base/frames.h"
 #include "base/lease.h"
 #include "base/park.h"
@@ -32,7 +33,6 @@
 #include "order/shield.h"
 #include "order/trx.h"
 #include "order/votes.h"
-#include "prepare_order.h"
 #include "reader/ahead.h"
 #include "reader/option_display.h"
 #include "reader/session_setup.h"
@@ -231,7 +231,7 @@ wsrep_status_t provider_init(wsrep_t *w, const struct wsrep_init_args *args) {
     debug_sync_set(&p->debug_sync, args->options ? args->options : "");
     binlog_cache_init();
     lacking_keys_init();
-    prepare_order_init();
+    applier_commit_init();
     binlog_writer_init();
     replica_events_init();
     guarding_start(p);

@@ -61,29 +61,55 @@ static bool statement_gives_way(struct provider *p, uint64_t connection, int64_t
     return toi != NULL;
 }
 
+struct trx_search {
+    struct provider *p;
+    uint64_t connection;
+    int64_t turn;
+    enum trx_state state; // of the transaction that was found, or else TRX_EXECUTING
+};
+
+static void note_if_behind(struct trx *trx, void *argument) {
+    struct trx_search *search = argument;
+    if (trx->connection_id == search->connection && trx->seqno > search->turn &&
+        (trx->state == TRX_FAILED || (trx->state == TRX_CERTIFIED && !trx->must_abort))) {
+        search->state = trx->state;
+        if (trx->state == TRX_FAILED) {
+            monitor_interrupt(&search->p->commit, &trx->commit_waiter);
+        }
+    }
+}
+
 // Of a client that waits to commit, or to pass its turn as its transaction failed; else TRX_EXECUTING. The latter goes on.
 static enum trx_state transaction_behind(struct provider *p, uint64_t connection, int64_t turn) {
-    enum trx_state state = TRX_EXECUTING;
-    for (int i = 0; i < TRX_SHARDS; i++) {
-        struct trx_shard *shard = &p->trxs->shards[i];
-        pthread_mutex_lock(&shard->lock);
-        for (int j = 0; j < TRX_BUCKETS; j++) {
-            for (struct trx *trx = shard->buckets[j]; trx; trx = trx->next) {
-                pthread_mutex_lock(&trx->lock);
-                const bool waits = trx->connection_id == connection && trx->seqno > turn &&
-                                   (trx->state == TRX_FAILED || (trx->state == TRX_CERTIFIED && !trx->must_abort));
-                if (waits) {
-                    state = trx->state;
-                }
-                if (waits && state == TRX_FAILED) {
-                    monitor_interrupt(&p->commit, &trx->commit_waiter);
-                }
-                pthread_mutex_unlock(&trx->lock);
-            }
-        }
-        pthread_mutex_unlock(&shard->lock);
+    struct trx_search search = {p, connection, turn, TRX_EXECUTING};
+    trx_each(p, note_if_behind, &search);
+    return search.state;
+}
+
+static void note_if_replay(struct trx *trx, void *argument) {
+    struct trx_search *search = argument;
+    if (trx->seqno >= search->turn && (trx->state == TRX_MUST_REPLAY || trx->state == TRX_REPLAYING)) {
+        search->state = trx->state;
     }
-    return state;
+}
+
+static bool replay_waits(struct provider *p, int64_t turn) {
+    struct trx_search search = {.turn = turn};
+    trx_each(p, note_if_replay, &search);
+    return search.state != TRX_EXECUTING;
+}
+
+// While a replay waits, the server lets no commit reach the provider. So a statement that has written will wait for that replay.
+static bool commits_behind_replay(struct provider *p, const struct lock_holder *holder, int64_t turn) {
+    struct trx *trx = holder->idle || holder->is_ordered ? NULL : trx_pin(p, holder->transaction);
+    if (!trx) {
+        return false;
+    }
+    pthread_mutex_lock(&trx->lock);
+    const bool is_unsent = trx->state == TRX_EXECUTING && !trx->must_abort;
+    pthread_mutex_unlock(&trx->lock);
+    trx_unpin(p, trx);
+    return is_unsent && replay_waits(p, turn);
 }
 
 static struct dealt *dealt_with(struct lockup *lockup, uint64_t connection) {
@@ -111,6 +137,8 @@ static bool gives_way(struct provider *p, const struct blocked *blocked, const s
             fate = "its client gets error 1213";
         } else if (state == TRX_CERTIFIED && server_abort_holder(blocked->thread, holder->connection)) {
             fate = "it loses its locks, and is applied in its turn";
+        } else if (commits_behind_replay(p, holder, blocked->turn) && server_abort_holder(blocked->thread, holder->connection)) {
+            fate = "its client gets error 1213";
         }
     }
     if (fate && !told) {
@@ -154,6 +182,7 @@ static void solve(struct provider *p, const struct blocked *blocked, const struc
         end(p, blocked, holder, dealt);
     }
     if (gives_way(p, blocked, holder, told)) {
+        p->watch->given_way_at = now;
         dealt->told_at = told ? dealt->told_at : now;
     } else if (holder->idle && now - lockup->since >= IDLE_PATIENCE && !status_desynced(p)) {
         end(p, blocked, holder, dealt);

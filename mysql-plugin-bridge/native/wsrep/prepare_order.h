@@ -9,12 +9,7 @@
 #include <stdbool.h>
 
 struct provider;
-struct remote;
 
-// Before the server has appliers.
-void prepare_order_init(void);
 bool prepare_order_is_needed(struct provider *p);
-// The calling applier gives this write set to the server. NULL: the server has returned.
-void prepare_order_follow(struct provider *p, struct remote *remote);
 
 #endif

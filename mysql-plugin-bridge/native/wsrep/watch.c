@@ -8,6 +8,7 @@
 #include "base/park.h"
 #include "base/protections.h"
 #include "base/provider.h"
+#include "base/thread_meter.h"
 #include "lockup.h"
 #include "more_appliers.h"
 #include "session/health.h"
@@ -15,6 +16,8 @@
 #define LOOK_PERIOD (500 * MS)
 #define END_PATIENCE (60 * SECOND)
 #define LOOK_PERIOD_ALONE (50 * MS) // while a client's statement waits that is executed alone, and has locks
+#define ALERT_TIME SECOND           // for so long after a client has given way, the watch looks as often
+#define LOCK_PATIENCE (20 * MS)
 
 void watch_init(struct watch *watch) {
     watch->end_patience = END_PATIENCE;
@@ -29,6 +32,15 @@ void watch_init(struct watch *watch) {
 void watch_destroy(struct watch *watch) {
     pthread_cond_destroy(&watch->wake);
     pthread_mutex_destroy(&watch->lock);
+}
+
+// For those who must go on even if the watch's own thread hangs in the server.
+static bool lock_briefly(struct watch *watch) {
+    struct timespec until;
+    clock_gettime(CLOCK_REALTIME, &until);
+    const int64_t ns = until.tv_nsec + LOCK_PATIENCE;
+    until = (struct timespec){.tv_sec = until.tv_sec + ns / SECOND, .tv_nsec = ns % SECOND};
+    return pthread_mutex_timedlock(&watch->lock, &until) == 0;
 }
 
 // The server pauses the provider neither for locks of single tables, nor while a global lock waits for a long statement.
@@ -47,7 +59,8 @@ static void *watch_main(void *argument) {
     struct more_appliers more = {0};
     pthread_mutex_lock(&watch->lock);
     while (!watch->stop) {
-        const int64_t next = now_ns() + (watch->tois || watch->pauser ? LOOK_PERIOD_ALONE : LOOK_PERIOD);
+        const bool is_alert = watch->tois || watch->pauser || now_ns() - watch->given_way_at < ALERT_TIME;
+        const int64_t next = now_ns() + (is_alert ? LOOK_PERIOD_ALONE : LOOK_PERIOD);
         const struct timespec ts = {.tv_sec = next / SECOND, .tv_nsec = next % SECOND};
         pthread_cond_timedwait(&watch->wake, &watch->lock, &ts);
         pthread_mutex_unlock(&watch->lock);
@@ -80,6 +93,7 @@ void watch_stop(struct provider *p) {
 void watch_enter(struct provider *p, struct applier *applier) {
     struct watch *watch = p->watch;
     applier->thread = server_thread();
+    applier->os_thread = os_thread_id();
     atomic_store(&applier->seqno, WSREP_SEQNO_UNDEFINED);
     pthread_mutex_lock(&watch->lock);
     applier->next = watch->appliers;
@@ -115,6 +129,22 @@ void watch_call_appliers(struct provider *p) {
         monitor_interrupt(&p->apply, &applier->waiter);
     }
     pthread_mutex_unlock(&watch->lock);
+}
+
+struct turn_holder watch_applier_before_commit(struct provider *p, int64_t seqno) {
+    struct watch *watch = p->watch;
+    struct turn_holder found = {0};
+    if (!lock_briefly(watch)) {
+        return found;
+    }
+    for (const struct applier *applier = watch->appliers; applier; applier = applier->next) {
+        if (atomic_load(&applier->seqno) == seqno && !applier->commits) {
+            struct lock_holder holder;
+            found = (struct turn_holder){applier->os_thread, server_lock_holders(applier->thread, &holder, 1) > 0};
+        }
+    }
+    pthread_mutex_unlock(&watch->lock);
+    return found;
 }
 
 void watch_pause(struct provider *p, bool is_paused) {

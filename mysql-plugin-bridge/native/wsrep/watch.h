@@ -8,6 +8,8 @@
 #include "base/monitors.h"
 #include "mariadb/server_locks.h"
 
+#include <sys/types.h>
+
 struct provider;
 struct trx;
 
@@ -15,7 +17,9 @@ struct trx;
 struct applier {
     struct applier *next;
     void *thread;          // of the server
+    pid_t os_thread;
     _Atomic int64_t seqno; // of what the server is applying; -1: nothing
+    _Atomic bool commits;  // it has all the locks for that
     struct waiter waiter;  // for what that depends on
     int64_t worked_ns;     // on its run, without the waits for other write sets
     uint32_t exits_asked;  // since it took its event or run: the server asks once for each applier too many
@@ -61,8 +65,14 @@ struct watch {
     struct toi *tois;
     struct lockup lockup;
     void *pauser; // the server's thread that runs the DDL of `carillon alter` during its pause, or NULL
+    int64_t given_way_at;    // by a client; those that retry bring the next lockup at once
     int64_t innodb_asked_at; // for the locks that keep the pauser waiting
     struct lockup lockup_of_ddl; // of the statement that write sets pass
+};
+
+struct turn_holder {
+    pid_t os_thread; // 0: none
+    bool awaits_metadata_lock;
 };
 
 void watch_init(struct watch *watch);
@@ -73,6 +83,8 @@ void watch_enter(struct provider *p, struct applier *applier);
 void watch_leave(struct provider *p, struct applier *applier);
 // Those that wait for other write sets look for what was given to them early.
 void watch_call_appliers(struct provider *p);
+// The applier that is changing the rows of write set `seqno`. It finds none while the watch waits for the server.
+struct turn_holder watch_applier_before_commit(struct provider *p, int64_t seqno);
 // The calling thread has paused the node, or resumes it.
 void watch_pause(struct provider *p, bool is_paused);
 // An own statement that is executed alone, from its place in the order to its end.
