@@ -19,8 +19,8 @@
 enum { FIRST_KEY_ID = 1, OVERRIDES_MAX = 8 };
 
 #define STOPWORD_TABLE "innodb_ft_user_stopword_table"
-#define WITH_CHARACTER_SETS                                                                                                                \
-    "create_db alter_db create_view create_procedure create_function create_package create_package_body create_trigger create_event "
+
+static const char *const NOTED_NUMBERS[] = {"old_mode", "max_allowed_packet"};
 
 static struct {
     void *metadata_lock_timeout, *row_lock_timeout;
@@ -69,12 +69,14 @@ static void override(void *session, const char *name, uint64_t value, size_t byt
 }
 
 void applier_settings_add_notes(void *session, struct text *notes) {
-    void *old_mode = mariadb_variable("old_mode");
-    void *stopwords = mariadb_variable(STOPWORD_TABLE);
-    if (old_mode && mariadb_runs(session, ON_TABLES WRITES WITH_CHARACTER_SETS)) {
-        text_format(notes, " old_mode=%llu", *(const unsigned long long *)mariadb.session_value(old_mode, session, NULL));
+    for (size_t i = 0; i < sizeof NOTED_NUMBERS / sizeof *NOTED_NUMBERS; i++) {
+        void *variable = mariadb_variable(NOTED_NUMBERS[i]);
+        if (variable) {
+            text_format(notes, " %s=%llu", NOTED_NUMBERS[i], *(const unsigned long long *)mariadb.session_value(variable, session, NULL));
+        }
     }
-    if (stopwords && mariadb_runs(session, ON_TABLES)) {
+    void *stopwords = mariadb_variable(STOPWORD_TABLE);
+    if (stopwords) {
         const char *table = *(const char **)mariadb.plugin_value(stopwords, session, SCOPE_SESSION);
         notes_add_name(notes, STOPWORD_TABLE, table, table ? strlen(table) : 0);
     }
@@ -82,9 +84,11 @@ void applier_settings_add_notes(void *session, struct text *notes) {
 
 void applier_settings_take_notes(void *session, const struct query_event *found) {
     static _Thread_local char stopwords[NAME_BYTES];
-    const char *note = completion_find_note(found, "old_mode");
-    if (note) {
-        override(session, "old_mode", strtoull(note, NULL, 10), sizeof(uint64_t));
+    for (size_t i = 0; i < sizeof NOTED_NUMBERS / sizeof *NOTED_NUMBERS; i++) {
+        const char *note = completion_find_note(found, NOTED_NUMBERS[i]);
+        if (note) {
+            override(session, NOTED_NUMBERS[i], strtoull(note, NULL, 10), sizeof(uint64_t));
+        }
     }
     // A stored program keeps its sql_mode. An applier takes all of that from the event but NO_DIR_IN_CREATE.
     if (token_is(statement_object(&found->body), "PROCEDURE FUNCTION PACKAGE TRIGGER EVENT ")) {

@@ -11,8 +11,8 @@
 // by which the node's clients compute virtual columns.
 void applier_settings_correct(void *session);
 
-// On the origin, for two settings that travel outside of SET STATEMENT. old_mode says what the name utf8 means, and the parser reads it
-// before that takes effect. And a table of stopwords that has been dropped meanwhile would fail the statement there.
+// On the origin, for the settings that travel outside of SET STATEMENT. old_mode says what the name utf8 means, and the parser reads it
+// before that takes effect. No statement sets a session's max_allowed_packet. And a table of stopwords may have been dropped meanwhile.
 void applier_settings_add_notes(void *session, struct text *notes);
 
 // The following two change an applier's session until applier_settings_restore().

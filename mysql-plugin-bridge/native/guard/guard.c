@@ -63,7 +63,7 @@ bool guard_admits_statement(struct bytes events, const wsrep_key_t *keys, size_t
     global_settings_add_notes(session, definers_function_needs_trust(session, &event.body), &notes);
     applier_settings_add_notes(session, &notes);
     if (admits && !completion_add(session, &event, &notes, completed)) {
-        strict_refuse("the server has no memory left for the statement");
+        strict_refuse("the server cannot tell the session's variables, or has no memory left for the statement. Retry it");
         admits = false;
     }
     text_free(&notes);

@@ -87,6 +87,14 @@ extern struct mariadb {
     unsigned (*use_database)(void *session, const struct server_string *name, bool even_if_dropped);
     int (*isolate)(void *session, const char *database, const char *table, void *tables, void *alteration, void *parents, void *creation);
     void *(*variable)(const char *name, size_t length);
+    const struct server_counter *(*all_variables)(void *session, bool is_sorted, int scope); // under variables_lock
+    unsigned long long (*variables_version)(void);
+    const char *(*show)(void *session, const struct server_counter *variable, int scope, int type, void *status, const void **charset,
+                        char *room, size_t *length);
+    int (*lock_for_reading)(void *lock);
+    int (*unlock)(void *lock);
+    unsigned (*charset_number)(const char *name, unsigned kind, unsigned long flags);
+    unsigned (*collation_number)(const char *name, unsigned long flags);
     const char *(*text_of)(void *variable, void *session, int scope, const struct server_string *base);
     long long (*number_of)(void *variable, bool *is_null, void *session, int scope, const struct server_string *base);
     void *(*session_value)(void *variable, void *session, const struct server_string *base);
@@ -99,6 +107,8 @@ extern struct mariadb {
     int (*set_ignored_databases)(void *filter, const char *databases);
     void (*close_unused_tables)(void);
     const void *procedures, *functions, *packages, *package_bodies; // the handlers of these kinds of routine
+    void *variables_lock; // no plugin takes its variables away while this is locked for reading
+    void *values_mutex;
     const char *system_time_zone;
     const char *creates_users_safely; // safe_user_create
     void *const *binlog_filter;
