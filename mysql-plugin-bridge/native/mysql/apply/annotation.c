@@ -3,6 +3,7 @@
 
 #include "annotation.h"
 
+#include "mysql/server/own_variables.h"
 #include "sql/statement.h"
 
 #include <stdlib.h>
@@ -11,10 +12,12 @@
 // MariaDB's own annotations hold a client's statement, which cannot begin with a zero.
 static const char MAGIC[] = "\0session";
 
+// These also come with rows, or change with the default database, so an applier assigns them without a look at its own values.
 static const char *const VARIABLES[] = {"time_zone", "sql_mode", "lc_time_names", "div_precision_increment", "default_week_format",
-                                        "block_encryption_mode", "rbr_exec_mode", "old_alter_table", "group_concat_max_len",
-                                        "innodb_ft_enable_stopword", "sql_quote_show_create", "sql_buffer_result", "collation_database"};
-static const char STOPWORD_TABLE[] = "innodb_ft_user_stopword_table";
+                                        "block_encryption_mode", "rbr_exec_mode", "collation_database"};
+static const char PACKET_LIMIT[] = "max_allowed_packet";
+// Every server has this variable, and only DDL brings it.
+static const char SIGN_OF_WHOLE_SESSION[] = "group_concat_max_len";
 
 void annotation_add(struct text *fields, const char *name, const char *value) { names_add(fields, name, value); }
 
@@ -50,7 +53,7 @@ const char *annotation_value(const struct text *fields, const char *name) {
 
 // A text is written in hexadecimal digits, since the session may have any sql_mode and character set by now.
 void annotation_add_literal(struct text *statement, const char *value) {
-    if (*value && !value[strspn(value, "0123456789")]) {
+    if (*value && !value[strspn(value, "0123456789.")]) {
         text_format(statement, "%s", value);
         return;
     }
@@ -75,36 +78,83 @@ static bool assign_all(const struct text *fields, struct sql *sql, const char *l
     return ok;
 }
 
-bool annotation_imitate(const struct text *fields, struct sql *sql) {
-    bool ok = assign_all(fields, sql, "") ||
-              (sql->error == ER_UNKNOWN_TIME_ZONE && annotation_value(fields, "any_time_zone") && assign_all(fields, sql, "time_zone"));
+// The server shows NULL and an empty list alike, and a variable takes only one of the two.
+static bool assign(struct sql *sql, const char *name, const char *value) {
     struct text statement = {0};
-    const char *stopwords = annotation_value(fields, STOPWORD_TABLE);
-    if (ok && stopwords && *stopwords) {
-        add_assignment(&statement, STOPWORD_TABLE, stopwords);
-        // The table may have been dropped since the client named it. Then the origin has done without it, too.
-        ok = sql_run_built(sql, &statement) || sql->error == ER_WRONG_VALUE_FOR_VAR;
+    add_assignment(&statement, name, value);
+    const bool ok = sql_run_built(sql, &statement) || (!*value && sql->session && sql_run(sql, "SET %s = NULL", name));
+    text_free(&statement);
+    return ok;
+}
+
+static bool is_assigned_anyway(const char *name) {
+    bool is = strcmp(name, PACKET_LIMIT) == 0;
+    for (size_t i = 0; i < sizeof VARIABLES / sizeof *VARIABLES; i++) {
+        is |= strcmp(name, VARIABLES[i]) == 0;
     }
-    const char *packet_limit = annotation_value(fields, "max_allowed_packet");
+    return is;
+}
+
+// Only names that this server has told get into a statement. A value that it does not take stays behind: a choice of another version, or a
+// table of stopwords that has been dropped. If the DDL needs that value, the comparison of its outcome shows it.
+static bool assign_differing(const struct text *fields, struct sql *sql) {
+    if (sql->own_variables.length == 0) {
+        struct text own = {0};
+        if (!own_variables_read(sql, sql->id, &own)) {
+            text_free(&own);
+            return false;
+        }
+        sql->own_variables = own;
+    }
+    for (const char *name = NULL, *value = NULL; sql->session && names_next(fields, &name, &value);) {
+        const char *own = annotation_value(&sql->own_variables, name);
+        if (own && strcmp(own, value) != 0 && !is_assigned_anyway(name)) {
+            names_add(&sql->changed_variables, name, own);
+            if (!assign(sql, name, value)) {
+                server_log(WSREP_LOG_INFO, "Another node's DDL runs here without its value of %s: %s", name, sql->message);
+            }
+        }
+    }
+    return sql->session != NULL;
+}
+
+// After a failure the session's values are read anew for the next DDL.
+static bool restore_differing(struct sql *sql) {
+    struct text changed = sql->changed_variables;
+    sql->changed_variables = (struct text){0};
+    bool are_restored = !changed.failed;
+    for (const char *name = NULL, *own = NULL; sql->session && names_next(&changed, &name, &own);) {
+        are_restored &= assign(sql, name, own);
+    }
+    if (!are_restored) {
+        text_free(&sql->own_variables);
+    }
+    text_free(&changed);
+    return sql->session != NULL;
+}
+
+bool annotation_imitate(const struct text *fields, struct sql *sql) {
+    const bool ok = (!annotation_value(fields, SIGN_OF_WHOLE_SESSION) || assign_differing(fields, sql)) &&
+                    (assign_all(fields, sql, "") || (sql->error == ER_UNKNOWN_TIME_ZONE && annotation_value(fields, "any_time_zone") &&
+                                                     assign_all(fields, sql, "time_zone")));
+    const char *packet_limit = annotation_value(fields, PACKET_LIMIT);
     if (packet_limit) {
         sql_limit_packets(sql, strtoull(packet_limit, NULL, 10));
     }
-    text_free(&statement);
     return ok;
 }
 
 bool annotation_forget(struct sql *sql) {
     sql_limit_packets(sql, 0);
     struct text statement = {0};
-    text_format(&statement, "SET %s = DEFAULT", STOPWORD_TABLE);
     for (size_t i = 0; i < sizeof VARIABLES / sizeof *VARIABLES; i++) {
         if (strcmp(VARIABLES[i], "sql_mode") == 0) {
             text_format(&statement, ", sql_mode = %llu", sql_own_mode());
         } else {
-            text_format(&statement, ", %s = DEFAULT", VARIABLES[i]);
+            text_format(&statement, "%s %s = DEFAULT", i > 0 ? "," : "SET", VARIABLES[i]);
         }
     }
-    const bool ok = sql_run_built(sql, &statement);
+    const bool ok = sql_run_built(sql, &statement) && restore_differing(sql);
     text_free(&statement);
     return ok;
 }

@@ -179,7 +179,8 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
 static void add_maintenance(struct changes *changes, const struct statement *statement, struct bytes event) {
     struct text fields = {0};
     struct text annotation = {0};
-    if (statement_begins_with(statement, "OPTIMIZE ") && ddl_session_add_table_globals(server.current_thread(), &fields)) {
+    if (statement_begins_with(statement, "OPTIMIZE ") && ddl_session_add_variables(changes->thread_id, &fields) &&
+        ddl_session_add_table_globals(server.current_thread(), &fields)) {
         annotation_add_event(&fields, &annotation);
     }
     if (annotation.length > 0 && !annotation.failed) {

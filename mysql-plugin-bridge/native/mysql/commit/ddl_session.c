@@ -7,6 +7,7 @@
 #include "mysql/apply/annotation.h"
 #include "mysql/apply/globals.h"
 #include "mysql/server/errand.h"
+#include "mysql/server/own_variables.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/names.h"
 #include "sql/table_ddl.h"
@@ -16,20 +17,32 @@
 
 #define MAY_GRANT "SELECT @@automatic_sp_privileges AND NOT EXISTS (SELECT 1 FROM information_schema."
 
-static void on_variable(void *fields, const char *const *row) { annotation_add(fields, row[0], row[1]); }
-
 static void on_truth(void *truth, const char *const *row) { *(bool *)truth = *row[0] == '1'; }
 
-// They go into the definition of a table or view, or into the values that ALTER TABLE computes.
-static bool add_variables(uint32_t thread_id, const char *also, struct text *fields) {
+struct question {
+    uint32_t session_id;
+    struct text *fields;
+};
+
+static bool read_variables(struct sql *sql, void *context) {
+    const struct question *question = context;
+    return own_variables_read(sql, question->session_id, question->fields);
+}
+
+bool ddl_session_add_variables(uint32_t thread_id, struct text *fields) {
+    return errand_run(read_variables, &(struct question){thread_id, fields});
+}
+
+static void on_database_collation(void *fields, const char *const *row) { annotation_add(fields, "collation_database", row[0]); }
+
+// A parameter of a routine gets the collation that the database had when the session chose it, which the event does not tell.
+static bool add_database_collation(uint32_t thread_id, struct text *fields) {
     char id[16];
     snprintf(id, sizeof id, "%u", thread_id);
-    return errand_select(on_variable, fields,
-                         "SELECT variable_name, variable_value FROM performance_schema.variables_by_thread WHERE thread_id = "
-                         "(SELECT thread_id FROM performance_schema.threads WHERE processlist_id = CAST(? AS UNSIGNED)) AND "
-                         "variable_name IN ('div_precision_increment', 'default_week_format', 'block_encryption_mode', 'old_alter_table', "
-                         "'group_concat_max_len', 'innodb_ft_enable_stopword', 'innodb_ft_user_stopword_table', "
-                         "'sql_quote_show_create', 'sql_buffer_result', 'max_allowed_packet', ?)", (const char *[]){id, also});
+    return errand_select(on_database_collation, fields,
+                         "SELECT variable_value FROM performance_schema.variables_by_thread WHERE variable_name = 'collation_database' "
+                         "AND thread_id = (SELECT thread_id FROM performance_schema.threads WHERE processlist_id = CAST(? AS UNSIGNED))",
+                         (const char *[]){id});
 }
 
 // Bits of SESSION_TABLE_GLOBALS. The number of the row format is in the lowest two, from 1 on.
@@ -148,10 +161,9 @@ void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind k
                           const struct query *query, struct text *fields) {
     bool ok = true;
     if (kind == STATEMENT_NEW_ROUTINE) {
-        // A parameter gets the collation that the database had when the session chose it.
         ok = (server.is_replica_thread(thread) ? add_creator_at_source(thread, statement, query, fields)
                                                : add_creator(thread, statement, query->database, fields)) &&
-             add_variables(thread_id, "collation_database", fields);
+             ddl_session_add_variables(thread_id, fields) && add_database_collation(thread_id, fields);
     } else if (kind == STATEMENT_ACCOUNT) {
         // No errand here: the statement holds the lock of the privileges' cache, for which an errand before it may be waiting.
         if (*(const bool *)global(VARIABLE_PARTIAL_REVOKES)) {
@@ -161,8 +173,8 @@ void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind k
         annotation_add_number(fields, GLOBALS_PREFIX "password_reuse_interval", *(const uint32_t *)global(VARIABLE_PASSWORD_REUSE_DAYS));
     } else if ((kind == STATEMENT_ROUTINE || kind == STATEMENT_DATABASE) && statement_begins_with(statement, "DROP ")) {
         annotation_add_number(fields, GLOBALS_PREFIX "automatic_sp_privileges", *(const bool *)global(VARIABLE_GRANTS_TO_CREATORS));
-    } else if (statement_begins_with(statement, "CREATE ALTER TRUNCATE ") && kind != STATEMENT_DATABASE && kind != STATEMENT_TRIGGER) {
-        ok = add_variables(thread_id, "", fields);
+    } else if (statement_begins_with(statement, "CREATE ALTER TRUNCATE ")) {
+        ok = ddl_session_add_variables(thread_id, fields);
         add_time_zone(thread, statement, fields);
     }
     if (kind == STATEMENT_TABLE && !statement_begins_with(statement, "RENAME ")) {

@@ -13,6 +13,8 @@
 // Adds the fields of an annotation, at the commit of that DDL. `fields` has failed if the server gives no answer.
 void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind kind, const struct statement *statement,
                           const struct query *query, struct text *fields);
+// The part of that which has the variables of the session.
+bool ddl_session_add_variables(uint32_t thread_id, struct text *fields);
 // InnoDB reads some global variables when it begins to build a table. The operator, or an applier that imitates another node, may change
 // them before a long statement commits. So the first function notes them at its start. False: the server shuts down.
 bool ddl_session_note_table_globals(THD *thread);

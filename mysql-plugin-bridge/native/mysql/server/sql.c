@@ -222,6 +222,8 @@ void sql_close(struct sql *sql) {
         sql->session = NULL;
         sql->id = 0;
     }
+    text_free(&sql->own_variables);
+    text_free(&sql->changed_variables);
 }
 
 bool sql_run_text(struct sql *sql, const char *text, size_t length) {

@@ -19,6 +19,8 @@ struct sql {
     unsigned error;      // of the latest statement
     char message[512];
     struct text statement;
+    struct text own_variables;     // of an applier's session, once DDL has needed them: see annotation.c
+    struct text changed_variables; // those of them that have another node's value, with their own
 };
 
 // A field that is NULL is empty.

@@ -18,7 +18,7 @@
 #define NO_DATABASE "database is none; "
 #define FORMAT "SET binlog_format = ROW*; BINLOG format; "
 #define UNDO "ROLLBACK; " AUTOMATIC "SET sql_log_bin = 1; " RESET NO_DATABASE
-#define FORGET "SET innodb_ft_user_stopword_table = DEFAULT, time_zone = DEFAULT, sql_mode = 0*; "
+#define FORGET "SET time_zone = DEFAULT, sql_mode = 0*; "
 
 static char directory[SCRATCH_LENGTH];
 static struct sql sql;

@@ -353,7 +353,7 @@ static void statements_without_rows(void) {
     const long annotation = EVENT_HEADER + sizeof "\0session" + sizeof "server_version" + sizeof "80033";
     CHECK(outcome(0, "") == annotation + (event_at(events, 4).at - event_at(events, 1).at));
     // The dictionary lacks the table.
-    CHECK(ran("SELECT variable_name, variable_value FROM performance_schema.variables_by_thread *'); "
+    CHECK(ran("SELECT variable_name, variable_value FROM performance_schema.variables_by_thread *); "
               "SELECT FIELD(@@innodb_default_row*; SELECT @@innodb_ft_server_stopword_table; "));
 }
 
