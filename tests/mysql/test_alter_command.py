@@ -27,6 +27,10 @@ class TestAlter(AlterScenarios):
         nodes.kill(node)
 
     @staticmethod
+    def start(nodes, node):
+        nodes.start(node)
+
+    @staticmethod
     def table_id(nodes, node):
         return nodes.sql(node, "select table_id from information_schema.innodb_tables where name = 'shop/t'")[0][0]
 

@@ -243,6 +243,22 @@ class AlterScenarios:
         assert {nodes.sql(node, formats) for node in nodes.nodes} == {(('Dynamic',), ('Compact',))}
 
     @pytest.mark.long
+    def test_a_rebuild_in_another_row_format_does_not_leave_an_absent_node_behind_unseen(self, nodes):
+        with global_setting(nodes, nodes.nodes, 'innodb_default_row_format', 'compact'):
+            nodes.sql(1, 'create table shop.narrow (id int primary key, name varchar(255))')
+        rebuild = 'OPTIMIZE TABLE shop.narrow'
+        self.kill(nodes, 2)
+        until(lambda: nodes.status(1, 'wsrep_cluster_size') == '2', 'n2 has left the view')
+        assert 'old definition or row format' in alter.run(nodes, rebuild, status=REFUSED)
+        assert 'Run the command again' in alter.run(nodes, '--allow-absent-nodes', rebuild)
+        self.start(nodes, 2)
+        nodes.await_healthy()
+        report = check.run(nodes)
+        assert report['result'] != 'equal' and 'stored with ROW_FORMAT=COMPACT' in str(report), report
+        alter.run(nodes, rebuild)
+        assert check.run(nodes)['result'] == 'equal'
+
+    @pytest.mark.long
     def test_an_index_stays_while_a_view_names_it(self, nodes):
         nodes.sql(1, ADD, HINTED)
         assert 'the view shop.hinted names the index by_b' in alter.run(nodes, 'DROP INDEX by_b ON shop.t', status=REFUSED)

@@ -31,6 +31,10 @@ class TestAlter(AlterScenarios):
         nodes.do('kill', node)
 
     @staticmethod
+    def start(nodes, node):
+        nodes.do('start', node)
+
+    @staticmethod
     def table_id(nodes, node):
         return nodes.sql(node, "select table_id from information_schema.innodb_sys_tables where name = 'shop/t'")[0][0]
 

@@ -25,6 +25,7 @@ final class ChangePlan {
     private final TableChange change;
     private final Map<ClusterNode, TableShape> shapes = new LinkedHashMap<>();
     private final TableShape target;
+    private final boolean changesRowFormat;
 
     ChangePlan(final List<ClusterNode> nodes, final TableChange change) throws Refused, StepFailure {
         this.change = change;
@@ -50,6 +51,8 @@ final class ChangePlan {
             compatibility.require(shapeOf(node), target, rewritesRows);
         }
         requireSameRowsFit(storages, rewritesRows);
+        changesRowFormat = change.changesRowFormat() || (rewritesRows && storages.values().stream()
+            .anyMatch(storage -> !storage.formats().stream().allMatch(storage.formatAfterRebuild(target)::equals)));
         requireNoViewWithHint(first);
     }
 
@@ -81,6 +84,16 @@ final class ChangePlan {
 
     TableChange change() {
         return change;
+    }
+
+    /** Also by a mere rebuild, in which a table that names no row format takes today's default. */
+    boolean changesRowFormat() {
+        return changesRowFormat;
+    }
+
+    /** Whether the nodes differ while only some of them have the change. */
+    boolean changesTable() {
+        return change.changesDefinition() || changesRowFormat;
     }
 
     /** An index that no node has is a typing error, unless an earlier run has dropped it. */

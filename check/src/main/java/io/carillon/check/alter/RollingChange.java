@@ -83,7 +83,7 @@ public final class RollingChange {
         if (!resumes) {
             plan.requireIndexesToDrop();
         }
-        considerAbsentNodes(change);
+        considerAbsentNodes(plan);
         final List<ClusterNode> pending = new ArrayList<>();
         for (final ClusterNode node : cluster.nodes()) {
             if (plan.hasTarget(node) && (!change.rebuilds() || cluster.lease(node).has(LeaseState.REBUILT))) {
@@ -104,7 +104,7 @@ public final class RollingChange {
             liftGuardIfUntouched(plan, failure);
             throw failure;
         }
-        if (!isReplicated(change)) {
+        if (!isReplicated(plan)) {
             out.println("Replicas of the cluster do not get " + (isMariaDb ? "the row format" : "this change") + ": run the statement on "
                 + "each of them.");
         }
@@ -127,12 +127,12 @@ public final class RollingChange {
         return !unfinished.isEmpty();
     }
 
-    /** Whether the statement at the end brings all that changes in the definition to servers that the command does not reach. */
-    private boolean isReplicated(final TableChange change) {
-        return !change.changesDefinition() || (isMariaDb && !change.changesRowFormat());
+    /** Whether the statement at the end brings all that changes in the table to servers that the command does not reach. */
+    private boolean isReplicated(final ChangePlan plan) {
+        return !plan.changesTable() || (isMariaDb && !plan.changesRowFormat());
     }
 
-    private void considerAbsentNodes(final TableChange change) throws Refused, StepFailure {
+    private void considerAbsentNodes(final ChangePlan plan) throws Refused, StepFailure {
         long listed = 0;
         for (final ClusterNode node : cluster.nodes()) {
             listed = Math.max(listed, node.listedNodes());
@@ -142,12 +142,12 @@ public final class RollingChange {
             return;
         }
         final String absence = "wsrep_cluster_address names " + listed + " nodes, and the cluster has " + size + " now. ";
-        if (!isReplicated(change) && !settings.allowsAbsentNodes()) {
-            throw new Refused(absence + "A node that returns by the log would keep the old definition. Start it first; or use "
-                + "--allow-absent-nodes, and run the command again when the node is back");
+        if (!isReplicated(plan) && !settings.allowsAbsentNodes()) {
+            throw new Refused(absence + "A node that returns by the log would keep the old definition or row format. Start it first; "
+                + "or use --allow-absent-nodes, and run the command again when the node is back");
         }
-        out.println(absence + (!isReplicated(change) ? "Run the command again when an absent node is back."
-            : change.rebuilds() ? "An absent node is not rebuilt." : "An absent node makes the change when it returns."));
+        out.println(absence + (!isReplicated(plan) ? "Run the command again when an absent node is back."
+            : plan.change().rebuilds() ? "An absent node is not rebuilt." : "An absent node makes the change when it returns."));
     }
 
     private void describe(final ChangePlan plan, final List<ClusterNode> pending) throws StepFailure, InterruptedException {
@@ -161,14 +161,14 @@ public final class RollingChange {
     }
 
     private void carryOut(final ChangePlan plan, final List<ClusterNode> pending) throws Refused, StepFailure, InterruptedException {
-        cluster.setOnAll(LeaseState.UNFINISHED, plan.change().changesDefinition());
+        cluster.setOnAll(LeaseState.UNFINISHED, plan.changesTable());
         while (!pending.isEmpty()) {
             cluster.awaitAllSynced();
             new NodeChange(cluster, takeNext(pending), plan, out).run(drains());
         }
         cluster.awaitAllSynced();
         plan.requireExpectedDefinitions();
-        if (!isReplicated(plan.change())) {
+        if (!isReplicated(plan)) {
             noteForRestores(plan.change());
         }
         final Optional<String> replicated = plan.change().replicatedForm();

@@ -3,10 +3,13 @@
 
 package io.carillon.check.rows;
 
+import static io.carillon.sql.Quoting.literal;
+
 import io.carillon.sql.ResultRow;
 import io.carillon.sql.Server;
 import io.carillon.sql.StepFailure;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -44,7 +47,7 @@ public record TableDefinition(String text, String engine) {
         }
     }
 
-    /** The same with the exact constants. First takes a metadata lock that keeps DDL from the table until the transaction ends. */
+    /** The same with the exact constants and the row format. First takes a metadata lock, which lasts until the transaction ends. */
     static Optional<TableDefinition> lockAndRead(final Server node, final TableName table) throws StepFailure {
         try {
             // Commits wait for this statement, so it must not wait long itself. MariaDB's sessions have lock_wait_timeout = 0 instead.
@@ -54,7 +57,15 @@ public record TableDefinition(String text, String engine) {
         }
         final TableDefinition printed = read(node, table).orElse(null);
         return printed == null ? Optional.empty()
-            : Optional.of(new TableDefinition(printed.text + StoredConstants.read(node, table, printed.text), printed.engine));
+            : Optional.of(new TableDefinition(printed.text + StoredConstants.read(node, table, printed.text)
+                + (printed.engine.equals(INNODB) ? rowFormat(node, table) : ""), printed.engine));
+    }
+
+    /** It decides which rows and indexes fit. A table whose definition names none keeps the default of its last rebuild. */
+    private static String rowFormat(final Server node, final TableName table) throws StepFailure {
+        return node.query("SELECT row_format AS format FROM information_schema.tables WHERE table_schema = " + literal(table.database())
+                + " AND table_name = " + literal(table.name())).stream()
+            .map(row -> "\n-- stored with ROW_FORMAT=" + row.text("format").toUpperCase(Locale.ROOT)).findFirst().orElse("");
     }
 
     /** The quoted names of the columns. */
