@@ -15,7 +15,9 @@ SETTINGS_OF_EXPRESSIONS = (
 )
 SETTINGS = (
     *SETTINGS_OF_EXPRESSIONS,
-    'SET NAMES <latin1|utf8mb3|binary|utf8mb4 COLLATE utf8mb4_bin>',
+    'SET NAMES <latin1|utf8mb3|binary|utf8mb4 COLLATE utf8mb4_bin|cp1251|latin2 COLLATE latin2_czech_cs>',
+    'SET character_set_server = <latin1|utf8mb3|utf8mb4|cp1251|utf16|binary>',
+    "mariadb: SET @unused = 0 /*M!110200 , character_set_collations = '<|utf8mb4=utf8mb4_bin|latin1=latin1_bin>' */",
     'SET collation_connection = <ucs2_general_ci|utf16_bin>',
     'SET timestamp = <1000000000.5|1704155400|DEFAULT>',
     'SET auto_increment_increment = <1|7>, auto_increment_offset = <1|2>',
@@ -40,6 +42,11 @@ SETTINGS = (
     'mariadb: SET <alter_algorithm = <INSTANT|NOCOPY|COPY>|system_versioning_alter_history = KEEP|check_constraint_checks = 0>',
     'mariadb: SET <max_statement_time = 0.002|sql_safe_updates = 1>',
     'mariadb: SET <unique_checks = 0, foreign_key_checks = 0|innodb_compression_default = 1|sql_if_exists = 1>',
+    'mariadb: SET <max_heap_table_size = 16384|column_compression_threshold = 1|column_compression_zlib_wrap = 1|big_tables = 1>',
+    "mariadb: SET <default_regex_flags = 'DOTALL,EXTENDED'|sql_quote_show_create = 0|sql_notes = 0|lc_messages = 'de_DE'>",
+    "mariadb: SET <histogram_size = 3|histogram_type = 'SINGLE_PREC_HB'|use_stat_tables = 'PREFERABLY'|max_recursive_iterations = 2>",
+    "mysql: SET <block_encryption_mode = 'aes-256-ecb'|windowing_use_high_precision = 0|cte_max_recursion_depth = 2|sql_notes = 0>",
+    "mysql: SET <updatable_views_with_limit = 'NO'|innodb_ddl_threads = 1|innodb_ddl_buffer_size = 65536|lc_messages = 'de_DE'>",
     'mysql9: SET enable_cascade_triggers = 1',
 )
 
@@ -66,6 +73,7 @@ DEFINER = '<||DEFINER = app@localhost |DEFINER = nobody@localhost >'
 VIEW = f"<|SQL SECURITY INVOKER >VIEW v AS SELECT id, n<|, {ODD} AS mark> FROM {{t}}<| WHERE n != 3 WITH CHECK OPTION>"
 DEFINITIONS = (
     'TRUNCATE TABLE {t}',
+    'ALTER TABLE {t} <CONVERT TO|DEFAULT> CHARACTER SET <utf8mb4|utf8mb3|utf8|latin1|DEFAULT>',
     '<ANALYZE|OPTIMIZE|REPAIR|CHECK> TABLE {t}',
     'mysql: ANALYZE TABLE {t} <UPDATE|DROP> HISTOGRAM ON n',
     'FLUSH <TABLES|TABLES {t}|PRIVILEGES|STATUS>',
