@@ -51,7 +51,6 @@ REFUSALS = {
                               'lock tables p write; alter table p exchange partition p0 with table t', 'UNLOCK TABLES'),
     'temporary table in a swap': (f'{ROWS}; create temporary table u like t; rename table t to old, u to t', 'ALTER TABLE'),
     'temporary table that hides one': (f'{ROWS}; create temporary table t (id int); rename table t to u', 'ALTER TABLE'),
-    'variable in a setting': (f'{ROWS}; set @w = 5; set statement lock_wait_timeout = @w for drop table t', 'into its text'),
     'role of a session that only reads': ('set session transaction read only; create role readers', 'READ WRITE'),
     'account under a lock': (f'{ROWS}; lock tables t write; create user bob', 'UNLOCK TABLES'),
     'replacement': (f'{ROWS}; create or replace table t (primary key (n)) select 1 n union all select 1', 'DROP TABLE first'),
@@ -127,6 +126,8 @@ WORKING = {
                   "'2024-01-02 00:30:00'; select max(unix_timestamp(at)) from t", 1704108600),
     'time zone in UTF-16': ("set time_zone = '+13:00', collation_connection = utf16_bin; create table t (id int primary key); "
                             'select count(*) from t', 0),
+    'variable in a setting': (f"{ROWS}; set @zone = '+13:00'; set statement time_zone = @zone for alter table t add at timestamp default "
+                              "'2024-01-02 00:30:00'; select max(unix_timestamp(at)) from t", 1704108600),
     'microseconds': (f'{ROWS}; set timestamp = 1700000000.25; alter table t add at timestamp(6) default now(6); '
                      'select max(microsecond(at)) from t', 250000),
     'default engine': ('set default_storage_engine = Aria; create table a (id int); '

@@ -67,6 +67,13 @@ static void add_default_collations(void *session, struct text *to) {
     text_free(&numbers);
 }
 
+// An applier has neither user variables nor parameters. It needs no such SET STATEMENT, since the prefix and the event have its values.
+static bool has_setting_from_variable(const struct query_event *event) {
+    const struct statement settings = {event->whole.text, event->whole.length - event->body.length, event->whole.sql_mode,
+                                       VERSION_OF_MARIADB};
+    return statement_has(&settings, "? @ ");
+}
+
 // Appliers trust only the first prefix, so one that the client has typed does no harm. Of two SET STATEMENT the server takes only the inner
 // one, so an applier without the guard obeys the client's.
 bool completion_add(void *session, const struct query_event *found, const struct text *notes, struct text *events) {
@@ -78,7 +85,7 @@ bool completion_add(void *session, const struct query_event *found, const struct
         text_format(&changes.text, NOTES "%s */", notes->at);
     }
     text_format(&changes.text, " FOR ");
-    lock_timeouts_add_without(&found->whole, &changes.text);
+    lock_timeouts_add_without(has_setting_from_variable(found) ? &found->body : &found->whole, &changes.text);
     if (!*found->query.user && mariadb_runs(session, ON_ACCOUNTS) && statement_has(&found->body, "CURRENT_USER ")) {
         add_invoker(session, &changes.first_settings);
     }

@@ -393,25 +393,10 @@ static bool uses_collation_of_database(const struct subject *subject) {
             statement_has(subject->text, "CHARACTER CHAR CHARSET COLLATE "));
 }
 
-// An applier has no user variables, and SET STATEMENT takes no NULL.
-static bool has_setting_from_variable(const struct query_event *event) {
-    const struct statement settings = {event->whole.text, event->whole.length - event->body.length, event->whole.sql_mode,
-                                       VERSION_OF_MARIADB};
-    bool has = false;
-    for (struct lexer lexer = lexer_begin(&settings); lexer_advance(&lexer);) {
-        has |= token_is(lexer.token, "? ") ||
-               (token_is(lexer.token, "@ ") && !token_is(lexer.before, "@ ") && !token_is(lexer_peek(lexer), "@ "));
-    }
-    return has;
-}
-
 static const char *reason_against(struct subject *subject) {
     const char *reason = unlocked_table(subject);
     if (reason) {
         return reason;
-    }
-    if (has_setting_from_variable(subject->proposal->event)) {
-        return "the other nodes would not get the value of the variable in SET STATEMENT. Write the value into its text";
     }
     // The server puts the values into the text of a prepared statement only if it has a log that needs them.
     if (!runs(subject, WRITES) && statement_has(subject->text, "? ")) {
