@@ -47,8 +47,10 @@ public final class Command {
     public byte @Nullable [] attributes;
     /** Seqno certified beside the server before it got this. */
     public long sentAfter = -1;
-    /** A server said that it did nothing of it. */
+    /** A server or the log has said that nothing of it was done. */
     public boolean isRefused;
+    /** The last write set that it has committed before its answer was lost; -1: none is known. */
+    public long committedAs = -1;
     /** The last connection that got it; null: none did. */
     public @Nullable ServerConnection sentTo;
     /** Bytes of rows that the client has of an answer that broke off, and their checksum. */

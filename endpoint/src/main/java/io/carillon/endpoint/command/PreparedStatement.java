@@ -56,6 +56,11 @@ public final class PreparedStatement {
         this.parameters = parameters;
     }
 
+    /** What it takes of the {@link StatementBudget}. */
+    int bytes() {
+        return StatementBudget.bytesOf(prepare, parameters);
+    }
+
     public void prepared(final ServerConnection server, final int serverNumber) {
         add(new Handle(server, serverNumber, null));
     }

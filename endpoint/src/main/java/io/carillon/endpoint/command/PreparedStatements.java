@@ -4,6 +4,7 @@
 package io.carillon.endpoint.command;
 
 import io.carillon.endpoint.protocol.CommandType;
+import io.carillon.endpoint.protocol.ErrorPacket;
 import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.ServerStatus;
@@ -27,6 +28,9 @@ public final class PreparedStatements {
     static final int NO_NUMBER = 0;
     private static final int CLOSED_BYTES_MAX = 1 << 20;
 
+    private final StatementBudget budget;
+    /** What the open statements have of the budget. */
+    private long held;
     private Map<Integer, PreparedStatement> all = Map.of();
     /** Closed within the open transaction, whose replay prepares them once more. */
     private final List<PreparedStatement> closed = new ArrayList<>(0);
@@ -39,6 +43,35 @@ public final class PreparedStatements {
     private int highest;
     /** A number that the client does not know may be a statement's at the server. */
     private boolean isRenumbered;
+
+    public PreparedStatements(final StatementBudget budget) {
+        this.budget = budget;
+    }
+
+    /** Tells whether there is room for one more statement. */
+    public boolean hasRoom() {
+        return budget.admits(held);
+    }
+
+    /**
+     * Answers {@code prepare} with an error. The server fails at another text, so that the answer keeps its turn, and so that a command
+     * which names the last prepared statement finds none.
+     */
+    public static void refuse(final Command prepare, final ServerConnection present) {
+        prepare.refusal = new ErrorPacket(ErrorPacket.TOO_MANY_STATEMENTS, "42000",
+            "The endpoint has no room for more prepared statements. Close those that are not needed");
+        present.send(prepare, Unpooled.wrappedBuffer(Packets.command(CommandType.STMT_PREPARE, ")")));
+    }
+
+    /** Tells whether there is room for its text, too. Without that it works at its present server, and at no other. */
+    public boolean hasRoomForText(final int length) {
+        return budget.keepsText(held, length);
+    }
+
+    private void hold(final long bytes) {
+        held += bytes;
+        budget.add(bytes);
+    }
 
     /** A server prepared what {@code prepare} says, in {@code schema} and under {@code settings}; the number for the client. */
     public int add(final Command prepare, final String schema, final ParserSettings settings, final ServerConnection server,
@@ -54,6 +87,7 @@ public final class PreparedStatements {
         final PreparedStatement statement = new PreparedStatement(prepare, schema, settings, last, parameters);
         statement.prepared(server, serverNumber);
         all.put(last, statement);
+        hold(statement.bytes());
         pin(statement, isNextPinned);
         name(statement, server);
         return last;
@@ -179,6 +213,7 @@ public final class PreparedStatements {
     /** The client closes {@code statement}, whose executions {@code journal} may have. */
     public void close(final PreparedStatement statement, final TransactionJournal journal) {
         all.remove(statement.number);
+        hold(-statement.bytes());
         pin(statement, false);
         statement.close();
         if (!journal.commands().isEmpty()) {
@@ -193,6 +228,7 @@ public final class PreparedStatements {
     /** The server has forgotten them all. */
     public void clear() {
         all = Map.of();
+        hold(-held);
         closed.clear();
         closedBytes = 0;
         pinned.clear();

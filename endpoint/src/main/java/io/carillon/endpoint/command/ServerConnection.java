@@ -502,7 +502,7 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
             return Unpooled.EMPTY_BUFFER;
         }
         final ErrorPacket refusal = command.refusal;
-        if (refusal == null || code != ErrorPacket.UNKNOWN_STATEMENT) {
+        if (refusal == null || code != ErrorPacket.UNKNOWN_STATEMENT && command.type != CommandType.STMT_PREPARE) {
             return client().error(command, in, packet, payloadLength);
         }
         command.errorCode = refusal.code();

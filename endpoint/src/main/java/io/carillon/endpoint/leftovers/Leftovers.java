@@ -384,6 +384,18 @@ public final class Leftovers {
         displaced |= isError ? ROW_COUNT | WARNINGS : ROW_COUNT;
     }
 
+    /** The endpoint has answered {@code insert}, which a former server has committed. Its warnings are lost. */
+    public void insertedElsewhere(final Command insert, final ServerConnection present, final Supplier<OptionalLong> insertedKey) {
+        hasWritten = true;
+        lookAt(present);
+        noteFoundRows(insert);
+        noteKey(insert, insertedKey);
+        displaceKey();
+        rowCount = insert.affectedRows;
+        warnings = Warnings.UNKNOWN;
+        displaced |= ROW_COUNT | WARNINGS | GTID;
+    }
+
     /** The server has reset the session. */
     public void reset() {
         displaced = 0;

@@ -91,7 +91,13 @@ public final class SystemQueries {
     /** Gives {@code told} the rows of {@code text}, or null, and a seqno beyond which the server had committed nothing by then. */
     public void rows(final ClusterMember member, final String text, final EventLoop loop,
         final ObjLongConsumer<@Nullable List<List<@Nullable String>>> told) {
-        ask(member, text, -1, loop, answer -> told.accept(answer.rows, answer.certified));
+        rows(member, text, -1, loop, told);
+    }
+
+    /** The same once the server has committed {@code afterSeqno}. */
+    public void rows(final ClusterMember member, final String text, final long afterSeqno, final EventLoop loop,
+        final ObjLongConsumer<@Nullable List<List<@Nullable String>>> told) {
+        ask(member, text, afterSeqno, loop, answer -> told.accept(answer.rows, answer.certified));
     }
 
     /** Sends {@code text} once the server has committed {@code afterSeqno}; -1: at once. */

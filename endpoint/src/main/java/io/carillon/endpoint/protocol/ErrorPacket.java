@@ -28,12 +28,18 @@ public record ErrorPacket(int code, String state, String message) {
     public static final int RECORD_CHANGED = 1020;
     public static final int DEADLOCK = 1213;
     public static final int UNKNOWN_STATEMENT = 1243;
+    public static final int TOO_MANY_STATEMENTS = 1461;
     public static final int CONNECTION_KILLED = 1927;
     public static final int INSECURE_TRANSPORT = 3159;
     /** MySQL's {@link #CONNECTION_KILLED}. */
     public static final int SESSION_KILLED = 3169;
     /** SQLSTATE by which drivers and pools know that a connection is lost. */
     public static final String LINK_FAILURE = "08S01";
+    /**
+     * SQLSTATE of a lost connection whose last statement may be committed. Frameworks run a statement again after {@link #LINK_FAILURE}.
+     * 40003 would not do, since JDBC drivers report its class as a rollback.
+     */
+    public static final String RESOLUTION_UNKNOWN = "08007";
 
     /** Reads the payload at the reader's index. */
     public static ErrorPacket read(final ByteBuf payload) {

@@ -162,9 +162,18 @@ public final class OkPacket {
 
     /** An OK of our own, to a command that changed nothing. */
     public static ByteBuf plain(final ByteBufAllocator allocator, final int sequence, final int status) {
-        final ByteBuf out = allocator.buffer(16);
+        return of(allocator, sequence, status, 0, 0);
+    }
+
+    /** An OK of our own, with the count and the key that a server would have told. */
+    public static ByteBuf of(final ByteBufAllocator allocator, final int sequence, final int status, final long affectedRows,
+        final long insertId) {
+        final ByteBuf out = allocator.buffer(32);
         final int start = Packets.begin(out, sequence);
-        out.writeByte(HEADER).writeByte(0).writeByte(0).writeShortLE(status).writeShortLE(0);
+        out.writeByte(HEADER);
+        Packets.writeNumber(out, affectedRows);
+        Packets.writeNumber(out, insertId);
+        out.writeShortLE(status).writeShortLE(0);
         Packets.end(out, start);
         return out;
     }

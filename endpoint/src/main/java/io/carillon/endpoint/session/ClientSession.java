@@ -9,6 +9,7 @@ import io.carillon.endpoint.command.Conflicts;
 import io.carillon.endpoint.command.PreparedStatements;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.command.TransactionJournal;
+import io.carillon.endpoint.keys.InsertedKey;
 import io.carillon.endpoint.leftovers.Leftovers;
 import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.protocol.Capability;
@@ -35,6 +36,7 @@ import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +57,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     private final SessionRoute route;
     private final WantedChanges wanted;
     private final SessionState state;
-    private final PreparedStatements statements = new PreparedStatements();
+    private final PreparedStatements statements;
     private final TransactionJournal journal;
     private final CommandIntake intake;
     private final Leftovers leftovers;
@@ -91,6 +93,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         lifecycle = new SessionLifecycle(sessions, activity);
         wanted = new WantedChanges((credentials.login.capabilities() & Capability.SESSION_TRACK) != 0);
         state = new SessionState(wanted, server.kind);
+        statements = new PreparedStatements(sessions.statementBudget());
         journal = new TransactionJournal(sessions.budget());
         intake = new CommandIntake(this, activity);
         leftovers = new Leftovers(server);
@@ -296,12 +299,35 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
 
     /** Ends the session: the client is told in answer to what it waits for. */
     void end(final String why) {
-        end(why, true);
+        final Command inDoubt = Stream.concat(repeating.stream(), server == null ? Stream.empty() : server.open().stream())
+            .filter(command -> command.committedAs >= 0 || mayHaveCommitted(command)).findFirst().orElse(null);
+        if (inDoubt == null) {
+            end(why, closing(ErrorPacket.LINK_FAILURE, why));
+        } else {
+            // Frameworks repeat a statement after words such as "reset by peer", so the reason, which may quote them, is only logged.
+            endInDoubt(why, (inDoubt.committedAs < 0 ? "whether the last statement was committed cannot be told. Check before you repeat it"
+                : "the last statement was committed as write set " + inDoubt.committedAs + ", but its answer is lost. Do not repeat it")
+                + ". The endpoint's log has the reason");
+        }
+    }
+
+    /** Ends it although the client's last statement may be committed, which the client is {@code told}. */
+    void endInDoubt(final String why, final String told) {
+        end(why, closing(ErrorPacket.RESOLUTION_UNKNOWN, told));
+    }
+
+    /** Tells whether a server has got the client's {@code command}, which has no answer, and can have committed something for it. */
+    boolean mayHaveCommitted(final Command command) {
+        return command.internal == null && command.errorCode == 0 && !command.isRefused && command.sentTo != null && mayCommit(command);
+    }
+
+    private static ErrorPacket closing(final String state, final String why) {
+        return new ErrorPacket(ErrorPacket.CONNECTION_KILLED, state, "The endpoint closes this session: " + why);
     }
 
     /** Ends it in the middle of an answer, where an error would be taken for a part of that. */
     void breakOff(final String why) {
-        end(why, false);
+        end(why, null);
     }
 
     /** Its server has ended it on purpose, with {@code error} as its last word or with none. */
@@ -311,12 +337,11 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         close();
     }
 
-    private void end(final String why, final boolean isTold) {
+    private void end(final String why, final @Nullable ErrorPacket told) {
         if (!isEnded()) {
             sessions.count(SessionFigure.LOST);
             sessions.log().ended(this, client, why);
-            channel.writeAndFlush(isTold ? new ErrorPacket(ErrorPacket.CONNECTION_KILLED, ErrorPacket.LINK_FAILURE,
-                "The endpoint closes this session: " + why).encode(channel.alloc(), 1) : Unpooled.EMPTY_BUFFER)
+            channel.writeAndFlush(told == null ? Unpooled.EMPTY_BUFFER : told.encode(channel.alloc(), 1))
                 .addListener(ChannelFutureListener.CLOSE);
             close();
         }
@@ -330,6 +355,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         intake.release();
         keyStepCheck.release();
         journal.clear();
+        statements.clear();
         credentials.forget();
         if (server != null) {
             server.leave();
@@ -676,10 +702,14 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     /** Answers a command that a server carried out, and whose answer was lost. */
     void answerOk(final Command command) {
         transactionEnded();
-        channel.writeAndFlush(OkPacket.plain(channel.alloc(), 1, statusBits()));
+        channel.writeAndFlush(OkPacket.of(channel.alloc(), 1, statusBits(), command.affectedRows, command.insertId));
         state.done(command, text(command));
         state.committedUnreported();
-        leftovers.answeredByEndpoint(false);
+        if (command.has(SqlTraits.INSERTS)) {
+            leftovers.insertedElsewhere(command, server(), InsertedKey.of(command, sender.sqlText(command), sender::catalog));
+        } else {
+            leftovers.answeredByEndpoint(false);
+        }
         activity.answered(false, pinned());
     }
 

@@ -7,6 +7,7 @@ import io.carillon.endpoint.cluster.ClusterSource;
 import io.carillon.endpoint.cluster.Routing;
 import io.carillon.endpoint.command.ReplayBudget;
 import io.carillon.endpoint.command.ServerConnection;
+import io.carillon.endpoint.command.StatementBudget;
 import io.carillon.endpoint.link.PeerServer;
 import io.carillon.endpoint.link.ProxyHeader;
 import io.carillon.endpoint.link.ServerLinks;
@@ -58,6 +59,7 @@ public final class ClientSessions {
     private final LoneClient loneClient = new LoneClient();
     private final SessionLog log;
     private final ReplayBudget budget = new ReplayBudget();
+    private final StatementBudget statementBudget = new StatementBudget();
     private final Set<ClientSession> open = ConcurrentHashMap.newKeySet();
     private final Map<SessionFigure, LongAdder> figures = new EnumMap<>(SessionFigure.class);
     private volatile boolean isDraining;
@@ -240,6 +242,10 @@ public final class ClientSessions {
 
     ReplayBudget budget() {
         return budget;
+    }
+
+    StatementBudget statementBudget() {
+        return statementBudget;
     }
 
     boolean isDraining() {

@@ -5,6 +5,7 @@ package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.PreparedStatement;
+import io.carillon.endpoint.command.PreparedStatements;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.protocol.Capability;
 import io.carillon.endpoint.protocol.CommandReader;
@@ -222,8 +223,19 @@ final class CommandIntake implements CommandReader.Commands {
         } else if (session.sender().restoresFirst(command, present, this::restored)) {
             waiting.putBack(bytes, isLast);
             session.hold(SessionPhase.RESTORING);
+        } else if (type == CommandType.STMT_PREPARE && !session.statements().hasRoom()) {
+            bytes.release();
+            refusePreparation(command, isLast, present);
         } else {
             send(command, statement, bytes, present);
+        }
+    }
+
+    private void refusePreparation(final Command prepare, final boolean isWhole, final ServerConnection present) {
+        if (isWhole) {
+            PreparedStatements.refuse(prepare, present);
+        } else {
+            session.end("it prepares a statement of more than 1 MiB, and the endpoint has no room for more prepared statements");
         }
     }
 
@@ -241,14 +253,15 @@ final class CommandIntake implements CommandReader.Commands {
         if (hasAttributes && attributes == null) {
             return new Command(type, null, SqlScanner.ofBeginning(0), null); // its text may be anything
         }
-        final byte[] packet = !isLast ? null : attributes == null ? ByteBufUtil.getBytes(bytes)
+        final boolean isKept = isLast && (type != CommandType.STMT_PREPARE || session.statements().hasRoomForText(bytes.readableBytes()));
+        final byte[] packet = !isKept ? null : attributes == null ? ByteBufUtil.getBytes(bytes)
             : QueryAttributes.without(attributes, bytes);
         long traits = 0;
         if (type == CommandType.QUERY || type == CommandType.STMT_PREPARE) {
             final int text = Packets.HEADER_LENGTH + 1 + (attributes == null ? 0 : attributes.length);
             traits = SqlScanner.scan(bytes, bytes.readerIndex() + text, bytes.readableBytes() - text, session.syntax(),
                 session.charset());
-            traits = isLast ? session.programs().withNeedsOfPrograms(traits, packet) : SqlScanner.ofBeginning(traits);
+            traits = isKept ? session.programs().withNeedsOfPrograms(traits, packet) : SqlScanner.ofBeginning(traits);
         } else if (statement != null) {
             traits = statement.prepare.scanned;
         } else if (CommandType.namesStatement(type) && present != null) {

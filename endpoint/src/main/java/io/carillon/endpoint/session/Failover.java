@@ -68,7 +68,8 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
             session.breakOff("its server is gone in the middle of an answer");
             return;
         }
-        final Command uncertain = unanswered.stream().filter(this::mayHaveCommitted).findFirst().orElse(null);
+        final Command uncertain = unanswered.stream().filter(command -> command.sentTo == gone && session.mayHaveCommitted(command))
+            .findFirst().orElse(null);
         if (gone == null || uncertain == null) {
             change();
             return;
@@ -88,31 +89,40 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
             }));
     }
 
-    private boolean mayHaveCommitted(final Command command) {
-        return command.errorCode == 0 && !command.isRefused && command.sentTo == gone && session.mayCommit(command);
-    }
-
     private void decide(final ServerConnection lost, final Command uncertain, final WriteSetFates fates) {
         session.saw(fates.settled());
         final List<WriteSetFate> its = fates.all().stream()
             .filter(fate -> fate.connection() == Integer.toUnsignedLong(lost.id) && fate.isEnd() && fate.commits()
                 && fate.seqno() > uncertain.sentAfter)
             .toList();
-        if (its.isEmpty()) {
+        uncertain.isRefused = its.isEmpty();
+        uncertain.committedAs = its.isEmpty() ? -1 : its.getLast().seqno();
+        if (its.isEmpty() || its.size() == 1 && lostInsert() != null) {
             change();
         } else if (unanswered.size() == 1 && uncertain.has(SqlTraits.COMMIT) && !uncertain.has(SqlTraits.CHAIN | SqlTraits.RELEASE)
             && !session.state().commitDoesMore()) {
-            unanswered.clear();
-            session.answerOk(uncertain);
+            answerOk();
             change();
         } else if (uncertain.has(SqlTraits.BEGIN | SqlTraits.COMMIT | SqlTraits.IMPLICIT_COMMIT) && !uncertain.isDefinition()
             && session.isInTransaction()) {
             session.transactionEnded(); // the command does the rest of its work at the next server
             change();
         } else {
-            session.end("its server is gone; the last statement was committed as write set " + its.getLast().seqno()
-                + ", but how it was answered is not known");
+            endWithoutAnswer(uncertain);
         }
+    }
+
+    private @Nullable LostInsert lostInsert() {
+        return unanswered.size() == 1 ? LostInsert.of(session, unanswered.getFirst()) : null;
+    }
+
+    private void answerOk() {
+        session.answerOk(unanswered.removeFirst());
+    }
+
+    private void endWithoutAnswer(final Command committed) {
+        session.end("its server is gone; the last statement was committed as write set " + committed.committedAs
+            + ", but how it was answered is not known");
     }
 
     private void change() {
@@ -146,11 +156,35 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
         session.changed(server);
         session.programs().afterFailure(server, unanswered, loss -> {
             if (session.isTurn(turn) && loss == null) {
-                session.route().admission().whenAdmitted(turn, this::replay);
+                answerCommitted(server, () -> session.route().admission().whenAdmitted(turn, this::replay));
             } else if (session.isTurn(turn)) {
                 session.end(loss);
             }
         });
+    }
+
+    /** An insert that is committed must not run again. Runs {@code then} once none is left among the unanswered commands. */
+    private void answerCommitted(final ServerConnection server, final Runnable then) {
+        final Command insert = unanswered.stream().filter(command -> command.committedAs >= 0 && command.has(SqlTraits.INSERTS))
+            .findFirst().orElse(null);
+        final LostInsert lost = lostInsert();
+        if (insert == null) {
+            then.run();
+        } else if (lost == null) {
+            endWithoutAnswer(insert);
+        } else {
+            lost.findKey(server, key -> {
+                if (session.isTurn(turn) && key.isPresent()) {
+                    insert.affectedRows = 1;
+                    insert.insertId = key.getAsLong();
+                    session.sessions().log().answeredInsert(session, insert.committedAs);
+                    answerOk();
+                    then.run();
+                } else if (session.isTurn(turn)) {
+                    endWithoutAnswer(insert);
+                }
+            });
+        }
     }
 
     private void replay() {

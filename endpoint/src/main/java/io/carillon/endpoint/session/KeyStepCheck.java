@@ -75,7 +75,7 @@ final class KeyStepCheck {
         if (isBegun) {
             session.breakOff(why);
         } else {
-            session.end(why);
+            session.endInDoubt(why, why);
         }
     }
 

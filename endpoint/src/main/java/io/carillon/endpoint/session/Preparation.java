@@ -71,7 +71,8 @@ final class Preparation {
     private void prepare(final PreparedStatement statement, final Runnable then) {
         final byte[] packet = statement.prepare.packet;
         if (packet == null) {
-            session.end("a statement of more than 1 MiB cannot be prepared again");
+            session.end("a statement cannot be prepared again: it has more than 1 MiB, or the endpoint had no room for its text."
+                + " Close prepared statements that are not needed");
             return;
         }
         final ServerConnection present = session.server();

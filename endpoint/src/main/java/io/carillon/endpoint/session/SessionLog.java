@@ -66,6 +66,10 @@ final class SessionLog {
         losses.add(session, () -> "loses a transaction (" + why + "): " + statements(session, unanswered));
     }
 
+    void answeredInsert(final ClientSession session, final long seqno) {
+        replays.add(session, () -> "gets the answer to its insert from write set " + seqno + ", since its server is gone");
+    }
+
     void moved(final ClientSession session, final String server) {
         moves.add(session, () -> "moves to " + server);
     }

@@ -161,7 +161,7 @@ final class FailoverTest {
 
     @ParameterizedTest
     @CsvSource({"COMMITTED, ok, false", "REFUSED, ok, true", "NONE, ok, true", "ANOTHERS, ok, true",
-        "UNKNOWN, " + SessionClient.LOST + ", false"})
+        "UNKNOWN, " + SessionClient.IN_DOUBT + ", false"})
     void theLogTellsOfAnInterruptedCommit(final Fate fate, final String answer, final boolean isRepeated) throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             tells(bed, client, fate);
@@ -200,8 +200,8 @@ final class FailoverTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"COMMITTED, " + SessionClient.LOST + ", committed as write set 50", "REFUSED, ok, ''", "NONE, ok, ''",
-        "UNKNOWN, " + SessionClient.LOST + ", cannot be told"})
+    @CsvSource({"COMMITTED, " + SessionClient.IN_DOUBT + ", committed as write set 50", "REFUSED, ok, ''", "NONE, ok, ''",
+        "UNKNOWN, " + SessionClient.IN_DOUBT + ", cannot be told"})
     void theLogTellsOfAnInterruptedWrite(final Fate fate, final String answer, final String message) throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             tells(bed, client, fate);
@@ -489,7 +489,7 @@ final class FailoverTest {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             tells(bed, client, Fate.COMMITTED);
             bed.server(1).answers("CREATE TABLE t (a INT)", bed.death(1));
-            assertEquals(SessionClient.LOST, client.query("CREATE TABLE t (a INT)"));
+            assertEquals(SessionClient.IN_DOUBT, client.query("CREATE TABLE t (a INT)"));
         }
     }
 }

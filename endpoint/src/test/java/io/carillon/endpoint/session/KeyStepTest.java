@@ -86,7 +86,7 @@ final class KeyStepTest {
             bed.server(1).answers(TWO_STATEMENTS, MockAnswer.ok(2, 7), MockAnswer.ok(2, 13));
             assertEquals("ok rows 2 id 7", client.query(TWO_STATEMENTS));
             bed.server(1).answers(KeyStep.QUERY, MockAnswer.row("2", "1"));
-            assertEquals("error 1927 08S01", client.query(TWO_STATEMENTS));
+            assertEquals(SessionClient.IN_DOUBT, client.query(TWO_STATEMENTS));
         }
     }
 
@@ -96,7 +96,7 @@ final class KeyStepTest {
             readsStep(client);
             bed.server(1).answers(TWO_STATEMENTS, MockAnswer.ok(2, 7));
             bed.server(1).answers(KeyStep.QUERY, MockAnswer.closes());
-            assertEquals("error 1927 08S01", client.query(TWO_STATEMENTS));
+            assertEquals(SessionClient.IN_DOUBT, client.query(TWO_STATEMENTS));
         }
     }
 }

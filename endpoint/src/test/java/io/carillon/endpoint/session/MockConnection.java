@@ -429,6 +429,7 @@ final class MockConnection {
         server.receive(this, "PREPARE " + text);
         final MockAnswer its = server.answerTo("PREPARE " + text);
         if (its != null) {
+            numbers++; // a command that names the last prepared statement finds none
             its.give(this);
             return;
         }

@@ -36,6 +36,8 @@ final class SessionClient implements AutoCloseable {
     static final String CLOSED = "closed";
     static final String CONFLICT = "error 1213 40001";
     static final String LOST = "error 1927 08S01";
+    /** The session is lost, and its last statement may be committed. */
+    static final String IN_DOUBT = "error 1927 08007";
     static final int MODERN = Capability.PROTOCOL_41 | Capability.SECURE_CONNECTION | Capability.PLUGIN_AUTH | Capability.MULTI_STATEMENTS
         | Capability.MULTI_RESULTS | Capability.DEPRECATE_EOF | Capability.SESSION_TRACK;
     /** As drivers were ten years ago. */
@@ -216,8 +218,22 @@ final class SessionClient implements AutoCloseable {
         return prepared();
     }
 
-    int prepared() throws IOException {
+    /** Tells whether {@code statement} is prepared, or gets an error. */
+    boolean isPrepared(final String statement) throws IOException {
+        send(CommandType.STMT_PREPARE, Unpooled.copiedBuffer(statement, StandardCharsets.UTF_8));
         final ByteBuf packet = read();
+        final boolean isOk = packet.getByte(packet.readerIndex()) == 0;
+        if (isOk) {
+            prepared(packet);
+        }
+        return isOk;
+    }
+
+    int prepared() throws IOException {
+        return prepared(read());
+    }
+
+    private int prepared(final ByteBuf packet) throws IOException {
         assertEquals(0, packet == null ? -1 : packet.readUnsignedByte());
         final int number = packet.readIntLE();
         final int columns = packet.readUnsignedShortLE();

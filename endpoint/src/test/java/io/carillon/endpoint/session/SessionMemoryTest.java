@@ -6,6 +6,7 @@ package io.carillon.endpoint.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.endpoint.command.StatementBudget;
 import io.carillon.endpoint.protocol.CommandType;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -67,6 +68,44 @@ final class SessionMemoryTest {
                 assertTrue(bed.usedMemory() < 4 * MEBIBYTE, () -> bed.usedMemory() + " bytes");
             }
             sends.get();
+        }
+    }
+
+    @Test
+    void preparedStatementsThatNobodyClosesHarmOnlyTheirSession() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient other = bed.client(); SessionClient leaks = bed.client()) {
+            final int kept = leaks.prepare("SELECT 1");
+            int unkept = 0;
+            for (int i = 0; i < 2 * ROWS; i++) {
+                unkept = leaks.prepare("SELECT '" + VALUE + "'");
+            }
+            assertEquals("[1]", leaks.execute(unkept, true));
+            final int others = other.prepare("SELECT 1");
+            bed.dies(1);
+            SessionBed.await("the loss is noticed", () -> bed.sessions.list().stream().noneMatch(each -> "node1".equals(each.server())));
+            assertEquals("[1]", other.execute(others, true));
+            assertEquals("[1]", leaks.execute(kept, true));
+            assertEquals(SessionClient.LOST, leaks.execute(unkept, true));
+        }
+    }
+
+    /** A statement needs room even without its text. */
+    @Test
+    void preparedStatementsBeyondAllRoomAreRefusedUntilSomeAreClosed() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient other = bed.client(); SessionClient leaks = bed.client()) {
+            bed.sessions.statementBudget().add(StatementBudget.BYTES_MAX - 100 * 512);
+            bed.server(1).answers("PREPARE )", MockAnswer.error(1064), MockAnswer.error(1064));
+            int prepared = 0;
+            while (leaks.isPrepared("DO 1")) {
+                prepared++;
+            }
+            assertEquals(100, prepared);
+            leaks.sendTogether("SELECT 1");
+            assertEquals("error 1461 42000", leaks.reply());
+            assertEquals("error 1243 HY000", leaks.nextReply());
+            assertEquals("[1]", other.execute(other.prepare("SELECT 1"), true));
+            assertEquals("ok", leaks.command(CommandType.RESET_CONNECTION));
+            assertEquals("[1]", leaks.execute(leaks.prepare("SELECT 1"), true));
         }
     }
 
