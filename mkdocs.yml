@@ -87,6 +87,7 @@ nav:
       - Check: internals/check.md
       - Scrub: internals/scrub.md
       - Backups: internals/backup.md
+      - Compared copies: internals/copies.md
       - Repairing: internals/repair.md
       - Guard: internals/guard.md
       - Endpoint: internals/endpoint.md

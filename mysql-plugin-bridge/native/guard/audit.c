@@ -136,6 +136,9 @@ static bool would_commit_undone_rows(const struct guard_host *host, void *sessio
 
 static void on_general(const struct guard_host *host, void *session, const struct general_event *event) {
     if (announces(event, "Query") && mariadb.is_local(session)) {
+        const struct server_string *text = mariadb.text(session);
+        host->statement_begins(host->provider, event->connection, (struct bytes){(const uint8_t *)event->user, event->user_length},
+                               (struct bytes){(const uint8_t *)text->at, text->length});
         if (client_statement_begin(host->provider, session)) {
             write_rules_look_again(host->provider, session);
         }
@@ -153,6 +156,7 @@ static void on_general(const struct guard_host *host, void *session, const struc
             mariadb.abort_transaction(session); // the client's next statement gets error 1213, as after a conflict
         }
         has_engine_rolled_back = false;
+        host->statement_ends(host->provider, event->connection, event->error != 0);
         if (!event->error && mariadb_runs(session, "set_option ") && mariadb.is_local(session)) {
             global_settings_follow_set(session);
         }

@@ -20,6 +20,9 @@ struct guard_host {
     bool (*keeps_undone_rows)(struct provider *p, uint64_t transaction, uint64_t query_id, bool has_engine_rolled_back);
     // The calling thread is an applier that has just run a statement in total order. Its session still has the error, if there is one.
     void (*has_applied_statement)(void);
+    // The calling thread is a client's. It begins a statement, or has ended one.
+    void (*statement_begins)(struct provider *p, uint64_t connection, struct bytes account, struct bytes statement);
+    void (*statement_ends)(struct provider *p, uint64_t connection, bool has_failed);
 };
 
 void guard_start(struct guard_host host);

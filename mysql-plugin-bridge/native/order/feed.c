@@ -277,6 +277,13 @@ static struct event *take_run(struct feed *feed) {
     return last;
 }
 
+void feed_await_wake(struct feed *feed) {
+    struct timespec until;
+    clock_gettime(CLOCK_REALTIME, &until);
+    until.tv_sec++;
+    pthread_cond_timedwait(&feed->wake, &feed->lock, &until);
+}
+
 struct event *feed_pop(struct provider *p) {
     struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
@@ -288,7 +295,9 @@ struct event *feed_pop(struct provider *p) {
             return event;
         }
         const bool no_work = event && (event->type == EVENT_FINAL || event->type == EVENT_INCONSISTENT || event->type == EVENT_SKIP);
-        if (event && !feed->exclusive && (!feed->paused || no_work) && !runs_is_forming(&feed->runs, event, feed->length)) {
+        const bool is_at_gate = ddl_gate_stops(p, event);
+        if (event && !is_at_gate && !feed->exclusive && (!feed->paused || no_work) &&
+            !runs_is_forming(&feed->runs, event, feed->length)) {
             break;
         }
         if (feed->closed && !event) {
@@ -296,7 +305,11 @@ struct event *feed_pop(struct provider *p) {
             return NULL;
         }
         feed->idle++;
-        pthread_cond_wait(&feed->wake, &feed->lock);
+        if (is_at_gate) {
+            feed_await_wake(feed);
+        } else {
+            pthread_cond_wait(&feed->wake, &feed->lock);
+        }
         feed->idle--;
     }
     struct event *event = feed->head;

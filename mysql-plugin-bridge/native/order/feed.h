@@ -6,6 +6,7 @@
 #define CARILLON_FEED_H
 
 #include "base/frames.h"
+#include "ddl_gate.h"
 #include "runs.h"
 
 #include <pthread.h>
@@ -39,6 +40,7 @@ struct feed {
     bool paused;
     int64_t paused_after; // the last seqno that is worked off all the same
     pthread_cond_t resumed;
+    struct ddl_gate gate;
     bool closed;
     bool final_queued;
     bool fed; // since connect(): a new sidecar goes on from there
@@ -80,6 +82,8 @@ void feed_leave(struct provider *p, int64_t seqno, uint64_t order);
 void feed_push_final(struct provider *p);
 // Takes the next event, or the next run; NULL when the feed is closed and empty.
 struct event *feed_pop(struct provider *p);
+// Under feed.lock: waits until the appliers are woken, but for a second at most.
+void feed_await_wake(struct feed *feed);
 // How many appliers the feed should have if commits wait for the disk, or 0 if those that it has were enough since the last call.
 uint32_t feed_appliers_wanted(struct provider *p);
 // The event is worked off; it is the caller's from now on.

@@ -50,8 +50,7 @@ static void begin(struct provider *p, int64_t id, int64_t milliseconds) {
     enter(hold, HOLD_HELD);
 }
 
-// Whether `request` is `verb` and then `count` numbers, each after one blank.
-static bool matches(const char *request, const char *verb, int64_t *numbers, int count) {
+bool hold_request_matches(const char *request, const char *verb, int64_t *numbers, int count) {
     if (strncmp(request, verb, strlen(verb)) != 0) {
         return false;
     }
@@ -76,14 +75,14 @@ bool hold_request(struct provider *p, const char *request) {
     int64_t numbers[2];
     bool is_valid = true;
     pthread_mutex_lock(&hold->lock);
-    if (matches(request, "begin", numbers, 2) && numbers[1] <= LONGEST_MS) {
+    if (hold_request_matches(request, "begin", numbers, 2) && numbers[1] <= LONGEST_MS) {
         begin(p, numbers[0], numbers[1]);
-    } else if (matches(request, "move", numbers, 2)) {
+    } else if (hold_request_matches(request, "move", numbers, 2)) {
         if (hold->state == HOLD_HELD && hold->id == numbers[0] && numbers[1] > hold->seqno) {
             hold->seqno = numbers[1];
             enter(hold, HOLD_HELD);
         }
-    } else if (matches(request, "end", numbers, 1)) {
+    } else if (hold_request_matches(request, "end", numbers, 1)) {
         if (hold->state == HOLD_HELD && hold->id == numbers[0]) {
             enter(hold, p->passing->open <= hold->seqno ? HOLD_BROKEN : HOLD_ENDED); // other nodes may have ended an open DDL
         }

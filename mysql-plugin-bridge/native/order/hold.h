@@ -32,6 +32,8 @@ void hold_init(struct hold *hold);
 void hold_destroy(struct hold *hold);
 // Carries out "begin ID MILLISECONDS", "move ID SEQNO" or "end ID", and never waits. Returns false if the request is none of these.
 bool hold_request(struct provider *p, const char *request);
+// Whether `request` is `verb` and then `count` numbers, each after one blank.
+bool hold_request_matches(const char *request, const char *verb, int64_t *numbers, int count);
 // The value of the status variable wsrep_hold, from malloc: "ID STATE SEQNO". NULL before the first hold, as Galera has no such variable.
 char *hold_status(struct hold *hold);
 

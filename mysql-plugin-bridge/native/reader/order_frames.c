@@ -74,6 +74,7 @@ bool on_verdict(struct incoming *f) {
     if (call->trx && call->trx->flags & WSREP_FLAG_ISOLATION) {
         p->feed->isolated = seqno;
         p->feed->isolated_order = p->feed->orders;
+        ddl_gate_note(p, seqno);
     }
     call->status = WSREP_OK;
     call->seqno = seqno;

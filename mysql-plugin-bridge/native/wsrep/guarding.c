@@ -3,6 +3,7 @@
 
 #include "guarding.h"
 
+#include "copy_source.h"
 #include "ddl_notes.h"
 #include "guard/guard.h"
 #include "order/trx.h"
@@ -25,4 +26,7 @@ static bool keeps_undone_rows(struct provider *p, uint64_t transaction, uint64_t
     return keeps;
 }
 
-void guarding_start(struct provider *p) { guard_start((struct guard_host){p, pause_catch_up, keeps_undone_rows, ddl_keep_applier_error}); }
+void guarding_start(struct provider *p) {
+    guard_start((struct guard_host){p, pause_catch_up, keeps_undone_rows, ddl_keep_applier_error, copy_source_statement_begins,
+                                    copy_source_statement_ends});
+}

@@ -7,6 +7,7 @@
 #include "base/lease.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "copy_source.h"
 #include "ddl_notes.h"
 #include "mariadb/local_query.h"
 #include "mariadb/parameters.h"
@@ -44,11 +45,11 @@ char *provider_options_get(wsrep_t *w) {
     return copy;
 }
 
-// A request for a hold, a lease, a snapshot or a note is no option. It only comes the same way, and must come alone.
+// A request for a hold, a lease, a snapshot, a base or a note is no option. It only comes the same way, and must come alone.
 static wsrep_status_t request_hold(struct provider *p, const char *text, const char *request) {
     if (!options_has_one(text) ||
         !(hold_request(p, request) || lease_request(p->lease, request) || replacement_request(p, request) ||
-          ddl_note_request(p, request))) {
+          ddl_note_request(p, request) || copy_source_request(p, request))) {
         provider_log(p, WSREP_LOG_INFO, "No option was set: only carillon check, alter and repair set " HOLD_OPTION);
         return WSREP_NODE_FAIL;
     }

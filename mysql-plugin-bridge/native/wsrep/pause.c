@@ -9,6 +9,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "base/uuid.h"
+#include "copy_source.h"
 #include "ddl_waits.h"
 #include "mariadb/batch_proof.h"
 #include "mariadb/server_locks.h"
@@ -162,6 +163,7 @@ wsrep_seqno_t provider_pause(wsrep_t *w) {
         order_go_on(p); // it has no place in any order: the server takes that for a failure, and does not resume
     } else {
         watch_pause(p, true);
+        copy_source_paused(p);
     }
     return seqno;
 }

@@ -10,6 +10,7 @@
 #include "base/provider.h"
 #include "base/shell.h"
 #include "base/symbols.h"
+#include "copy_source.h"
 #include "ddl_repeat.h"
 #include "ddl_waits.h"
 #include "order/event.h"
@@ -21,12 +22,14 @@
 #include "session/calls.h"
 #include "session/session.h"
 #include "session/state_dir.h"
+#include "snapshot_check.h"
 #include "startup.h"
 
 #include <errno.h>
 #include <stdlib.h>
 
 static const char DUMP[] = "mysqldump";
+static const char TRIVIAL[] = "trivial";
 
 static void answer_request(struct provider *p, int32_t status, const void *request, size_t length) {
     wsrep_uuid_t group;
@@ -49,19 +52,12 @@ static void answer_request(struct provider *p, int32_t status, const void *reque
     frame_out_free(&request_frame);
 }
 
-static void await_wake(struct feed *feed) {
-    struct timespec until;
-    clock_gettime(CLOCK_REALTIME, &until);
-    until.tv_sec++;
-    pthread_cond_timedwait(&feed->wake, &feed->lock, &until);
-}
-
 // The feed stands until the server has the snapshot, or failed to take it. False: it is not to come any more.
 static bool await_snapshot(struct provider *p, int *code) {
     struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
     while (!feed->sst_done && !feed->final_queued && !atomic_load(&p->inconsistent)) {
-        await_wake(feed);
+        feed_await_wake(feed);
     }
     const bool done = feed->sst_done;
     *code = done ? feed->sst_code : 0;
@@ -80,6 +76,11 @@ static void end_server(struct provider *p, const char *why) {
 
 // A dump goes to a server that has its engines open and ends in its own way.
 static bool is_dump(const void *request, size_t length) { return length >= sizeof DUMP && memcmp(request, DUMP, sizeof DUMP) == 0; }
+
+// With wsrep_sst_method=skip the server keeps its data.
+static bool is_trivial(const void *request, size_t length) {
+    return length >= strlen(TRIVIAL) && memcmp(request, TRIVIAL, strlen(TRIVIAL)) == 0;
+}
 
 // MariaDB refuses this itself, but not while it shuts down. It would then start the receiving script on the files that it has open, and
 // its shutdown would wait for that script forever.
@@ -114,6 +115,9 @@ wsrep_status_t sst_request(struct provider *p, struct event *event) {
     }
     // One that runs already has no files to take (length 0).
     const bool starting = length > 0 && !is_dump(request, length);
+    if (starting && !has_plugin() && !is_trivial(request, length)) {
+        snapshot_check_prepare(p, &request, &length);
+    }
     answer_request(p, WSREP_OK, request, length);
     free(request);
     int code = 0;
@@ -161,6 +165,7 @@ wsrep_status_t provider_sst_received(wsrep_t *w, const wsrep_gtid_t *gtid, const
         return WSREP_CONN_FAIL;
     }
     if (rcode == 0) {
+        snapshot_check_files(p, &gtid->uuid);
         startup_over(p);
         ddl_repeat_forget(p);
         uncompared_forget(p);
@@ -216,6 +221,7 @@ static bool begin_sending(struct provider *p) {
 
 // Tells whether it was for the latest donation, and a sidecar is to hear of that.
 static bool end_sending(struct provider *p) {
+    copy_source_end_donation(p);
     state_link_make(p);
     pthread_mutex_lock(&p->feed->lock);
     const bool awaited = p->feed->donates && p->feed->sending == p->feed->donations;
@@ -254,6 +260,7 @@ void sst_donate(struct provider *p, struct event *event, void *recv_ctx) {
     }
     const wsrep_buf_t request = {.ptr = event->text, .len = event->text_length};
     state_link_hide_from(p, event->text);
+    copy_source_begin_donation(p, (struct bytes){request.ptr, request.len});
     event->gtid.seqno = order_hold(p);
     applier_await(p, event->gtid.seqno, recv_ctx);
     ddl_await_end(p);

@@ -6,12 +6,14 @@
 #include "base/park.h"
 #include "base/protections.h"
 #include "base/provider.h"
+#include "base/restart.h"
 #include "base/symbols.h"
 #include "order/transfers.h"
 #include "session/calls.h"
 #include "session/health.h"
 #include "session/session.h"
 
+#include <errno.h>
 #include <signal.h>
 #include <stdlib.h>
 
@@ -36,6 +38,15 @@ static _Noreturn void exit_locked(struct provider *p, int status) {
 void startup_exit(struct provider *p, int status) {
     pthread_mutex_lock(&p->startup->lock);
     exit_locked(p, status);
+}
+
+void startup_restart(struct provider *p) {
+    pthread_mutex_lock(&p->startup->lock);
+    leave(p);
+    session_end_reader(p);
+    restart_process();
+    provider_log(p, WSREP_LOG_ERROR, "The server cannot start itself anew (%s): start it", strerror(errno));
+    _exit(EXIT_FAILURE);
 }
 
 // All threads of a starting server block the signal, so it stays pending in the kernel.

@@ -30,5 +30,7 @@ void startup_over(struct provider *p);
 void startup_stop(struct provider *p);
 // Leaves the group, lets the sidecar close its state, and ends the process. The server's snapshot script ends with it.
 _Noreturn void startup_exit(struct provider *p, int status);
+// The same, but the server then starts anew in this process. Its storage engines may be open if their data is given up.
+_Noreturn void startup_restart(struct provider *p);
 
 #endif

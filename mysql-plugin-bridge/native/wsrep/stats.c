@@ -9,7 +9,9 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "base/uuid.h"
+#include "copy_source.h"
 #include "ddl_repeat.h"
+#include "order/ddl_gate.h"
 #include "order/feed.h"
 #include "order/hold.h"
 #include "order/passing.h"
@@ -129,6 +131,9 @@ struct wsrep_stats_var *provider_stats_get(wsrep_t *w) {
     char *hold = hold_status(p->hold);
     if (hold) {
         variables_any(s, strdup("hold"), WSREP_VAR_STRING, hold, 0);
+    }
+    if (copy_source_has_base()) {
+        variables_any(s, strdup("last_ddl"), WSREP_VAR_INT64, NULL, (uint64_t)ddl_gate_last_ddl(p));
     }
     const int64_t open_ddl = p->passing->open;
     if (open_ddl != PASSING_NONE_OPEN) {

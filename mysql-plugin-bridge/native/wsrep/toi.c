@@ -7,6 +7,7 @@
 #include "base/provider.h"
 #include "base/suspects.h"
 #include "commit.h"
+#include "copy_source.h"
 #include "ddl_notes.h"
 #include "ddl_waits.h"
 #include "guard/guard.h"
@@ -138,6 +139,9 @@ static wsrep_status_t start(struct provider *p, wsrep_conn_id_t connection, cons
 wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection, const wsrep_key_t *keys, size_t keys_num,
                                          const wsrep_buf_t *action, size_t count, uint32_t flags, wsrep_trx_meta_t *meta) {
     meta_undefined(meta);
+    if (!has_plugin() && !copy_source_admits_ddl(provider_of(w), connection)) {
+        return WSREP_SIZE_EXCEEDED;
+    }
     struct text completed = {0};
     wsrep_status_t status = WSREP_SIZE_EXCEEDED; // the server takes that for final, and leaves the client the reason
     if (count != 1 || guard_admits_statement((struct bytes){action->ptr, action->len}, keys, keys_num, &completed)) {

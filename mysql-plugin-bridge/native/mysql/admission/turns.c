@@ -8,6 +8,7 @@
 #include "mysql/commit/keys.h"
 #include "mysql/node/node.h"
 #include "mysql/replica/replica_threads.h"
+#include "order/ddl_gate.h"
 #include "order/trx.h"
 #include "session/identity.h"
 #include "sql/statement.h"
@@ -99,8 +100,13 @@ static bool is_behind_another_node(uint64_t number) {
     return is_behind;
 }
 
+static bool may_wait(THD *thread) { return !server.is_killed(thread) && node_is_ready() && !replica_must_yield(thread); }
+
 void turn_take(THD *thread, int command, const struct text *names) {
     turn_end(thread, ANY_COMMAND);
+    while (ddl_gate_is_closed(node_provider()) && may_wait(thread)) {
+        turns_await();
+    }
     struct claim *claim = malloc(sizeof *claim);
     if (!claim) {
         return;
@@ -113,7 +119,7 @@ void turn_take(THD *thread, int command, const struct text *names) {
     pthread_mutex_unlock(&lock);
     const int64_t seqno = say(number, names);
     struct monitor *applied = &node_provider()->apply;
-    while (!server.is_killed(thread) && node_is_ready() && !replica_must_yield(thread)) {
+    while (may_wait(thread)) {
         if (monitor_wait(applied, &(struct waiter){0}, seqno, now_ns() + MOMENT) == MONITOR_ENTERED) {
             if (!is_behind_another_node(number)) {
                 return;

@@ -8,6 +8,7 @@
 #include "mysql/node/node.h"
 #include "mysql/server/commit_tickets.h"
 #include "mysql/server/settings.h"
+#include "order/ddl_gate.h"
 #include "order/hold.h"
 
 // A wait for the order seldom takes as long unless somebody waits for a lock.
@@ -42,6 +43,7 @@ bool commit_order_wait_briefly(int64_t seqno) {
     }
     if (monitor_reached(&places) == before) {
         blockers_call_for_look();
+        ddl_gate_give_way(node_provider());
     }
     return false;
 }

@@ -164,7 +164,8 @@ bool position_find(struct sql *sql, const char *data_directory, wsrep_gtid_t *po
     struct voucher seen;
     int64_t end;
     if (!adopt_copy(sql) || !snapshot_check(sql, *voucher.cloned ? voucher.cloned_at : 0, &is_cloned) ||
-        !snapshot_drop_accounts(sql) || (is_cloned && !settle_clone(sql)) ||
+        (is_cloned && !snapshot_compare(sql, directory, &is_cloned)) || !snapshot_drop_accounts(sql) ||
+        (is_cloned && !settle_clone(sql)) ||
         !observe(sql, is_cloned ? voucher.cloned : voucher.history, &seen, &end)) {
         node_fail("%s", sql->message);
         return false;

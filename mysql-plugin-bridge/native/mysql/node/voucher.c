@@ -3,6 +3,8 @@
 
 #include "voucher.h"
 
+#include "base/whole_file.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -61,30 +63,6 @@ int64_t voucher_read_copied(const char *directory, char history[UUID_TEXT_BYTES]
     return seqno;
 }
 
-// NULL removes the file.
-static bool replace(const char *directory, const char *name, const char *content) {
-    char next[NAME_MAX];
-    snprintf(next, sizeof next, "%s.tmp", name);
-    const int place = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    const int fd = place >= 0 && content ? openat(place, next, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0640) : -1;
-    bool ok = place >= 0;
-    if (ok && content) {
-        ok = fd >= 0 && dprintf(fd, "%s", content) == (int)strlen(content) && fsync(fd) == 0 && renameat(place, next, place, name) == 0;
-    } else if (ok) {
-        ok = unlinkat(place, name, 0) == 0 || errno == ENOENT;
-    }
-    ok = ok && fsync(place) == 0;
-    const int error = errno;
-    if (fd >= 0) {
-        close(fd);
-    }
-    if (place >= 0) {
-        close(place);
-    }
-    errno = error;
-    return ok;
-}
-
 static const char *or_none(const char *text) { return *text ? text : NONE; }
 
 bool voucher_write(const char *directory, const struct voucher *voucher) {
@@ -96,17 +74,17 @@ bool voucher_write(const char *directory, const struct voucher *voucher) {
     snprintf(content, sizeof content, "version: %d\nhistory: %s\nothers: %016" PRIx64 "\nboot: %s\ncloned: %s %" PRId64 "\n%s",
              1 + voucher->follows, or_none(voucher->history), voucher->others, or_none(voucher->boot), or_none(voucher->cloned),
              voucher->cloned_at, own);
-    return replace(directory, NAME, content);
+    return whole_file_replace(directory, NAME, content);
 }
 
 bool voucher_write_grastate(const char *directory, const char *history) {
     char content[160];
     snprintf(content, sizeof content, "# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   -1\nsafe_to_bootstrap: 0\n",
              history ? history : "");
-    return replace(directory, GRASTATE, history ? content : NULL);
+    return whole_file_replace(directory, GRASTATE, history ? content : NULL);
 }
 
-bool voucher_write_events(const char *directory, const char *lines) { return replace(directory, EVENTS, lines); }
+bool voucher_write_events(const char *directory, const char *lines) { return whole_file_replace(directory, EVENTS, lines); }
 
 void voucher_read_events(const char *directory, struct text *lines) {
     char path[PATH_MAX];

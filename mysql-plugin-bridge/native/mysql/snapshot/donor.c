@@ -30,7 +30,7 @@ static bool await(int fd, short events) {
 
 static bool send_all(int fd, const struct text *text) {
     for (size_t at = 0; at < text->length;) {
-        const ssize_t sent = await(fd, POLLOUT) ? send(fd, text->at + at, text->length - at, MSG_NOSIGNAL) : -1;
+        const ssize_t sent = await(fd, POLLOUT) ? send(fd, text->at + at, text->length - at, MSG_NOSIGNAL | MSG_DONTWAIT) : -1;
         if (sent < 0) {
             return false;
         }
@@ -39,8 +39,20 @@ static bool send_all(int fd, const struct text *text) {
     return !text->failed;
 }
 
+// The catalog ends with a zero. A joiner of release 1.0.0 reads none, and hangs up when its server restarts.
+static void send_catalog(struct sql *sql, int fd) {
+    struct text catalog = {0};
+    if (snapshot_add_catalog(sql, &catalog)) {
+        text_add(&catalog, "", 1);
+        send_all(fd, &catalog);
+    } else {
+        server_log(WSREP_LOG_WARN, "The catalog for a copy of this node cannot be read: %s", sql->message);
+    }
+    text_free(&catalog);
+}
+
 // 0, or a code for the joiner's log.
-static int serve_joiner(const char *executed) {
+static int serve_joiner(struct sql *sql, const char *executed) {
     const char *reason = NULL;
     const int fd = address_connect(&request.address, PATIENCE_MS, &reason);
     if (fd < 0) {
@@ -54,6 +66,9 @@ static int serve_joiner(const char *executed) {
     char answer = 0;
     const bool is_done = send_all(fd, &word) && await(fd, POLLIN) && recv(fd, &answer, 1, 0) == 1 && answer == SNAPSHOT_DONE;
     text_free(&word);
+    if (is_done) {
+        send_catalog(sql, fd);
+    }
     close(fd);
     server_log(WSREP_LOG_INFO, "The joiner at %s has %s the snapshot", request.address.text, is_done ? "taken" : "given up");
     return is_done ? 0 : -ECONNRESET;
@@ -65,7 +80,7 @@ static void donate(struct sql *sql, void *context) {
     if (!executed) {
         server_log(WSREP_LOG_ERROR, "SST failed: this server cannot make an account for the joiner: %s", sql->message);
     }
-    const int code = executed ? serve_joiner(executed) : -ECANCELED;
+    const int code = executed ? serve_joiner(sql, executed) : -ECANCELED;
     free(executed);
     if (!snapshot_account_drop(sql, &request)) {
         server_log(WSREP_LOG_WARN, "The joiner's account stays until this server starts again: %s", sql->message);

@@ -9,6 +9,7 @@
 #include "mysql/node/position.h"
 #include "mysql/server/errand.h"
 #include "snapshot.h"
+#include "wsrep/copy_source.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -17,6 +18,7 @@
 #include <sys/socket.h>
 
 #define WORD_PATIENCE (5 * SECOND)
+#define CATALOG_PATIENCE (600 * SECOND)
 
 enum { LOOK_MS = 100, WORD_BYTES_MAX = 1 << 20 };
 
@@ -52,6 +54,26 @@ static bool read_word(int fd, struct text *word) {
         }
     }
     return false;
+}
+
+// The server shuts down meanwhile, and waits for this thread. A donor of release 1.0.0 hangs up without a catalog.
+static void receive_catalog(int fd) {
+    struct text catalog = {0};
+    bool is_open = true;
+    bool is_whole = false;
+    for (const int64_t until = now_ns() + CATALOG_PATIENCE; is_open && !is_whole && now_ns() < until;) {
+        char piece[16384];
+        if (is_readable(fd)) {
+            const ssize_t length = recv(fd, piece, sizeof piece, 0);
+            is_open = length > 0;
+            text_add(&catalog, piece, is_open ? (size_t)length : 0);
+            is_whole = is_open && piece[length - 1] == 0;
+        }
+    }
+    if (is_whole && !catalog.failed) {
+        snapshot_keep_catalog(catalog.at);
+    }
+    text_free(&catalog);
 }
 
 // A snapshot would destroy what only this server has.
@@ -164,6 +186,7 @@ static bool take_snapshot(struct sql *sql, int fd, const char *word) {
         text_free(&schemas);
         return false;
     }
+    snapshot_keep_catalog(NULL);
     const bool is_gone = await_clone(&cloning, fd);
     if (cloning.error == ER_RESTART_SERVER_FAILED) {
         ending_restarts();
@@ -172,6 +195,7 @@ static bool take_snapshot(struct sql *sql, int fd, const char *word) {
     if (is_complete) {
         server_log(WSREP_LOG_INFO, "The snapshot is complete, and the server restarts with it");
         (void)!send(fd, &(char){SNAPSHOT_DONE}, 1, MSG_NOSIGNAL); // a donor that misses it takes the end of the connection
+        receive_catalog(fd);
     }
     const bool waits = !is_complete && after_failure(sql, &cloning, is_gone, &schemas);
     text_free(&schemas);
@@ -210,6 +234,9 @@ wsrep_cb_status_t snapshot_request(void *context, void **bytes, size_t *length) 
     memcpy(request.password, "Aa.1", 4); // a donor of an earlier release has validate_password judge it
     struct text text = {0};
     snapshot_add_request(&request, &text);
+    if (snapshot_was_rejected(node_provider()->args.data_dir)) {
+        text_add(&text, COPY_WITHOUT_DDL, sizeof COPY_WITHOUT_DDL);
+    }
     if (text.failed || !sql_thread_start(&joiner, join, NULL)) {
         text_free(&text);
         return WSREP_CB_FAILURE;

@@ -48,6 +48,15 @@ bool snapshot_note_events(struct sql *sql, const char *directory);
 // After a clone: the node runs the events that it has noted, and none of the donor's.
 bool snapshot_settle_events(struct sql *sql, const char *directory);
 
+// ---- snapshot_catalog.c. False: see sql->message.
+// Adds the server's catalog, as base/copy_catalog.h describes it.
+bool snapshot_add_catalog(struct sql *sql, struct text *catalog);
+// Keeps the donor's catalog for the start on the clone. NULL removes an earlier one.
+void snapshot_keep_catalog(const char *catalog);
+// At that start: finds whether the clone counts. It fails if too many clones in a row have differed.
+bool snapshot_compare(struct sql *sql, const char *directory, bool *counts);
+bool snapshot_was_rejected(const char *directory);
+
 // ---- joiner.c
 wsrep_cb_status_t snapshot_request(void *context, void **request, size_t *length);
 // Once the node stops: ends the clone that it takes.
