@@ -71,6 +71,22 @@ class RestoreDirectoryTest {
     }
 
     @Test
+    void readsTheStateOfAStandbyOfTheFirstRelease(@TempDir final Path data) throws IOException {
+        Files.createFile(data.resolve(RestoreDirectory.MARKER));
+        Files.copy(Path.of("src/test/resources/released/carillon.restore.json"), data.resolve("carillon.restore.json"));
+        try (RestoreDirectory directory = new RestoreDirectory(data, SELF)) {
+            final RestoreState read = directory.inspect().orElseThrow();
+            assertTrue(read.isStandby);
+            assertEquals(RestoreState.Phase.APPLYING, read.phase);
+            assertEquals(311, read.position);
+            assertEquals(List.of(311L), read.failedDdl);
+            assertEquals("20270108T010814Z-c46a5be2", read.base().id());
+            assertEquals(7, read.base().facts().consistentSeqno());
+            assertEquals(read.base().branch(), read.branch());
+        }
+    }
+
+    @Test
     void refusesAnotherVersionAndTooLittleRoom(@TempDir final Path data) throws IOException {
         final RestoreState state = RestoreState.of(base(Long.MAX_VALUE / 2), Set.of());
         state.version++;

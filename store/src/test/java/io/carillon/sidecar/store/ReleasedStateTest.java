@@ -33,13 +33,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Sidecars go on with what those of a released version left: state directories that hold what three MariaDB servers wrote, and these
@@ -47,10 +48,27 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class ReleasedStateTest {
-    private static final UUID GROUP = UUID.fromString("09504ab2-8c6d-486a-a9a8-ea95dbbceadd");
-    /** Before clients wrote. */
-    private static final Gtid FIRST = new Gtid(GROUP, 3);
     private static final Pattern ROW = Pattern.compile("row (\\d{3}) of n[123]");
+
+    /** An archive, with the position before clients wrote, and the last seqno in the log and in the journal of each node. */
+    enum Release {
+        PROTOCOL_2("servers.zip.gz", "09504ab2-8c6d-486a-a9a8-ea95dbbceadd", 3, List.of(393L, 383L, 340L), List.of(-1L, -1L, -1L)),
+        /** The third node was killed before it had written the end of its journal. */
+        VERSION_1_0_0("servers-1.0.0.zip.gz", "6b13a79a-d00d-8b25-99ec-fda80664c230", 7, List.of(312L, 312L, 257L),
+            List.of(312L, 312L, 4L));
+
+        final String archive;
+        final Gtid first;
+        final List<Long> logEnds;
+        final List<Long> journalEnds;
+
+        Release(final String archive, final String group, final long first, final List<Long> logEnds, final List<Long> journalEnds) {
+            this.archive = archive;
+            this.first = new Gtid(UUID.fromString(group), first);
+            this.logEnds = logEnds;
+            this.journalEnds = journalEnds;
+        }
+    }
 
     /** A node with a server that has lost all that clients wrote. */
     private record Member(EngineLoop loop, Node node, RecordingServer server) {
@@ -59,11 +77,6 @@ final class ReleasedStateTest {
     @TempDir
     Path directory;
     private final List<Member> members = new ArrayList<>();
-
-    @BeforeEach
-    void unpack() throws IOException {
-        ReleasedFiles.unpack("servers.zip.gz", directory);
-    }
 
     @AfterEach
     void close() throws Exception {
@@ -76,27 +89,36 @@ final class ReleasedStateTest {
         }
     }
 
-    @Test
-    void whatWasAcknowledgedIsThere() {
-        assertEquals(List.of(393L, 383L, 340L), IntStream.rangeClosed(1, 3).mapToObj(this::endOfLog).toList());
+    @ParameterizedTest
+    @EnumSource
+    void whatWasAcknowledgedIsThere(final Release release) throws IOException {
+        ReleasedFiles.unpack(release.archive, directory);
+        assertEquals(release.logEnds, ofEachLog(WriteSetLog::endSeqno));
+        assertEquals(release.journalEnds, ofEachLog(log -> log.journal().lastSeqno()));
     }
 
-    private long endOfLog(final int node) {
+    private List<Long> ofEachLog(final ToLongFunction<WriteSetLog> seqno) {
+        return IntStream.rangeClosed(1, 3).mapToObj(node -> ofLog(node, seqno)).toList();
+    }
+
+    private long ofLog(final int node, final ToLongFunction<WriteSetLog> seqno) {
         try (NodeDirectory home = NodeDirectory.open(directory.resolve("n" + node + "/state"));
             WriteSetLog log = WriteSetLog.open(home, LogConfig.defaults(Durability.OS), Runnable::run)) {
             final NodeStateFile state = NodeStateFile.open(home, Durability.OS, log, Runnable::run);
             assertNotNull(state.load(), state.description());
             state.abandon();
-            return log.endSeqno();
+            return seqno.applyAsLong(log);
         }
     }
 
-    @Test
-    void serversGetAllThatTheirTablesLackAndWriteOn() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void serversGetAllThatTheirTablesLackAndWriteOn(final Release release) throws Exception {
+        ReleasedFiles.unpack(release.archive, directory);
         final String first = FreePorts.nextAddress();
-        start("n1", first, "gcomm://");
-        start("n2", FreePorts.nextAddress(), "gcomm://" + first);
-        start("n3", FreePorts.nextAddress(), "gcomm://" + first);
+        start("n1", release.first, first, "gcomm://");
+        start("n2", release.first, FreePorts.nextAddress(), "gcomm://" + first);
+        start("n3", release.first, FreePorts.nextAddress(), "gcomm://" + first);
         final List<Integer> written = IntStream.range(0, 300).boxed().toList();
         final String large = "x".repeat(600_000);
         for (final Member member : members) {
@@ -118,14 +140,14 @@ final class ReleasedStateTest {
     }
 
     /** Waits until the server has caught up. */
-    private void start(final String name, final String address, final String url) throws Exception {
-        final RecordingServer server = new RecordingServer(FIRST);
+    private void start(final String name, final Gtid at, final String address, final String url) throws Exception {
+        final RecordingServer server = new RecordingServer(at);
         final EngineLoop loop = EngineLoop.start(name);
         members.add(on(loop, () -> {
             final Node node = Node.open(loop, directory.resolve(name + "/state"),
                 NodeSettings.of(name, "gmcast.listen_addr=tcp://" + address), server.events::add);
             server.engine(node.replicator());
-            node.attach(new NodeSession(UUID.randomUUID(), name, "", new GrastateFile(directory.resolve(name)), FIRST, -1, -1, new long[0]),
+            node.attach(new NodeSession(UUID.randomUUID(), name, "", new GrastateFile(directory.resolve(name)), at, -1, -1, new long[0]),
                 server);
             node.replicator().connect(1, "rig", url, "", false);
             return new Member(loop, node, server);
