@@ -111,7 +111,7 @@ def create_tables(cluster):
     cluster.sql(1, 'drop database if exists an', 'create database an',
                 'create table an.answers (client int, number int, primary key (client, number))',
                 'create table an.hot (id int primary key, v int)',
-                f'insert into an.hot select seq, 0 from test.seq_0_to_{HOT_ROWS - 1}')
+                f'insert into an.hot values {", ".join(f"({key}, 0)" for key in range(HOT_ROWS))}')
     cluster.await_healthy(60)
 
 
