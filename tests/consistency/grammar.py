@@ -3,6 +3,7 @@
 """Makes a program from a seed: tables with some rows, and then scenes in which the clients of three nodes meet."""
 from consistency import family, ledger, statements
 from consistency.choices import Choices
+from consistency.key_scenes import chain, unique_key
 from consistency.kin import Kin
 from consistency.names import OddNames
 from consistency.program import SETTLE, Program, Step
@@ -12,6 +13,8 @@ NODES = (1, 2, 3)
 SCENES = 14
 # For MariaDB, where write sets pass DDL: so many further scenes have writers beside DDL on tables with many rows.
 FAMILY_SCENES = 8
+# So often all nodes commit at once to tables with unusual unique keys and cascades.
+KEY_RACES = 5
 OPENING = ('CREATE DATABASE other', 'CREATE TABLE ledger (id INT PRIMARY KEY)', 'CREATE TABLE ledger_copy (id INT PRIMARY KEY)',
            'CREATE USER app@localhost', 'GRANT ALL ON test.* TO app@localhost WITH GRANT OPTION',
            'GRANT CREATE ROUTINE ON other.* TO app@localhost')
@@ -123,6 +126,18 @@ class Author:
         for node in self.shuffled_nodes():
             self.add(node, self.kin.write(), self.kin.write(), 'COMMIT', client='kin', is_concurrent=True)
 
+    def races_for_keys(self) -> None:
+        """Only certification keeps these transactions apart, since all are open until all commit."""
+        scenes = [unique_key(self.choices, 'unique1'), unique_key(self.choices, 'unique2'), chain(self.choices, 'chain')]
+        for scene in scenes:
+            self.add(1, *scene.definitions, *scene.first_rows(), 'COMMIT', client='keys')
+        for _ in range(KEY_RACES):
+            self.steps.append(SETTLE)
+            for node in NODES:
+                self.add(node, 'BEGIN', *(scene.write() for scene in self.choices.sample(scenes, 2)), client='keys')
+            for position, node in enumerate(self.shuffled_nodes()):
+                self.add(node, 'COMMIT', client='keys', is_concurrent=position > 0)
+
     def lagging_node(self) -> None:
         """A node takes writes before it has applied DDL that another node has acknowledged."""
         origin, lagging, _ = self.shuffled_nodes()
@@ -173,4 +188,5 @@ def generate(seed: int, server: str) -> Program:
         author.add(1, *author.family.create(), client='migration')
         for _ in range(FAMILY_SCENES):
             author.writers_beside_ddl()
+    author.races_for_keys()
     return Program(f'{server}-seed-{seed}', tuple(author.steps))

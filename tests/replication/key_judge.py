@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 import pymysql
 
-from replication.key_scenes import Scene
+from consistency.key_scenes import Scene
 from rig import Cluster, require, until
 from rig.mysql_clients import DEADLOCK, run
 from rig.plain_server import PlainServer

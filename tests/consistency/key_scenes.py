@@ -21,10 +21,12 @@ class Kind(NamedTuple):
 
 
 TEXTS = ("'<a|A|ä>b<|| |  >'", "'<ss|ß>c<|| |\u00a0>'", "'<e|é|E>f<| |\u0001>'", "'gh<|x|y>'", "'<| >'")
-EXACT_COLLATIONS = ('utf8mb4_general_ci', 'utf8mb4_unicode_ci', 'utf8mb4_bin', 'utf8mb4_uca1400_ai_ci', 'utf8mb3_general_ci',
-                    'latin1_swedish_ci', 'latin1_german2_ci', 'utf16_unicode_ci', 'utf16le_general_ci', 'ucs2_general_ci', 'utf32_bin')
-OTHER_COLLATIONS = ('utf8mb4_uca1400_as_cs', 'utf8mb4_general_nopad_ci', 'utf8mb4_unicode_nopad_ci', 'utf8mb4_nopad_bin',
-                    'latin1_swedish_nopad_ci', 'utf16_unicode_nopad_ci', 'latin2_czech_cs')
+EXACT_COLLATIONS = ('utf8mb4_general_ci', 'utf8mb4_unicode_ci', 'utf8mb4_bin', 'mariadb: utf8mb4_uca1400_ai_ci', 'utf8mb3_general_ci',
+                    'latin1_swedish_ci', 'latin1_german2_ci', 'utf16_unicode_ci', 'utf16le_general_ci', 'ucs2_general_ci',
+                    'utf32_general_ci')
+OTHER_COLLATIONS = ('mariadb: utf8mb4_uca1400_as_cs', 'mariadb: utf8mb4_general_nopad_ci', 'mariadb: utf8mb4_unicode_nopad_ci',
+                    'mariadb: utf8mb4_nopad_bin', 'mariadb: latin1_swedish_nopad_ci', 'mariadb: utf16_unicode_nopad_ci', 'utf32_bin',
+                    'mariadb: latin2_czech_cs', 'mysql: utf8mb4_0900_ai_ci', 'mysql: utf8mb4_0900_as_cs', 'mysql: utf8mb4_0900_bin')
 INTEGER = Kind('int', ('1', '2', '3', '-4', '5'))
 UUID = Kind('uuid', tuple(f"'0000000{n}-0000-1000-8000-0000000000<a|A>0'" for n in range(5)))
 OTHERS = (INTEGER, INTEGER, UUID, UUID,
@@ -39,12 +41,13 @@ ACTION = '<cascade|cascade|cascade|set null|restrict>'
 
 
 def any_text(choices: Choices, types: str = '<varchar(20)|varchar(20)|char(6)>') -> Kind:
-    collation = choices.choice((*EXACT_COLLATIONS, *OTHER_COLLATIONS))
-    return Kind(f'{choices.one(types)} collate {collation}', TEXTS, collation in EXACT_COLLATIONS, is_text=True)
+    collation = choices.choice(choices.fitting((*EXACT_COLLATIONS, *OTHER_COLLATIONS)))
+    return Kind(f'{choices.one(types)} collate {choices.one(collation)}', TEXTS, collation in EXACT_COLLATIONS, is_text=True)
 
 
 def any_kind(choices: Choices) -> Kind:
-    return any_text(choices) if choices.chance(0.6) else choices.choice(OTHERS)
+    others = [kind for kind in OTHERS if kind is not UUID or choices.server == 'mariadb']
+    return any_text(choices) if choices.chance(0.6) else choices.choice(others)
 
 
 @dataclass
@@ -83,8 +86,8 @@ def unique_key(choices: Choices, name: str) -> Scene:
     """One table, whose column `a` is unique in some way."""
     scene, kind = Scene(choices), any_kind(choices)
     columns: dict[str, Sequence[str]] = {}
-    identity, options = 'id int primary key', choices.one('<|||| row_format = redundant| with system versioning>')
-    form = choices.choice(('plain', 'primary', 'pair', 'prefix', 'hash', 'long', 'generated', 'period', 'partitioned'))
+    identity, options = 'id int primary key', choices.one(*[''] * 4, ' row_format = redundant', 'mariadb:  with system versioning')
+    form = choices.one('plain', 'primary', 'pair', 'prefix', 'hash', 'mariadb: long', 'generated', 'mariadb: period', 'partitioned')
     if form in ('prefix', 'long', 'generated'):
         kind = any_text(choices, '<text|varchar(4000)>' if form == 'long' else '<varchar(20)|text>')
     if form == 'primary':
@@ -103,7 +106,7 @@ def unique_key(choices: Choices, name: str) -> Scene:
     else:
         key = 'unique (a)' + (' using hash' if form == 'hash' else '')
     scene.is_exact = kind.is_exact and form != 'period'
-    scene.add_table(name, f'({identity}, n int default 0, a {kind.type}, {key}){options}', {'a': kind.values, **columns})
+    scene.add_table(name, f'({identity}, n int default 0, a {kind.type}, {key}) engine = innodb{options}', {'a': kind.values, **columns})
     return scene
 
 
@@ -112,7 +115,7 @@ def chain(choices: Choices, name: str, kinds: Callable[[Choices], Kind] = any_ki
     scene, parent = Scene(choices), None
     for level in range(3):
         kind, table = kinds(choices), f'`{name}-{level}ä`' if name.endswith('1') else f'{name}_{level}'
-        shape = choices.choice(shapes or ('primary', 'primary', 'unique', *(['versioned'], [], ['keyless', 'keyless'])[level]))
+        shape = choices.one(*shapes or ('primary', 'primary', 'unique', *(['mariadb: versioned'], [], ['keyless', 'keyless'])[level]))
         parts = ['id int not null', 'n int default 0', f'a {kind.type}']
         parts += {'unique': ['primary key (id)', 'unique (a)'], 'keyless': []}.get(shape, ['primary key (a)', 'unique (id)'])
         columns: dict[str, Sequence[str]] = {'a': kind.values}
@@ -123,9 +126,11 @@ def chain(choices: Choices, name: str, kinds: Callable[[Choices], Kind] = any_ki
             if parent[1].is_text and 'char(6)' not in up_type and shape != 'keyless' and choices.chance(0.15):
                 parts.append('unique (up(1))')
                 scene.is_exact = False
-        scene.add_table(table, f'({", ".join(parts)}){" with system versioning" * (shape == "versioned")}', columns)
+        scene.add_table(table, f'({", ".join(parts)}) engine = innodb{" with system versioning" * (shape == "versioned")}', columns)
         if parent and choices.chance(0.3):
-            scene.changes.append(f'set statement foreign_key_checks = 0 for {scene.inserts[-1]}')
+            unchecked = choices.one('mariadb: set statement foreign_key_checks = 0 for insert',
+                                    'mysql: insert /*+ set_var(foreign_key_checks = 0) */')
+            scene.changes.append(unchecked + scene.inserts[-1].removeprefix('insert'))
             scene.is_exact &= parent[1] is INTEGER and parent[2] == 'primary'
         # The server's own keys make all rows of a keyless table conflict that have one parent, and all cascades that reach the table.
         # A cascade conflicts with those writers of grandchildren whom InnoDB's keys might miss.
