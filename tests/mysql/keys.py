@@ -40,7 +40,8 @@ PAIRS = (
     (False, 'insert into heap values (2)', 'insert into heap values (2)'),
     (True, 'delete from heap where a = 1', 'update heap set a = 3 where a = 1'))
 COLLATIONS = ('utf8mb4_0900_ai_ci', 'utf8mb4_0900_as_cs', 'utf8mb4_0900_bin', 'utf8mb4_general_ci', 'utf8mb4_unicode_ci', 'utf8mb4_bin',
-              'utf8mb3_general_ci', 'latin1_swedish_ci', 'latin1_german2_ci', 'utf16_unicode_ci', 'ucs2_general_ci', 'binary')
+              'utf8mb3_general_ci', 'latin1_swedish_ci', 'latin1_german2_ci', 'utf16_unicode_ci', 'ucs2_general_ci', 'binary',
+              'utf32_bin', 'utf32_unicode_ci')
 ALIKE = (('a', 'A', 'ä', 'ae'), ('ss', 'ß', 's'), ('e', 'é', 'E'), ('', ' ', '\u00a0', '\u00a0 ', '\x01'))
 
 

@@ -14,9 +14,10 @@ uint64_t collation_hash(const struct collator *collator, const void *collation, 
     return first * 0xFF51AFD7ED558CCD + second;
 }
 
-size_t collation_unpadded_length(const struct collator *collator, const void *collation, struct bytes text) {
+// The server reads whole units, also beyond the end of a text that was cut within one.
+size_t collation_unpadded_length(const struct collator *collator, const void *collation, struct bytes text, size_t unit) {
     enum { CHARACTER_BYTES_MAX = 4 };
-    for (size_t cut = 1; cut <= CHARACTER_BYTES_MAX && cut <= text.length; cut++) {
+    for (size_t cut = unit; cut <= CHARACTER_BYTES_MAX && cut <= text.length; cut += unit) {
         if (collator->compare(collation, (struct bytes){text.at, text.length - cut}, text) == 0) {
             text.length -= cut;
             cut = 0;

@@ -18,7 +18,8 @@ struct collator {
 
 uint64_t collation_hash(const struct collator *collator, const void *collation, struct bytes text);
 // The length of the shortest beginning that equals the text. A hash leaves out trailing blanks, but not all that compares like them.
-size_t collation_unpadded_length(const struct collator *collator, const void *collation, struct bytes text);
+// Each character has a multiple of `unit` bytes.
+size_t collation_unpadded_length(const struct collator *collator, const void *collation, struct bytes text, size_t unit);
 // The length without the last characters that weigh as a blank or as nothing. The character set must have ASCII's blank.
 size_t collation_trimmed_length(const struct collator *collator, const void *collation, struct bytes text, bool is_utf8);
 

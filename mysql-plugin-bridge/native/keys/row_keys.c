@@ -70,7 +70,7 @@ static void add_value(struct text *to, const struct table *table, const struct k
         if (part->may_be_padded) {
             value.length = collation_trimmed_length(table->collator, part->collation, value, part->is_utf8);
         } else if (!part->ignores_no_blanks && !table->collator->hashes_as_it_pads) {
-            value.length = collation_unpadded_length(table->collator, part->collation, value);
+            value.length = collation_unpadded_length(table->collator, part->collation, value, part->wide_unit ? part->wide_unit : 1);
         }
         const uint64_t hash = collation_hash(table->collator, part->collation, value);
         text_add(to, &hash, sizeof hash);

@@ -26,6 +26,7 @@ struct key_part {
     size_t column;
     const void *collation;    // NULL: equal values have equal bytes
     size_t prefix;            // characters that count; 0: all
+    uint8_t wide_unit;        // bytes of a blank in UTF-16, UCS-2 or UTF-32; else 0
     bool is_utf8;
     bool is_nullable;
     bool ignores_no_blanks;   // NO PAD

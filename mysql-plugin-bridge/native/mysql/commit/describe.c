@@ -58,6 +58,10 @@ static void select_by_table(struct describing *d, const char *database, const ch
     select_of(d, database, table, row, d, select, (const char *[]){"table_schema", "table_name"}, more);
 }
 
+static uint8_t wide_unit_of(const char *character_set) {
+    return strcmp(character_set, "utf32") == 0 ? 4 : strncmp(character_set, "utf16", 5) == 0 || strcmp(character_set, "ucs2") == 0 ? 2 : 0;
+}
+
 static void on_column(void *context, const char *const *fields) {
     struct describing *d = context;
     const size_t number = d->column_count++;
@@ -70,6 +74,7 @@ static void on_column(void *context, const char *const *fields) {
     copy_name(column->name, fields[0]);
     column->part = (struct key_part){.column = number,
                                      .collation = is_text ? server.charset(collation, 0) : NULL,
+                                     .wide_unit = wide_unit_of(fields[3]),
                                      .is_utf8 = strncmp(fields[3], "utf8", 4) == 0,
                                      .is_nullable = strcmp(fields[1], "YES") == 0,
                                      .ignores_no_blanks = is_text && strcmp(fields[4], "NO PAD") == 0};
