@@ -82,6 +82,7 @@ nav:
       - Log: internals/log.md
       - Speed under load: internals/speed.md
       - MariaDB's binary log: internals/binary-log.md
+      - Digests of DDL: internals/digests.md
       - Long DDL: internals/long-ddl.md
       - Rolling schema changes: internals/alter.md
       - Check: internals/check.md

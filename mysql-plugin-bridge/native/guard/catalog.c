@@ -5,23 +5,9 @@
 
 #include "mariadb/local_query.h"
 #include "server.h"
+#include "sql/template.h"
 
 #include <stdlib.h>
-
-static void fill_in(struct object_name object, const char *query, struct text *sql) {
-    for (const char *at = query; *at; at++) {
-        switch (*at == '%' ? *++at : 0) {
-        case 'd': text_quote(sql, '\'', object.database); break;
-        case 'n': text_quote(sql, '\'', object.name); break;
-        case 't':
-            text_quote(sql, '`', object.database);
-            text_add(sql, ".", 1);
-            text_quote(sql, '`', object.name);
-            break;
-        default: text_add(sql, at, 1);
-        }
-    }
-}
 
 // The node's global settings must not change an answer.
 #define SETTINGS "SET NAMES utf8mb4, lock_wait_timeout = 0, autocommit = 1, group_concat_max_len = 16777216, "
@@ -30,7 +16,7 @@ bool catalog_read(struct object_name object, const char *query, struct text *ans
     const char *settings = mariadb_variable("transaction_isolation") ? SETTINGS "transaction_isolation = 'READ-COMMITTED'"
                                                                      : SETTINGS "tx_isolation = 'READ-COMMITTED'";
     struct text sql = {0};
-    fill_in(object, query, &sql);
+    template_fill(query, object.database, object.name, &sql);
     const bool is_read = !sql.failed && local_query_is_possible() && local_query_after(settings, sql.at, answer) && !answer->failed;
     text_free(&sql);
     return is_read;

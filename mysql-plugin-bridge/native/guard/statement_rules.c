@@ -117,6 +117,17 @@ static bool may_get_numbers(struct subject *subject, struct token column) {
     return may;
 }
 
+// The server goes on from the table's counter unless the statement drops the column that has had it.
+static bool keeps_counter(struct subject *subject) {
+    struct text column = {0};
+    catch_up(subject);
+    const bool keeps = catalog_read((struct object_name){subject->database, subject->name},
+                                    "SELECT column_name FROM information_schema.columns" OF_TABLE " AND extra LIKE '%%auto_increment%%'",
+                                    &column) && column.length > 0 && !table_ddl_drops_column(subject->text, column.at);
+    text_free(&column);
+    return keeps;
+}
+
 static const char *new_values(struct subject *subject, const struct table_ddl *ddl) {
     if (ddl->varying_default.kind != TOKEN_END && may_have_rows(subject)) {
         return "each node would compute other values for the new column. Add the column without its default, UPDATE the rows, and then "
@@ -125,6 +136,10 @@ static const char *new_values(struct subject *subject, const struct table_ddl *d
     if (ddl->numbered.kind != TOKEN_END && lacks_order(subject) && may_get_numbers(subject, ddl->numbered)) {
         return "the table has no primary key, so each node would number its rows in another order. Create a new table with the "
                "AUTO_INCREMENT column, fill it with INSERT ... SELECT, and swap the two with RENAME TABLE";
+    }
+    if (ddl->numbered.kind != TOKEN_END && !ddl->sets_counter && keeps_counter(subject) && may_get_numbers(subject, ddl->numbered) &&
+        may_have_rows(subject)) {
+        return "each node would number the rows from its own counter. Say where to begin, with the option AUTO_INCREMENT = n";
     }
     if (ddl->has_key && statement_has_pair(subject->text, "ALTER ONLINE ", "IGNORE ") && lacks_order(subject)) {
         return "the table has no primary key, so each node would keep another one of the duplicates. Delete the duplicates first, and "

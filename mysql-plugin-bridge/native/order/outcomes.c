@@ -8,6 +8,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "base/uuid.h"
+#include "digest/outcome.h"
 #include "session/calls.h"
 #include "session/session.h"
 #include "uncompared.h"
@@ -27,14 +28,9 @@ static wsrep_status_t ask(struct provider *p, struct frame_out *question, struct
     return outcome->failed ? WSREP_NODE_FAIL : status;
 }
 
-static bool differs(struct bytes of_group, struct bytes own, struct text *why) {
-    text_format(why, "its outcome is not the origin's");
-    return of_group.length != own.length || memcmp(of_group.at, own.at, own.length) != 0;
-}
-
 static enum settlement judge(struct provider *p, const struct own_outcome *own, struct bytes of_group) {
     struct text why = {0};
-    const bool is_different = differs(of_group, own->bytes, &why);
+    const bool is_different = ddl_outcome_differs(of_group, own->bytes, &why);
     if (is_different) {
         node_differs(p, own->seqno, "DDL %lld has not had the same outcome as on its origin: %s", (long long)own->seqno,
                      why.at && !why.failed ? why.at : "no memory is left for the reason");

@@ -35,10 +35,23 @@ struct token varying_find(const struct statement *statement) {
     return lexer.token;
 }
 
+// A schedule has no columns, so a name in the place of a value is a variable of the stored program that runs the statement.
+static bool is_variable_of_program(const struct lexer *lexer) {
+    const struct token next = lexer_peek(*lexer);
+    const bool is_number = lexer->token.kind == TOKEN_WORD && *lexer->token.at >= '0' && *lexer->token.at <= '9';
+    const bool is_name = lexer->token.kind == TOKEN_WORD || (lexer->token.kind == TOKEN_QUOTED && *lexer->token.at == '`');
+    const bool is_unit = token_is(lexer->before, "( ") && token_is(next, ", FROM ") &&
+                         token_is(lexer->token, "MICROSECOND SECOND MINUTE HOUR DAY WEEK MONTH QUARTER YEAR DATE TIME DATETIME ");
+    return is_name && !is_number && !is_unit && token_is(lexer->before, "AT EVERY STARTS ENDS INTERVAL + - * / ( , ") &&
+           !token_is(next, "( ") && (next.kind != TOKEN_QUOTED || *next.at == '`') &&
+           !token_is(lexer->token, "INTERVAL CASE NOT NULL TRUE FALSE BINARY CURRENT_TIMESTAMP CURRENT_DATE CURRENT_TIME LOCALTIME "
+                                   "LOCALTIMESTAMP UTC_TIMESTAMP UTC_DATE UTC_TIME ");
+}
+
 bool varying_is_in_schedule(const struct statement *statement) {
     bool is_in_schedule = false;
     for (struct lexer lexer = lexer_begin(statement); lexer_advance(&lexer) && !(is_in_schedule && token_is(lexer.token, "DO "));) {
-        if (is_in_schedule && (varying_is_called(&lexer) || token_is(lexer.token, "@ "))) {
+        if (is_in_schedule && (varying_is_called(&lexer) || token_is(lexer.token, "@ ") || is_variable_of_program(&lexer))) {
             return true;
         }
         is_in_schedule |= token_is(lexer.before, "ON ") && token_is(lexer.token, "SCHEDULE ");

@@ -7,6 +7,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "batch_turn.h"
+#include "ddl_check.h"
 #include "ddl_notes.h"
 #include "ddl_waits.h"
 #include "guard/guard.h"
@@ -196,6 +197,7 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     }
     const bool is_ddl = event->certified && event->flags & WSREP_FLAG_ISOLATION;
     if (is_ddl) {
+        event = ddl_check_begin_applying(p, event);
         batch_proof_forget_tables(p->batch_proof);
         const struct bytes data = {event->data, event->data_length};
         long_ddl_begin(p, &(struct ddl_record){.position.seqno = event->seqno, .flags = event->flags, .names = event->names, .data = data},
@@ -232,6 +234,9 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     }
     if (debug_sync_is_on(&p->debug_sync, DEBUG_SYNC_AFTER_MISSED_APPLIED) && status_catches_up(p)) {
         debug_sync_wait(&p->debug_sync, DEBUG_SYNC_AFTER_MISSED_APPLIED);
+    }
+    if (is_ddl) {
+        ddl_check_forget(); // last, since `event` may be its own
     }
     return is_done;
 }

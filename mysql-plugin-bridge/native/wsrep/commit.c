@@ -9,6 +9,7 @@
 #include "base/provider.h"
 #include "batch_turn.h"
 #include "conflicts.h"
+#include "ddl_check.h"
 #include "ddl_waits.h"
 #include "guard/guard.h"
 #include "log_once.h"
@@ -138,8 +139,10 @@ wsrep_status_t provider_commit_order_leave(wsrep_t *w, const wsrep_ws_handle_t *
             return WSREP_TRX_MISSING;
         }
     }
-    if (error_given(error) && is_ddl) {
-        vote(p, seqno, error->ptr, error->len);
+    if (is_ddl) {
+        if (ddl_check_end(seqno, true, error) == OUTCOME_NOT_COMPARED && error_given(error)) {
+            vote(p, seqno, error->ptr, error->len);
+        }
     } else if (error_given(error)) {
         write_set_failed(p, seqno, error->ptr, error->len);
     }

@@ -29,6 +29,7 @@ static struct {
 } server;
 
 static _Thread_local unsigned applier_error;
+static _Thread_local bool is_applier_error_known;
 
 // A server that was built for debugging aborts if it is asked for the error of a statement that has none.
 static void find_symbols(void) {
@@ -77,12 +78,21 @@ void ddl_note_failure(struct provider *p, int64_t seqno) {
     }
 }
 
-void ddl_keep_applier_error(void) { applier_error = current_error(); }
+void ddl_keep_applier_error(void) {
+    applier_error = current_error();
+    is_applier_error_known = server.is_found;
+}
+
+bool ddl_error_of_thread(bool is_applier, unsigned *error) {
+    *error = is_applier ? applier_error : current_error();
+    return is_applier ? is_applier_error_known : server.is_found;
+}
 
 // The applier does not wait until the note is ordered, because earlier write sets may need it first.
 void ddl_note_applier_failure(struct provider *p, const struct event *event) {
     const unsigned error = applier_error;
     applier_error = 0;
+    is_applier_error_known = false;
     const wsrep_uuid_t own = session_id(p->session);
     if (error == 0 || !uuid_equal(&event->stid.node, &own)) {
         return;

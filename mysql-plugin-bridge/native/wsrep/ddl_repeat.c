@@ -8,6 +8,7 @@
 #include "base/provider.h"
 #include "base/symbols.h"
 #include "base/uuid.h"
+#include "ddl_check.h"
 #include "long_ddl.h"
 #include "mariadb/checkpoint.h"
 #include "mariadb/ddl_tables.h"
@@ -84,7 +85,9 @@ static void run_again(struct provider *p, void *recv_ctx) {
                                 .certified = true,
                                 .data = (uint8_t *)repeat->record.data.at,
                                 .data_length = repeat->record.data.length};
+    ddl_check_begin(p, repeat->record.data);
     apply_again(p, &event, recv_ctx);
+    ddl_check_forget();
     checkpoint_unguard();
     checkpoint_restore_count(); // the statement was counted before the crash
     debug_sync(&p->debug_sync, DEBUG_SYNC_DDL_ENDED);

@@ -8,6 +8,7 @@
 #include "base/suspects.h"
 #include "commit.h"
 #include "copy_source.h"
+#include "ddl_check.h"
 #include "ddl_notes.h"
 #include "ddl_waits.h"
 #include "guard/guard.h"
@@ -23,6 +24,7 @@
 #include "order/votes.h"
 #include "sending.h"
 #include "session/status.h"
+#include "unknown_outcome.h"
 #include "watch.h"
 #include "write_set/write_set.h"
 
@@ -130,6 +132,7 @@ static wsrep_status_t start(struct provider *p, wsrep_conn_id_t connection, cons
                                              .flags = trx->flags,
                                              .names = {trx->ws.names.at, trx->ws.names.length},
                                              .data = {trx->ws.data.at, trx->ws.data.length}};
+        ddl_check_begin(p, write_set.data);
         long_ddl_begin(p, &write_set, &connection);
         guard_begin_own_statement();
     }
@@ -159,7 +162,13 @@ wsrep_status_t provider_to_execute_end(wsrep_t *w, wsrep_conn_id_t connection, c
         return WSREP_CONN_FAIL;
     }
     const int64_t seqno = toi->trx->seqno;
-    if (error_given(error)) {
+    const enum settlement settlement = ddl_check_end(seqno, false, error);
+    ddl_check_forget();
+    if (settlement == OUTCOME_POSTPONED || settlement == OUTCOME_DIFFERS) {
+        provider_log(p, WSREP_LOG_WARN, "DDL %lld has ended on this node, and the cluster has not confirmed its outcome. Connection %llu "
+                     "ends without an answer", (long long)seqno, (unsigned long long)connection);
+        client_end();
+    } else if (settlement == OUTCOME_NOT_COMPARED && error_given(error)) {
         vote(p, seqno, error->ptr, error->len);
     }
     guard_end_own_statement();

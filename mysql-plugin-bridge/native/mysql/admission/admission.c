@@ -9,6 +9,7 @@
 #include "extensions.h"
 #include "leased_names.h"
 #include "mysql/apply/blockers.h"
+#include "mysql/commit/ddl_outcome.h"
 #include "mysql/commit/ddl_session.h"
 #include "mysql/commit/evaluation.h"
 #include "mysql/node/backup_locks.h"
@@ -167,7 +168,9 @@ static bool admit_ddl(THD *thread, const struct audit_query *query, enum stateme
     turn_take(thread, query->command, &names);
     text_free(&names);
     const bool ok = kind != STATEMENT_TABLE || admit_building(thread, statement, database);
-    if (!ok) {
+    if (ok) {
+        ddl_outcome_begin(statement, database);
+    } else {
         turn_end(thread, query->command);
     }
     return ok;
@@ -324,6 +327,7 @@ int admission_audit(THD *thread, int event_class, const void *event) {
     }
     if (event_class != AUDIT_QUERY) {
         opening_command_ends(thread);
+        ddl_outcome_forget();
         turn_end(thread, ANY_COMMAND);
         return 0;
     }
@@ -352,7 +356,6 @@ int admission_audit(THD *thread, int event_class, const void *event) {
         }
         evaluation_statement_ends(thread, kind);
         opening_statement_ends(thread, query, was_overtaken);
-        turn_end(thread, query->command);
         confirmation_await(thread, query, kind);
         return 0;
     }

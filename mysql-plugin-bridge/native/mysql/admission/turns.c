@@ -33,6 +33,7 @@ struct turn {
     wsrep_uuid_t origin;
     uint64_t number;
     bool is_own;
+    bool holds_own_clients;
     struct text names;
     struct turn *next;
 };
@@ -168,6 +169,36 @@ static bool is_claimed(uint64_t number) {
     return claim != NULL;
 }
 
+// Under the lock. NULL: the session has none, or a view has ended it.
+static struct turn *turn_of(const THD *thread) {
+    const struct claim *claim = claims;
+    while (claim && claim->thread != thread) {
+        claim = claim->next;
+    }
+    struct turn *turn = claim ? turns : NULL;
+    while (turn && !(turn->is_own && turn->number == claim->number)) {
+        turn = turn->next;
+    }
+    return turn;
+}
+
+void turn_hold_own_clients(const THD *thread) {
+    pthread_mutex_lock(&lock);
+    struct turn *turn = turn_of(thread);
+    if (turn) {
+        turn->holds_own_clients = true;
+    }
+    pthread_mutex_unlock(&lock);
+}
+
+bool turn_holds_own_clients(const THD *thread) {
+    pthread_mutex_lock(&lock);
+    const struct turn *turn = turn_of(thread);
+    const bool holds = turn && turn->holds_own_clients;
+    pthread_mutex_unlock(&lock);
+    return holds;
+}
+
 bool turns_hear(struct bytes events, const wsrep_uuid_t *origin) {
     struct word word;
     const size_t head = EVENT_HEADER + sizeof word;
@@ -216,7 +247,8 @@ bool turns_hold(const char *database, const char *table) {
     bool holds = false;
     pthread_mutex_lock(&lock);
     for (const struct turn *turn = turns; turn; turn = turn->next) {
-        for (const char *its_database = NULL, *its_table = NULL; !turn->is_own && names_next(&turn->names, &its_database, &its_table);) {
+        const bool binds = !turn->is_own || turn->holds_own_clients;
+        for (const char *its_database = NULL, *its_table = NULL; binds && names_next(&turn->names, &its_database, &its_table);) {
             holds |= strcmp(its_database, database) == 0 && (!*its_table || strcmp(its_table, table) == 0);
         }
     }

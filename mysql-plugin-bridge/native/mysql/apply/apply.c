@@ -125,6 +125,7 @@ static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
             break;
         }
     }
+    const unsigned error = ok ? 0 : sql->error;
     if (!ok) {
         server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: error %u, %s", (long long)seqno, sql->error, sql->message);
         replay_undo(&worker->replayer, sql);
@@ -134,6 +135,7 @@ static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
     worker->replayer.skips_foreign_keys = false;
     applied_seqno = WSREP_SEQNO_UNDEFINED;
     worker->busy_since = 0;
+    replay_settle(seqno, error);
     return ok;
 }
 

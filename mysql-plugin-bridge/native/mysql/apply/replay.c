@@ -5,9 +5,13 @@
 
 #include "annotation.h"
 #include "definition.h"
+#include "digest/outcome.h"
 #include "globals.h"
+#include "mysql/commit/ddl_outcome.h"
+#include "mysql/node/node.h"
 #include "mysql/node/position.h"
 #include "mysql/server/error_hook.h"
+#include "mysql/statements/names.h"
 #include "other_series.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
@@ -207,6 +211,34 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
            definition_grant_to_creator(sql, &replayer->annotation);
 }
 
+// The server skips a statement that it has already, and its objects may then be those of a later time.
+static void begin_outcome(struct sql *sql, struct bytes event, int64_t seqno) {
+    struct query query;
+    if (!binlog_read_query(event, &query)) {
+        return;
+    }
+    struct text converted = {0};
+    const struct statement statement = names_readable(query.text, server.charset(query.client_charset, 0), query.sql_mode, &converted);
+    if (!statement_is_maintenance(&statement) && !position_has(sql, seqno)) {
+        ddl_outcome_begin(&statement, query.database);
+        ddl_outcome_is_applied(seqno, event);
+    }
+    text_free(&converted);
+}
+
+void replay_settle(int64_t seqno, unsigned error) {
+    struct text outcome = {0};
+    if (ddl_outcome_seqno() == seqno && node_provider()->lost > seqno) { // else the write set comes again after the next start
+        ddl_outcome_make(error, &outcome);
+    }
+    ddl_outcome_forget();
+    const struct own_outcome own = {.seqno = seqno, .has_failed = error != 0, .bytes = outcome_bytes(&outcome)};
+    if (own.bytes.length > 0) {
+        outcome_settle(node_provider(), &own);
+    }
+    text_free(&outcome);
+}
+
 bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int64_t seqno) {
     replayer->has_defined = false;
     replayer->runs_ddl = false;
@@ -224,6 +256,7 @@ bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int
         annotation_read(first, &replayer->annotation);
     }
     if (has_event && binlog_type(first) == BINLOG_QUERY) {
+        begin_outcome(sql, first, seqno);
         const bool ok = run_query(replayer, sql, first, rest, seqno);
         if (ok) {
             globals_restore(sql, &replayer->globals);

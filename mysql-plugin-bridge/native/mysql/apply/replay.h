@@ -30,6 +30,8 @@ struct replayer {
 // False: see sql->error, and call replay_undo before the next one.
 bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int64_t seqno);
 void replay_undo(struct replayer *replayer, struct sql *sql);
+// After the last try of a write set, with its error or 0. If it is DDL, this compares its outcome with the origin's.
+void replay_settle(int64_t seqno, unsigned error);
 void replay_free(struct replayer *replayer);
 
 #endif

@@ -8,6 +8,7 @@
 #include "changes.h"
 #include "commit_list.h"
 #include "commit_order.h"
+#include "ddl_outcome.h"
 #include "evaluation.h"
 #include "mysql/admission/opening.h"
 #include "mysql/admission/turns.h"
@@ -195,9 +196,6 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     if (status != WSREP_OK && status != WSREP_SIZE_EXCEEDED) {
         channels_interrupted(thread);
     }
-    if (status == WSREP_OK && commit->is_definition) {
-        *session_value(thread, SESSION_UNCONFIRMED_DDL) = (uint64_t)trx->seqno;
-    }
     return status == WSREP_OK;
 }
 
@@ -261,6 +259,9 @@ int commits_before(struct observed *observed) {
         }
         if (!commit_order_enter_as_client(server.current_thread(), observed->thread_id, trx->seqno, commit->is_definition)) {
             return leave_for_next_start(observed);
+        }
+        if (commit->is_definition) {
+            ddl_outcome_commits(trx->seqno, (struct bytes){trx->ws.data.at, trx->ws.data.length});
         }
         if (commit->has_source_gtid) {
             return server.outcome->set((struct transaction_outcome){.thread_id = observed->thread_id});

@@ -143,7 +143,6 @@ void *settings_variables[] = {
     &session_variables[SESSION_EARLIER_LONG_KEYS],
     &session_variables[SESSION_ID],
     &session_variables[SESSION_LOCKED_WITH],
-    &session_variables[SESSION_UNCONFIRMED_DDL],
     &session_variables[SESSION_TABLE_GLOBALS],
     &session_variables[SESSION_PREPARES_AS],
     &session_variables[SESSION_RUNS_PREPARED],

@@ -24,7 +24,6 @@ struct session_variable session_variables[SESSION_VALUES] = {
     [SESSION_EARLIER_LONG_KEYS] = REMEMBERED("earlier_long_keys"),
     [SESSION_ID] = REMEMBERED("connection_id"),
     [SESSION_LOCKED_WITH] = REMEMBERED("locked_with"),
-    [SESSION_UNCONFIRMED_DDL] = REMEMBERED("unconfirmed_ddl"),
     [SESSION_TABLE_GLOBALS] = REMEMBERED("table_globals"),
     [SESSION_PREPARES_AS] = REMEMBERED("prepares_as"),
     [SESSION_RUNS_PREPARED] = REMEMBERED("runs_prepared"),

@@ -47,7 +47,6 @@ enum session_value {
     SESSION_EARLIER_LONG_KEYS,  // those of them that were about a key that is too long
     SESSION_ID,                 // as in the process list, from its first command or statement on
     SESSION_LOCKED_WITH,        // it is under LOCK TABLES: see opening.c
-    SESSION_UNCONFIRMED_DDL,    // not 0: the seqno of the DDL that its running statement has committed
     SESSION_TABLE_GLOBALS,      // not 0: its DDL has begun with these; see ddl_session.c
     SESSION_PREPARES_AS,        // its id while it prepares a statement, else 0
     SESSION_RUNS_PREPARED,

@@ -11,7 +11,7 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
-enum { SQL_FIELDS_MAX = 8 };
+enum { SQL_FIELDS_MAX = 40 };
 
 struct sql {
     void *session;

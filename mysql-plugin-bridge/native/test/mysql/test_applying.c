@@ -228,7 +228,8 @@ static void failures(void) {
 static void definitions(void) {
     text_add(&events, sample(SAMPLE_ALTER).at, sample(SAMPLE_ALTER).length);
     CHECK(replays() && replayer.has_defined);
-    CHECK(ran(AUTOMATIC "USE `d`; SET timestamp = 1700000000.250000, sql_mode = 4, foreign_key_checks = 0, unique_checks = 1, "
+    CHECK(ran("*SHOW CREATE TABLE `d`.`t`; " // for the digest
+              AUTOMATIC "USE `d`; SET timestamp = 1700000000.250000, sql_mode = 4, foreign_key_checks = 0, unique_checks = 1, "
               "auto_increment_increment = 3, auto_increment_offset = 2, lc_time_names = 4, time_zone = '+02:00', "
               "*sql_require_primary_key = 1; " TAKES "SET character_set_client = 8, collation_connection = 8; "
               "alter table \"t\" add made datetime(3) default now(3); " AUTOMATIC RESET));
@@ -287,7 +288,7 @@ static void origins_globals(void) {
     annotate(compact);
     add_change(&events, "CREATE TABLE n (id INT)");
     // The script keeps its answer, as if somebody had set the variable meanwhile.
-    CHECK(replays() && ran("SELECT @@global.innodb_default_row_format; SET GLOBAL innodb_default_row_format = _utf8mb4 X'636f6d70616374'; "
+    CHECK(replays() && ran("*SELECT @@global.innodb_default_row_format; SET GLOBAL innodb_default_row_format = _utf8mb4 X'636f6d70616374'; "
                            "SELECT @@global.innodb_file_per_table; " AUTOMATIC "*CREATE TABLE n*; "
                            "SELECT @@global.innodb_default_row_format; "));
 }

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class ProviderLayersTest {
     private static final String NATIVE = "mysql-plugin-bridge/native/";
     private static final List<String> FOLDERS =
-        List.of("base", "sql", "write_set", "keys", "mariadb", "guard", "session", "order", "reader", "wsrep", "mysql", "test");
+        List.of("base", "sql", "write_set", "keys", "digest", "mariadb", "guard", "session", "order", "reader", "wsrep", "mysql",
+            "test");
     private static final Pattern INCLUDED_FOLDER = Pattern.compile("(?m)^#include \"([\\w.]+)/");
 
     @Test

@@ -1,0 +1,181 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "ddl_check.h"
+
+#include "base/intended_wait.h"
+#include "base/provider.h"
+#include "base/symbols.h"
+#include "base/uuid.h"
+#include "ddl_notes.h"
+#include "digest/digest.h"
+#include "guard/local_tables.h"
+#include "guard/routine_grants.h"
+#include "guard/server.h"
+#include "mariadb/local_query.h"
+#include "mariadb/query_event.h"
+#include "order/event.h"
+#include "session/identity.h"
+
+#include <stdlib.h>
+
+enum { COLLATION_UTF8MB4 = 45, COLLATION_BINARY = 63, UTF8_BYTES_MAX = 4, ER_UNKNOWN_ERROR = 1105 };
+
+_Static_assert((int)LOCAL_FIELDS >= (int)READER_FIELDS, "a digest reads more fields than a query within the server gives");
+
+struct check {
+    struct provider *provider; // NULL: nothing is to be compared
+    struct query_event event;
+    char *converted; // from malloc
+    struct ddl_text ddl;
+    struct text before;
+    struct ddl_result result;
+    struct text outcome;
+    struct text of_origin;
+    struct event instead;
+    struct text events_instead;
+};
+
+static _Thread_local struct check running;
+
+// Some of MariaDB's own tests make the nodes differ on purpose, and go on.
+static bool is_off(void) { return getenv("CARILLON_TEST_WITHOUT_GUARD") != NULL; }
+
+static void convert_to_utf8(struct check *check) {
+    const void *(*charset)(unsigned number, unsigned long flags);
+    uint32_t (*convert)(char *to, uint32_t room, const void *to_charset, const char *from, uint32_t length, const void *from_charset,
+                        unsigned *errors);
+    struct statement *statement = &check->ddl.statement;
+    const uint32_t number = check->event.query.client_charset;
+    size_t ascii = 0;
+    while (ascii < statement->length && !(statement->text[ascii] & 0x80)) {
+        ascii++;
+    }
+    if (ascii == statement->length || number == COLLATION_BINARY || !symbol_bind(&charset, SYMBOL_CHARSET_NUMBERED) ||
+        !symbol_bind(&convert, SYMBOL_MARIADB_CONVERT) || !charset(number, 0)) {
+        return;
+    }
+    const size_t room = UTF8_BYTES_MAX * statement->length;
+    if (room <= UINT32_MAX && (check->converted = malloc(room))) {
+        statement->length = convert(check->converted, (uint32_t)room, charset(COLLATION_UTF8MB4, 0), statement->text,
+                                    (uint32_t)statement->length, charset(number, 0), &(unsigned){0});
+        statement->text = check->converted;
+    }
+}
+
+// The plugin for MySQL has isolated write sets, too, but they have no statement.
+static void open_check(struct provider *p, struct bytes events) {
+    running = (struct check){.provider = has_plugin() ? NULL : p, .ddl = {{"", 0, 0, VERSION_OF_MARIADB}, "", "", ""}};
+    if (running.provider && !is_off() && query_event_read(events, &running.event)) {
+        const struct query *query = &running.event.query;
+        running.ddl = (struct ddl_text){running.event.body, query->database, query->user, query->host};
+        convert_to_utf8(&running);
+    }
+}
+
+static bool is_local(void *provider, const char *database, const char *table) {
+    return (mariadb_find() && !mariadb.passes(*mariadb.binlog_filter, database)) ||
+           local_tables_locality(provider, (struct object_name){database, table}) == LOCALITY_NAMED;
+}
+
+static struct server_reader reader_of(const struct check *check, void *session) {
+    const char *version = symbol_address(SYMBOL_SERVER_VERSION);
+    uint32_t number = 0;
+    for (int part = 0; version && part < 3; part++) {
+        char *end = NULL;
+        number = number * 100 + (uint32_t)strtoul(version, &end, 10);
+        version = *end ? end + 1 : end;
+    }
+    return (struct server_reader){local_query_select, session, true, number, is_local, check->provider};
+}
+
+static void read_before(void *session, void *context) {
+    struct check *check = context;
+    const struct server_reader reader = reader_of(check, session);
+    digest_read_before(&reader, &check->ddl, &check->before);
+}
+
+static void read_outcome(void *session, void *context) {
+    struct check *check = context;
+    const struct server_reader reader = reader_of(check, session);
+    digest_add_outcome(&reader, &check->ddl, check->result, &check->outcome);
+}
+
+// The rows of a large table take long, and another thread reads them.
+static struct bytes make_outcome(void) {
+    text_clear(&running.outcome);
+    intended_wait_begin();
+    if (!digest_needs_server(&running.ddl) || !local_query_session(read_outcome, &running)) {
+        read_outcome(NULL, &running);
+    }
+    intended_wait_end();
+    return outcome_bytes(&running.outcome);
+}
+
+static void look_before(void) {
+    if (digest_needs_before(&running.ddl)) {
+        local_query_session(read_before, &running);
+    }
+}
+
+void ddl_check_begin(struct provider *p, struct bytes events) {
+    open_check(p, events);
+    look_before();
+}
+
+// The statement becomes one that does nothing, and not a write set without effect: the origin has counted a GTID for it.
+static bool passes_over(void) {
+    const struct bytes of_origin = outcome_bytes(&running.of_origin);
+    if (!ddl_outcome_has_failed(of_origin)) {
+        return false;
+    }
+    running.result.error = ER_UNKNOWN_ERROR;
+    struct query_changes changes = {0};
+    text_format(&changes.text, "DO 0");
+    const bool passes = ddl_outcome_has_no_effect(of_origin, make_outcome()) &&
+                        query_event_rewrite(&running.event, &changes, &running.events_instead);
+    text_free(&changes.text);
+    return passes;
+}
+
+struct event *ddl_check_begin_applying(struct provider *p, struct event *event) {
+    open_check(p, (struct bytes){event->data, event->data_length});
+    const wsrep_uuid_t own = session_id(p->session);
+    if (running.ddl.statement.length == 0 || uuid_equal(&event->stid.node, &own) ||
+        !outcome_of_group(p, event->seqno, &running.of_origin) || !passes_over()) {
+        look_before();
+        return event;
+    }
+    running.provider = NULL;
+    running.instead = *event;
+    running.instead.data = (uint8_t *)running.events_instead.at;
+    running.instead.data_length = running.events_instead.length;
+    return &running.instead;
+}
+
+// After a crash between a statement and the writing of its position, the statement comes again, and may fail by what it has done.
+enum settlement ddl_check_end(int64_t seqno, bool is_applier, const wsrep_buf_t *error) {
+    struct provider *p = running.provider;
+    if (!p) {
+        return OUTCOME_NOT_COMPARED;
+    }
+    struct ddl_result *result = &running.result;
+    const bool is_known = ddl_error_of_thread(is_applier, &result->error) || error_given(error);
+    result->error = result->error == 0 && error_given(error) ? ER_UNKNOWN_ERROR : result->error;
+    result->ignores_error = !is_known || (is_applier && seqno == p->start.seqno + 1) || (is_off() && !error_given(error));
+    result->before = &running.before;
+    if (is_applier) {
+        routine_grants_give(p); // on the origin they are a part of the statement
+    }
+    const struct own_outcome own = {seqno, result->error != 0, make_outcome(), outcome_bytes(&running.of_origin)};
+    return own.bytes.length > 0 ? outcome_settle(p, &own) : OUTCOME_NOT_COMPARED;
+}
+
+void ddl_check_forget(void) {
+    free(running.converted);
+    text_free(&running.before);
+    text_free(&running.outcome);
+    text_free(&running.of_origin);
+    text_free(&running.events_instead);
+    running = (struct check){0};
+}

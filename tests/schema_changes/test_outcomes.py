@@ -1,0 +1,150 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Every node compares what a DDL statement has done with what it has done on its origin. Only a node that differs leaves."""
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+
+import pymysql
+import pytest
+
+from rig import LogTail, until
+
+REPORT = '(?<!has stopped: )DDL [0-9]+ has not had the same outcome'  # the other nodes repeat it
+TABLE = ('create table t (id int primary key, n int, name varchar(20))', "insert into t values (1, 1, 'a'), (2, 2, 'b')")
+EVENT = "create event e on schedule every 1 day starts '2036-01-01' do do 1"
+# What all nodes have, what one node does alone, the statement that shows it, and what the report must say.
+DIFFERENCES = {
+    'table': (TABLE, 'alter table t modify name varchar(30)', 'alter table t add index (n)', 'table d.t has another definition'),
+    'rows': (TABLE, 'update t set n = 7 where id = 2', 'alter table t add twice int as (2 * n) stored', 'table d.t has other rows'),
+    'failure': (TABLE, 'update t set n = 1', 'alter table t add unique (n)', 'error 1062'),
+    'view': (TABLE, 'alter table t add other int', 'create view v as select * from t', 'view d.v has another definition'),
+    'routine': (('create procedure p() do 1',), 'alter procedure p sql security invoker', "alter procedure p comment 'x'", 'routine d.p'),
+    'trigger': (TABLE, 'create trigger first before insert on t for each row do 1',
+                'create trigger second before insert on t for each row do 2', 'trigger d.second'),
+    'event': ((EVENT,), 'alter event e do do 2', "alter event e comment 'x'", 'event d.e has another definition'),
+    'database': ((), 'alter database d collate utf8mb4_bin', 'create database if not exists d', 'database d has another definition'),
+    'account': (('create user u@localhost',), 'grant delete on d.* to u@localhost', 'grant select on d.* to u@localhost',
+                'account u@localhost has another definition'),
+    'sequence': (('create sequence s nocache',), 'alter sequence s maxvalue 100', 'alter sequence s cycle', 'table d.s'),
+}
+PAIRS = (('table', 'rows'), ('failure', 'view'), ('routine', 'trigger'), ('event', 'account'))
+
+
+class Servers:
+    """Three nodes of either kind, with the database d."""
+
+    def __init__(self, nodes, is_mysql):
+        self.nodes, self.is_mysql = nodes, is_mysql
+        nodes.sql(1, 'drop database if exists d', 'create database d')
+        self.logs = {node: LogTail(nodes, node) for node in nodes.nodes}
+
+    def run(self, *statements, node=1):
+        return self.nodes.sql(node, 'set wsrep_sync_wait = 1', 'select count(*) from mysql.plugin', 'use d', *statements)
+
+    def alone(self, node, statement):
+        self.run('set sql_log_bin = 0' if self.is_mysql else 'set wsrep_on = off', statement, node=node)
+
+    def error_of(self, *statements):
+        with pytest.raises(pymysql.MySQLError) as failure:
+            self.run(*statements)
+        return failure.value.args
+
+    def everywhere(self, query):
+        answers = {self.run(query, node=node) for node in self.nodes.nodes}
+        assert [line for log in self.logs.values() for line in log.lines(REPORT)] == []
+        assert len(answers) == 1
+        return answers.pop()
+
+    def see_it_leave(self, node, kind):
+        common, alone, statement, report = DIFFERENCES[kind]
+        self.run('create table written (id int primary key)', *common)
+        self.alone(node, alone)
+        self.run(statement)
+        until(lambda: self.logs[node].lines(REPORT), f'n{node} has reported the difference')
+        assert report in self.logs[node].lines(REPORT)[0]
+        with pytest.raises(pymysql.MySQLError):
+            self.nodes.sql(node, 'insert into d.written values (1)')
+        until(lambda: self.nodes.status(1, 'wsrep_cluster_size') == str(node - 1), f'n1 goes on without n{node}')
+        self.run('insert into written values (2)')
+        assert self.logs[1].lines(REPORT) == []
+        self.run('drop database d', 'create database d')
+
+
+@pytest.fixture(params=('cluster', 'mysql_group'))
+def servers(request):
+    return Servers(request.getfixturevalue(request.param), request.param == 'mysql_group')
+
+
+def test_node_with_another_definition_leaves(cluster):
+    Servers(cluster, False).see_it_leave(3, 'table')
+
+
+@pytest.mark.full
+@pytest.mark.parametrize('kinds', PAIRS, ids='-'.join)
+def test_only_the_node_that_differs_leaves(servers, kinds):
+    servers.see_it_leave(3, kinds[0])
+    servers.see_it_leave(2, kinds[1])
+
+
+@pytest.mark.full
+def test_databases_and_sequences_are_compared(servers):
+    servers.see_it_leave(3, 'database')
+    if not servers.is_mysql:
+        servers.see_it_leave(2, 'sequence')
+
+
+@pytest.mark.full
+def test_healthy_nodes_do_not_differ(servers):
+    run = servers.run
+    run('create table counted (id int auto_increment primary key, n int)', 'insert into counted (n) values (1), (2)')
+    run('begin', 'insert into counted (n) values (3), (4), (5)', 'rollback', node=2)
+    run('alter table counted add index (n)', 'create table copied as select * from counted', 'create table alike like counted',
+        'rename table alike to renamed', EVENT, "alter event e comment 'x'", "create user u@localhost identified by 'secret'",
+        'grant select on d.* to u@localhost', 'drop user u@localhost', 'lock tables counted write', 'alter table counted add m int',
+        'unlock tables')
+    if not servers.is_mysql:
+        run('create table own (n int) engine = MyISAM')
+        servers.alone(2, 'insert into own values (1), (1)')
+        run('alter table own add m int', 'alter table own add unique (n)')
+
+    def write(node):
+        with closing(servers.nodes.connect(node)) as link, link.cursor() as cursor:
+            while not altering.done():
+                try:
+                    cursor.execute('update d.counted set n = n + 1')
+                    link.commit()
+                except pymysql.MySQLError as error:
+                    assert error.args[0] in (1213, 1020)
+
+    with ThreadPoolExecutor() as pool:
+        altering = pool.submit(run, *(f'alter table counted add c{i} bigint as (n + {i}) stored' for i in range(8)))
+        others = [pool.submit(write, 1), pool.submit(write, 2), pool.submit(run, *(f'create table side{i} (n int)' for i in range(8)))]
+        for future in (altering, *others):
+            future.result()
+    assert servers.everywhere('select count(*) from counted where c7 = n + 7') == ((2,),)
+
+
+@pytest.mark.full
+def test_what_each_node_would_compute_is_refused(servers):
+    servers.run('create table ticket (number int auto_increment primary key)', 'insert into ticket values (), ()', EVENT,
+                'create procedure set_interval(hours int) alter event e on schedule every hours hour')
+    renumber = 'alter table ticket drop primary key, add id bigint auto_increment primary key, modify number int not null'
+    assert 'AUTO_INCREMENT = n' in servers.error_of(renumber)[1]
+    if servers.is_mysql:  # it logs the parameter's value
+        servers.run('call set_interval(5)')
+        assert servers.everywhere("select interval_value from information_schema.events where event_schema = 'd'") == (('5',),)
+    else:
+        assert 'schedule' in servers.error_of('call set_interval(5)')[1]
+    servers.run(f'{renumber}, auto_increment = 100', 'alter event e on schedule at now() + interval 1 day')
+    assert len(servers.everywhere('select * from ticket order by id')) == 2
+
+
+@pytest.mark.full
+def test_what_fails_on_its_origin_has_no_effect(cluster):
+    servers = Servers(cluster, False)
+    servers.run(*TABLE, 'create table template (other int)')
+    assert servers.error_of('lock tables t write', 'create or replace table t like template')[0] == 1100
+    assert servers.error_of('create table t (n int)')[0] == 1050
+    assert servers.error_of('drop table template, missing')[0] == 1051
+    assert servers.everywhere('select count(*) from t') == ((2,),)
+    assert servers.everywhere('show tables') == (('t',),)
