@@ -3,6 +3,7 @@
 
 package io.carillon.backup.base;
 
+import io.carillon.sql.StepFailure;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -33,6 +34,9 @@ final class Background<T> {
             } catch (final TimeoutException stillRunning) {
                 watch.look();
             } catch (final ExecutionException failure) {
+                if (failure.getCause() instanceof final StepFailure cause) {
+                    throw new IOException(cause.getMessage(), cause);
+                }
                 throw failure.getCause() instanceof final IOException cause ? cause : new IOException(failure.getCause());
             }
         }

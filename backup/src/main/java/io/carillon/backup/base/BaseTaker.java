@@ -28,6 +28,7 @@ public final class BaseTaker {
     private static final Duration WORK_PATIENCE = Duration.ofHours(6);
     /** Enough for several members to try archiving. */
     private static final Duration ARCHIVE_PATIENCE = Duration.ofMinutes(3);
+    private static final int ATTEMPTS = 3;
 
     private final OwnServer node;
     private final BaseLock lock;
@@ -76,7 +77,7 @@ public final class BaseTaker {
         final long earliest = Math.max(timeline.firstSeqno(), view.seqno());
         await(WORK_PATIENCE, () -> copy.position() < earliest ? Optional.of("the server has not reached seqno " + earliest)
             : otherWork.obstacle());
-        final BaseManifest manifest = store(copy, view.branch());
+        final BaseManifest manifest = storeEqual(copy, view.branch());
         awaitArchive(timeline, manifest);
         return manifest;
     }
@@ -90,19 +91,43 @@ public final class BaseTaker {
         }
     }
 
-    private BaseManifest store(final DataCopy copy, final Branch branch) throws IOException, InterruptedException {
+    /** The first attempt lets DDL run, since most of it does no harm and its clients should not wait for a whole copy. */
+    private BaseManifest storeEqual(final DataCopy copy, final Branch branch) throws IOException, InterruptedException {
+        for (int attempt = 1; true; attempt++) {
+            try (BaseNotice notice = BaseNotice.give(node, attempt > 1)) {
+                if (!notice.isHeard()) {
+                    progress.say("WARNING: the base is not compared with the node's catalog, because the server runs an earlier release of "
+                        + "Carillon or has no guard. Run carillon backup verify");
+                }
+                BoundedWait.until(WORK_PATIENCE, () -> {
+                    notice.renew();
+                    return copy.position() >= notice.since() ? Optional.empty()
+                        : Optional.of("the server has not reached seqno " + notice.since());
+                }, _ -> { });
+                return store(copy, branch, notice);
+            } catch (final CopyDiffersException differs) {
+                if (attempt == ATTEMPTS) {
+                    throw new IOException(ATTEMPTS + " copies have not equalled the node's catalog, so no base was stored. The last one: "
+                        + differs.getMessage() + ". Check the node's error log and its disk, or take the base on another node", differs);
+                }
+                progress.say("The copy does not count: " + differs.getMessage() + ". It is taken again, while DDL waits on this node");
+            }
+        }
+    }
+
+    private BaseManifest store(final DataCopy copy, final Branch branch, final BaseNotice notice) throws IOException, InterruptedException {
         final long startedMs = System.currentTimeMillis();
         final Map<String, String> settings = DataSettings.of(node);
         try (BaseUpload upload = new BaseUpload(repository, branch)) {
             final CountedStream counted = new CountedStream(upload, progress);
-            final DataCopy.Position position = copy.copyTo(counted);
+            final DataCopy.Position position = copy.copyTo(counted, notice);
             node.requireReady();
             if (!view().branch().equals(branch)) {
                 throw new IOException("the cluster was bootstrapped while the data was copied. Take the base again");
             }
             progress.begin("Reading the base back", 0);
             return upload.finish(new BaseFacts(position.seqno(), position.consistentSeqno(), startedMs, node.session().name(),
-                node.product(), node.session().version(), copy.format().label(), counted.bytes, settings));
+                node.product(), node.session().version(), copy.format().label(), counted.bytes, settings, notice.isHeard()));
         }
     }
 

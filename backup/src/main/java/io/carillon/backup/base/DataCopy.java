@@ -17,6 +17,10 @@ interface DataCopy {
     /** A copy that begins now has everything up to this seqno; negative if the server has no position yet. */
     long position() throws IOException;
 
-    /** Writes the whole copy to {@code upload}. However that ends, the server is left without locks or work of the copy. */
-    Position copyTo(OutputStream upload) throws IOException, InterruptedException;
+    /**
+     * Writes the whole copy to {@code upload}. However that ends, the server is left without locks or work of the copy.
+     *
+     * @throws CopyDiffersException if the copy must be taken again.
+     */
+    Position copyTo(OutputStream upload, BaseNotice notice) throws IOException, InterruptedException;
 }

@@ -42,10 +42,10 @@ final class MariaDbCopy implements DataCopy {
     }
 
     @Override
-    public Position copyTo(final OutputStream upload) throws IOException, InterruptedException {
+    public Position copyTo(final OutputStream upload, final BaseNotice notice) throws IOException, InterruptedException {
         progress.begin("Copying the data", node.dataBytes());
         try (Spool spool = new Spool(node.dataDirectory()); ToolProcess tool = ToolProcess.start(ServerUser.own(), command())) {
-            final Background<GaleraInfo> copying = new Background<>("base-watch", () -> watch(tool, spool));
+            final Background<GaleraInfo> copying = new Background<>("base-watch", () -> watch(tool, spool, notice));
             final byte[] buffer = new byte[BUFFER_BYTES];
             for (int length = spool.read(buffer); length >= 0; length = spool.read(buffer)) {
                 upload.write(buffer, 0, length);
@@ -56,10 +56,18 @@ final class MariaDbCopy implements DataCopy {
     }
 
     /** Ends the tool at once after a failure, also while the upload hangs. */
-    private GaleraInfo watch(final ToolProcess tool, final Spool spool) throws IOException, InterruptedException {
+    private GaleraInfo watch(final ToolProcess tool, final Spool spool, final BaseNotice notice) throws IOException, InterruptedException {
+        final MbstreamFiles files = new MbstreamFiles();
         try (tool) {
-            final GaleraInfo position = new Background<>("base-relay", () -> relay(tool, spool)).await(otherWork::requireNoDonation);
+            final GaleraInfo position = new Background<>("base-relay", () -> relay(tool, spool, files)).await(() -> {
+                otherWork.requireNoDonation();
+                notice.renew();
+            });
+            notice.close();
             otherWork.requireNoAlterSince();
+            if (notice.isHeard()) {
+                files.requireEqualToSource();
+            }
             return position;
         } finally {
             spool.end();
@@ -77,9 +85,10 @@ final class MariaDbCopy implements DataCopy {
             "--log-copy-interval=50"); // commits wait for one such interval, which by default is a second
     }
 
-    private static GaleraInfo relay(final ToolProcess tool, final Spool spool) throws IOException, InterruptedException {
+    private static GaleraInfo relay(final ToolProcess tool, final Spool spool, final MbstreamFiles files)
+        throws IOException, InterruptedException {
         try {
-            final String position = new MbstreamRelay(tool.output(), spool).run();
+            final String position = new MbstreamRelay(tool.output(), spool, files).run();
             tool.awaitSuccess();
             return GaleraInfo.parse(position);
         } catch (final EOFException cut) {

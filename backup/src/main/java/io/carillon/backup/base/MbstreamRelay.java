@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /**
- * Passes the stream of {@code mariadb-backup} on to a spool, and picks the position out of it.
+ * Passes the stream of {@code mariadb-backup} on to a spool, and picks the position and the files out of it.
  *
  * <p>The tool copies InnoDB's tablespaces without locks, and all else with locks for which commits wait. So a slow store may hold the tool
  * up only while it is in the middle of writing a tablespace's chunk.
@@ -24,6 +24,7 @@ final class MbstreamRelay {
     private static final byte[] MAGIC = "XBSTCK01".getBytes(StandardCharsets.US_ASCII);
     /** The magic, a byte of flags, a byte for the type, and the length of the path. */
     private static final int HEADER_BYTES = 14;
+    private static final int FLAG_REWRITE = 2;
     private static final int PATH_MAX = 4096;
     private static final int BUFFER_BYTES = 64 << 10;
     private static final Duration LOOK_PERIOD = Duration.ofMillis(20);
@@ -32,11 +33,13 @@ final class MbstreamRelay {
 
     private final InputStream stream;
     private final Spool spool;
+    private final MbstreamFiles files;
     private final ByteArrayOutputStream position = new ByteArrayOutputStream();
 
-    MbstreamRelay(final InputStream stream, final Spool spool) {
+    MbstreamRelay(final InputStream stream, final Spool spool, final MbstreamFiles files) {
         this.stream = stream;
         this.spool = spool;
+        this.files = files;
     }
 
     /** Returns the text of the file with the position, when the stream has ended. Throws {@link EOFException} if it ends within a chunk. */
@@ -45,13 +48,15 @@ final class MbstreamRelay {
             final ByteBuffer fields = pass(header, HEADER_BYTES);
             requireKnown(Arrays.equals(header, 0, MAGIC.length, MAGIC, 0, MAGIC.length));
             final String path = passPath(fields.getInt(MAGIC.length + 2));
+            if ((header[MAGIC.length] & FLAG_REWRITE) != 0) {
+                files.rewrite(path);
+            }
             switch (header[MAGIC.length + 1]) {
                 case 'P' -> passPayload(path, pass(Long.BYTES + Long.BYTES + Integer.BYTES).getLong()); // length, offset and checksum
-                case 'R' -> passPath(pass(Integer.BYTES).getInt()); // the file's new name
+                case 'R' -> files.rename(path, passPath(pass(Integer.BYTES).getInt()));
                 case 'S' -> pass(Long.BYTES); // where to seek
-                case 'E', 'D' -> {
-                    // The end of a file and its removal have no further fields.
-                }
+                case 'E' -> files.end(path);
+                case 'D' -> files.remove(path);
                 default -> requireKnown(false);
             }
         }
@@ -73,6 +78,7 @@ final class MbstreamRelay {
             final int wanted = (int) Math.min(left, BUFFER_BYTES);
             final byte[] part = stream.readNBytes(wanted);
             pass(part, wanted);
+            files.write(path, part);
             if (GaleraInfo.FILES.contains(path)) {
                 position.writeBytes(part);
             }

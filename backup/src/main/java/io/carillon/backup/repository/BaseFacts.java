@@ -14,7 +14,8 @@ import java.util.Map;
  * @param format names the tool that unpacks the base.
  * @param dataBytes the room that the unpacked base needs.
  * @param settings the server's settings on which the data depends.
+ * @param hasCatalog the base has the catalog of its node, and was compared with it. Those of release 1.0.0 have none.
  */
 public record BaseFacts(long seqno, long consistentSeqno, long startedMs, String node, String product, String serverVersion, String format,
-    long dataBytes, Map<String, String> settings) {
+    long dataBytes, Map<String, String> settings, boolean hasCatalog) {
 }

@@ -34,7 +34,8 @@ class ArchiveFormatTest {
         log.records.addAll(List.of(new FeedRecord.FailedDdl(5, 3, 1050), new FeedRecord.Altered(5, "shop", "ALTER TABLE t FORCE"),
             new FeedRecord.WriteSet(6, 2, 65, true, new UUID(1, 2), 3, 4, new byte[0], new byte[0], 3, new byte[] {1}),
             new FeedRecord.Part(6, new byte[] {2}, false), new FeedRecord.Part(6, new byte[] {3}, true)));
-        final BaseFacts facts = new BaseFacts(2, 3, 500, "n1", "MySQL 8.4.2", "8.4.2", "clone", 9, Map.of("innodb_page_size", "16384"));
+        final BaseFacts facts =
+            new BaseFacts(2, 3, 500, "n1", "MySQL 8.4.2", "8.4.2", "clone", 9, Map.of("innodb_page_size", "16384"), false);
         final MemoryPlace place = new MemoryPlace();
         final Repository repository = new Repository(place, List.of(new LogKey(new byte[LogKey.LENGTH])), true);
         try (InputStream saved = getClass().getResourceAsStream("/archive-format-1.txt")) {

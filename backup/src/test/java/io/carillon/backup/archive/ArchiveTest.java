@@ -54,7 +54,8 @@ class ArchiveTest {
         ship(source);
         try (BaseUpload upload = new BaseUpload(repository, source.branch())) {
             upload.write(7);
-            return upload.finish(new BaseFacts(source.lastSeqno(), source.lastSeqno(), 0, "n1", "MariaDB 10.11.1", "", "", 1, Map.of()));
+            return upload.finish(
+                new BaseFacts(source.lastSeqno(), source.lastSeqno(), 0, "n1", "MariaDB 10.11.1", "", "", 1, Map.of(), true));
         }
     }
 

@@ -39,8 +39,8 @@ class BaseScheduleTest {
 
     @Test
     void anotherSeriesOrKeyNeedsABase() {
-        final BaseManifest base = new BaseManifest(null, "", new BaseFacts(1, 1, 0, "", "MySQL 8.4.2", "", "", 0, Map.of()), 0, 0, 0, 0, "",
-            "a");
+        final BaseManifest base = new BaseManifest(null, "", new BaseFacts(1, 1, 0, "", "MySQL 8.4.2", "", "", 0, Map.of(), true), 0, 0, 0,
+            0, "", "a");
         final Function<String, ArchiveOrder> running = product -> new ArchiveOrder(settings("P1D", -1), 1, true, false, product);
         assertFalse(BaseSchedule.isDue(base, running.apply("MySQL 8.4.7"), "a", 1));
         assertTrue(BaseSchedule.isDue(base, running.apply("MySQL 9.7.0"), "a", 1));

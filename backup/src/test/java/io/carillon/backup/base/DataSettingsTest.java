@@ -20,7 +20,8 @@ class DataSettingsTest {
 
     @Test
     void givesAServerOnlyKnownOptions() {
-        final BaseFacts base = new BaseFacts(1, 1, 0, "n1", "", "", "", 0, Map.of("time_zone", "+01:00", "init_file", "/x", "TZ", "CET"));
+        final BaseFacts base =
+            new BaseFacts(1, 1, 0, "n1", "", "", "", 0, Map.of("time_zone", "+01:00", "init_file", "/x", "TZ", "CET"), true);
         assertEquals(List.of("--loose-default_time_zone=+01:00"), DataSettings.serverOptions(base));
         assertEquals(Map.of("TZ", "CET"), DataSettings.environment(base));
     }

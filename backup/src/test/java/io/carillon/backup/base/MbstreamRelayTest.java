@@ -36,7 +36,7 @@ class MbstreamRelayTest {
         final byte[] stream = join(chunk("shop/t.MYD", new byte[LARGE]), chunk("shop/made.new", new byte[LARGE]),
             chunk("ib_logfile0", new byte[LARGE]), chunk("xtrabackup_galera_info", POSITION.getBytes(StandardCharsets.UTF_8)));
         try (Spool spool = new Spool(directory)) {
-            assertEquals(4, GaleraInfo.parse(new MbstreamRelay(new Pipe(stream), spool).run()).seqno());
+            assertEquals(4, GaleraInfo.parse(new MbstreamRelay(new Pipe(stream), spool, new MbstreamFiles()).run()).seqno());
             spool.end();
             assertArrayEquals(stream, drain(spool));
             assertEquals(0, FileTrees.size(directory));
@@ -48,7 +48,7 @@ class MbstreamRelayTest {
         final byte[] stream = chunk("shop/t.ibd", new byte[LARGE]);
         final Pipe pipe = new Pipe(stream);
         try (Spool spool = new Spool(directory)) {
-            final Background<String> relay = new Background<>("relay", new MbstreamRelay(pipe, spool)::run);
+            final Background<String> relay = new Background<>("relay", new MbstreamRelay(pipe, spool, new MbstreamFiles())::run);
             pipe.looks.acquire(3);
             assertEquals(LARGE, pipe.unread());
 
@@ -63,9 +63,11 @@ class MbstreamRelayTest {
     void refusesACutStreamAndAnUnknownOne() throws IOException {
         final byte[] stream = chunk("shop/t.frm", new byte[100]);
         try (Spool spool = new Spool(directory)) {
-            assertThrows(EOFException.class, new MbstreamRelay(new Pipe(Arrays.copyOf(stream, stream.length - 1)), spool)::run);
+            assertThrows(EOFException.class,
+                new MbstreamRelay(new Pipe(Arrays.copyOf(stream, stream.length - 1)), spool, new MbstreamFiles())::run);
             stream[9] = '?';
-            assertTrue(assertThrows(IOException.class, new MbstreamRelay(new Pipe(stream), spool)::run).toString().contains("not know"));
+            assertTrue(assertThrows(IOException.class, new MbstreamRelay(new Pipe(stream), spool, new MbstreamFiles())::run).toString()
+                .contains("not know"));
         }
     }
 

@@ -29,7 +29,7 @@ class RestoreDirectoryTest {
 
     static BaseManifest base(final long dataBytes) {
         return new BaseManifest(new Branch(new UUID(1, 2), 3), "20270314T092600Z-00000000",
-            new BaseFacts(10, 10, 0, "n1", "MariaDB 10.11.19", "10.11.19", "mbstream", dataBytes, Map.of()), 0, 1, 1, 1, "", "");
+            new BaseFacts(10, 10, 0, "n1", "MariaDB 10.11.19", "10.11.19", "mbstream", dataBytes, Map.of(), true), 0, 1, 1, 1, "", "");
     }
 
     private static List<String> names(final Path data) throws IOException {
