@@ -59,6 +59,12 @@ public final class BaseUnpacker {
             }
             tool.awaitSuccess();
         }
+        final StoredCatalog catalog = new StoredCatalog(data, manifest.facts());
+        if (!manifest.facts().hasCatalog()) {
+            catalog.remove(); // a node of release 1.0.0 keeps the one that has come with its snapshot
+        } else if (!catalog.exists()) {
+            throw new CopyDiffersException("it lacks the catalog of its node");
+        }
         if (isClone) {
             write(data.resolve("carillon.state"), PLUGIN_STATE.replace("%s", history.toString()), programs.user());
         } else {

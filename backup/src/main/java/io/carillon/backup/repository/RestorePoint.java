@@ -40,16 +40,26 @@ public record RestorePoint(Timeline timeline, BaseManifest base, long seqno, lon
             requireTrueEnd(timeline, branch == null ? List.of() : repository.timelines(), choice.seqno());
         }
         for (final BaseManifest base : timeline.completeBases(_ -> { }).reversed()) {
-            if ((baseId == null || baseId.equals(base.id())) && base.facts().consistentSeqno() <= choice.seqno()
-                && timeline.chains().stream().anyMatch(chain -> chain.serves(base) && chain.has(choice.seqno()))) {
-                final AtomicLong bytes = new AtomicLong();
-                timeline.forEachPiece(FeedPosition.before(base.facts().seqno()),
-                    piece -> bytes.addAndGet(piece.after().seqno() <= choice.seqno() ? piece.length() : 0));
-                return new RestorePoint(timeline, base, choice.seqno(), choice.timeMs(), bytes.get());
+            if ((baseId == null || baseId.equals(base.id())) && leadsTo(timeline, base, choice.seqno())) {
+                return from(timeline, base, choice.seqno(), choice.timeMs());
             }
         }
         throw new IOException(target + " cannot be restored, because " + repository + " has no base " + (baseId == null ? "" : baseId + " ")
             + "from which the archive leads there." + offers(List.of(timeline)));
+    }
+
+    public static boolean leadsTo(final Timeline timeline, final BaseManifest base, final long seqno) {
+        return base.facts().consistentSeqno() <= seqno
+            && timeline.chains().stream().anyMatch(chain -> chain.serves(base) && chain.has(seqno));
+    }
+
+    /** The base {@link #leadsTo} that seqno. */
+    public static RestorePoint from(final Timeline timeline, final BaseManifest base, final long seqno, final long timeMs)
+        throws IOException {
+        final AtomicLong bytes = new AtomicLong();
+        timeline.forEachPiece(FeedPosition.before(base.facts().seqno()),
+            piece -> bytes.addAndGet(piece.after().seqno() <= seqno ? piece.length() : 0));
+        return new RestorePoint(timeline, base, seqno, timeMs, bytes.get());
     }
 
     /** Each restart of a whole cluster begins a branch, so the name that a script has kept may end long before that cluster did. */

@@ -3,6 +3,7 @@
 
 package io.carillon.backup.restore;
 
+import io.carillon.backup.base.StoredCatalog;
 import io.carillon.backup.feed.FeedGapException;
 import io.carillon.backup.feed.FeedRecord;
 import io.carillon.service.cli.Terminal;
@@ -70,8 +71,17 @@ final class FedServer implements Closeable {
         if (table.isPresent()) {
             throw new DataInDoubt("the server was killed, and the table " + table.get() + " has no transactions");
         }
+        compareBase();
         enter(RestoreState.Phase.APPLYING);
         isSound = true;
+    }
+
+    private void compareBase() throws IOException {
+        final StoredCatalog catalog = new StoredCatalog(directory.path(), state.base().facts());
+        if (catalog.exists() && !state.accepted.contains(state.base().facts().consistentSeqno())) {
+            sql.requireEqual(catalog);
+        }
+        catalog.remove();
     }
 
     RestoreSession sql() {

@@ -3,10 +3,12 @@
 
 package io.carillon.backup.restore;
 
+import io.carillon.backup.base.CopyDiffersException;
 import io.carillon.backup.base.ServerPrograms;
 import io.carillon.backup.base.ServerUser;
 import io.carillon.backup.base.StepProgress;
 import io.carillon.backup.feed.Branch;
+import io.carillon.backup.repository.BaseManifest;
 import io.carillon.backup.repository.Repository;
 import io.carillon.backup.repository.RestorePoint;
 import io.carillon.backup.repository.RestoreTarget;
@@ -89,9 +91,24 @@ public final class Restore {
                 return replay(course, earlier, point == null ? course.timelineOf(earlier) : point.timeline(), point);
             } catch (final DataInDoubt doubt) {
                 progress.say("Beginning again from a base, because " + doubt.getMessage());
+            } catch (final CopyDiffersException differs) {
+                progress.say("Beginning again from a base, because " + RestoreHalt.difference(earlier.base(), differs));
             }
         }
-        final RestorePoint fresh = point == null ? course.point() : point;
+        RestorePoint fresh = point == null ? course.point() : point;
+        while (true) {
+            try {
+                return fromBase(course, fresh, earlier);
+            } catch (final CopyDiffersException differs) {
+                final BaseManifest base = fresh.base();
+                fresh = course.withEarlierBase(fresh).orElseThrow(() -> RestoreHalt.of(base, differs));
+                progress.say("WARNING: " + RestoreHalt.difference(base, differs) + ". Beginning again from the base before it");
+            }
+        }
+    }
+
+    private RestoreResult fromBase(final RestoreCourse course, final RestorePoint fresh, final @Nullable RestoreState earlier)
+        throws IOException {
         final RestoreState state = checkBase(fresh);
         if (earlier != null) {
             state.isStandby = earlier.isStandby;

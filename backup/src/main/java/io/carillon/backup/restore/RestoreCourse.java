@@ -13,6 +13,7 @@ import io.carillon.backup.restore.RestoreRequest.Mode;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,19 @@ record RestoreCourse(Repository repository, RestoreRequest request, @Nullable Re
             .filter(each -> each.facts().seqno() >= timeline.firstSeqno() && each.facts().consistentSeqno() <= newest.seqno())
             .reduce((older, newer) -> newer.finishedMs() <= dueMs ? newer : older).orElse(newest.base());
         return RestorePoint.resolve(repository, timeline.branch(), request.target(), base.id());
+    }
+
+    /** The same point from the base before its own. There is none if the operator has named the base. */
+    Optional<RestorePoint> withEarlierBase(final RestorePoint point) throws IOException {
+        final Timeline timeline = point.timeline();
+        final List<BaseManifest> earlierBases = timeline.completeBases(_ -> { }).stream()
+            .takeWhile(base -> request.base().isEmpty() && !base.id().equals(point.base().id())).toList();
+        for (final BaseManifest base : earlierBases.reversed()) {
+            if (RestorePoint.leadsTo(timeline, base, point.seqno())) {
+                return Optional.of(RestorePoint.from(timeline, base, point.seqno(), point.timeMs()));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Other clusters may have begun to use the place since the earlier run. */

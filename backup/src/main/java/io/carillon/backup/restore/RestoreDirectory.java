@@ -185,6 +185,9 @@ final class RestoreDirectory implements Closeable {
         save(state);
         remove(name -> !Set.of(MARKER, STATE, FINISH).contains(name));
         progress.begin("Unpacking the base " + state.base().id(), state.base().bytes());
+        if (!state.base().facts().hasCatalog()) {
+            progress.say("This base has no catalog of its node, so it is not compared with one");
+        }
         BaseUnpacker.unpack(repository, state.base(), path, programs, progress::reach);
         state.phase = RestoreState.Phase.STOPPED;
         save(state);

@@ -3,6 +3,7 @@
 
 package io.carillon.backup.restore;
 
+import io.carillon.backup.base.StoredCatalog;
 import io.carillon.backup.feed.FeedRecord;
 import io.carillon.check.alter.NotedChange;
 import io.carillon.check.alter.Refused;
@@ -62,6 +63,10 @@ final class RestoreSession {
             throw new IOException("the restore cannot log in at its server: " + failure.reason(), failure);
         }
         query(unreplicated() + ", wait_timeout = 31536000, lock_wait_timeout = 31536000");
+    }
+
+    void requireEqual(final StoredCatalog catalog) throws IOException {
+        catalog.requireEqual(session);
     }
 
     void flushRedoLog() throws IOException {

@@ -3,6 +3,7 @@
 
 package io.carillon.backup.restore;
 
+import io.carillon.backup.base.CopyDiffersException;
 import io.carillon.backup.base.ServerPrograms;
 import io.carillon.backup.base.StepProgress;
 import io.carillon.backup.repository.Repository;
@@ -60,6 +61,9 @@ public final class ScratchServer implements Closeable {
             return scratch;
         } catch (final IOException | RuntimeException failure) {
             try (scratch) {
+                if (failure instanceof final CopyDiffersException differs) {
+                    throw RestoreHalt.of(point.base(), differs);
+                }
                 throw failure;
             }
         }
