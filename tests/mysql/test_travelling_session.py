@@ -2,10 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """All of a session travels with its DDL on MySQL, whatever variables the server has."""
 import re
+import shutil
+from pathlib import Path
 
 import pytest
 
-from rig import until
+from rig import check, mysql, until, versions
 
 pytestmark = [pytest.mark.full, pytest.mark.mysql_settings(nodes=2)]
 
@@ -56,3 +58,23 @@ def test_value_that_a_node_does_not_take_stays_behind_alone(shared_mysql_group):
               'alter table words.t add week int default (week("2024-01-06" + interval id - 1 day))')
     assert group.sql(2, 'set wsrep_sync_wait = 1', 'select week from words.t') == ((1,),)
     assert 'without its value of innodb_ft_user_stopword_table' in group.log_since(2, 0)
+
+
+@pytest.mark.long
+def test_node_of_the_last_release_sends_and_takes_the_settings_that_it_knows(shared_mysql_group, shared_place):
+    group = shared_mysql_group
+    released = shutil.copytree(f'{versions.released()}/dist', Path(shared_place, 'released'), symlinks=True)
+    plugin = shutil.copytree(mysql.plugin_dir(), Path(shared_place, 'plugins'), symlinks=True) / 'libcarillon_mysql.so'
+    plugin.unlink()
+    plugin.symlink_to(released / 'lib' / plugin.name)
+    group.stop(2)
+    group.start(2, f'--plugin-dir={plugin.parent}')
+    group.await_healthy()
+    for origin in group.nodes:
+        name = f'from{origin}'
+        group.sql(origin, 'set wsrep_sync_wait = 1, default_week_format = 1, max_sort_length = 64', f'create database {name}',
+                  f'use {name}', 'create table t (id int primary key)', 'insert into t values (1)',
+                  'alter table t add week int default (week("2024-01-06" + interval id - 1 day))', 'optimize table t',
+                  'create trigger z after insert on t for each row do 1', 'create procedure p(name text) do 1')
+        assert [group.sql(node, 'set wsrep_sync_wait = 1', f'select week from {name}.t') for node in group.nodes] == [((1,),)] * 2
+    assert check.run(group)['result'] == 'equal'

@@ -2,10 +2,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """All of a session travels with its DDL on MariaDB, whatever variables the server and its plugins have."""
 import re
+import shutil
 
 import pytest
 
-from rig import check
+from rig import Cluster, check, versions
 
 pytestmark = pytest.mark.servers(NODES='2', EXTRA='--log-bin --plugin-maturity=experimental')
 
@@ -102,3 +103,24 @@ def test_value_that_a_node_does_not_take_stays_behind_alone(nodes):
         nodes.sql(1, 'set wsrep_on = off', "uninstall soname 'ha_blackhole'")
     assert 'PAGE_COMPRESSED' in answers(nodes, 'show create table shop.t')[1][0][1]
     assert check.run(nodes)['result'] == 'equal'
+
+
+@pytest.mark.long
+def test_node_of_the_last_release_sends_and_takes_the_settings_that_it_knows(nodes, shared_place):
+    provider = f"{shutil.copytree(f'{versions.released()}/dist', f'{shared_place}/released', symlinks=True)}/lib/libcarillon.so"
+    nodes.do('stop', 2)
+    Cluster(provider, **{**nodes.settings, 'PROVIDER': provider}).do('start', 2)
+    try:
+        nodes.await_healthy()
+        for origin in nodes.nodes:
+            table = f'shop.from{origin}'
+            nodes.sql(origin, "set wsrep_sync_wait = 15, time_zone = '+13:00', innodb_compression_default = 1, old_mode = ''",
+                      'set max_heap_table_size = 16384, long_query_time = 0.5, old_passwords = 1',
+                      f'create table {table} (id int primary key, c text charset utf8)', f'insert into {table} (id) values (1)',
+                      f"alter table {table} add at timestamp default '2024-01-02 00:30:00'",
+                      f'create view {table}_view as select id from {table}', f"create user from{origin} identified by 'secret'")
+            assert answers(nodes, f'select unix_timestamp(at), charset(c) from {table}') == [((1704108600, 'utf8mb4'),)] * 2
+        assert check.run(nodes)['result'] == 'equal'
+    finally:
+        nodes.do('stop', 2)
+        nodes.do('start', 2)
