@@ -159,6 +159,12 @@ bool ddl_outcome_has_failed(struct bytes bytes) {
     return decode(bytes, &outcome) && outcome.error != 0;
 }
 
+// Two versions of a server can compare only what exists. A failure leaves a lone object as it was, or drops it. A database has many.
+static bool is_told_by_presence(const struct outcome *outcome, size_t i) {
+    return outcome->objects[i].definition.presence == OBJECT_IS_ABSENT ||
+           (outcome->count == 1 && strncmp(outcome->objects[i].label, "database ", strlen("database ")) != 0);
+}
+
 bool ddl_outcome_has_no_effect(struct bytes of_origin, struct bytes before_bytes) {
     struct outcome origin;
     struct outcome before;
@@ -168,7 +174,7 @@ bool ddl_outcome_has_no_effect(struct bytes of_origin, struct bytes before_bytes
     bool is_equal = origin.count == before.count;
     for (size_t i = 0; is_equal && i < before.count; i++) {
         is_equal = has_same_object(&origin, &before, i) && !difference_in(&origin, &before, i) &&
-                   (origin.server == before.server || before.objects[i].definition.presence == OBJECT_IS_ABSENT);
+                   (origin.server == before.server || is_told_by_presence(&before, i));
     }
     return is_equal;
 }
