@@ -13,6 +13,7 @@
 #define CAUSAL_READ_TIMEOUT (30 * SECOND)
 #define SIDECAR_GRACE (3 * SECOND)
 #define FATE_TIMEOUT (10 * SECOND)
+#define STALL_TIMEOUT (10 * SECOND)
 #define DDL_PASS_AFTER (200 * MS)
 
 struct piece {
@@ -201,6 +202,7 @@ void options_keep(struct options *options, const char *text, size_t length) {
     atomic_store(&options->sidecar_grace, duration_option(copy, "carillon.sidecar_grace", atomic_load(&options->sidecar_grace)));
     atomic_store(&options->fate_timeout, duration_option(copy, "carillon.fate_timeout", atomic_load(&options->fate_timeout)));
     atomic_store(&options->causal_read_timeout, duration_option(copy, "repl.causal_read_timeout", CAUSAL_READ_TIMEOUT));
+    atomic_store(&options->stall_timeout, duration_option(copy, "carillon.stall_timeout", STALL_TIMEOUT));
     atomic_store(&options->is_mixed_writer, options_bool(copy, "carillon.mixed_writer", true));
     atomic_store(&options->gathers, options_bool(copy, "carillon.gather", true));
     atomic_store(&options->wakes_once, options_bool(copy, "carillon.wake_once", true));

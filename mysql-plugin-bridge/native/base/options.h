@@ -25,6 +25,7 @@ struct options {
     _Atomic int64_t max_ws_size;
     _Atomic int64_t sidecar_grace;
     _Atomic int64_t fate_timeout; // 0: none
+    _Atomic int64_t stall_timeout;
     _Atomic bool is_mixed_writer;
     _Atomic bool gathers;
     _Atomic bool wakes_once;

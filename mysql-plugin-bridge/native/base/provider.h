@@ -67,6 +67,8 @@ struct provider {
     struct ddl_report *ddl_report;
     struct shield *shield;
     struct watch *watch;
+    struct stall_check *stall_check;
+    struct wait_inquiry *wait_inquiry;
     struct counters *counters;
     struct status *status;
     struct batch_proof *batch_proof;

@@ -7,6 +7,7 @@
 
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 pid_t os_thread_id(void) {
@@ -48,5 +49,37 @@ enum thread_activity thread_meter_sample(struct thread_meter *meter, pid_t threa
     if (before.thread != thread || before.used_ns < 0 || meter->used_ns < 0) {
         return THREAD_UNKNOWN;
     }
-    return (meter->used_ns - before.used_ns) * divisor >= meter->sampled_at - before.sampled_at ? THREAD_WORKS : state_of(thread);
+    if ((meter->used_ns - before.used_ns) * divisor >= meter->sampled_at - before.sampled_at) {
+        return THREAD_WORKS;
+    }
+    const enum thread_activity state = state_of(thread);
+    return state == THREAD_IN_IO && meter->used_ns == before.used_ns ? THREAD_HANGS_IN_IO : state;
+}
+
+bool process_meter_sample(struct process_meter *meter, int divisor) {
+    const struct process_meter before = *meter;
+    struct timespec ts = {0};
+    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &ts);
+    *meter = (struct process_meter){now_ns(), (int64_t)ts.tv_sec * 1000000000 + ts.tv_nsec};
+    return before.sampled_at && (meter->used_ns - before.used_ns) * divisor >= meter->sampled_at - before.sampled_at;
+}
+
+static long number_after(const char *line, const char *name) {
+    return strncmp(line, name, strlen(name)) == 0 ? strtol(line + strlen(name), NULL, 10) : 0;
+}
+
+// The load average would be a minute late.
+bool machine_is_overloaded(void) {
+    enum { THREADS_A_PROCESSOR = 2 };
+    FILE *file = fopen("/proc/stat", "re");
+    if (!file) {
+        return false;
+    }
+    const long most = THREADS_A_PROCESSOR * sysconf(_SC_NPROCESSORS_ONLN);
+    bool is_overloaded = false;
+    for (char line[256]; fgets(line, sizeof line, file);) {
+        is_overloaded |= number_after(line, "procs_running ") > most || number_after(line, "procs_blocked ") > 0;
+    }
+    fclose(file);
+    return is_overloaded;
 }

@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// What the kernel says of a thread of this process. It tells work from waiting without a word from the server.
+// What the kernel says of this process and its threads. It tells work from waiting without a word from the server.
 #ifndef CARILLON_THREAD_METER_H
 #define CARILLON_THREAD_METER_H
 
@@ -16,11 +16,17 @@ struct thread_meter {
     int64_t used_ns; // of the processor
 };
 
+struct process_meter {
+    int64_t sampled_at; // 0: there has been no sample
+    int64_t used_ns;
+};
+
 enum thread_activity {
-    THREAD_UNKNOWN, // this is the first sample of the thread, or it has ended
-    THREAD_WORKS,   // it has used a processor for more than polling needs
-    THREAD_READY,   // it has not, but waits for a processor
-    THREAD_IN_IO,   // it has not, but waits for a disk
+    THREAD_UNKNOWN,     // this is the first sample of the thread, or it has ended
+    THREAD_WORKS,       // it has used a processor for more than polling needs
+    THREAD_READY,       // it has not, but waits for a processor
+    THREAD_IN_IO,       // it has not, but waits for a disk
+    THREAD_HANGS_IN_IO, // and has not run at all
     THREAD_SLEEPS
 };
 
@@ -28,5 +34,9 @@ enum thread_activity {
 pid_t os_thread_id(void);
 // What the thread has done since the meter's last sample. It works if it has used at least 1/`divisor` of that time.
 enum thread_activity thread_meter_sample(struct thread_meter *meter, pid_t thread, int divisor);
+// Whether all threads together have worked so.
+bool process_meter_sample(struct process_meter *meter, int divisor);
+// Whether threads of the machine queue up for its processors, or any waits for a disk.
+bool machine_is_overloaded(void);
 
 #endif

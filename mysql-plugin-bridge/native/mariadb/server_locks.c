@@ -208,6 +208,24 @@ static bool is_ordered(const void *thread) {
     return (server.is_applying && server.is_applying(thread)) || !server.seqno_of || server.seqno_of(thread) >= 0;
 }
 
+static void describe(void *thread, struct lock_holder *holder) {
+    holder->connection = server.id_of(thread);
+    holder->transaction = server.transaction_of ? server.transaction_of(thread) : UINT64_MAX;
+    holder->is_applier = server.is_applying && server.is_applying(thread);
+    holder->is_ordered = is_ordered(thread);
+    holder->idle = server.command_of(thread) == COMMAND_SLEEP;
+    server_statement(thread, holder->statement, sizeof holder->statement);
+}
+
+bool server_describe(uint64_t connection, struct lock_holder *session) {
+    void *thread = known() ? server.find((long long)connection, false) : NULL;
+    if (thread) {
+        describe(thread, session);
+        server.unlock_kill(thread); // which the search took
+    }
+    return thread != NULL;
+}
+
 // The server holds its locks meanwhile, as where it aborts by itself: the thread does not end.
 static bool on_edge(struct search *search, void *locks) {
     void *thread = owner(search, locks);
@@ -240,12 +258,7 @@ static bool on_edge(struct search *search, void *locks) {
     struct lock_holder *holder = &search->holders[search->seen_count];
     search->seen[search->seen_count++] = locks;
     search->direct_count += search->entered_count == 1;
-    holder->connection = connection;
-    holder->transaction = server.transaction_of ? server.transaction_of(thread) : UINT64_MAX;
-    holder->is_applier = server.is_applying && server.is_applying(thread);
-    holder->is_ordered = is_ordered(thread);
-    holder->idle = server.command_of(thread) == COMMAND_SLEEP;
-    server_statement(thread, holder->statement, sizeof holder->statement);
+    describe(thread, holder);
     return false;
 }
 
@@ -261,6 +274,7 @@ static void run(struct search *search, void *thread) {
 struct waiting {
     void *other;
     int64_t seqno;
+    uint64_t connection; // 0: the seqno tells the thread
     void (*visit)(void *thread, void *argument);
     void *argument;
 };
@@ -280,7 +294,7 @@ static int on_ticket(void *ticket, void *argument, bool granted) {
     struct search search = {.methods = &methods, .from = waiting->other};
     server.visit_ticket(ticket, &search);
     void *thread = search.entered_count ? owner(&search, search.entered[0]) : NULL;
-    if (!thread || server.seqno_of(thread) != waiting->seqno) {
+    if (!thread || (waiting->connection ? server.id_of(thread) != waiting->connection : server.seqno_of(thread) != waiting->seqno)) {
         return 0;
     }
     waiting->visit(thread, waiting->argument);
@@ -288,7 +302,7 @@ static int on_ticket(void *ticket, void *argument, bool granted) {
 }
 
 void server_visit_waiting(void *other, int64_t seqno, void (*visit)(void *thread, void *argument), void *argument) {
-    struct waiting waiting = {other, seqno, visit, argument};
+    struct waiting waiting = {other, seqno, 0, visit, argument};
     if (server.each_ticket) {
         server.each_ticket(on_ticket, &waiting);
     }
@@ -362,6 +376,27 @@ int server_lock_holders(void *thread, struct lock_holder *holders, int max) {
     return count;
 }
 
+struct holder_list {
+    struct lock_holder *holders;
+    int max;
+    int count;
+};
+
+static void list_holders(void *thread, void *argument) {
+    struct holder_list *list = argument;
+    list->count = server_lock_holders(thread, list->holders, list->max);
+}
+
+// Of the thread that is found here only the address is used, to learn where a thread has its locks.
+int server_lock_holders_of(uint64_t connection, struct lock_holder *holders, int max) {
+    struct holder_list list = {holders, max, 0};
+    struct waiting waiting = {.other = server_own_thread(connection), .connection = connection, .visit = list_holders, .argument = &list};
+    if (waiting.other && server.each_ticket) {
+        server.each_ticket(on_ticket, &waiting);
+    }
+    return list.count;
+}
+
 static bool act(void *thread, uint64_t connection, int purpose) {
     struct search search = {.purpose = purpose, .victim = connection};
     if (thread) {
@@ -413,13 +448,21 @@ void server_release_locks(uint64_t connection) {
     }
 }
 
-bool server_end_replayed(uint64_t connection) {
+static bool end_connection(uint64_t connection, bool spares_ordered) {
     void *thread = known() ? server.find((long long)connection, false) : NULL;
-    if (thread) {
-        server.lock_data(thread);
-        server.end(thread, KILL_CONNECTION);
-        server.unlock_data(thread);
-        server.unlock_kill(thread); // which the search took
+    if (!thread) {
+        return false;
     }
-    return thread != NULL;
+    server.lock_data(thread);
+    const bool ends = !spares_ordered || !is_ordered(thread);
+    if (ends) {
+        server.end(thread, KILL_CONNECTION);
+    }
+    server.unlock_data(thread);
+    server.unlock_kill(thread); // which the search took
+    return ends;
 }
+
+bool server_end_client(uint64_t connection) { return end_connection(connection, true); }
+
+bool server_end_replayed(uint64_t connection) { return end_connection(connection, false); }

@@ -42,6 +42,10 @@ void server_statement(void *thread, char *text, size_t size);
 // Which connections keep `thread` from the metadata lock that it waits for, and wait for none; returns how many. The server's own threads,
 // such as InnoDB's purge, have none, and give back what they took. `thread` must not end meanwhile.
 int server_lock_holders(void *thread, struct lock_holder *holders, int max);
+// The same for a connection, which may end meanwhile.
+int server_lock_holders_of(uint64_t connection, struct lock_holder *holders, int max);
+// False: there is no such connection.
+bool server_describe(uint64_t connection, struct lock_holder *session);
 // Where the server executes write set `seqno` under a thread object that is made within the call, as it does with fragments of other nodes'
 // transactions: calls `visit` with that, if it waits for a metadata lock. It cannot end meanwhile. `other` is any thread of the server.
 void server_visit_waiting(void *other, int64_t seqno, void (*visit)(void *thread, void *argument), void *argument);
@@ -56,6 +60,8 @@ bool server_abort_holder(void *thread, uint64_t connection);
 void server_abort_transaction(void *thread, uint64_t connection);
 // Ends `connection`, which keeps `thread` from a metadata lock, as KILL does.
 void server_end_holder(void *thread, uint64_t connection);
+// Ends any connection so, unless what it runs has a seqno. Returns whether it has.
+bool server_end_client(uint64_t connection);
 // Called by the client's own thread, whose transaction is rolled back and is to be applied again: gives back the metadata locks that it has
 // all the same, as those of LOCK TABLES.
 void server_release_locks(uint64_t connection);

@@ -66,6 +66,13 @@ void passing_end(struct passing *passing) {
     publish_and_unlock(passing);
 }
 
+bool passing_has_statement(struct passing *passing) {
+    pthread_mutex_lock(&passing->lock);
+    const bool is_running = passing->is_running;
+    pthread_mutex_unlock(&passing->lock);
+    return is_running;
+}
+
 void passing_hear(struct passing *passing, struct ddl_in_group in_group) {
     pthread_mutex_lock(&passing->lock);
     passing->in_group = in_group;

@@ -65,6 +65,8 @@ void passing_stay_closed(struct passing *passing);
 // Before its seqno is given back. Takes over `tied`.
 void passing_open(struct passing *passing, struct table_set *tied);
 void passing_end(struct passing *passing);
+// Whether a statement runs, open or not.
+bool passing_has_statement(struct passing *passing);
 void passing_hear(struct passing *passing, struct ddl_in_group in_group);
 
 // Whether a write set is a whole transaction of row events, and names no table of the database mysql.

@@ -9,6 +9,8 @@
 #include "session/calls.h"
 #include "write_set/write_set.h"
 
+#include <sys/types.h>
+
 struct event;
 struct provider;
 
@@ -32,6 +34,8 @@ struct trx {
     pthread_mutex_t lock;
     uint64_t id;
     uint64_t connection_id;
+    pid_t os_thread;     // that has sent its write set; like the next, it is written before the verdict
+    uint64_t sent_bytes; // of rows
     bool listed;
     bool must_abort;
     bool refused; // by certification

@@ -224,6 +224,7 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     s->consumed_sent = 0;
     s->takes_health = takes_health;
     s->takes_notices = takes & FRAME_WELCOME_TAKES_NOTICES;
+    s->takes_stalls = takes & FRAME_WELCOME_TAKES_STALLS;
     s->takes_suspects = takes & FRAME_WELCOME_TAKES_SUSPECTS;
     s->takes_facts = takes & FRAME_WELCOME_TAKES_FACTS;
     s->takes_product = takes & FRAME_WELCOME_TAKES_PRODUCT;

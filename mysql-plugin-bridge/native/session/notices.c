@@ -23,6 +23,23 @@ static void put_lock(struct frame_out *out, const struct notices *notices) {
     frame_put_u32(out, metadata.kind != BACKUP_LOCK_NONE ? metadata.connection : pause.connection);
 }
 
+static pthread_mutex_t stall_lock = PTHREAD_MUTEX_INITIALIZER;
+
+void notices_set_stall(struct notices *notices, const struct stall_notice *stall) {
+    pthread_mutex_lock(&stall_lock);
+    notices->stall = *stall;
+    pthread_mutex_unlock(&stall_lock);
+}
+
+static void put_stall(struct frame_out *out, const struct stall_notice *stall) {
+    pthread_mutex_lock(&stall_lock);
+    frame_put_u8(out, (uint8_t)stall->kind);
+    frame_put_u32(out, stall->seconds);
+    frame_put_u32(out, stall->client);
+    frame_put_text(out, stall->text);
+    pthread_mutex_unlock(&stall_lock);
+}
+
 void notices_send(struct provider *p, const struct notices *notices) {
     struct text table = {0};
     struct text protections = {0};
@@ -38,6 +55,9 @@ void notices_send(struct provider *p, const struct notices *notices) {
     struct session *s = p->session;
     pthread_mutex_lock(&s->write_lock);
     put_lock(&out, notices); // read here, so that an older state never follows a newer one
+    if (s->takes_stalls) {
+        put_stall(&out, &notices->stall);
+    }
     const int fd = atomic_load_explicit(&s->fd, memory_order_relaxed);
     if (fd >= 0 && s->takes_notices && !table.failed && !protections.failed && frame_end(&out)) {
         (void)!send(fd, out.bytes, out.length, MSG_DONTWAIT | MSG_NOSIGNAL); // a Unix socket takes a few kilobytes whole or not at all

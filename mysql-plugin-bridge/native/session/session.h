@@ -64,6 +64,7 @@ struct session {
     _Atomic int64_t wanted;   // somebody beside the sidecar waits until this is released; -1: nobody
     bool takes_health;        // under write_lock: the sidecar knows HEALTH
     bool takes_notices;       // under write_lock: the sidecar knows NOTICES
+    bool takes_stalls;        // likewise: at the end of that frame
     bool takes_suspects;      // under write_lock: the sidecar knows SUSPECTS
     bool takes_facts;         // under write_lock: the sidecar knows FACTS
     bool takes_product;       // under write_lock: SERVER may end with the server's kind and version

@@ -249,9 +249,11 @@ static void fail(struct provider *p, int64_t seqno) {
 }
 
 void apply_or_fail(struct provider *p, struct event *event, void *recv_ctx) {
+    const struct event *interrupted = applier_note_task(&applier, event); // an early event is applied while a later one waits
     if (!apply(p, event, recv_ctx)) {
         fail(p, event->seqno);
     }
+    applier_note_task(&applier, interrupted);
 }
 
 void apply_again(struct provider *p, const struct event *ddl, void *recv_ctx) {
@@ -264,7 +266,9 @@ void apply_again(struct provider *p, const struct event *ddl, void *recv_ctx) {
 bool apply_batch(struct provider *p, const struct event *batch, void *recv_ctx) {
     const int64_t first = event_first_seqno(batch);
     monitor_entered(&p->apply, first);
+    applier_note_task(&applier, batch);
     const bool is_done = hand_to_server(p, batch, batch->flags, recv_ctx);
+    applier_note_task(&applier, NULL);
     remote.seqno = WSREP_SEQNO_UNDEFINED;
     if (remote.outcome == BATCH_OPEN || remote.outcome == BATCH_ROLLED_BACK) {
         return false;

@@ -12,6 +12,7 @@
 #include "base/provider.h"
 #include "base/restore_marker.h"
 #include "base/symbols.h"
+#include "base/wait_chain.h"
 #include "ddl_repeat.h"
 #include "guard/guard.h"
 #include "guarding.h"
@@ -46,6 +47,7 @@
 #include "session/server_frame.h"
 #include "session/session.h"
 #include "session/status.h"
+#include "stall.h"
 #include "startup.h"
 #include "watch.h"
 #include "write_set/mixed.h"
@@ -76,6 +78,8 @@ struct provider_with_parts {
     struct ddl_report ddl_report;
     struct shield shield;
     struct watch watch;
+    struct stall_check stall_check;
+    struct wait_inquiry wait_inquiry;
     struct counters counters;
     struct status status;
     struct batch_proof batch_proof;
@@ -110,6 +114,8 @@ static struct provider *allocate(void) {
     p->ddl_report = &all->ddl_report;
     p->shield = &all->shield;
     p->watch = &all->watch;
+    p->stall_check = &all->stall_check;
+    p->wait_inquiry = &all->wait_inquiry;
     p->counters = &all->counters;
     p->status = &all->status;
     p->batch_proof = &all->batch_proof;
@@ -132,6 +138,7 @@ void provider_destroy(struct provider *p) {
     lease_destroy(p->lease);
     option_display_destroy(p->display);
     watch_destroy(p->watch);
+    pthread_mutex_destroy(&p->wait_inquiry->lock);
     log_once_destroy(p->log_once);
     logged_batches_destroy(p->logged_batches);
     hold_destroy(p->hold);
@@ -187,6 +194,7 @@ struct provider *provider_create(const struct wsrep_init_args *args) {
     lease_init(p->lease);
     option_display_init(p->display);
     watch_init(p->watch);
+    pthread_mutex_init(&p->wait_inquiry->lock, NULL);
     log_once_init(p->log_once);
     logged_batches_init(p->logged_batches);
     hold_init(p->hold);
@@ -261,6 +269,7 @@ void provider_free(wsrep_t *w) {
     if (p) {
         startup_stop(p);
         atomic_store(&p->closing, true);
+        stall_check_stop(p);
         watch_stop(p);
         session_stop(p);
         provider_destroy(p);

@@ -15,6 +15,7 @@
 #include "replacement.h"
 #include "run.h"
 #include "sst.h"
+#include "stall.h"
 #include "views.h"
 #include "watch.h"
 
@@ -132,7 +133,9 @@ static wsrep_status_t receive(struct provider *p, void *recv_ctx) {
         if (event->joins_runs) {
             apply_run(p, event, recv_ctx);
         } else {
+            applier_note_task(applier, event);
             result = handle(p, event, recv_ctx);
+            applier_note_task(applier, NULL);
             feed_done(p, event);
         }
         for (struct event *next; event; event = next) {
@@ -165,6 +168,7 @@ wsrep_status_t provider_recv(wsrep_t *w, void *recv_ctx) {
         return WSREP_FATAL;
     }
     watch_enter(p, applier_of_thread());
+    stall_check_start(p);
     const wsrep_status_t result = receive(p, recv_ctx);
     watch_leave(p, applier_of_thread());
     return result;

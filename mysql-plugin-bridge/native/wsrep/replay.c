@@ -50,7 +50,7 @@ wsrep_status_t provider_replay_trx(wsrep_t *w, const wsrep_ws_handle_t *handle, 
     const wsrep_buf_t data = {.ptr = trx->ws.data.length ? trx->ws.data.at : NULL, .len = trx->ws.data.length};
     const wsrep_ws_handle_t own = {.trx_id = trx->id, .opaque = trx};
     wsrep_bool_t exit_loop = false;
-    struct applier replayer = {0};
+    struct applier replayer = {.task_bytes = data.len};
     watch_enter(p, &replayer);
     atomic_store(&replayer.seqno, trx->seqno);
     guard_begin_replay();

@@ -6,6 +6,7 @@
 #include "base/frames.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "base/thread_meter.h"
 #include "ddl_waits.h"
 #include "guard/guard.h"
 #include "guard/unchecked_rows.h"
@@ -331,6 +332,8 @@ static bool add_lacking_keys(struct provider *p, struct trx *trx, uint32_t *flag
 }
 
 wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags) {
+    trx->os_thread = os_thread_id();
+    trx->sent_bytes = trx->ws.data.length;
     session_author_annotate(&trx->ws);
     const uint64_t counted = ws_counted_length(&trx->ws);
     if (counted > (uint64_t)atomic_load_explicit(&p->options.max_ws_size, memory_order_relaxed) ||

@@ -10,7 +10,10 @@
 #include "base/provider.h"
 #include "base/thread_meter.h"
 #include "lockup.h"
+#include "mariadb/session_waits.h"
 #include "more_appliers.h"
+#include "order/event.h"
+#include "order/trx.h"
 #include "session/health.h"
 
 #define LOOK_PERIOD (500 * MS)
@@ -65,6 +68,7 @@ static void *watch_main(void *argument) {
         pthread_cond_timedwait(&watch->wake, &watch->lock, &ts);
         pthread_mutex_unlock(&watch->lock);
         more_appliers_look(p, &more);
+        session_waits_answer(p);
         pthread_mutex_lock(&watch->lock);
         look_for_backup_lock(p);
         if (!watch->stop && !lockup_look(p)) {
@@ -145,6 +149,38 @@ struct turn_holder watch_applier_before_commit(struct provider *p, int64_t seqno
     }
     pthread_mutex_unlock(&watch->lock);
     return found;
+}
+
+const struct event *applier_note_task(struct applier *applier, const struct event *event) {
+    const struct event *before = applier->task;
+    applier->task = event;
+    atomic_store_explicit(&applier->task_bytes, event ? event->data_length : 0, memory_order_relaxed);
+    atomic_store_explicit(&applier->is_task_ddl, event && event->flags & WSREP_FLAG_ISOLATION, memory_order_relaxed);
+    atomic_store_explicit(&applier->task_seqno, event ? event_first_seqno(event) : 0, memory_order_relaxed);
+    return before;
+}
+
+bool watch_find_owner(struct provider *p, int64_t seqno, struct turn_owner *owner) {
+    struct watch *watch = p->watch;
+    if (!lock_briefly(watch)) {
+        return false;
+    }
+    bool is_found = false;
+    for (const struct applier *applier = watch->appliers; applier && !is_found; applier = applier->next) {
+        is_found = applier->task_seqno == seqno || applier->seqno == seqno;
+        if (is_found) {
+            const uint64_t connection = applier->thread ? server_connection(applier->thread) : 0;
+            *owner = (struct turn_owner){applier->os_thread, connection, applier->task_bytes, applier->is_task_ddl};
+        }
+    }
+    for (const struct toi *toi = watch->tois; toi && !is_found; toi = toi->next) {
+        is_found = toi->trx->seqno == seqno;
+        if (is_found) {
+            *owner = (struct turn_owner){.os_thread = toi->trx->os_thread, .connection = toi->connection_id, .is_ddl = true};
+        }
+    }
+    pthread_mutex_unlock(&watch->lock);
+    return is_found;
 }
 
 void watch_pause(struct provider *p, bool is_paused) {

@@ -10,6 +10,7 @@
 
 #include <sys/types.h>
 
+struct event;
 struct provider;
 struct trx;
 
@@ -23,6 +24,11 @@ struct applier {
     struct waiter waiter;  // for what that depends on
     int64_t worked_ns;     // on its run, without the waits for other write sets
     uint32_t exits_asked;  // since it took its event or run: the server asks once for each applier too many
+    // What it has taken, from before it waits for other write sets to its end. Only its own thread reads the event.
+    const struct event *task;
+    _Atomic int64_t task_seqno; // 0: none
+    _Atomic uint64_t task_bytes;
+    _Atomic bool is_task_ddl;
 };
 
 // An own statement that is executed alone.
@@ -75,6 +81,17 @@ struct turn_holder {
     bool awaits_metadata_lock;
 };
 
+// The thread that works on a seqno.
+struct turn_owner {
+    pid_t os_thread;     // 0: none
+    uint64_t connection; // 0: the provider does not know it
+    uint64_t bytes;
+    bool is_ddl;
+};
+
+// The calling applier begins with that event; NULL: with none. Returns the one that it had.
+const struct event *applier_note_task(struct applier *applier, const struct event *event);
+
 void watch_init(struct watch *watch);
 void watch_destroy(struct watch *watch);
 void watch_stop(struct provider *p);
@@ -85,6 +102,8 @@ void watch_leave(struct provider *p, struct applier *applier);
 void watch_call_appliers(struct provider *p);
 // The applier that is changing the rows of write set `seqno`. It finds none while the watch waits for the server.
 struct turn_holder watch_applier_before_commit(struct provider *p, int64_t seqno);
+// Among appliers, replays and the clients' DDL. False: none has `seqno`, or the watch waits for the server. `owner` then stays as it was.
+bool watch_find_owner(struct provider *p, int64_t seqno, struct turn_owner *owner);
 // The calling thread has paused the node, or resumes it.
 void watch_pause(struct provider *p, bool is_paused);
 // An own statement that is executed alone, from its place in the order to its end.

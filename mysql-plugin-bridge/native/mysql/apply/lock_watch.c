@@ -7,6 +7,7 @@
 #include "base/lease.h"
 #include "base/park.h"
 #include "blockers.h"
+#include "lock_queries.h"
 #include "mysql/commit/commit_list.h"
 #include "mysql/commit/commit_order.h"
 #include "mysql/node/backup_locks.h"
@@ -17,6 +18,7 @@
 #include "mysql/server/errand.h"
 #include "mysql/server/error_hook.h"
 #include "mysql/server/settings.h"
+#include "session_waits.h"
 #include "sql/statement.h"
 
 #include <stdlib.h>
@@ -27,45 +29,12 @@
 #define LOOK_PERIOD (110 * MS)
 #define GLANCE_PERIOD (4 * MS)
 
-// The queries for blockers have these columns: the session that waits, its blocker, whether that waits for a row lock, and its statement.
-
-// A row that was locked by writing it shows the waiting thread as the lock's owner, so the transaction's number is asked, too.
-static const char ROW_LOCKS[] =
-    "SELECT a.processlist_id, IFNULL(t.trx_mysql_thread_id, b.processlist_id), t.trx_state = 'LOCK WAIT' "
-    "FROM performance_schema.data_lock_waits w "
-    "JOIN performance_schema.threads a ON a.thread_id = w.requesting_thread_id "
-    "LEFT JOIN performance_schema.threads b ON b.thread_id = w.blocking_thread_id AND b.thread_id <> a.thread_id "
-    "LEFT JOIN information_schema.innodb_trx t ON t.trx_id = w.blocking_engine_transaction_id WHERE a.processlist_id IN";
-
-// It misses the owners of such rows, but can be asked at any time.
+// Unlike ROW_LOCKS it misses the owners of rows that were locked by writing them, but can be asked at any time.
 static const char EXPLICIT_ROW_LOCKS[] =
     "SELECT a.processlist_id, b.processlist_id, EXISTS (SELECT 1 FROM performance_schema.data_lock_waits "
     "WHERE requesting_engine_transaction_id = w.blocking_engine_transaction_id) FROM performance_schema.data_lock_waits w "
     "JOIN performance_schema.threads a ON a.thread_id = w.requesting_thread_id "
     "JOIN performance_schema.threads b ON b.thread_id = w.blocking_thread_id AND b.thread_id <> a.thread_id WHERE a.processlist_id IN";
-
-// A backup stops the whole node on purpose, and may.
-#define STRONG "('EXCLUSIVE', 'SHARED_NO_READ_WRITE', 'SHARED_NO_WRITE', 'SHARED_READ_ONLY')"
-static const char METADATA_LOCKS[] =
-    "SELECT a.processlist_id, b.processlist_id, 0, b.processlist_info FROM performance_schema.metadata_locks w "
-    "JOIN performance_schema.threads a ON a.thread_id = w.owner_thread_id "
-    "JOIN performance_schema.metadata_locks h ON h.object_type = w.object_type AND h.object_schema <=> w.object_schema "
-    "AND h.object_name <=> w.object_name AND h.owner_thread_id <> w.owner_thread_id "
-    "JOIN performance_schema.threads b ON b.thread_id = h.owner_thread_id WHERE w.lock_status = 'PENDING' "
-    "AND (h.lock_type IN " STRONG " OR h.lock_type = 'SHARED' AND h.object_name IS NULL OR h.lock_status = 'GRANTED' AND "
-    "(w.lock_type IN " STRONG " OR w.lock_type = 'SHARED_UPGRADABLE' AND h.lock_type = w.lock_type)) "
-    "AND w.object_type NOT IN ('GLOBAL', 'COMMIT', 'BACKUP LOCK') AND a.processlist_id IN";
-
-// After FLUSH TABLES nobody can open a table until all have closed it, and the server shows no lock for that. An idle session has a table
-// open only by LOCK TABLES.
-static const char OPEN_TABLES[] =
-    "SELECT a.processlist_id, b.processlist_id, 0, b.processlist_info FROM performance_schema.threads a "
-    "JOIN performance_schema.metadata_locks w ON w.owner_thread_id = a.thread_id AND w.object_type = 'TABLE' "
-    "JOIN performance_schema.metadata_locks h ON h.object_type = 'TABLE' AND h.object_schema = w.object_schema "
-    "AND h.object_name = w.object_name AND h.lock_status = 'GRANTED' "
-    "JOIN performance_schema.threads b ON b.thread_id = h.owner_thread_id WHERE a.processlist_state = 'Waiting for table flush' "
-    "AND NOT b.processlist_state <=> a.processlist_state AND (b.processlist_command <> 'Sleep' OR h.lock_type IN " STRONG ") "
-    "AND a.processlist_id IN";
 
 // An applier can wait behind a backup's request for a lock, which in turn waits for all commits that have begun. And where the instruments
 // are switched off, nobody sees whom an applier waits for.
@@ -272,6 +241,7 @@ static void watch(struct sql *sql, void *context) {
         blockers_publish(&look.found, is_due || (!is_slow && !is_called));
         remove_blockers(sql, &look.found);
         backup_locks_look(sql);
+        session_waits_answer_by(sql);
         if (is_called) {
             node_pause(GLANCE_PERIOD);
         }

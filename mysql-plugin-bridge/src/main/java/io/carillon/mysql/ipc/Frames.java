@@ -118,6 +118,8 @@ public final class Frames {
     public static final int WELCOME_TAKES_DDL_NOTES = 4096;
     /** WELCOME flag: the sidecar knows OUTCOME and OUTCOME_WANTED, and skips no write set. */
     public static final int WELCOME_TAKES_OUTCOMES = 8192;
+    /** WELCOME flag: the sidecar takes a stall at the end of NOTICES. */
+    public static final int WELCOME_TAKES_STALLS = 16384;
     /** SERVER flag: the provider knows RELEASED_WANTED. */
     public static final int SERVER_TAKES_WANTED = 1;
     /** SERVER flag: the provider knows OPTIONS_CHANGED. */

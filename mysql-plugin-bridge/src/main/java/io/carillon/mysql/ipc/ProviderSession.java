@@ -176,7 +176,7 @@ public final class ProviderSession {
         final int takes = Frames.WELCOME_TAKES_HEALTH | Frames.WELCOME_TAKES_SERVER | Frames.WELCOME_TAKES_PRODUCT
             | Frames.WELCOME_TAKES_DDL | Frames.WELCOME_TAKES_NOTICES
             | Frames.WELCOME_TAKES_SUCCESS_VOTES | Frames.WELCOME_TAKES_SUSPECTS | Frames.WELCOME_TAKES_FACTS
-            | Frames.WELCOME_TAKES_DDL_NOTES;
+            | Frames.WELCOME_TAKES_DDL_NOTES | Frames.WELCOME_TAKES_STALLS;
         first.begin(Frames.WELCOME, takes | encrypts | compares, 0).i32(status.code()).str(message).str(options).str(version).end();
         first.flush();
     }

@@ -14,9 +14,10 @@ import java.util.TreeMap;
  * @param protectionsOff the consequence of each protection that is off, by the protection's name.
  * @param lockHolder the connection that holds the lock; 0 if the holder is no client.
  */
-public record ServerNotices(String interruptedAlter, Map<String, String> protectionsOff, Replica replica, Lock lock, long lockHolder) {
+public record ServerNotices(String interruptedAlter, Map<String, String> protectionsOff, Replica replica, Lock lock, long lockHolder,
+    Stall stall) {
     /** Also stands for a provider of an earlier release, which sends no such frame. */
-    public static final ServerNotices NONE = new ServerNotices("", Map.of(), Replica.NONE, Lock.NONE, 0);
+    public static final ServerNotices NONE = new ServerNotices("", Map.of(), Replica.NONE, Lock.NONE, 0, Stall.NONE);
 
     /** The state of the server's replication channels. The order is the frame's. */
     public enum Replica { NONE, STANDBY, RUNNING, CONNECTING, STOPPED }
@@ -36,9 +37,15 @@ public record ServerNotices(String interruptedAlter, Map<String, String> protect
 
     static ServerNotices read(final FrameReader frame) throws FrameFormatException {
         final ServerNotices notices = new ServerNotices(frame.str(), protections(frame.str().lines().toList()),
-            constant(Replica.values(), frame.u8()), constant(Lock.values(), frame.u8()), frame.u32());
+            constant(Replica.values(), frame.u8()), constant(Lock.values(), frame.u8()), frame.u32(), stall(frame));
         frame.end();
         return notices;
+    }
+
+    /** The frame of a provider of release 1.0.0 ends before it. */
+    private static Stall stall(final FrameReader frame) throws FrameFormatException {
+        return frame.remaining() == 0 ? Stall.NONE
+            : new Stall(constant(Stall.Kind.values(), frame.u8()), frame.u32(), frame.u32(), frame.str());
     }
 
     private static Map<String, String> protections(final List<String> lines) throws FrameFormatException {

@@ -4,6 +4,7 @@
 package io.carillon.sidecar.admin;
 
 import io.carillon.mysql.ipc.ServerNotices;
+import io.carillon.mysql.ipc.Stall;
 import java.util.Map;
 
 /**
@@ -14,8 +15,8 @@ import java.util.Map;
  * @param protectionsOff the consequence of each protection that is off, by the protection's name.
  */
 public record NodeNotices(Lock lock, long lockHolder, ServerNotices.Replica replica, String interruptedAlter,
-    Map<String, String> protectionsOff) {
-    public static final NodeNotices NONE = new NodeNotices(Lock.NONE, 0, ServerNotices.Replica.NONE, "", Map.of());
+    Map<String, String> protectionsOff, Stall stall) {
+    public static final NodeNotices NONE = new NodeNotices(Lock.NONE, 0, ServerNotices.Replica.NONE, "", Map.of(), Stall.NONE);
 
     /** A backup's lock that has made writes wait for a while, and what that means for the writer. */
     public enum Lock {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.carillon.mysql.ipc.Stall;
 import io.carillon.sidecar.admin.NodeNotices;
 import io.carillon.sidecar.scrub.ScrubState;
 import io.carillon.sidecar.trust.SecurityReport;
@@ -39,6 +40,9 @@ final class MonitorJson {
         }
         if (!report.has("notices")) { // an earlier release has none
             report.set("notices", MAPPER.valueToTree(NodeNotices.NONE));
+        }
+        if (report.get("notices") instanceof ObjectNode notices && !notices.has("stall")) {
+            notices.set("stall", MAPPER.valueToTree(Stall.NONE));
         }
         if (!report.has("scrub")) {
             report.set("scrub", MAPPER.valueToTree(ScrubState.NONE));

@@ -102,6 +102,8 @@ final class NodeMetrics {
 
     private void notices(final NodeNotices notices) {
         metrics.flag("server_locked", "Whether writes at this server wait for a backup's lock", notices.lock() != NodeNotices.Lock.NONE);
+        metrics.flag("server_stalled", "Whether this server has write sets, and does nothing for them",
+            notices.stall().failsHealthChecks());
         metrics.flag("alter_interrupted", "Whether carillon alter has left a change unfinished", !notices.interruptedAlter().isEmpty());
         metrics.gauges("replica_state", "1 for the state of the replication channels of this node", "state",
             Stream.of(ServerNotices.Replica.values())

@@ -3,6 +3,7 @@
 
 package io.carillon.sidecar.monitor;
 
+import io.carillon.mysql.ipc.Stall;
 import io.carillon.sidecar.admin.NodeNotices;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ final class NoticeDiagnosis {
             if (member.isLocked()) {
                 diagnosis.lock(member);
             }
+            diagnosis.stall(member);
             diagnosis.replica(member);
             diagnosis.protections(member);
         }
@@ -61,6 +63,36 @@ final class NoticeDiagnosis {
             case YIELDS -> "No other server can become the writer.";
             case NONE -> "It is the writer.";
         };
+    }
+
+    private void stall(final SeenMember member) {
+        final Stall stall = member.notices().stall();
+        final String name = member.name();
+        final String since = " has committed nothing for " + stall.seconds() + " s";
+        final String kill = stall.client() == 0 ? "" : sql(member, "KILL " + stall.client());
+        switch (stall.kind()) {
+            case WAITS -> problems.add(new Overview.Problem(Level.ERROR, "stalled", name, -1,
+                name + " is stalled, and" + since + ". " + stall.waits(),
+                kill.isEmpty() ? "Check the disks there, and read the server's log. This shows what its threads do:"
+                    : "The node ends that client after six times carillon.stall_timeout. To end it now, run there:",
+                kill.isEmpty() ? sql(member, "SHOW PROCESSLIST") : kill));
+            case HANGS -> problems.add(new Overview.Problem(Level.ERROR, "stalled", name, -1,
+                name + " is stalled, and" + since + ". " + stall.waits(),
+                "No client is known to be in the way. Check the disks there, save the output of SHOW PROCESSLIST and SHOW ENGINE INNODB"
+                    + " STATUS, and restart the server. Kill it if it does not stop:", ServerCommands.of(facts.sample(), name).restart()));
+            case BACKUP -> problems.add(new Overview.Problem(Level.NOTE, "locked", name, -1,
+                name + since + ", because it is locked, as for a backup. " + stall.waits(),
+                "Wait until the lock is released." + (kill.isEmpty() ? "" : " To end it now, which spoils that backup, run there:"), kill));
+            case WORKS -> {
+                if (facts.sample().status().ddl().isEmpty()) { // status shows DDL in lines of its own
+                    problems.add(new Overview.Problem(Level.NOTE, "long-write", name, -1,
+                        name + since + ", because one statement or transaction takes long. " + stall.waits(), "Wait for its end.", ""));
+                }
+            }
+            case NONE -> {
+                // The server commits, or has nothing to commit.
+            }
+        }
     }
 
     private void replica(final SeenMember member) {

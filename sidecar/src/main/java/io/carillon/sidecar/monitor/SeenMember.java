@@ -69,6 +69,10 @@ record SeenMember(RingReport.Member ring, @Nullable ClusterMember ordered, PeerR
         return report() != null ? notices().lock() != NodeNotices.Lock.NONE : wasLocked;
     }
 
+    boolean isStalled() {
+        return notices().stall().failsHealthChecks();
+    }
+
     boolean isDraining() {
         return ordered != null && ordered.isDraining();
     }
@@ -79,7 +83,7 @@ record SeenMember(RingReport.Member ring, @Nullable ClusterMember ordered, PeerR
 
     /** Whether its server could take the cluster's writes, at least when it has caught up. */
     boolean isSpare() {
-        return server() == ServerCondition.RUNNING && !isLost() && !isSilent()
+        return server() == ServerCondition.RUNNING && !isLost() && !isSilent() && !isStalled()
             && (is(NodeState.SYNCED) || is(NodeState.DONOR) || is(NodeState.JOINED));
     }
 
@@ -107,7 +111,7 @@ record SeenMember(RingReport.Member ring, @Nullable ClusterMember ordered, PeerR
             case HUNG -> "Server hangs";
             case UNREPLICATED -> "Not replicating";
             case OFFLINE, REJECTING -> "Rejecting";
-            case STARTING, READ_ONLY, RUNNING -> ordered == null ? "Waiting" : isTooSlow() ? "Too slow"
+            case STARTING, READ_ONLY, RUNNING -> ordered == null ? "Waiting" : isStalled() ? "Stalled" : isTooSlow() ? "Too slow"
                 : is(NodeState.JOINER) || is(NodeState.UNDEFINED) ? "Joining" : isLost() && report == null ? "Server lost"
                 : isLocked() && is(NodeState.SYNCED) ? "Locked"
                 : server() == ServerCondition.READ_ONLY && is(NodeState.SYNCED) ? "Read-only" : ordered.state().comment();

@@ -5,6 +5,7 @@ package io.carillon.sidecar.process;
 
 import io.carillon.mysql.ipc.ServerHealth;
 import io.carillon.mysql.ipc.ServerNotices;
+import io.carillon.mysql.ipc.Stall;
 import io.carillon.sidecar.admin.HealthChecks;
 import io.carillon.sidecar.admin.NodeNotices;
 import io.carillon.sidecar.admin.ServerCondition;
@@ -36,6 +37,7 @@ final class NodeHealth {
     private static final String SERVER_HANGS = "The server does not answer.";
     static final String UNREPLICATED = "The server replicates no writes (wsrep_on).";
     private static final String HANGS = "The sidecar hangs.";
+    private static final String STALLED = "The server is stalled: it has write sets, and commits none. carillon status says why.";
 
     private record Finding(HealthChecks checks, long atNs) {
     }
@@ -100,7 +102,8 @@ final class NodeHealth {
     /** {@code isLockOfEndpoint} tells whether the holder of the lock is a client of an endpoint. */
     void noticed(final ServerNotices said, final boolean isLockOfEndpoint) {
         lock.heard(said.lock(), said.lockHolder(), isLockOfEndpoint, clock.getAsLong());
-        notices = new NodeNotices(lock.lasting(), said.lockHolder(), said.replica(), said.interruptedAlter(), said.protectionsOff());
+        notices = new NodeNotices(lock.lasting(), said.lockHolder(), said.replica(), said.interruptedAlter(), said.protectionsOff(),
+            said.stall());
     }
 
     NodeNotices notices() {
@@ -119,6 +122,10 @@ final class NodeHealth {
     /** How long a server has stood still that is connected, and did say how it is. */
     long standstillNs() {
         return !isConnected || server == null || silentLooks * LOOK_NS < SILENCE_NS ? 0 : silentLooks * LOOK_NS;
+    }
+
+    boolean isStalled() {
+        return notices.stall().failsHealthChecks();
     }
 
     /** Tells whether the server has last said that it has {@code read_only} set. */
@@ -151,9 +158,11 @@ final class NodeHealth {
         final ServerHealth said = server == null ? ServerHealth.UNKNOWN : server;
         final String silence = silence();
         hangs = SERVER_HANGS.equals(silence);
-        final String unready = silence != null ? silence : node.whyUnready(said, options.bool(WHEN_READ_ONLY));
-        publish(new HealthChecks(silence != null ? silence : trouble(node, said, options),
-            hangs ? silence : node.whyStopped(said), unready, unready != null ? unready : node.whyNotWriter(),
+        final String standstill = silence == null && isStalled() ? STALLED : silence;
+        final boolean needsRestart = hangs || notices.stall().kind() == Stall.Kind.HANGS;
+        final String unready = standstill != null ? standstill : node.whyUnready(said, options.bool(WHEN_READ_ONLY));
+        publish(new HealthChecks(standstill != null ? standstill : trouble(node, said, options),
+            needsRestart ? standstill : node.whyStopped(said), unready, unready != null ? unready : node.whyNotWriter(),
             hangs ? ServerCondition.HUNG : silence != null ? ServerCondition.STARTING : condition(said, node.state())));
     }
 

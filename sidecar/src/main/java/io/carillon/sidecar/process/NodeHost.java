@@ -160,7 +160,7 @@ final class NodeHost implements SessionHost {
         health.look(NodeStanding.of(node), node.settings().options());
         looks.deadline(loop.nowNs() + NodeHealth.LOOK_NS);
         final long standstillNs = health.standstillNs();
-        node.replicator().standsStill(standstillNs > 0);
+        node.replicator().standsStill(standstillNs > 0 || health.isStalled());
         node.replicator().pauses(health.lock().isPauseBeforeHandover());
         node.replicator().refuses(health.isReadOnly() || health.lock().yieldsWriter(), health.isUnusable(node.replicator().state()));
         if (standstillNs > 0 && standstillNs >= node.settings().options().durationNs("evs.suspect_timeout") && hasOthers()) {

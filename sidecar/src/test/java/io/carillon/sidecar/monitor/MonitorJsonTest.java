@@ -22,4 +22,14 @@ final class MonitorJsonTest {
         assertEquals(NodeNotices.NONE, report.notices());
         assertEquals(ScrubState.NONE, report.scrub());
     }
+
+    @Test
+    void noticesOfAReleaseWithoutStallsAreRead() throws IOException {
+        final MemberReport report = MonitorJson.readReport("""
+            {"version": "1.0.0", "server": "RUNNING", "stoppedBecause": "", "lag": 7, "disks": {"logDirectory": "", "dataDirectory": ""},
+             "losses": [], "otherGroupsNode": "", "links": [], "transfer": {}, "sessions": [], "conflicts": [], "settings": {}, "curve": [],
+             "notices": {"lock": "NONE", "lockHolder": 0, "replica": "NONE", "interruptedAlter": "", "protectionsOff": {}}}
+            """.getBytes(StandardCharsets.UTF_8), 0);
+        assertEquals(NodeNotices.NONE, report.notices());
+    }
 }

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.mysql.ipc.ServerHealth;
+import io.carillon.mysql.ipc.ServerNotices;
+import io.carillon.mysql.ipc.Stall;
 import io.carillon.sidecar.admin.HealthChecks;
 import io.carillon.sidecar.admin.ServerCondition;
 import io.carillon.wsrep.ClusterMember;
@@ -16,6 +18,7 @@ import io.carillon.wsrep.NodeState;
 import io.carillon.wsrep.options.OptionException;
 import io.carillon.wsrep.options.ProviderOptions;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -198,6 +201,23 @@ final class NodeHealthTest {
     void aDonorStaysReadyAndTheWriter() {
         assertEquals(DESYNCED, troubleAs(NodeState.DONOR));
         assertEquals(new HealthChecks(DESYNCED, null, null, null, ServerCondition.RUNNING), health.checks());
+    }
+
+    private HealthChecks checksIn(final Stall.Kind kind) {
+        final Stall stall = new Stall(kind, 12, 0, "Write set 5 is next.");
+        health.noticed(new ServerNotices("", Map.of(), ServerNotices.Replica.NONE, ServerNotices.Lock.NONE, 0, stall), false);
+        troubleAs(NodeState.SYNCED);
+        return health.checks();
+    }
+
+    @Test
+    void stalledServerGetsNoClientsAndOneThatWorksDoes() {
+        final String stalled = "The server is stalled: it has write sets, and commits none. carillon status says why.";
+        assertEquals(new HealthChecks(stalled, null, stalled, stalled, ServerCondition.RUNNING), checksIn(Stall.Kind.WAITS));
+        assertEquals(new HealthChecks(stalled, stalled, stalled, stalled, ServerCondition.RUNNING), checksIn(Stall.Kind.HANGS));
+        for (final Stall.Kind kind : List.of(Stall.Kind.WORKS, Stall.Kind.BACKUP, Stall.Kind.NONE)) {
+            assertEquals(new HealthChecks(null, null, null, null, ServerCondition.RUNNING), checksIn(kind));
+        }
     }
 
     @Test

@@ -236,6 +236,7 @@ final class ProviderOptionTable {
         add(dynamic("carillon.scrub.period", DURATION, null));
         add(fixed("carillon.sidecar", TEXT, null));
         add(fixed("carillon.sidecar_grace", DURATION, null));
+        add(dynamic("carillon.stall_timeout", DURATION, null));
         add(dynamic("carillon.strict_mode", STRICTNESS, null));
         add(fixed("carillon.trust", FILE, null));
         add(dynamic("carillon.wake_once", BOOL, null));

@@ -70,6 +70,7 @@ public final class ProviderOptions {
         Map.entry("carillon.scrub.load", "2"),
         Map.entry("carillon.scrub.period", "P7D"),
         Map.entry("carillon.sidecar_grace", "PT3S"),
+        Map.entry("carillon.stall_timeout", "PT10S"),
         Map.entry("carillon.strict_mode", "enforcing"),
         Map.entry("carillon.wake_once", "yes"),
         Map.entry("cert.length_check", "127"),
