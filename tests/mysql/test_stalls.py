@@ -19,6 +19,7 @@ def group(shared_mysql_group: Group) -> Iterator[Group]:
     group = shared_mysql_group
     for node in group.nodes:
         group.sql(node, "set global wsrep_provider_options = 'carillon.stall_timeout=PT1S'")
+        await_health(group, node)
     group.sql(1, 'drop database if exists d', 'create database d', 'create table d.t (id int primary key, v int)',
               'insert into d.t values (1, 0)')
     group.drained(2)

@@ -18,6 +18,7 @@ pytestmark = [pytest.mark.full, pytest.mark.servers(NODES='2', START_FROM='copie
 def nodes(shared_cluster: Cluster) -> Iterator[Cluster]:
     shared_cluster.sql(1, 'create or replace database d', 'create table d.t (id int primary key, v int)', 'insert into d.t values (1, 0)')
     shared_cluster.drained(2)
+    await_health(shared_cluster, 2)
     yield shared_cluster
     shared_cluster.require_equal('d')
     await_health(shared_cluster, 2)

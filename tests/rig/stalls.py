@@ -31,8 +31,9 @@ def await_stall(cluster: Cluster, node: int, text: str) -> dict[str, Any]:
 
 
 def await_health(cluster: Cluster, node: int) -> None:
+    """The first request for the status loads its classes, which can take longer than a stall lasts."""
     address = cluster.http(node)
-    until(lambda: all(get(address, path)[0] == 200 for path in ('/', '/ready', '/live')), 'the health checks pass')
+    until(lambda: all(get(address, path)[0] == 200 for path in ('/', '/ready', '/live', '/api/status')), 'the node is well', 60, 0.1)
 
 
 def require_patience(cluster: Cluster, node: int, seconds: float) -> None:
@@ -59,9 +60,13 @@ def run_until_one_takes_long(cluster: Cluster, statements: list[str]) -> None:
 
 
 def require_work_is_told_apart(cluster: Cluster) -> None:
-    """A transaction, and then DDL, keeps n2 busy for longer than its carillon.stall_timeout, which must be a second."""
+    """A transaction, a rollback, and then DDL keep n2 busy for longer than its carillon.stall_timeout, which must be a second."""
     cluster.sql(1, 'create table d.large (id int primary key, v char(32), key (v), key (v, id))', "insert into d.large values (0, '')")
     run_until_one_takes_long(cluster, [f'insert into d.large select id + {1 << n}, md5(id + {1 << n}) from d.large' for n in range(22)])
+    with cluster.connect(2) as session, session.cursor() as leaver:
+        for statement in ('begin', 'update d.large set v = md5(v)', 'update d.large set v = md5(v)'):
+            leaver.execute(statement)
+    run_until_one_takes_long(cluster, ["update d.large set v = 'wins' where id = 0"])
     cluster.sql(1, 'create table d.slow (id int primary key)', 'insert into d.slow select id + 1000 from d.large where id < 500')
     run_until_one_takes_long(cluster, [f'alter table d.slow add v{n} int as (length(sha2(repeat(id, {n * 100_000}), 512))) stored'
                                        for n in range(1, 10)])

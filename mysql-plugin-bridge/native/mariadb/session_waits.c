@@ -24,7 +24,10 @@ static void add_state(struct chain_link *link) {
     snprintf(query, sizeof query, STATE, (unsigned long long)link->connection);
     struct text answer = {0};
     if (local_query(query, &answer) && !answer.failed && answer.length >= 2) {
-        link->role = link->role == SESSION_OF_APPLIER ? link->role : answer.at[0] == '1' ? SESSION_OF_SERVER : SESSION_OF_CLIENT;
+        if (answer.at[0] == '1') { // an applier that runs DDL does not count as one for the server
+            link->role = link->is_ordered ? SESSION_OF_APPLIER : SESSION_OF_SERVER;
+            link->is_idle = false;
+        }
         link->rolls_back = answer.at[1] == '1';
         snprintf(link->state, sizeof link->state, "%s", answer.at + 2);
     }
