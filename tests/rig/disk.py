@@ -6,6 +6,7 @@ import os
 import struct
 import subprocess
 import uuid
+from pathlib import Path
 
 from rig import require
 from rig.host import give_to_server
@@ -100,3 +101,20 @@ def boot(directory):
     with open(file, 'w') as out:
         out.write(f'{uuid.uuid4()}\n')
     subprocess.run(['mount', '--bind', file, BOOT_ID], check=True)
+
+
+class MemoryDisk:
+    """A tmpfs over a directory, which shrinks and grows while servers use it."""
+
+    def __init__(self, at: str | Path) -> None:
+        self.at = at
+        subprocess.run(['mount', '-t', 'tmpfs', '-o', 'size=4g,mode=0755', 'small', at], check=True)
+        give_to_server(at)
+
+    def leave_free(self, megabytes: int) -> None:
+        state = os.statvfs(self.at)
+        used = (state.f_blocks - state.f_bfree) * state.f_frsize
+        subprocess.run(['mount', '-o', f'remount,size={used + (megabytes << 20)}', self.at], check=True)
+
+    def close(self) -> None:
+        subprocess.run(['umount', '--lazy', self.at], check=True)

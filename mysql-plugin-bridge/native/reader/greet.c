@@ -19,6 +19,7 @@
 #include "session/identity.h"
 #include "session/isolation.h"
 #include "session/reconnect.h"
+#include "session/room.h"
 #include "session/server_frame.h"
 #include "session/session.h"
 #include "session/silence.h"
@@ -215,6 +216,7 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     memmove(s->buffer, s->buffer + length, *filled);
 
     passing_hear(p->passing, (struct ddl_in_group){-1, -1, -1}); // this sidecar tells what it knows
+    room_forget();
     pthread_mutex_lock(&p->feed->lock);
     p->feed->epoch++;
     p->feed->consumed = 0;

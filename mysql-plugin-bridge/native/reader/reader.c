@@ -19,6 +19,7 @@
 #include "session/gather.h"
 #include "session/post.h"
 #include "session/reconnect.h"
+#include "session/room.h"
 #include "session/session.h"
 #include "session/silence.h"
 #include "session/status.h"
@@ -134,6 +135,18 @@ static bool on_facts_of_others(struct incoming *f) {
     return true;
 }
 
+static bool on_room(struct incoming *f) {
+    const int64_t for_writes = (int64_t)frame_get_u64(&f->in);
+    const int64_t for_deletes = (int64_t)frame_get_u64(&f->in);
+    size_t length;
+    const char *nodes = frame_get_str(&f->in, &length);
+    if (!frame_read(&f->in)) {
+        return false;
+    }
+    room_hear(for_writes, for_deletes, nodes, length);
+    return true;
+}
+
 static bool on_peer(struct incoming *f) {
     char *ip = frame_get_text(&f->in);
     if (!frame_read(&f->in) || strlen(ip) > PEER_IP_MAX) {
@@ -188,6 +201,7 @@ static bool act(struct incoming *f) {
     case FRAME_GTID_DOMAIN: return on_gtid_domain(f);
     case FRAME_DDL_IN_GROUP: return on_ddl_in_group(f);
     case FRAME_FACTS_OF_OTHERS: return on_facts_of_others(f);
+    case FRAME_ROOM: return on_room(f);
     case FRAME_VIEW: return on_view(f);
     case FRAME_STATE_REQUEST: return on_state_request(f);
     case FRAME_DONATE: return on_donate(f);

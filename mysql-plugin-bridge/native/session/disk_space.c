@@ -33,6 +33,11 @@ static bool can_write(const char *dir) {
     return ok;
 }
 
+uint64_t disk_free_bytes(const char *dir) {
+    struct statvfs info;
+    return dir && statvfs(dir, &info) == 0 && info.f_blocks > 0 ? (uint64_t)info.f_bavail * info.f_frsize : UINT64_MAX;
+}
+
 bool room_for_state(const char *dir, char *reason, size_t size) {
     struct statvfs info;
     if (statvfs(dir, &info) != 0) {

@@ -13,6 +13,7 @@
 #include "base/symbols.h"
 #include "mariadb/proxied_hosts.h"
 #include "mariadb/vouched_logins.h"
+#include "retry_notice.h"
 #include "session.h"
 
 #include <sys/socket.h>
@@ -136,6 +137,7 @@ static void *health_main(void *argument) {
         tell(p);
         notices_send(p, &health->notices);
         notices_send_suspects(p);
+        retry_notice_send(p);
         park(&health->wake, seen, now_ns() + HEALTH_PERIOD);
     }
     return NULL;

@@ -22,6 +22,7 @@
 #include "order/progress.h"
 #include "order/trx.h"
 #include "order/votes.h"
+#include "retry.h"
 #include "session/status.h"
 #include "skip_vote.h"
 #include "watch.h"
@@ -104,7 +105,8 @@ static bool call_server(struct provider *p, const struct event *event, uint32_t 
     guard_end_applying(flags);
     text_free(&adapted);
     // The server decides that anew with each commit, and after a write set without one repeats its last answer.
-    applier.exits_asked += is_to_exit && (!applier.exits_asked || (event->certified && remote.outcome != BATCH_ROLLED_BACK));
+    const bool has_commit = event->certified && remote.outcome != BATCH_ROLLED_BACK && !retry_is_put_off();
+    applier.exits_asked += is_to_exit && (!applier.exits_asked || has_commit);
     atomic_store_explicit(&applier.seqno, WSREP_SEQNO_UNDEFINED, memory_order_relaxed);
     if (!remote.gives_way) {
         count_work(p, remote.began_at);
@@ -113,19 +115,36 @@ static bool call_server(struct provider *p, const struct event *event, uint32_t 
     return result == WSREP_CB_SUCCESS;
 }
 
+// The plugin's server lacks an earlier write set, and its node is leaving. Both write sets come again after the next start.
+static bool follows_a_hole(struct provider *p, const struct event *event) { return atomic_load(&p->lost) < event->seqno; }
+
+// A batch that is put off gets no other try: its members come one by one.
 static bool hand_to_server(struct provider *p, const struct event *event, uint32_t flags, void *recv_ctx) {
     if (appliers_work_alone()) {
         applier_await(p, event_first_seqno(event) - 1, recv_ctx);
     }
+    struct retry retry = {.p = p, .event = event};
+    retry_prepare(&retry, flags);
     bool is_done;
-    while ((is_done = call_server(p, event, flags, recv_ctx)) && remote.gives_way) {
+    for (;;) {
+        retry_follow(&retry);
+        is_done = call_server(p, event, flags, recv_ctx);
+        retry_follow(NULL);
+        const bool is_put_off = retry_is_put_off();
+        if (is_put_off ? event->members > 0 : !(is_done && remote.gives_way)) {
+            break;
+        }
         applier_await(p, event_first_seqno(event) - 1, recv_ctx);
+        if (is_put_off && follows_a_hole(p, event)) {
+            remote.commit_left = false; // it may be that of a write set that was applied meanwhile
+            retry_end(&retry, false);
+            return true;
+        }
+        retry_pause(&retry);
     }
+    retry_end(&retry, is_done);
     return is_done;
 }
-
-// The plugin's server lacks an earlier write set, and its node is leaving. Both write sets come again after the next start.
-static bool follows_a_hole(struct provider *p, const struct event *event) { return atomic_load(&p->lost) < event->seqno; }
 
 static bool is_whole_transaction(uint32_t flags) {
     const uint32_t whole = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END;
@@ -135,7 +154,6 @@ static bool is_whole_transaction(uint32_t flags) {
 // The plugin rolls back a write set that fails, and the group decides whether all nodes do without it. A node votes only when it has
 // everything before that write set. So the winners of a vote agree on all earlier ones, and no sequence of votes removes every node.
 static bool hand_to_plugin(struct provider *p, const struct event *event, uint32_t flags, void *recv_ctx) {
-    const bool overtakes = monitor_reached(&p->apply) < event->seqno - 1;
     if (follows_a_hole(p, event) || hand_to_server(p, event, flags, recv_ctx)) {
         return true;
     }
@@ -143,11 +161,6 @@ static bool hand_to_plugin(struct provider *p, const struct event *event, uint32
     if (is_whole_transaction(flags)) {
         applier_await(p, event->seqno - 1, recv_ctx);
         if (follows_a_hole(p, event)) {
-            return true;
-        }
-        if (overtakes && hand_to_server(p, event, flags, recv_ctx)) {
-            provider_log(p, WSREP_LOG_WARN, "Write set %lld has failed beside earlier write sets, and was applied after them",
-                         (long long)event->seqno);
             return true;
         }
         outcome = skip_vote(p, event->seqno);

@@ -38,6 +38,7 @@
 #include "reader/option_display.h"
 #include "reader/session_setup.h"
 #include "replacement.h"
+#include "retry.h"
 #include "session/allowlist.h"
 #include "session/calls.h"
 #include "session/ddl_report.h"
@@ -240,6 +241,7 @@ wsrep_status_t provider_init(wsrep_t *w, const struct wsrep_init_args *args) {
     binlog_cache_init();
     lacking_keys_init();
     applier_commit_init();
+    retry_init();
     binlog_writer_init();
     replica_events_init();
     guarding_start(p);

@@ -14,6 +14,7 @@
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/hold.h"
+#include "retry.h"
 #include "session/status.h"
 #include "watch.h"
 #include "write_set/batch.h"
@@ -94,7 +95,9 @@ static enum attempt try_batch(struct provider *p, struct event *first, void *rec
     } else if (attempt == FAILED) {
         provider_log(p, WSREP_LOG_INFO, "Write sets %lld to %lld have failed as one batch, and are applied one by one",
                      (long long)first->seqno, (long long)batch.seqno);
-        batch_proof_give_up(p, "one has failed. A restart of the server allows them again");
+        if (!retry_is_put_off()) {
+            batch_proof_give_up(p, "one has failed. A restart of the server allows them again");
+        }
     }
     return attempt;
 }

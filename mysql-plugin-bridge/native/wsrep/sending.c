@@ -8,6 +8,7 @@
 #include "base/provider.h"
 #include "base/thread_meter.h"
 #include "ddl_waits.h"
+#include "full_disks.h"
 #include "guard/guard.h"
 #include "guard/unchecked_rows.h"
 #include "keys/catalog.h"
@@ -355,6 +356,9 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
     }
     if (!has_plugin() && !(flags & WSREP_FLAG_ISOLATION)) {
         spill_shorten(&trx->ws.data, statement_texts_cut(trx->ws.data.at, trx->ws.data.length));
+    }
+    if (!full_disks_admit(&trx->ws, flags)) {
+        return WSREP_SIZE_EXCEEDED;
     }
     trx->call.frame = NULL;
     trx->call.trx = trx;

@@ -10,6 +10,7 @@
 #include "mysql/admission/turns.h"
 #include "mysql/commit/catalog.h"
 #include "mysql/commit/commit_order.h"
+#include "mysql/commit/ddl_outcome.h"
 #include "mysql/node/common_settings.h"
 #include "mysql/node/node.h"
 #include "mysql/node/position.h"
@@ -22,6 +23,7 @@
 #include "replay.h"
 #include "session/identity.h"
 #include "wsrep/api.h"
+#include "wsrep/retry.h"
 
 #include <stdlib.h>
 
@@ -126,8 +128,11 @@ static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
         }
     }
     const unsigned error = ok ? 0 : sql->error;
+    const bool is_put_off = !ok && retry_puts_off(error, sql->message);
     if (!ok) {
-        server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: error %u, %s", (long long)seqno, sql->error, sql->message);
+        if (!is_put_off) {
+            server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: error %u, %s", (long long)seqno, sql->error, sql->message);
+        }
         replay_undo(&worker->replayer, sql);
     }
     preparers_leave();
@@ -135,7 +140,11 @@ static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
     worker->replayer.skips_foreign_keys = false;
     applied_seqno = WSREP_SEQNO_UNDEFINED;
     worker->busy_since = 0;
-    replay_settle(seqno, error);
+    if (is_put_off) {
+        ddl_outcome_forget(); // the last try has the outcome
+    } else {
+        replay_settle(seqno, error);
+    }
     return ok;
 }
 

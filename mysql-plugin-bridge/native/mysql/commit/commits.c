@@ -31,6 +31,7 @@
 #include "write_set/unchecked_writes.h"
 #include "wsrep/api.h"
 #include "wsrep/commit.h"
+#include "wsrep/full_disks.h"
 
 #include <stdlib.h>
 
@@ -101,7 +102,10 @@ static bool has_snapshot(THD *thread) {
 }
 
 static void explain(wsrep_status_t status, uint32_t thread_id) {
-    if (status == WSREP_TRX_FAIL) {
+    const char *lack_of_room = full_disks_take_refusal();
+    if (lack_of_room) {
+        server_raise((enum server_error)ERROR_DISKS_FULL, "%s", lack_of_room);
+    } else if (status == WSREP_TRX_FAIL) {
         error_conflict();
     } else if (status == WSREP_SIZE_EXCEEDED) {
         server_raise(ER_ERROR_DURING_COMMIT, "Maximum writeset size exceeded: write less at once, or raise repl.max_ws_size");

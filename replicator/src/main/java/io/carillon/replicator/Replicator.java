@@ -583,6 +583,10 @@ public final class Replicator implements ReplicationEngine {
         return self == null || self.weight() == 0 || self.weight() == weight;
     }
 
+    public ClusterRoom room() {
+        return node.room;
+    }
+
     public ArchiveDuty archive() {
         return node.archive;
     }

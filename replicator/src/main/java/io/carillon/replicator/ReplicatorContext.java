@@ -68,6 +68,7 @@ public final class ReplicatorContext {
     final MovingAddresses addresses = new MovingAddresses(this);
     final FirstStart firstStart = new FirstStart(this);
     final OwnData data = new OwnData(this);
+    final ClusterRoom room = new ClusterRoom(this);
     final DataWait dataWait = new DataWait(this);
     /** Null: no endpoint can run beside this node, as with an embedded store. */
     @Nullable Handover handover;

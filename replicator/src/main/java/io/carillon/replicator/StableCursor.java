@@ -104,6 +104,7 @@ final class StableCursor {
         node.ddlOutcomes.orderAgain();
         node.failures.sayAgain();
         node.archive.view();
+        node.room.view();
         ownState.view();
         if (node.handover != null) {
             node.handover.view();
@@ -203,6 +204,7 @@ final class StableCursor {
             }
             case Control.ArchiveBid c -> node.archive.ordered(from, c);
             case Control.Archived c -> node.archive.ordered(index, c);
+            case Control.Disks c -> node.room.ordered(from, c.room());
             case Control.Flow c -> flow.flow(from, c, node.now());
         }
         if (own && node.state.member(from) != null) {

@@ -16,6 +16,7 @@ import io.carillon.wsrep.PositionStore;
 import io.carillon.wsrep.RejectReason;
 import io.carillon.wsrep.ReplicatedApplication;
 import io.carillon.wsrep.RequestMark;
+import io.carillon.wsrep.Room;
 import io.carillon.wsrep.View;
 import io.carillon.wsrep.WriteSetFlags;
 import io.carillon.wsrep.WriteSetLayout;
@@ -33,6 +34,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.LongUnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -77,6 +79,8 @@ public final class ToyServer implements ReplicatedApplication {
     long purgeable;
     /** Of the disk with its log. */
     boolean almostFull;
+    Room room = Room.AMPLE;
+    LongUnaryOperator surplus = index -> -1;
     /** Data of large write sets that nobody has decided on, by number; null: it takes none. */
     Map<Long, ByteArrayOutputStream> ahead;
     private StringBuilder large;
@@ -317,6 +321,11 @@ public final class ToyServer implements ReplicatedApplication {
         events.add("write set " + seqno + " commit of " + origin.getLeastSignificantBits() + ", data ahead");
         apply(new String(sections, (int) dataPosition, (int) dataLength, StandardCharsets.UTF_8));
         at(seqno);
+    }
+
+    @Override
+    public void onRoom(final Room newRoom, final String nodes) {
+        room = newRoom;
     }
 
     @Override

@@ -98,6 +98,10 @@ public interface ReplicatedApplication {
     default void onGtidDomain(final int domain) {
     }
 
+    /** The application is to send no write set that is larger than {@code room}, because of the disks of {@code nodes}. */
+    default void onRoom(final Room room, final String nodes) {
+    }
+
     /** What the application makes of a view. */
     enum ViewUse {
         /** A change of the configuration, in order. */

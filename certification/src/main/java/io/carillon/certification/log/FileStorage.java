@@ -3,7 +3,6 @@
 
 package io.carillon.certification.log;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -20,9 +19,6 @@ import java.util.stream.Stream;
 
 /** The file system of this machine. */
 final class FileStorage implements Storage {
-    /** Bytes left of a large file system; of a small one it is a tenth. */
-    private static final long ALMOST_FULL = 1L << 30;
-
     @Override
     public FileChannel open(final Path path, final OpenOption... options) throws IOException {
         return FileChannel.open(path, options);
@@ -54,9 +50,7 @@ final class FileStorage implements Storage {
 
     @Override
     public boolean isAlmostFull(final Path directory) {
-        // Of java.io, since a FileStore reads the table of all mounts.
-        final File place = directory.toFile();
-        return place.getUsableSpace() < Math.min(ALMOST_FULL, place.getTotalSpace() / 10);
+        return DiskSpace.of(directory).isAlmostFull();
     }
 
     @Override

@@ -87,6 +87,8 @@ public final class Frames {
     public static final int ALTERED = 76;
     public static final int OUTCOME = 77;
     public static final int OUTCOME_WANTED = 78;
+    public static final int ROOM = 90;
+    public static final int RETRY = 91;
 
     /** HELLO flag: the server was asked for its request, and waits for a snapshot. */
     public static final int HELLO_AWAITS_SNAPSHOT = 1;
@@ -130,6 +132,8 @@ public final class Frames {
     public static final int SERVER_TAKES_VERSIONS = 8;
     /** SERVER flag: the provider sends OUTCOME. */
     public static final int SERVER_REPORTS_OUTCOMES = 16;
+    /** SERVER flag: the provider knows ROOM. */
+    public static final int SERVER_TAKES_ROOM = 128;
     /** CONNECT flag: the connection broke, and the server takes itself for a member still. */
     public static final int CONNECT_AGAIN = 1;
     /** Of a DISCONNECT: the server cannot go on, and has dropped what it was given and had not committed. */

@@ -65,6 +65,7 @@ final class NodeCalls {
             case Frames.HEALTH -> onHealth(frame);
             case Frames.NOTICES -> attachment.notices(ServerNotices.read(frame));
             case Frames.SUSPECTS -> attachment.suspects(ServerSuspects.read(frame));
+            case Frames.RETRY -> onRetry(frame);
             case Frames.FACTS -> onFacts(frame);
             default -> throw new FrameFormatException("a provider sends no frame of type " + type);
         }
@@ -78,6 +79,13 @@ final class NodeCalls {
             factsOfOthers = others;
             out.begin(Frames.FACTS_OF_OTHERS, 0, 0).str(others).end();
         }
+    }
+
+    private void onRetry(final FrameReader frame) throws FrameFormatException {
+        final long seqno = frame.i64();
+        final String reason = shortText(frame);
+        frame.end();
+        attachment.retries(seqno, reason);
     }
 
     private void onConnect(final FrameReader frame) throws FrameFormatException {

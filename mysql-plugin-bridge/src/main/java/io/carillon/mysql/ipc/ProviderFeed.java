@@ -10,6 +10,7 @@ import io.carillon.wsrep.MySqlVersion;
 import io.carillon.wsrep.NodeState;
 import io.carillon.wsrep.RejectReason;
 import io.carillon.wsrep.ReplicatedApplication;
+import io.carillon.wsrep.Room;
 import io.carillon.wsrep.View;
 import io.carillon.wsrep.WsrepStatus;
 import java.util.IntSummaryStatistics;
@@ -34,6 +35,7 @@ final class ProviderFeed implements ReplicatedApplication {
     private boolean takesGtidDomain;
     private boolean takesDdl;
     private boolean takesVersions;
+    private boolean takesRoom;
     private DdlInGroup ddl = DdlInGroup.NONE;
     /** Of the next write set; a length of -1: it has none. */
     private final ExpandableArrayBuffer names = new ExpandableArrayBuffer();
@@ -185,6 +187,17 @@ final class ProviderFeed implements ReplicatedApplication {
     public void onGtidDomain(final int domain) {
         if (takesGtidDomain) {
             out.begin(Frames.GTID_DOMAIN, 0, 0).i32(domain).end();
+        }
+    }
+
+    void takeRoom() {
+        takesRoom = true;
+    }
+
+    @Override
+    public void onRoom(final Room room, final String nodes) {
+        if (takesRoom) {
+            out.begin(Frames.ROOM, 0, 0).i64(room.forWrites()).i64(room.forDeletes()).str(nodes).end();
         }
     }
 

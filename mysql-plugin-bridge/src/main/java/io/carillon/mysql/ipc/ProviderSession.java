@@ -259,6 +259,9 @@ public final class ProviderSession {
             feed.takeVersions();
         }
         engine.reportsOutcomes((frame.flags() & Frames.SERVER_REPORTS_OUTCOMES) != 0);
+        if ((frame.flags() & Frames.SERVER_TAKES_ROOM) != 0) {
+            feed.takeRoom();
+        }
         engine.describeProduct(product);
         engine.describe(protocol, gtidDomain, isSure);
     }

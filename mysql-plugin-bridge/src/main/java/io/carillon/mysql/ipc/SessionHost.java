@@ -68,6 +68,10 @@ public interface SessionHost {
             return "";
         }
 
+        /** The server has failed to apply {@code seqno} for a reason of its own, and tries again. Negative: it does so no longer. */
+        default void retries(final long seqno, final String reason) {
+        }
+
         /** A frame has come, of whichever type. */
         default void spoke() {
         }

@@ -8,6 +8,7 @@ import io.carillon.sst.TransferMessage;
 import io.carillon.wsrep.DdlOutcome;
 import io.carillon.wsrep.LongDdl;
 import io.carillon.wsrep.NodeState;
+import io.carillon.wsrep.Room;
 import java.util.List;
 import java.util.UUID;
 
@@ -251,6 +252,16 @@ public sealed interface Control {
         @Override
         public int since() {
             return Behind.SINCE;
+        }
+    }
+
+    /** What the disks of the sender can take. It is said again after each view, unless it is ample. */
+    record Disks(Room room) implements Control {
+        public static final int SINCE = 7;
+
+        @Override
+        public int since() {
+            return SINCE;
         }
     }
 

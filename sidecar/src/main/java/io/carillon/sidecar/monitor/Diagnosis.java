@@ -3,6 +3,7 @@
 
 package io.carillon.sidecar.monitor;
 
+import io.carillon.certification.log.DiskSpace;
 import io.carillon.replicator.loss.LossReport;
 import io.carillon.service.process.ShellWord;
 import io.carillon.sidecar.admin.NodeSample;
@@ -18,7 +19,6 @@ import java.util.List;
 final class Diagnosis {
     private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(30);
     private static final long CLOCK_OFFSET_MAX_MS = 5000;
-    private static final long DATA_FREE_MIN = 1L << 30;
 
     private final ClusterFacts facts;
     private final NodeSample sample;
@@ -165,7 +165,7 @@ final class Diagnosis {
             add(Level.ERROR, "disk-full", name, "The disk of the log of " + name + " is almost full, with "
                 + Units.bytes(disks.logFreeBytes()) + " free. On a full disk the node leaves the cluster.", "Make room there:",
                 "df -h " + ShellWord.of(disks.logDirectory()));
-        } else if (disks.dataFreeBytes() < Math.min(DATA_FREE_MIN, disks.dataTotalBytes() / 10) && disks.dataTotalBytes() > 0) {
+        } else if (disks.dataTotalBytes() > 0 && new DiskSpace(disks.dataFreeBytes(), disks.dataTotalBytes()).isAlmostFull()) {
             add(Level.ERROR, "disk-full", name, "The disk of the data of " + name + " is almost full, with "
                 + Units.bytes(disks.dataFreeBytes()) + " free.", "Make room there:",
                 "df -h " + ShellWord.of(disks.dataDirectory()));

@@ -44,6 +44,9 @@ final class MonitorJson {
         if (report.get("notices") instanceof ObjectNode notices && !notices.has("stall")) {
             notices.set("stall", MAPPER.valueToTree(Stall.NONE));
         }
+        if (report.get("notices") instanceof ObjectNode notices && !notices.has("shortage")) { // nor has 1.0.0 these two
+            notices.put("shortage", NodeNotices.NONE.shortage().name()).put("retried", "");
+        }
         if (!report.has("scrub")) {
             report.set("scrub", MAPPER.valueToTree(ScrubState.NONE));
         }

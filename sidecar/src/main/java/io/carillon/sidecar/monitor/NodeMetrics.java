@@ -5,6 +5,7 @@ package io.carillon.sidecar.monitor;
 
 import io.carillon.group.RingReport;
 import io.carillon.mysql.ipc.ServerNotices;
+import io.carillon.replicator.ClusterRoom;
 import io.carillon.replicator.ReplicationCounts;
 import io.carillon.service.http.HttpReply;
 import io.carillon.service.metrics.MetricsText;
@@ -104,6 +105,8 @@ final class NodeMetrics {
         metrics.flag("server_locked", "Whether writes at this server wait for a backup's lock", notices.lock() != NodeNotices.Lock.NONE);
         metrics.flag("server_stalled", "Whether this server has write sets, and does nothing for them",
             notices.stall().failsHealthChecks());
+        metrics.flag("writes_refused", "Whether writes are refused for lack of room", notices.shortage() != ClusterRoom.Shortage.NONE);
+        metrics.flag("apply_retrying", "Whether the server tries a write set again and again", !notices.retried().isEmpty());
         metrics.flag("alter_interrupted", "Whether carillon alter has left a change unfinished", !notices.interruptedAlter().isEmpty());
         metrics.gauges("replica_state", "1 for the state of the replication channels of this node", "state",
             Stream.of(ServerNotices.Replica.values())

@@ -4,6 +4,7 @@
 package io.carillon.sidecar.monitor;
 
 import io.carillon.mysql.ipc.Stall;
+import io.carillon.replicator.ClusterRoom;
 import io.carillon.sidecar.admin.NodeNotices;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,9 +25,11 @@ final class NoticeDiagnosis {
                 diagnosis.lock(member);
             }
             diagnosis.stall(member);
+            diagnosis.retries(member);
             diagnosis.replica(member);
             diagnosis.protections(member);
         }
+        diagnosis.refusedWrites();
         facts.members().stream().map(member -> member.notices().interruptedAlter()).filter(table -> !table.isEmpty()).distinct()
             .forEach(diagnosis::interruptedAlter);
         return diagnosis.problems;
@@ -93,6 +96,27 @@ final class NoticeDiagnosis {
                 // The server commits, or has nothing to commit.
             }
         }
+    }
+
+    private void retries(final SeenMember member) {
+        if (!member.notices().retried().isEmpty()) {
+            problems.add(new Overview.Problem(Level.ERROR, "apply-waits", member.name(), -1,
+                "The server of " + member.name() + " cannot apply " + member.notices().retried() + ". It tries again, and falls behind.",
+                "Remove the cause there, such as a full disk. The node then continues by itself, and nothing is lost.", ""));
+        }
+    }
+
+    private void refusedWrites() {
+        final String advice = "Make room on the disks that are almost full. DROP, TRUNCATE, DELETE and PURGE BINARY LOGS still work, and"
+            + " writes continue by themselves.";
+        if (facts.members().stream().anyMatch(member -> member.notices().shortage() == ClusterRoom.Shortage.OF_CLUSTER)) {
+            problems.add(new Overview.Problem(Level.ERROR, "writes-refused", "", -1,
+                "The cluster refuses writes, because no majority of its nodes has room on the disk.", advice, ""));
+            return;
+        }
+        facts.members().stream().filter(member -> member.notices().shortage() == ClusterRoom.Shortage.OF_NODE)
+            .forEach(member -> problems.add(new Overview.Problem(Level.ERROR, "writes-refused", member.name(), -1,
+                member.name() + " refuses writes, because its disk is almost full. The other nodes take them.", advice, "")));
     }
 
     private void replica(final SeenMember member) {

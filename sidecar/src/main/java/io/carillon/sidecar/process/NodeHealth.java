@@ -6,6 +6,7 @@ package io.carillon.sidecar.process;
 import io.carillon.mysql.ipc.ServerHealth;
 import io.carillon.mysql.ipc.ServerNotices;
 import io.carillon.mysql.ipc.Stall;
+import io.carillon.replicator.ClusterRoom;
 import io.carillon.sidecar.admin.HealthChecks;
 import io.carillon.sidecar.admin.NodeNotices;
 import io.carillon.sidecar.admin.ServerCondition;
@@ -79,6 +80,7 @@ final class NodeHealth {
     void detached() {
         isConnected = false;
         noticed(ServerNotices.NONE, false);
+        retries("");
         publish(hangs ? new HealthChecks(SERVER_HANGS, SERVER_HANGS, SERVER_HANGS, SERVER_HANGS, ServerCondition.HUNG)
             : new HealthChecks(NOT_CONNECTED, null, NOT_CONNECTED, NOT_CONNECTED, ServerCondition.ABSENT));
     }
@@ -103,7 +105,22 @@ final class NodeHealth {
     void noticed(final ServerNotices said, final boolean isLockOfEndpoint) {
         lock.heard(said.lock(), said.lockHolder(), isLockOfEndpoint, clock.getAsLong());
         notices = new NodeNotices(lock.lasting(), said.lockHolder(), said.replica(), said.interruptedAlter(), said.protectionsOff(),
-            said.stall());
+            said.stall(), notices.shortage(), notices.retried());
+    }
+
+    void shortage(final ClusterRoom.Shortage shortage) {
+        notices = notices.with(shortage, notices.retried());
+    }
+
+    /** See {@link NodeNotices#retried}. */
+    void retries(final String writeSet) {
+        notices = notices.with(notices.shortage(), writeSet);
+    }
+
+    /** If no node takes writes, all stay in service: clients still read, and somebody must be able to drop a table. */
+    private String whyOthersServeBetter() {
+        return !notices.retried().isEmpty() ? "The server cannot apply " + notices.retried() + ", and tries again."
+            : notices.shortage() == ClusterRoom.Shortage.OF_NODE ? "Its disk is almost full, so it refuses writes." : null;
     }
 
     NodeNotices notices() {
@@ -140,7 +157,7 @@ final class NodeHealth {
 
     /** Tells whether endpoints must keep their clients away from the server, while its node is {@code state}. */
     boolean isUnusable(final NodeState state) {
-        return rejectsQueries(state) || server != null && server.accepts() && !server.replicates();
+        return rejectsQueries(state) || !notices.retried().isEmpty() || server != null && server.accepts() && !server.replicates();
     }
 
     /** Tells whether the server answers all statements with an error while its node is {@code state}. */
@@ -226,6 +243,9 @@ final class NodeHealth {
         }
         if (server.rejectsQueries()) {
             return "The server rejects queries (wsrep_reject_queries).";
+        }
+        if (whyOthersServeBetter() != null) {
+            return whyOthersServeBetter();
         }
         // MariaDB desyncs itself for most locks, and MySQL for none.
         if (lock.yieldsWriter() && !options.bool(WHEN_DONOR)) {

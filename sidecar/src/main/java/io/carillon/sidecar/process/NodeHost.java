@@ -3,6 +3,7 @@
 
 package io.carillon.sidecar.process;
 
+import io.carillon.certification.log.DiskSpace;
 import io.carillon.certification.log.LogKey;
 import io.carillon.group.MemberId;
 import io.carillon.group.RingView;
@@ -14,6 +15,7 @@ import io.carillon.mysql.ipc.ServerNotices;
 import io.carillon.mysql.ipc.ServerSuspects;
 import io.carillon.mysql.ipc.SessionHost;
 import io.carillon.mysql.ipc.SessionRefusedException;
+import io.carillon.replicator.ClusterRoom;
 import io.carillon.replicator.NodeSession;
 import io.carillon.replicator.Replicator;
 import io.carillon.replicator.node.Node;
@@ -88,6 +90,8 @@ final class NodeHost implements SessionHost {
     private String options;
     /** The server that was here last: it adds to its options what is set while it runs. */
     private UUID server;
+    /** The directories of the log's files, and of the server's data. */
+    private List<Path> disks = List.of();
     private ServerProcess process = new ServerProcess(0, "");
 
     /** {@code standstill} is run when the server has stood still for longer than a member of the group may. */
@@ -157,12 +161,16 @@ final class NodeHost implements SessionHost {
             awaitServer();
             return;
         }
+        node.replicator().room().measured(disks.stream().map(DiskSpace::of).toList());
+        final ClusterRoom.Shortage shortage = node.replicator().room().shortage();
+        health.shortage(shortage);
         health.look(NodeStanding.of(node), node.settings().options());
         looks.deadline(loop.nowNs() + NodeHealth.LOOK_NS);
         final long standstillNs = health.standstillNs();
         node.replicator().standsStill(standstillNs > 0 || health.isStalled());
         node.replicator().pauses(health.lock().isPauseBeforeHandover());
-        node.replicator().refuses(health.isReadOnly() || health.lock().yieldsWriter(), health.isUnusable(node.replicator().state()));
+        node.replicator().refuses(health.isReadOnly() || health.lock().yieldsWriter() || shortage == ClusterRoom.Shortage.OF_NODE,
+            health.isUnusable(node.replicator().state()));
         if (standstillNs > 0 && standstillNs >= node.settings().options().durationNs("evs.suspect_timeout") && hasOthers()) {
             standstill.run();
         }
@@ -208,6 +216,8 @@ final class NodeHost implements SessionHost {
                 node.member().keys(node.settings().logKeys());
             }
             server = hello.session();
+            final Path log = node.member().log().locationOf(directory);
+            disks = hello.dataDir().isEmpty() ? List.of(log) : List.of(log, Path.of(hello.dataDir()));
             process = ServerProcess.of(hello.pid());
             ends.cancel();
             node.attach(session(hello), application);
@@ -369,6 +379,11 @@ final class NodeHost implements SessionHost {
             final Set<String> members = view == null ? Set.of()
                 : view.members().stream().map(member -> member.id().toString()).collect(Collectors.toUnmodifiableSet());
             return facts.exchange(own, members, loop.nowNs(), payload -> node.group().diagnostics().broadcast(view, payload));
+        }
+
+        @Override
+        public void retries(final long seqno, final String reason) {
+            health.retries(seqno < 0 ? "" : "write set " + seqno + " (" + reason + ")");
         }
 
         @Override

@@ -1,0 +1,34 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""MySQL nodes whose disks fill up, and whose appliers fail for a while."""
+from collections.abc import Iterator
+
+import pytest
+
+from replication.room import (  # noqa: F401
+    disk,
+    test_cluster_refuses_writes_until_there_is_room,
+    test_servers_wait_while_a_table_has_no_room,
+    test_write_set_that_fails_beside_an_earlier_one_is_applied_after_it,
+)
+from rig.clusters import PATIENT_RING
+from rig.disk import MemoryDisk
+from rig.failures import Nodes
+from rig.host import worker_port
+from rig.mysql import Group
+from rig.mysql_groups import running_group
+
+pytestmark = [pytest.mark.full, pytest.mark.root]
+
+
+@pytest.fixture(scope='module')
+def servers(disk: MemoryDisk) -> Iterator[Group]:  # noqa: F811
+    with running_group(str(disk.at), worker_port(26700), wsrep_provider_options=PATIENT_RING) as group:
+        yield group
+
+
+@pytest.fixture
+def nodes(servers: Group) -> Nodes:
+    nodes = Nodes(servers)
+    nodes.create()
+    return nodes
