@@ -1,9 +1,7 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""The log keeps up to 37,000 write sets whatever their size, so an import can fill the disks of all nodes at once."""
-import shutil
+"""An import that is larger than the free space on the disks of all logs."""
 from contextlib import ExitStack, closing
-from itertools import takewhile
 
 import pytest
 
@@ -13,7 +11,7 @@ from rig.mysql_clients import error_of
 
 pytestmark = [pytest.mark.long, pytest.mark.root]
 
-DISK_MB, FREE_MB, ROWS, KEPT_WRITE_SETS = 1000, 200, 1000, 37_000
+DISK_MB, FREE_MB, ROWS, DISKS_ARE_FULL = 1000, 300, 1000, 1180
 
 
 @pytest.fixture
@@ -31,33 +29,22 @@ def log_disks(nodes):
         yield disks
 
 
-def import_parts(nodes, node, parts):
-    """Sends statements of a megabyte each, as a dump does, until one fails. Returns the parts that were acknowledged."""
-    def is_acknowledged(part):
-        statement = f"insert into shop.t select {part}, seq, repeat('x', 1000) from shop.seq_1_to_{ROWS}"
-        return error_of(lambda: nodes.sql(node, statement))[0] == 0
-    return list(takewhile(is_acknowledged, parts))
+def is_imported(nodes: Cluster, part: int) -> bool:
+    """Sends a statement of a megabyte, as a dump has them."""
+    statement = f"insert into shop.t select {part}, seq, repeat('x', 1000) from shop.seq_1_to_{ROWS}"
+    number, message = error_of(lambda: nodes.sql(1, statement))
+    assert number in (0, DISKS_ARE_FULL), message
+    return number == 0
 
 
-def test_cluster_returns_by_itself_after_an_import_has_filled_all_disks(nodes, log_disks):
+def test_import_continues_by_itself_and_no_node_leaves(nodes, log_disks):
     logs = [LogTail(nodes, node) for node in nodes.nodes]
     for disk in log_disks:
         disk.fill_up_to(FREE_MB)
-    parts = iter(range(2 * FREE_MB))
-    acknowledged = [part for node in nodes.nodes for part in import_parts(nodes, node, parts)]
-    assert len(acknowledged) > FREE_MB / 2
-    assert sum(bool(log.lines('This node cannot go on.*No space left')) for log in logs) >= 2
-    for disk in log_disks:
-        disk.make_room()
+    parts = range(FREE_MB + 20)
+    for part in parts:
+        until(lambda part=part: is_imported(nodes, part), 'the logs have made room', 300, 0.5)
+    assert not [line for log in logs for line in log.lines('This node cannot go on')]
     nodes.await_healthy(180)
-    nodes.sql(2, "insert into shop.t values (-1, 0, 'afterwards')")
     nodes.require_equal('shop')
-    assert set(nodes.sql(3, 'select part, count(*) from shop.t group by part')) >= {(part, ROWS) for part in acknowledged}
-
-
-def test_later_commits_free_the_room_of_an_import(nodes, log_disks):
-    assert len(import_parts(nodes, 1, range(300))) == 300
-    for disk in log_disks:
-        disk.fill_up_to(80)
-    nodes.sql(1, *(f"insert into shop.t values (-1, {row}, '')" for row in range(KEPT_WRITE_SETS)))
-    until(lambda: all(shutil.disk_usage(disk.at).free > 90 << 20 for disk in log_disks), 'all logs have shrunk', 120, 0.5)
+    assert set(nodes.sql(3, 'select part, count(*) from shop.t group by part')) == {(part, ROWS) for part in parts}

@@ -106,3 +106,21 @@ def test_cluster_refuses_writes_until_there_is_room(nodes: Nodes, disk: MemoryDi
     until(lambda: not error_of(lambda: cluster.sql(2, "insert into d.t values (3, 'new')"))[0], 'the node takes writes')
     nodes.require_everywhere((*OLD_ROWS, (3, 'new')))
     assert [cluster.sql(node, 'show tables from d') for node in cluster.nodes] == [(('t',),)] * 3
+
+
+@pytest.mark.long
+def test_idle_cluster_gives_back_the_room_of_an_import(nodes: Nodes, disk: MemoryDisk) -> None:
+    cluster = nodes.cluster
+
+    def segments() -> int:
+        return sum(len(list(Path(cluster.socket(node)).parent.glob('data.carillon/log/*.seg'))) for node in cluster.nodes)
+    cluster.sql(1, 'create table d.dump (id int primary key, v longblob)', *insert_megabytes('d.dump', 0, 140))
+    for node in cluster.nodes:
+        cluster.drained(node)
+    before = segments()
+    disk.leave_free(170)
+    until(lambda: segments() < before, 'a log has shrunk', 240, 0.5)
+    disk.leave_free(AMPLE_MB)
+    cluster.sql(2, "insert into d.t values (3, 'new')")
+    nodes.require_everywhere((*OLD_ROWS, (3, 'new')))
+    assert [cluster.sql(node, 'select count(*) from d.dump') for node in cluster.nodes] == [((140,),)] * 3

@@ -8,6 +8,7 @@ import pytest
 from replication.room import (  # noqa: F401
     disk,
     test_cluster_refuses_writes_until_there_is_room,
+    test_idle_cluster_gives_back_the_room_of_an_import,
     test_servers_wait_while_a_table_has_no_room,
     test_write_set_that_fails_beside_an_earlier_one_is_applied_after_it,
 )

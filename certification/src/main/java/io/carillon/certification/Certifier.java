@@ -288,8 +288,8 @@ public final class Certifier implements AutoCloseable {
 
     private void conclude() {
         verdicts.add(position, work.verdict.commits());
-        if (work.isKnown) {
-            return;
+        if (work.isKnown || work.verdict.reason == Verdict.Reason.MALFORMED) {
+            return; // the latter is a sidecar's padding, and no client's conflict
         }
         statistics.certified++;
         if (work.verdict.commits()) {

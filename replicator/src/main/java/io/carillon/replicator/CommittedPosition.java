@@ -25,21 +25,24 @@ final class CommittedPosition {
     private final Delivery delivery;
     private final LogRetention retention;
     private final LongSupplier verdictsKept;
+    private final Padding padding;
     private long tickNs;
     private long told = -1;
 
     /** {@code verdictsKept}: seqno up to which verdicts are kept for the next start. */
     CommittedPosition(final ReplicatorContext node, final Delivery delivery, final LogRetention retention,
-        final LongSupplier verdictsKept) {
+        final LongSupplier verdictsKept, final Padding padding) {
         this.node = node;
         this.delivery = delivery;
         this.retention = retention;
         this.verdictsKept = verdictsKept;
+        this.padding = padding;
     }
 
     /** The node connects: nobody knows how far it is. */
     void begin() {
         told = -1;
+        padding.aimBehind(-1);
     }
 
     /** The application has committed everything up to {@code released}; if that is not stable, it speaks of another group's numbers. */
@@ -61,6 +64,7 @@ final class CommittedPosition {
         if (node.isActive() && (node.progress.released - told >= TELL_STEP || node.failures.awaitPosition(told))) {
             tell();
         }
+        padding.send();
     }
 
     private void tell() {
@@ -73,6 +77,7 @@ final class CommittedPosition {
         if (node.isActive() && node.failures.awaitPosition(told)) {
             tell();
         }
+        padding.send();
         if (nowNs - tickNs < TELL_NS) {
             return;
         }
@@ -96,6 +101,8 @@ final class CommittedPosition {
                     purgeUnarchived(released);
                 }
             }
+            final long index = indexToPurge(Math.min(releasedByAll(), node.archive.neededFrom()));
+            padding.aimBehind(index > 0 ? retention.surplusUpTo(index) : -1);
         }
         node.logIsAlmostFull = retention.isAlmostFull();
     }
@@ -111,15 +118,20 @@ final class CommittedPosition {
     }
 
     private void purgeUpTo(final long released) {
-        // A restart asks for majorities of the configurations that its log holds: the latest has to be in it.
-        final long configured = node.state.view() == null ? 0 : node.state.view().index();
         // When all nodes died, nobody has the verdicts in memory: those in the file, older than what is delivered, must be enough.
         final long kept = Math.min(delivery.seqno(), verdictsKept.getAsLong());
         // The fragments of what may still commit are within the two windows.
-        final long needed = Math.min(released, kept - 2L * node.config.certifier().window());
-        final long index = needed > 0 ? node.log().indexOfSeqno(needed) : -1;
-        if (index > 0) {
-            retention.purge(Math.min(index, configured - 1));
+        final long index = indexToPurge(Math.min(released, kept - 2L * node.config.certifier().window()));
+        if (index >= 0) {
+            retention.purge(index);
         }
+    }
+
+    /** Up to where the log can go if nothing up to {@code seqno} is needed; -1 if that is nothing. */
+    private long indexToPurge(final long seqno) {
+        // A restart asks for majorities of the configurations that its log holds: the latest has to be in it.
+        final long configured = node.state.view() == null ? 0 : node.state.view().index();
+        final long index = seqno > 0 ? node.log().indexOfSeqno(seqno) : -1;
+        return index > 0 ? Math.min(index, configured - 1) : -1;
     }
 }

@@ -89,7 +89,7 @@ public final class Replicator implements ReplicationEngine {
         sender = new WriteSetSender(node, flow);
         feed = new DeliveryControl(node, views, this::drained);
         transfer = feed.transfer();
-        commitCut = new CommittedPosition(node, feed.delivery(), retention, feed::verdictsKept);
+        commitCut = new CommittedPosition(node, feed.delivery(), retention, feed::verdictsKept, new Padding(node, feed.delivery(), sender));
         final Departure departure = new Departure(node, feed, sender);
         membership = new Membership(node, views, feed, ownState, sender, ballot, flow, commitCut, departure);
         outcomes = new OutcomeInquiries(node, feed);

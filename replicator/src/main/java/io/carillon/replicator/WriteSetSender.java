@@ -144,6 +144,11 @@ final class WriteSetSender {
         }
     }
 
+    /** Tells whether a write set would be sent at once. */
+    boolean isFree() {
+        return !node.takeover.holds() && node.offers.waitingCount() == 0 && !isHolding(node.now());
+    }
+
     private boolean isHolding(final long nowNs) {
         return flow.isHolding(nowNs) || !node.fences.areKnown() || node.addresses.holdsWrites(nowNs)
             || node.handover != null && node.handover.holdsWrites();

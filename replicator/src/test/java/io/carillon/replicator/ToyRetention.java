@@ -11,6 +11,11 @@ record ToyRetention(ToyServer server) implements LogRetention {
     }
 
     @Override
+    public long surplusUpTo(final long index) {
+        return server.surplus.applyAsLong(index);
+    }
+
+    @Override
     public boolean isAlmostFull() {
         return server.almostFull;
     }

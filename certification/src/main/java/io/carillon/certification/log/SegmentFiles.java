@@ -283,6 +283,23 @@ final class SegmentFiles {
         return length() - first().end >= config.retainLength() && (retainNs == 0 || storage.ageNs(first().path) >= retainNs);
     }
 
+    /** See {@link WriteSetLog#surplusUpTo}. */
+    long surplusUpTo(final long index, final long retainNs, final boolean isAlmostFull) throws IOException {
+        final int sealed = segments.size() - 1;
+        if (sealed < 1 || !isAlmostFull && retainNs > 0 && storage.ageNs(segments.get(sealed - 1).path) < retainNs) {
+            return -1;
+        }
+        final long kept = isAlmostFull ? 0 : config.retainLength();
+        final long length = length();
+        long surplus = 0;
+        long seqno = -1;
+        for (int i = 0; i < sealed && segments.get(i).lastIndex() <= index && length - surplus - segments.get(i).end >= kept; i++) {
+            surplus += segments.get(i).end;
+            seqno = segments.get(i + 1).baseSeqno;
+        }
+        return surplus >= kept / 2 ? seqno : -1;
+    }
+
     /** Deletes the oldest segment. */
     void purgeFirst() throws IOException {
         final Segment gone = segments.removeFirst();

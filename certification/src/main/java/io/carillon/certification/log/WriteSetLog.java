@@ -369,6 +369,18 @@ public final class WriteSetLog implements DurableRingLog, AutoCloseable {
         purge(index, false);
     }
 
+    /**
+     * The last seqno of what {@link #purge} would delete, if that is worth an effort; else -1. It is on a disk that is almost full.
+     * Otherwise the log must have stopped growing fast, and be half as long again as it is to be.
+     */
+    public long surplusUpTo(final long index) {
+        try {
+            return files.surplusUpTo(index, retainNs, isAlmostFull());
+        } catch (final IOException e) {
+            throw new UncheckedIOException("cannot read the age of the log's files: " + e.getMessage(), e);
+        }
+    }
+
     /** Deletes whole segments that hold nothing above {@code index}, whatever the length. */
     public void purgeBelow(final long index) {
         purge(index, true);

@@ -340,6 +340,11 @@ public final class Delivery implements CertifiedOrder {
         return statement <= seqno && protocol < Control.Outcome.SINCE || statement < outcomesSince;
     }
 
+    /** The seqno at which the oldest large write set began that is still being sent; {@link Long#MAX_VALUE} if there is none. */
+    public long fragmentsOpenSince() {
+        return entries.fragmentsOpenSince();
+    }
+
     /** Index of the last entry taken. */
     @Override
     public long cursor() {

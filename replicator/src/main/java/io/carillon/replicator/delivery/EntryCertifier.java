@@ -92,6 +92,10 @@ final class EntryCertifier {
         return fragments.add(e, log);
     }
 
+    long fragmentsOpenSince() {
+        return fragments.openSince();
+    }
+
     /** The fragments of that call will have no end. */
     void withdraw(final MemberId member, final long call) {
         fragments.withdraw(member, call);

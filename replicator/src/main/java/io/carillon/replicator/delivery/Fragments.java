@@ -122,6 +122,11 @@ public final class Fragments {
         }
     }
 
+    /** Where the oldest write set that is not closed began; {@link Long#MAX_VALUE} if there is none. */
+    long openSince() {
+        return runs.isEmpty() ? Long.MAX_VALUE : runs.values().iterator().next().firstSeqno;
+    }
+
     void clear() {
         for (final Run run : runs.values()) {
             forget(run);

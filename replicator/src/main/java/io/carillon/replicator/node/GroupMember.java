@@ -228,6 +228,11 @@ public final class GroupMember implements LogRetention, AutoCloseable {
     }
 
     @Override
+    public long surplusUpTo(final long index) {
+        return log.surplusUpTo(index);
+    }
+
+    @Override
     public boolean isAlmostFull() {
         final boolean almostFull = log.isAlmostFull();
         final long nowNs = loop.nowNs();
