@@ -44,7 +44,8 @@ class Verdict(NamedTuple):
 
 def play_and_judge(nodes: Nodes, player: Player) -> None:
     try:
-        player.play()
+        with nodes.varying_space(player.program.name):
+            player.play()
         if any('global' in step.sql.lower() for step in player.program.steps):
             nodes.restore_variables()
         judge.require_sound(nodes, player.ledger)

@@ -6,7 +6,7 @@ import os
 import re
 import shutil
 from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager
+from contextlib import AbstractContextManager, ExitStack, closing, contextmanager, nullcontext
 from pathlib import Path
 from typing import Any
 
@@ -15,10 +15,12 @@ from pymysql.constants import CLIENT
 
 from rig import Cluster, LogTail
 from rig.binlogs import LOGGING
+from rig.disk import MemoryDisk
 from rig.host import scratch, worker_port
 from rig.mysql import SERIES, Settings
 from rig.mysql_groups import running_group
 
+from consistency import free_space
 from consistency.program import ENCODING
 
 PLACE = Path(scratch('tests'), 'consistency')
@@ -104,10 +106,11 @@ class Nodes:
     """`admins` has a session of root on each node. It stays open, so that it keeps its privileges whatever a program does to accounts."""
 
     def __init__(self, kind: str, count: int = 3, pass_after_ms: int = PASS_AFTER_MS, series: Sequence[str] = (),
-                 is_uneven: bool = False, **mysql_settings: object) -> None:
+                 is_uneven: bool = False, varies_space: bool = False, **mysql_settings: object) -> None:
         self.kind, self.numbers, self.settings = kind, range(1, (len(series) or count) + 1), {**MYSQL_SETTINGS, **mysql_settings}
         self.pass_after_ms, self.series = pass_after_ms, series
         self.of_last_node: Settings = {} if not is_uneven else UNEVEN if kind == 'mysql' else UNEVEN_MARIADB
+        self.varies_space = varies_space
         self.running = ExitStack()
         self.is_started = False
         self.admins: dict[int, Connection] = {}
@@ -133,6 +136,8 @@ class Nodes:
 
     def start(self) -> None:
         PLACE.mkdir(parents=True, exist_ok=True)
+        if self.varies_space:
+            self.disk = self.running.enter_context(closing(MemoryDisk(PLACE)))
         if self.kind == 'mysql':
             servers = running_group(PLACE / 'mysql', BASE, len(self.numbers), self.series, {self.numbers[-1]: self.of_last_node},
                                     **self.settings)
@@ -143,6 +148,9 @@ class Nodes:
         else:
             servers = mariadb_nodes('galera', len(self.numbers), '', self.of_last_node)
         self.attach(self.running.enter_context(servers))
+
+    def varying_space(self, seed: str) -> AbstractContextManager[None]:
+        return free_space.varying(self.disk, self.cluster, seed) if self.varies_space else nullcontext()
 
     def attach(self, cluster: Cluster) -> None:
         """Opens the sessions, and creates the account of programs. `discard` closes the sessions."""
