@@ -48,10 +48,12 @@ static bool find_path(const struct provider *p, char path[PATH_MAX]) {
     return p->args.data_dir && *p->args.data_dir && snprintf(path, PATH_MAX, "%s/" OUTCOMES_FILE, p->args.data_dir) < PATH_MAX;
 }
 
+// The zero behind the text ends the records. To cut or remove the file would burden the file system's journal at each statement.
 static bool write_file(const char *path, const struct text *records) {
-    const int file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-    const bool is_written = file >= 0 && write(file, records->at, records->length) == (ssize_t)records->length &&
-                            ftruncate(file, (off_t)records->length) == 0;
+    const bool is_empty = records->length == 0;
+    const int file = open(path, O_WRONLY | O_CLOEXEC | (is_empty ? 0 : O_CREAT), 0600);
+    const bool is_written = file >= 0 ? write(file, is_empty ? "" : records->at, records->length + 1) == (ssize_t)records->length + 1
+                                      : is_empty && errno == ENOENT;
     const int error = errno;
     if (file >= 0) {
         close(file);
@@ -63,7 +65,7 @@ static bool write_file(const char *path, const struct text *records) {
 // The caller has the lock.
 static void store(struct provider *p) {
     char path[PATH_MAX];
-    if (find_path(p, path) && !(p->uncompared.length > 0 ? write_file(path, &p->uncompared) : unlink(path) == 0 || errno == ENOENT)) {
+    if (find_path(p, path) && !write_file(path, &p->uncompared)) {
         provider_log(p, WSREP_LOG_INFO, "%s cannot be written (%s). If the server crashes now, only the scrub compares its latest DDL "
                      "statement", path, strerror(errno));
     }
