@@ -138,8 +138,11 @@ static void read_in_session(void *client, void *context) {
     static const char settings[] = "SET NAMES utf8mb4, sql_mode = '', lock_wait_timeout = 0, max_statement_time = 0, "
                                    "sql_quote_show_create = 1, time_zone = '+00:00', sql_select_limit = 1 << 62, sql_big_selects = 1, "
                                    "autocommit = 1";
+    // By the node's global setting it might read rows that a client has not committed. The variable's name depends on the series.
+    static const char isolation[] = "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED";
     struct reading *reading = context;
-    reading->has_run = service.connect(client) && service.query(client, settings, sizeof settings - 1) == 0;
+    reading->has_run = service.connect(client) && service.query(client, settings, sizeof settings - 1) == 0 &&
+                       service.query(client, isolation, sizeof isolation - 1) == 0;
     if (reading->has_run) {
         reading->job.work(client, reading->job.context);
     }

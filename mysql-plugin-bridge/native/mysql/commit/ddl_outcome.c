@@ -37,10 +37,10 @@ static unsigned select_rows(void *session, const char *query, reader_row *row, v
     return sql_select(sql, row, context, "%s", query) ? 0 : sql->error;
 }
 
-// The server has no shorter wait for a lock.
+// The server has no shorter wait for a lock. Only the verbose text has the row format of a table that has got the default one.
 static struct server_reader reader_of(struct sql *sql) {
     const bool is_set = sql && sql_run(sql, "SET sql_quote_show_create = 1, time_zone = '+00:00', lock_wait_timeout = 1, "
-                                            "show_create_table_verbosity = 0");
+                                            "show_create_table_verbosity = 1");
     return (struct server_reader){.select = select_rows, .session = is_set ? sql : NULL, .version = (uint32_t)server.version};
 }
 
