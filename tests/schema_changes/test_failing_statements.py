@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""A DDL statement fails after write sets have passed it. No node may have voted for its success meanwhile."""
+"""A DDL statement fails after write sets have passed it. A node on which it has failed waits for the origin's outcome."""
 import os
 import signal
 
@@ -39,8 +39,9 @@ def test_all_nodes_stay_if_it_fails_on_one_after_the_other(shared_cluster, ignor
         ddl = shop.begin_open(cluster, FAILS)
         sales.go_on(count=VOTES_FORGOTTEN_AFTER // 2)
         for node in order:
+            log = LogTail(cluster, node)
             shop.go_on(cluster, node)
-            until(lambda node=node: not shop.is_open(cluster, node), f'the statement has failed on n{node}')
+            until(lambda node=node, log=log: log.lines('Duplicate entry') or not shop.is_open(cluster, node), f'it has failed on n{node}')
             if node == order[0]:
                 new_view(cluster, node)
                 new_view(cluster, 2)
@@ -56,16 +57,15 @@ def test_only_the_node_on_which_it_fails_leaves(cluster, ignored):
     log = LogTail(cluster, 3)
     with Sales(cluster, may_fail=True) as sales:
         ddl = shop.begin_open(cluster, shop.INDEX)
-        for node in (3, 2, 1):
+        shop.go_on(cluster, 3)
+        until(lambda: log.lines('Duplicate key name'), 'the statement has failed on n3')
+        new_view(cluster, 2)
+        assert log.lines('Inconsistency detected') == []
+        for node in (2, 1):
             sales.go_on(1, 2)
             shop.go_on(cluster, node)
-            until(lambda node=node: not shop.is_open(cluster, node), f'the statement has ended on n{node}')
-            if node == 3:
-                new_view(cluster, 2)
-                assert log.lines('Inconsistency detected') == []
         assert ddl.result() == 0
-        if not ignored:
-            until(lambda: log.lines('Inconsistent by consensus'), 'n3 has lost the vote')
-            sales.go_on(1, 2)
-            cluster.do('stop', 3)
-            shop.start(cluster, 3)
+        until(lambda: log.lines('Inconsistency detected.*has failed here with error 1061'), 'n3 has compared its outcome')
+        sales.go_on(1, 2)
+        cluster.do('stop', 3)
+        shop.start(cluster, 3)

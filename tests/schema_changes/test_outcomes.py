@@ -1,6 +1,7 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """Every node compares what a DDL statement has done with what it has done on its origin. Only a node that differs leaves."""
+import re
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
@@ -8,6 +9,7 @@ import pymysql
 import pytest
 
 from rig import LogTail, until
+from schema_changes import shop
 
 REPORT = '(?<!has stopped: )DDL [0-9]+ has not had the same outcome'  # the other nodes repeat it
 TABLE = ('create table t (id int primary key, n int, name varchar(20))', "insert into t values (1, 1, 'a'), (2, 2, 'b')")
@@ -40,6 +42,12 @@ class Servers:
 
     def run(self, *statements, node=1):
         return self.nodes.sql(node, 'set wsrep_sync_wait = 1', 'select count(*) from mysql.plugin', 'use d', *statements)
+
+    def do(self, action, node):
+        if self.is_mysql:
+            getattr(self.nodes, action)(node)
+        else:
+            self.nodes.do(action, node)
 
     def alone(self, node, statement):
         self.run('set sql_log_bin = 0' if self.is_mysql else 'set wsrep_on = off', statement, node=node)
@@ -77,6 +85,8 @@ def servers(request):
 
 def test_node_with_another_definition_leaves(cluster):
     Servers(cluster, False).see_it_leave(3, 'table')
+    status = ' '.join(shop.carillon_status(cluster, 1).split())
+    assert re.search(r"n3 has left the cluster: DDL .*'alter table t add index \(n\)'.* table d\.t ", status)
 
 
 @pytest.mark.full
@@ -84,6 +94,21 @@ def test_node_with_another_definition_leaves(cluster):
 def test_only_the_node_that_differs_leaves(servers, kinds):
     servers.see_it_leave(3, kinds[0])
     servers.see_it_leave(2, kinds[1])
+
+
+@pytest.mark.full
+def test_nodes_that_were_down_compare_and_cannot_outvote_the_origin(servers):
+    servers.run(*TABLE)
+    for node in (3, 2):
+        servers.alone(node, 'update t set n = 1')
+        servers.do('stop', node)
+    servers.run('alter table t add unique (n)', "insert into t values (3, 3, 'c')")
+    for node in (2, 3):
+        servers.do('launch', node)
+        until(lambda node=node: servers.logs[node].lines(f'{REPORT}.*error 1062'), f'n{node} has reported the difference')
+    servers.run("insert into t values (4, 4, 'd')")
+    assert servers.error_of("insert into t values (5, 4, 'e')")[0] == 1062
+    assert servers.run('select count(*) from t') == ((4,),)
 
 
 @pytest.mark.full
@@ -106,6 +131,8 @@ def test_healthy_nodes_do_not_differ(servers):
         run('create table own (n int) engine = MyISAM')
         servers.alone(2, 'insert into own values (1), (1)')
         run('alter table own add m int', 'alter table own add unique (n)')
+
+    run('set global transaction isolation level read uncommitted')
 
     def write(node):
         with closing(servers.nodes.connect(node)) as link, link.cursor() as cursor:
