@@ -77,6 +77,8 @@ def test_operator_keeps_the_data_of_the_majority(nodes: Nodes) -> None:
         nodes.stop(node)
     assert 'use --force' in nodes.carillon(2, 'bootstrap').stderr
     assert 'A new history begins' in nodes.carillon(2, 'bootstrap', '--force').stdout
+    until(lambda: nodes.problems(2, 'data-chosen'), 'the status of n2 says what a restart now does')
+    assert nodes.problems(2, 'inconsistent', *CHOICES) == []
     nodes.restart(2)
     [report] = nodes.problems(2, 'loss')
     assert '.binlog' in report['text']

@@ -19,6 +19,7 @@ OLD_ROWS: Rows = ((1, 'old'), (2, 'old'))
 class Nodes:
     """`cluster` is a Cluster of MariaDB or a Group of MySQL, with the table d.t."""
     cluster: Any
+    state: str = 'data.carillon'  # the sidecar's directory, beside the server's socket
 
     @property
     def is_mysql(self) -> bool:
@@ -68,7 +69,7 @@ class Nodes:
         self.start(node)
 
     def carillon(self, node: int, *arguments: str) -> subprocess.CompletedProcess[str]:
-        state = Path(self.cluster.socket(node)).parent / 'data.carillon'
+        state = Path(self.cluster.socket(node)).parent / self.state
         return subprocess.run([f'{ROOT}/dist/bin/carillon', *arguments, '--dir', state], capture_output=True, text=True, check=False)
 
     def status(self, node: int) -> Any:

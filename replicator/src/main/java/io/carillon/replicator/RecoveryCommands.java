@@ -11,7 +11,6 @@ import io.carillon.replicator.members.DataAtStart;
 import io.carillon.replicator.members.MemberInfo;
 import io.carillon.replicator.members.MemberState;
 import io.carillon.wsrep.NodePhase;
-import io.carillon.wsrep.NodeState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -62,13 +61,14 @@ public final class RecoveryCommands {
     /** Has a new history begin from the data of a node that {@link #isLogging}, at its server's next start. Says what happens next. */
     public String keepData(final boolean isForced) throws CommandRefusedException {
         final long seqno = Objects.requireNonNull(node.failures.own()).seqno();
+        // A sidecar that stays without its server would keep the former history going, and its server would later continue there.
         final List<String> running = node.state.members().stream()
-            .filter(member -> node.lifecycle.primary && !member.id().equals(node.self()) && member.state() != NodeState.UNDEFINED)
+            .filter(member -> node.lifecycle.primary && !member.id().equals(node.self()))
             .map(member -> MemberInfo.printable(member.name())).toList();
         if (!running.isEmpty()) {
             throw new CommandRefusedException("this node's server has failed at write set " + seqno + ". To continue from its data, and to"
-                + " give up all commits from that one on, first stop the servers of " + String.join(", ", running) + ". To keep these"
-                + " commits, restart this node's server instead");
+                + " give up all commits from that one on, first stop the servers of " + String.join(", ", running) + ", and their"
+                + " sidecars if those run as services or arbitrators. To keep these commits, restart this node's server instead");
         }
         if (!isForced) {
             throw new CommandRefusedException("this node's data lacks write set " + seqno + " and all later ones. To keep them, start a"

@@ -163,7 +163,8 @@ final class ServerFailures {
         }
         final boolean isOpen = !node.lifecycle.isDeparting() && (wereMajority || servers(MemberState::hasData) == 0);
         return known.entrySet().stream().map(entry -> new FailedServer(entry.getValue().name, entry.getValue().failure.seqno(),
-            entry.getValue().failure.reason(), isOpen && isMember(entry.getKey()))).sorted(Comparator.comparing(FailedServer::name))
-            .toList();
+            entry.getValue().failure.reason(), isOpen && isMember(entry.getKey()),
+            entry.getKey().equals(node.local.session.session()) && node.data.keptUpTo().isPresent()))
+            .sorted(Comparator.comparing(FailedServer::name)).toList();
     }
 }

@@ -49,7 +49,7 @@ class ServerFailuresTest {
     }
 
     private FailedServer failed(final ToyServer server, final boolean awaitsChoice) {
-        return new FailedServer(server.name, seqno, "no such row", awaitsChoice);
+        return new FailedServer(server.name, seqno, "no such row", awaitsChoice, false);
     }
 
     @Test

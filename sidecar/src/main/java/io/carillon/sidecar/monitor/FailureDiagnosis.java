@@ -20,6 +20,18 @@ final class FailureDiagnosis {
     }
 
     static List<Overview.Problem> of(final NodeSample sample) {
+        return sample.failures().stream().filter(FailedServer::isChosen).findAny().map(chosen -> List.of(chosen(sample, chosen)))
+            .orElseGet(() -> undecided(sample));
+    }
+
+    /** A restart now gives the commits up, so no other problem may offer it as the way to keep them. */
+    private static Overview.Problem chosen(final NodeSample sample, final FailedServer chosen) {
+        return new Overview.Problem(Level.ERROR, "data-chosen", chosen.name(), -1, "An operator has chosen the data of " + chosen.name()
+            + ". The next start of its server gives up write set " + chosen.seqno() + " and all later commits.",
+            "Restart that server, and only then start the others:", ServerCommands.of(sample, chosen.name()).restart());
+    }
+
+    private static List<Overview.Problem> undecided(final NodeSample sample) {
         final List<Overview.Problem> problems = new ArrayList<>();
         for (final FailedServer failure : sample.failures()) {
             final String name = failure.name();
@@ -47,7 +59,8 @@ final class FailureDiagnosis {
                 "To keep all commits, make sure that a server with that write set runs. Then restart the server of " + names
                 + ", one at a time; a snapshot replaces its data:", commands.restart()),
             new Overview.Problem(Level.ERROR, "keep-data", example.name(), -1, "The other choice keeps the data of " + example.name()
-                + ", and gives up write set " + example.seqno() + " and all later commits.", "Stop all other servers. Run this on "
-                + example.name() + ", restart its server, and then start the others:", "carillon bootstrap --force"));
+                + ", and gives up write set " + example.seqno() + " and all later commits.", "Stop all other servers, with their"
+                + " sidecars, and all arbitrators. Run this on " + example.name() + ", restart its server, and then start the others:",
+                "carillon bootstrap --force"));
     }
 }
