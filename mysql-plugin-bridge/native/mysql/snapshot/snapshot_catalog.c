@@ -20,7 +20,7 @@ static const char REJECTED[] = "carillon.rejected-snapshot";
 #define SELECT_OBJECTS(kind, view, schema, name, columns)                                                                                  \
     "SELECT JSON_QUOTE(CONCAT('" kind " ', " schema ", " name ")), BIT_XOR(CRC32(CAST(JSON_ARRAY(" columns ") AS CHAR))) "                 \
     "FROM (SELECT * FROM information_schema." view ") o WHERE " schema " NOT IN ('mysql', 'sys', 'information_schema', "                   \
-    "'performance_schema') GROUP BY BINARY CONCAT(" schema ", 0x00, " name "), 1"
+    "'performance_schema') GROUP BY CAST(CONCAT(" schema ", " name ") AS BINARY), 1"
 
 // No column is among these that depends on the node, on its settings, or on the rows.
 static const char *const QUERIES[] = {

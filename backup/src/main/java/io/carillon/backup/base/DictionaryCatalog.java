@@ -34,7 +34,7 @@ final class DictionaryCatalog {
         final String full = schema + (name.isEmpty() ? "" : ", '.', " + name);
         return "SELECT JSON_QUOTE(CONCAT('" + kind + " ', " + full + ")), HEX(BIT_XOR(CRC32(CAST(JSON_ARRAY(" + columns
             + ") AS CHAR)))) FROM (SELECT * FROM information_schema." + view + ") o WHERE " + schema
-            + " NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') GROUP BY BINARY CONCAT(" + full + "), 1";
+            + " NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') GROUP BY CAST(CONCAT(" + full + ") AS BINARY), 1";
     }
 
     static CopyCatalog of(final Server server) throws StepFailure {
