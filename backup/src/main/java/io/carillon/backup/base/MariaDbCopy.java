@@ -28,7 +28,7 @@ final class MariaDbCopy implements DataCopy {
         this.node = node;
         this.otherWork = otherWork;
         this.progress = progress;
-        program = ServerPrograms.mariabackup(Path.of(node.variable("basedir")), node.session().version());
+        program = ServerPrograms.mariabackup(Path.of(node.variable("basedir")));
     }
 
     @Override
@@ -45,6 +45,7 @@ final class MariaDbCopy implements DataCopy {
     public Position copyTo(final OutputStream upload, final BaseNotice notice) throws IOException, InterruptedException {
         progress.begin("Copying the data", node.dataBytes());
         try (Spool spool = new Spool(node.dataDirectory()); ToolProcess tool = ToolProcess.start(ServerUser.own(), command())) {
+            ServerPrograms.requireSeries(program, node.session().version()); // for each attempt, as a package may be upgraded meanwhile
             final Background<GaleraInfo> copying = new Background<>("base-watch", () -> watch(tool, spool, notice));
             final byte[] buffer = new byte[BUFFER_BYTES];
             for (int length = spool.read(buffer); length >= 0; length = spool.read(buffer)) {

@@ -59,12 +59,17 @@ public record ServerPrograms(ServerProgram server, ServerUser user) {
     }
 
     Path mariabackup() throws IOException {
-        return mariabackup(basedir(), server.version());
+        final Path tool = mariabackup(basedir());
+        requireSeries(tool, server.version());
+        return tool;
+    }
+
+    static Path mariabackup(final Path basedir) throws IOException {
+        return mariaDbTool(basedir, "mariadb-backup");
     }
 
     /** The tool reads the redo log, whose format differs between series. */
-    static Path mariabackup(final Path basedir, final String serverVersion) throws IOException {
-        final Path tool = mariaDbTool(basedir, "mariadb-backup");
+    static void requireSeries(final Path tool, final String serverVersion) throws IOException {
         try (ToolProcess process = ToolProcess.start(ServerUser.own(), List.of(tool.toString(), "--no-defaults", "--version"))) {
             final String said = new String(process.output().readAllBytes(), StandardCharsets.UTF_8) + process.awaitSuccess();
             if (!said.contains(" " + series(serverVersion) + ".")) {
@@ -72,7 +77,6 @@ public record ServerPrograms(ServerProgram server, ServerUser user) {
                     + ". Install the package mariadb-backup of the server's version");
             }
         }
-        return tool;
     }
 
     Path mbstream() throws IOException {
