@@ -6,6 +6,7 @@
 #include "base/frames.h"
 
 #include <stdio.h>
+#include <strings.h>
 
 enum { FORMAT = 1 };
 
@@ -110,10 +111,16 @@ static const char *first_present(const struct outcome *outcome) {
     return i < outcome->count ? outcome->objects[i].label : "its table";
 }
 
+// No account is temporary. If the origin has none of that name after such a statement, the text has not told which one it has changed.
+static bool keeps_account(const struct outcome *outcome) {
+    return outcome->count > 0 && strncmp(outcome->objects[0].label, "account ", strlen("account ")) == 0 &&
+           strncasecmp(outcome->words, "DROP", strlen("DROP")) != 0;
+}
+
 // A node that could not drop what it never had is as the others are. So is one that lacks the temporary table of the origin's client.
 static bool differs_in_error(const struct outcome *origin, const struct outcome *own) {
     return !origin->error != !own->error && !((origin->flags | own->flags) & OUTCOME_IGNORES_ERROR) &&
-           !(has_only_absent_objects(origin) && has_only_absent_objects(own));
+           (keeps_account(origin) || !(has_only_absent_objects(origin) && has_only_absent_objects(own)));
 }
 
 bool ddl_outcome_differs(struct bytes of_origin, struct bytes own_bytes, struct text *why) {

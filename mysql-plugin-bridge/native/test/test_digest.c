@@ -12,7 +12,7 @@
 #define PLAIN TABLE("", "")
 #define STORED TABLE("`n` int(11) GENERATED ALWAYS AS (`id` * 2) STORED,\n  ", "")
 
-enum { ER_TABLE_EXISTS = 1050, ER_NO_SUCH_TABLE = 1146, ER_LOCK_WAIT_TIMEOUT = 1205 };
+enum { ER_TABLE_EXISTS = 1050, ER_NO_SUCH_TABLE = 1146, ER_LOCK_WAIT_TIMEOUT = 1205, ER_CANNOT_USER = 1396 };
 
 // A server whose table is `shown` after the statement. NULL: it has none.
 struct node {
@@ -35,6 +35,9 @@ static unsigned answer(void *session, const char *query, reader_row *row, void *
     const char *fields[READER_FIELDS];
     for (size_t i = 0; i < READER_FIELDS; i++) {
         fields[i] = "Dynamic";
+    }
+    if (!node->shown && strstr(query, "mysql.")) {
+        return 0;
     }
     if (node->is_locked || !node->shown) {
         return node->is_locked ? ER_LOCK_WAIT_TIMEOUT : ER_NO_SUCH_TABLE;
@@ -125,6 +128,9 @@ static void failures(void) {
     CHECK(differs("CREATE TABLE t (id INT)", (struct node){.shown = PLAIN}, failed) && strstr(why.at, "failed here with error 1050"));
     CHECK(!differs("DROP TABLE t", (struct node){0}, (struct node){.error = ER_NO_SUCH_TABLE}));
     CHECK(differs("CREATE USER u IDENTIFIED BY 'secret'", (struct node){.shown = PLAIN}, failed) && !strstr(why.at, "secret"));
+    const struct node without_account = {.error = ER_CANNOT_USER};
+    CHECK(differs("ALTER USER CURRENT_USER ACCOUNT LOCK", (struct node){0}, without_account) && strstr(why.at, "error 1396"));
+    CHECK(!differs("drop user u", (struct node){0}, without_account));
     struct text there = outcome_of("DROP TABLE t", failed);
     struct text same = outcome_of("DROP TABLE t", (struct node){.shown = PLAIN});
     struct text other = outcome_of("DROP TABLE t", (struct node){.shown = STORED});
