@@ -89,8 +89,6 @@ struct provider {
     pthread_mutex_t vote_lock; // outermost but for those of the server
     struct vote votes[VOTES_KEPT];
     uint64_t votes_cast;
-    int64_t skip_awaited;            // the seqno on which an applier has voted last
-    _Atomic uint32_t is_skip_agreed; // of that seqno
     struct success_wait *success_waits;
     struct text uncompared; // see uncompared.h
 

@@ -71,7 +71,23 @@ static void stop(struct provider *p, int64_t seqno, uint64_t hash, const char *r
     feed_fail(p, reason);
 }
 
-void vote_abstain(struct provider *p, int64_t seqno, const char *reason) { cast(p, seqno, HASH_OF_ABSTENTION, reason, strlen(reason)); }
+static _Thread_local char applier_error[REASON_MAX];
+
+void applier_keep_error(const char *format, ...) {
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(applier_error, sizeof applier_error, format, arguments);
+    va_end(arguments);
+}
+
+void applier_gives_up(struct provider *p, int64_t seqno) {
+    char reason[REASON_MAX];
+    snprintf(reason, sizeof reason, "write set %lld cannot be applied: %.*s", (long long)seqno, 2 * ERROR_SHOWN_MAX,
+             *applier_error ? applier_error : "the server's log says why");
+    *applier_error = 0;
+    provider_lose(p, seqno);
+    stop(p, seqno, HASH_OF_ABSTENTION, reason);
+}
 
 void node_differs(struct provider *p, int64_t seqno, const char *format, ...) {
     char reason[REASON_MAX];

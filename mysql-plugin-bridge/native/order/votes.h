@@ -12,8 +12,10 @@ struct provider;
 
 // The server goes on after the error, unless the sidecar stops it.
 void vote(struct provider *p, int64_t seqno, const void *error, size_t length);
+// Of an applier: why its write set has failed, for applier_gives_up.
+void applier_keep_error(const char *format, ...) __attribute__((format(printf, 1, 2)));
 // The server has not passed `seqno`, and stops there whatever the others have made of it.
-void vote_abstain(struct provider *p, int64_t seqno, const char *reason);
+void applier_gives_up(struct provider *p, int64_t seqno);
 // The server's data is not the group's from `seqno` on. The node tells the others why, and its server does nothing more.
 void node_differs(struct provider *p, int64_t seqno, const char *format, ...) __attribute__((format(printf, 3, 4)));
 // The server has rolled back the transaction `seqno`, and its position has passed it. No commit is skipped, so the server stops.

@@ -3,7 +3,6 @@
 
 // Views, snapshots and the state of the node, as the sidecar tells of them.
 #include "base/frames.h"
-#include "base/park.h"
 #include "base/provider.h"
 #include "base/shell.h"
 #include "incoming.h"
@@ -239,21 +238,6 @@ bool on_ddl_in_group(struct incoming *f) {
     }
     ddl_report_withdraw_promise(f->p, in_group.released); // first, so that no later sidecar hears of it after the client's answer
     passing_hear(f->p->passing, in_group);
-    return true;
-}
-
-bool on_skip_agreed(struct incoming *f) {
-    const int64_t seqno = (int64_t)frame_get_u64(&f->in);
-    if (!frame_read(&f->in)) {
-        return false;
-    }
-    struct provider *p = f->p;
-    pthread_mutex_lock(&p->vote_lock);
-    if (seqno == p->skip_awaited) {
-        p->is_skip_agreed = true;
-    }
-    pthread_mutex_unlock(&p->vote_lock);
-    unpark(&p->is_skip_agreed);
     return true;
 }
 

@@ -231,7 +231,6 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     s->takes_facts = takes & FRAME_WELCOME_TAKES_FACTS;
     s->takes_product = takes & FRAME_WELCOME_TAKES_PRODUCT;
     s->takes_server = takes & FRAME_WELCOME_TAKES_SERVER;
-    s->takes_skip_votes = takes & FRAME_WELCOME_TAKES_SKIP_VOTES;
     s->takes_success_votes = takes & FRAME_WELCOME_TAKES_SUCCESS_VOTES;
     s->takes_ddl_notes = takes & FRAME_WELCOME_TAKES_DDL_NOTES;
     s->takes_outcomes = takes & FRAME_WELCOME_TAKES_OUTCOMES;

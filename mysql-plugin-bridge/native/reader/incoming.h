@@ -85,7 +85,6 @@ bool on_donate(struct incoming *f);
 bool on_inconsistent(struct incoming *f);
 bool on_state(struct incoming *f);
 bool on_final(struct incoming *f);
-bool on_skip_agreed(struct incoming *f);
 bool on_success_agreed(struct incoming *f);
 bool on_gtid_domain(struct incoming *f);
 bool on_ddl_in_group(struct incoming *f);

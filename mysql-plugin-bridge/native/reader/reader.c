@@ -196,7 +196,6 @@ static bool act(struct incoming *f) {
     case FRAME_PEER: return on_peer(f);
     case FRAME_RELEASED_WANTED: return on_released_wanted(f);
     case FRAME_OPTIONS_CHANGED: return on_options_changed(f);
-    case FRAME_SKIP_AGREED: return on_skip_agreed(f);
     case FRAME_SUCCESS_AGREED: return on_success_agreed(f);
     case FRAME_GTID_DOMAIN: return on_gtid_domain(f);
     case FRAME_DDL_IN_GROUP: return on_ddl_in_group(f);

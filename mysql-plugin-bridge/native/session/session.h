@@ -69,7 +69,6 @@ struct session {
     bool takes_facts;         // under write_lock: the sidecar knows FACTS
     bool takes_product;       // under write_lock: SERVER may end with the server's kind and version
     bool takes_server;        // under write_lock: the sidecar knows SERVER
-    _Atomic bool takes_skip_votes; // the sidecar answers a vote to skip a write set
     _Atomic bool takes_success_votes;
     _Atomic bool takes_ddl_notes;
     _Atomic bool takes_outcomes;

@@ -24,11 +24,9 @@
 #include "order/votes.h"
 #include "retry.h"
 #include "session/status.h"
-#include "skip_vote.h"
 #include "watch.h"
 #include "write_set/unchecked_writes.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 // From this size on the log says how long a write set took: whoever waits for it wants to know.
@@ -115,7 +113,7 @@ static bool call_server(struct provider *p, const struct event *event, uint32_t 
     return result == WSREP_CB_SUCCESS;
 }
 
-// The plugin's server lacks an earlier write set, and its node is leaving. Both write sets come again after the next start.
+// The server lacks an earlier write set, and stops. Its data stays as it was there.
 static bool follows_a_hole(struct provider *p, const struct event *event) { return atomic_load(&p->lost) < event->seqno; }
 
 // A batch that is put off gets no other try: its members come one by one.
@@ -151,25 +149,19 @@ static bool is_whole_transaction(uint32_t flags) {
     return (flags & (whole | WSREP_FLAG_ISOLATION | WSREP_FLAG_ROLLBACK)) == whole;
 }
 
-// The plugin rolls back a write set that fails, and the group decides whether all nodes do without it. A node votes only when it has
-// everything before that write set. So the winners of a vote agree on all earlier ones, and no sequence of votes removes every node.
+// The plugin rolls back a write set that fails. That counts only if the server has all earlier ones.
 static bool hand_to_plugin(struct provider *p, const struct event *event, uint32_t flags, void *recv_ctx) {
-    if (follows_a_hole(p, event) || hand_to_server(p, event, flags, recv_ctx)) {
+    if (hand_to_server(p, event, flags, recv_ctx)) {
         return true;
     }
-    enum skip_outcome outcome = SKIP_IMPOSSIBLE;
     if (is_whole_transaction(flags)) {
         applier_await(p, event->seqno - 1, recv_ctx);
         if (follows_a_hole(p, event)) {
             return true;
         }
-        outcome = skip_vote(p, event->seqno);
     }
-    if (outcome == SKIP_AGREED && hand_to_server(p, event, dummy_flags(flags), recv_ctx)) {
-        return true;
-    }
-    provider_lose(p, event->seqno); // a released seqno would count as this node's vote for success
-    return outcome == SKIP_UNDECIDED;
+    provider_lose(p, event->seqno); // a released seqno would count as applied
+    return false;
 }
 
 // A commit that logs nothing is rolled back by a recovery if it is only prepared. So no later write set may be prepared beside it.
@@ -218,7 +210,7 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     }
     const uint32_t flags = event->certified ? event->flags : dummy_flags(event->flags);
     const int64_t began = event->data_length >= LARGE_WRITE_SET || ends_fragments(flags) ? now_ns() : 0;
-    const bool is_done = (has_plugin() ? hand_to_plugin : hand_to_server)(p, event, flags, recv_ctx);
+    const bool is_done = follows_a_hole(p, event) || (has_plugin() ? hand_to_plugin : hand_to_server)(p, event, flags, recv_ctx);
     if (event->certified && event->flags & WSREP_FLAG_IMPLICIT_DEPS) {
         note_unchecked_write(event);
     }
@@ -238,6 +230,7 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     if (!remote.commit_left) {
         monitor_leave(&p->commit, event->seqno);
     }
+    remote.commit_left = false; // the next write set may never reach the server
     remote.seqno = WSREP_SEQNO_UNDEFINED;
     monitor_leave(&p->apply, event->seqno);
     session_released(p);
@@ -254,24 +247,17 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     return is_done;
 }
 
-static void fail(struct provider *p, int64_t seqno) {
-    char reason[128];
-    snprintf(reason, sizeof reason, "applying write set %lld failed", (long long)seqno);
-    vote_abstain(p, seqno, reason);
-    feed_fail(p, reason);
-}
-
 void apply_or_fail(struct provider *p, struct event *event, void *recv_ctx) {
     const struct event *interrupted = applier_note_task(&applier, event); // an early event is applied while a later one waits
     if (!apply(p, event, recv_ctx)) {
-        fail(p, event->seqno);
+        applier_gives_up(p, event->seqno);
     }
     applier_note_task(&applier, interrupted);
 }
 
 void apply_again(struct provider *p, const struct event *ddl, void *recv_ctx) {
     if (!hand_to_server(p, ddl, ddl->flags, recv_ctx)) {
-        fail(p, ddl->seqno);
+        applier_gives_up(p, ddl->seqno);
     }
     remote.seqno = WSREP_SEQNO_UNDEFINED;
 }
@@ -287,7 +273,7 @@ bool apply_batch(struct provider *p, const struct event *batch, void *recv_ctx) 
         return false;
     }
     if (!is_done || remote.outcome != BATCH_COMMITTED) {
-        fail(p, first);
+        applier_gives_up(p, first);
         monitor_leave_all(&p->commit, first, batch->seqno);
     }
     monitor_leave_all(&p->apply, first, batch->seqno);

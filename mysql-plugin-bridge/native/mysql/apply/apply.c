@@ -20,6 +20,7 @@
 #include "mysql/server/settings.h"
 #include "mysql/statements/kinds.h"
 #include "order/feed.h"
+#include "order/votes.h"
 #include "replay.h"
 #include "session/identity.h"
 #include "wsrep/api.h"
@@ -132,6 +133,7 @@ static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
     if (!ok) {
         if (!is_put_off) {
             server_log(WSREP_LOG_ERROR, "Write set %lld cannot be applied: error %u, %s", (long long)seqno, sql->error, sql->message);
+            applier_keep_error("error %u, %s", sql->error, sql->message);
         }
         replay_undo(&worker->replayer, sql);
     }

@@ -75,7 +75,6 @@ public final class Frames {
     public static final int SST_SENT = 63;
     public static final int DESYNC = 64;
     public static final int VOTE = 65;
-    public static final int SKIP_AGREED = 67;
     public static final int LONG_DDL = 68;
     public static final int DDL_IN_GROUP = 69;
     public static final int NOTICES = 70;
@@ -102,8 +101,6 @@ public final class Frames {
     public static final int WELCOME_TAKES_SERVER = 2;
     /** WELCOME flag: SERVER may end with the server's kind and version. */
     public static final int WELCOME_TAKES_PRODUCT = 4;
-    /** WELCOME flag: the sidecar answers a VOTE for skipping a write set. */
-    public static final int WELCOME_TAKES_SKIP_VOTES = 8;
     /** WELCOME flag: the sidecar knows LONG_DDL. */
     public static final int WELCOME_TAKES_DDL = 16;
     /** WELCOME flag: the sidecar knows NOTICES. */
