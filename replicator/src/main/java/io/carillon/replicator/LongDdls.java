@@ -218,6 +218,11 @@ final class LongDdls {
         return reports.containsKey(member) && reports.get(member).ddl.seqno() == seqno;
     }
 
+    /** Tells whether {@code member} has said in this view that its position passes the statement {@code seqno}, which still runs. */
+    boolean isOpen(final MemberId member, final long seqno) {
+        return reports.containsKey(member) && reports.get(member).ddl.openSeqno() == seqno;
+    }
+
     /** For how long this node's server has been at the statement {@code seqno}; 0 for a short one. */
     long runningNs(final long seqno) {
         return own.ddl.seqno() == seqno ? TimeUnit.MILLISECONDS.toNanos(own.asOf(node.now()).runningMs()) : 0;

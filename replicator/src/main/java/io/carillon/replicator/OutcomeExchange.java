@@ -159,10 +159,19 @@ final class OutcomeExchange {
         return question.search.origin().equals(node.self());
     }
 
-    /** Null unless the statement's origin is a member whose server works. */
+    /** Null unless the statement's origin is a member whose server works, and may still report its outcome. */
     private @Nullable MemberState presentOrigin(final Question question) {
         final MemberState origin = node.state.member(question.search.origin());
-        return origin != null && origin.hasData() && !origin.isLost() ? origin : null;
+        return origin != null && origin.hasData() && !origin.isLost() && !hasForgotten(origin, question) ? origin : null;
+    }
+
+    /**
+     * A server that was restarted with the statement in its data does not run it again, and may have died before it had an outcome. The
+     * position alone does not tell, because MySQL makes its outcome after the commit.
+     */
+    private boolean hasForgotten(final MemberState origin, final Question question) {
+        return !origin.session().equals(question.search.session()) && origin.released() >= question.seqno
+            && !node.ddl.isOpen(origin.id(), question.seqno);
     }
 
     /** A short statement runs on its origin first, so that the other nodes can leave out one that has failed there. */

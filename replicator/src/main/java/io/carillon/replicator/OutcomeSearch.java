@@ -3,11 +3,13 @@
 
 package io.carillon.replicator;
 
+import io.carillon.certification.Origin;
 import io.carillon.group.EntryKind;
 import io.carillon.group.LogEntry;
 import io.carillon.group.MemberId;
 import io.carillon.replicator.message.Control;
 import io.carillon.wsrep.DdlOutcome;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,7 @@ final class OutcomeSearch {
     private final ReplicatorContext node;
     private final long seqno;
     private final LogEntry entry = new LogEntry();
+    private final Origin sender = new Origin();
     private MemberId origin = MemberId.NONE;
     /** Index of the last entry that was read; -1: not even the statement. */
     private long searched = -1;
@@ -33,7 +36,7 @@ final class OutcomeSearch {
     @Nullable DdlOutcome next() {
         if (searched < 0) {
             final long index = node.log().indexOfSeqno(seqno);
-            if (index < 0 || !node.log().read(index, entry) || entry.kind != EntryKind.WRITE_SET) {
+            if (index < 0 || !node.log().read(index, entry) || entry.kind != EntryKind.WRITE_SET || !sender.read(entry.payload)) {
                 return DdlOutcome.unknown(seqno); // The node has begun its log anew since.
             }
             origin = new MemberId(entry.originMsb, entry.originLsb);
@@ -56,5 +59,10 @@ final class OutcomeSearch {
     /** The member that has sent the statement; known after {@link #next}. */
     MemberId origin() {
         return origin;
+    }
+
+    /** The session of the server that has sent the statement; known after {@link #next}. */
+    UUID session() {
+        return new UUID(sender.sessionMsb, sender.sessionLsb);
     }
 }

@@ -50,6 +50,23 @@ class OutcomeExchangeTest {
         cluster.settle();
     }
 
+    /** Second by second, so that the servers tell each other their positions meanwhile. */
+    private void passSlowly(final ToyServer... servers) {
+        for (int second = 0; second < 10; second++) {
+            pass(1, servers);
+        }
+    }
+
+    private ToyServer restartOrigin() {
+        cluster.crash(a.group);
+        cluster.settle();
+        final ToyServer again = cluster.restarted(a).attach(null);
+        again.connect("gcomm://b");
+        cluster.settle();
+        assertEquals(a.group.self(), again.group.self());
+        return again;
+    }
+
     private static String answer(final ToyServer server) {
         return server.results.get(server.call);
     }
@@ -103,6 +120,35 @@ class OutcomeExchangeTest {
         cluster.settle();
         pass(5, b, c);
         assertEquals("outcome b", answer(b));
+    }
+
+    @Test
+    void aFailureCountsIfTheOriginIsRestartedWithTheStatementInItsData() {
+        alterTable();
+        end(b, true);
+        final ToyServer again = restartOrigin();
+        passSlowly(again, b, c);
+        assertEquals("outcome b", answer(b));
+    }
+
+    @Test
+    void aFailureWaitsForARestartedOriginThatRunsTheStatementAgain() {
+        alterTable();
+        end(b, true);
+        final ToyServer again = restartOrigin();
+        again.replicator.longDdl(0, new LongDdl(seqno, LongDdl.Phase.REPEATED, 200, "ALTER TABLE t", "", -1, 1, -1, 0));
+        passSlowly(again, b, c);
+        assertNull(answer(b));
+        end(again, false);
+        assertEquals("outcome a", answer(b));
+    }
+
+    @Test
+    void aFailureWaitsForAnOriginThatMakesItsOutcomeAfterTheCommit() {
+        alterTable();
+        end(b, true);
+        passSlowly(a, b, c);
+        assertNull(answer(b));
     }
 
     @Test

@@ -29,4 +29,11 @@ class FailureSeedsTest {
         }
         assertTrue(count < USUAL || missed.isEmpty(), "never met: " + missed);
     }
+
+    /** The origin of a statement that fails is restarted before it has ordered its outcome, and the only other node waits for that. */
+    @Test
+    void nobodyWaitsForAnOutcomeThatARestartedOriginHasForgotten() {
+        assertTrue(NodeRuns.runWithFailingAppliers(1432, NodeRuns.FEW_EVENTS, NodeBug.NONE)
+            .contains(ObservedFailures.Mark.OUTCOME_OF_ANOTHER_NODE));
+    }
 }
