@@ -82,9 +82,9 @@ class BadPeersTest extends BesideALink {
     @Test
     void anotherProtocolVersionIsToldBothRanges() throws Exception {
         try (Socket socket = connect()) {
-            socket.getOutputStream().write(hello(7, 9, "c", TrafficClass.CONTROL, 1));
+            socket.getOutputStream().write(hello(97, 99, "c", TrafficClass.CONTROL, 1));
             final String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertTrue(answer.contains("it speaks 7 to 9, this node " + ProtocolRange.OWN + ": upgrade the older one"), answer);
+            assertTrue(answer.contains("it speaks 97 to 99, this node " + ProtocolRange.OWN + ": upgrade the older one"), answer);
         }
     }
 
