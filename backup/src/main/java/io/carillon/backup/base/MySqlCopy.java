@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Copies with {@code CLONE LOCAL}, and uploads the clone afterwards. So the server never waits for the store. */
 final class MySqlCopy implements DataCopy {
@@ -110,8 +109,7 @@ final class MySqlCopy implements DataCopy {
         final List<String> tablespaces;
         try (OwnServer reader = OwnServer.connect(node.stateDirectory())) {
             tablespaces = new Background<>("base-catalog", () -> {
-                final Stream<String> lines = DictionaryCatalog.of(reader.session()).lines();
-                Files.write(clone.resolve(DictionaryCatalog.STORED_AS), (Iterable<String>) lines::iterator);
+                Files.write(clone.resolve(DictionaryCatalog.STORED_AS), DictionaryCatalog.of(reader.session()).lines().toList());
                 return tablespacesOf(reader);
             }).await(notice::renew);
         }

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Sidecars go on with what those of a released version left: state directories that hold what three MariaDB servers wrote, and these
@@ -51,23 +51,7 @@ final class ReleasedStateTest {
     private static final Pattern ROW = Pattern.compile("row (\\d{3}) of n[123]");
 
     /** An archive, with the position before clients wrote, and the last seqno in the log and in the journal of each node. */
-    enum Release {
-        PROTOCOL_2("servers.zip.gz", "09504ab2-8c6d-486a-a9a8-ea95dbbceadd", 3, List.of(393L, 383L, 340L), List.of(-1L, -1L, -1L)),
-        /** The third node was killed before it had written the end of its journal. */
-        VERSION_1_0_0("servers-1.0.0.zip.gz", "6b13a79a-d00d-8b25-99ec-fda80664c230", 7, List.of(312L, 312L, 257L),
-            List.of(312L, 312L, 4L));
-
-        final String archive;
-        final Gtid first;
-        final List<Long> logEnds;
-        final List<Long> journalEnds;
-
-        Release(final String archive, final String group, final long first, final List<Long> logEnds, final List<Long> journalEnds) {
-            this.archive = archive;
-            this.first = new Gtid(UUID.fromString(group), first);
-            this.logEnds = logEnds;
-            this.journalEnds = journalEnds;
-        }
+    record Release(String archive, Gtid first, List<Long> logEnds, List<Long> journalEnds) {
     }
 
     /** A node with a server that has lost all that clients wrote. */
@@ -77,6 +61,15 @@ final class ReleasedStateTest {
     @TempDir
     Path directory;
     private final List<Member> members = new ArrayList<>();
+
+    /** The third node of 1.0.0 was killed before it had written the end of its journal. */
+    static List<Release> releases() {
+        return List.of(
+            new Release("servers.zip.gz", new Gtid(UUID.fromString("09504ab2-8c6d-486a-a9a8-ea95dbbceadd"), 3),
+                List.of(393L, 383L, 340L), List.of(-1L, -1L, -1L)),
+            new Release("servers-1.0.0.zip.gz", new Gtid(UUID.fromString("6b13a79a-d00d-8b25-99ec-fda80664c230"), 7),
+                List.of(312L, 312L, 257L), List.of(312L, 312L, 4L)));
+    }
 
     @AfterEach
     void close() throws Exception {
@@ -90,7 +83,7 @@ final class ReleasedStateTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("releases")
     void whatWasAcknowledgedIsThere(final Release release) throws IOException {
         ReleasedFiles.unpack(release.archive, directory);
         assertEquals(release.logEnds, ofEachLog(WriteSetLog::endSeqno));
@@ -112,7 +105,7 @@ final class ReleasedStateTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("releases")
     void serversGetAllThatTheirTablesLackAndWriteOn(final Release release) throws Exception {
         ReleasedFiles.unpack(release.archive, directory);
         final String first = FreePorts.nextAddress();
