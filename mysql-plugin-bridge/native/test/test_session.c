@@ -324,7 +324,7 @@ static void check_doubt(const char *path) {
 static void a_vote_is_said_again_to_a_new_sidecar(void) {
     char directory[SCRATCH_LENGTH];
     scratch_directory(directory);
-    char path[SCRATCH_LENGTH + 16];
+    char path[SCRATCH_LENGTH + 32];
     snprintf(path, sizeof path, "%s/grastate.dat", directory);
     write_file(path, "# GALERA saved state\nversion: 2.1\nuuid:    2f164e0e-313a-4841-ba58-ea101fa94e24\nseqno:   -1\n");
     struct node *n = node_begin("carillon.sidecar_grace=PT20S", 1);
@@ -345,6 +345,8 @@ static void a_vote_is_said_again_to_a_new_sidecar(void) {
     server_await_views(&n->s, 2);
     CHECK(n->f.counts[FRAME_VOTE] == 2 && n->f.sessions == 2);
     node_end(n);
+    CHECK(unlink(path) == 0);
+    snprintf(path, sizeof path, "%s/carillon.outcomes", directory);
     CHECK(unlink(path) == 0 && rmdir(directory) == 0);
 }
 

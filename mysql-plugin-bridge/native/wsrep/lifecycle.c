@@ -128,6 +128,7 @@ static struct provider *allocate(void) {
 static char *copy(const char *text) { return strdup(text ? text : ""); }
 
 void provider_destroy(struct provider *p) {
+    stall_check_stop(p);
     guard_stop(p);
     votes_forget(p);
     text_free(&p->uncompared);

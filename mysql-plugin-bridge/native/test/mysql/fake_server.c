@@ -551,7 +551,7 @@ void cluster_start(struct fake *sidecar) {
 }
 
 void directory_empty(const char *directory) {
-    static const char *const names[] = {"carillon.state", "grastate.dat"};
+    static const char *const names[] = {"carillon.state", "carillon.outcomes", "grastate.dat"};
     for (size_t i = 0; i < COUNT(names); i++) {
         char path[2 * SCRATCH_LENGTH];
         snprintf(path, sizeof path, "%s/%s", directory, names[i]);

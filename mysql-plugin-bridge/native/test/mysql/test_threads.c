@@ -9,6 +9,7 @@
 #include "mysql/apply/apply.h"
 #include "mysql/commit/commit_list.h"
 #include "mysql/commit/commits.h"
+#include "mysql/commit/ddl_outcome.h"
 #include "write_set/write_set.h"
 
 #include <sys/wait.h>
@@ -183,6 +184,7 @@ static void *define(void *context) {
     turn_take(&client->thread, COMMAND, &names);
     text_free(&names);
     prepare(client);
+    ddl_outcome_forget(); // as the end of the statement does
     return NULL;
 }
 
