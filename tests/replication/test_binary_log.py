@@ -146,14 +146,16 @@ def test_node_whose_events_differ_logs_its_own(shared_cluster):
 def test_batches_that_exceed_the_cache_and_lack_checksums(shared_cluster):
     first = last_seqno(shared_cluster)
     create_shop(shared_cluster)
+    shared_cluster.sql(1, 'alter table shop.item add note text')
     for checksum in ('NONE', 'CRC32'):
         shared_cluster.sql(2, f'set global binlog_checksum = {checksum}')
         await_batches(shared_cluster)
         before = int(status(shared_cluster, 'Binlog_cache_disk_use'))
         with second_server_stopped(shared_cluster):
-            shared_cluster.sql(1, *(f'update shop.item /* {"x" * 9000} */ set n = n + 1 where id = {row}' for row in range(UPDATES)))
+            shared_cluster.sql(1, *(f"update shop.item set note = repeat('{checksum}', 2000) where id = {row}" for row in range(UPDATES)))
         binlogs.require_equal(shared_cluster, first)
         assert int(status(shared_cluster, 'Binlog_cache_disk_use')) > before
+        shared_cluster.sql(1, 'update shop.item set note = null')
 
 
 @pytest.mark.full
