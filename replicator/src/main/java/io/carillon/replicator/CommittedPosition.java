@@ -92,7 +92,9 @@ final class CommittedPosition {
         if (delivery.isStarted() && node.lifecycle.is(NodePhase.FEEDING)) {
             // The fragments of a write set lie at most a window before it.
             final long archived = node.archive.neededFrom() - node.config.certifier().window() - 1;
-            purgeUpTo(Math.min(releasedByAll(), archived));
+            // At the end of an open DDL statement its outcome is searched for from its entry on.
+            final long complete = Math.min(releasedByAll(), node.progress.complete());
+            purgeUpTo(Math.min(complete, archived));
             if (retention.isAlmostFull()) {
                 // What the server of another member in sync has not committed is in that member's own log.
                 final long released = Math.min(node.progress.released, node.state.releasedByLate(node.progress.released));
@@ -101,7 +103,7 @@ final class CommittedPosition {
                     purgeUnarchived(released);
                 }
             }
-            final long index = indexToPurge(Math.min(releasedByAll(), node.archive.neededFrom()));
+            final long index = indexToPurge(Math.min(complete, node.archive.neededFrom()));
             padding.aimBehind(index > 0 ? retention.surplusUpTo(index) : -1);
         }
         node.logIsAlmostFull = retention.isAlmostFull();

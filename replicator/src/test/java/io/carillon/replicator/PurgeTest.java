@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.replicator.archive.ArchiveDuty;
+import io.carillon.wsrep.LongDdl;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -81,6 +82,18 @@ class PurgeTest {
         assertEquals(kept, purgeableAfterWrites(a));
         place.set("");
         assertTrue(purgeableAfterWrites(a) > cluster.order.indexOfSeqno(stored));
+    }
+
+    @Test
+    void anOpenDdlStatementIsKeptUntilItEnds() {
+        final ToyServer a = cluster.seed();
+        a.isolated("t", "altered");
+        cluster.settle();
+        final long seqno = a.position.seqno();
+        a.replicator.longDdl(0, new LongDdl(seqno, LongDdl.Phase.OPEN, 200, "ALTER TABLE t", "", -1, 1, -1, 0));
+        assertTrue(purgeableAfterWrites(a) < cluster.order.indexOfSeqno(seqno));
+        a.replicator.longDdl(0, new LongDdl(seqno, LongDdl.Phase.ENDED, 200, "ALTER TABLE t", "", -1, 1, -1, 0));
+        assertTrue(purgeableAfterWrites(a) > cluster.order.indexOfSeqno(seqno));
     }
 
     private long purgeableAfterWrites(final ToyServer server) {
