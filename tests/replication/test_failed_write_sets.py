@@ -24,6 +24,31 @@ def nodes(shared_cluster):
     return nodes
 
 
+@pytest.mark.full
+def test_node_leaves_at_the_deletion_of_a_row_that_it_lacks(nodes):
+    nodes.locally(3, 'delete from d.t')
+    nodes.cluster.sql(1, 'delete from d.t')
+    nodes.await_stopped(3)
+    nodes.restart(3)
+    nodes.require_everywhere(())
+
+
+@pytest.mark.full
+@pytest.mark.parametrize('deletion', (
+    'delete p, c from p straight_join c on c.parent = p.id', 'delete p, c from c straight_join p on c.parent = p.id',
+    'create trigger up before delete on c for each row delete from p where id = old.parent; delete from c',
+    'create trigger up after delete on c for each row delete from p where id = old.parent; delete from c',
+    'delete one, other from c as one straight_join c as other on other.elder = one.id', 'delete from c order by id desc',
+    'delete from c', 'replace into p values (1), (2), (1)'))
+def test_row_that_a_cascade_has_deleted_is_not_missed(nodes, deletion):
+    cluster = nodes.cluster
+    cluster.sql(1, 'create table p (id int primary key)',
+                'create table c (id int primary key, parent int, elder int, foreign key (parent) references p (id) on delete cascade, '
+                'foreign key (elder) references c (id) on delete cascade)', 'insert into p values (1), (2)',
+                'insert into c values (1, 1, null), (2, 1, 1), (3, 2, 2), (4, 2, 1)', *deletion.split('; '), database='d')
+    assert [cluster.sql(node, 'set wsrep_sync_wait = 1', 'select count(*) from d.c') for node in cluster.nodes] == [((0,),)] * 3
+
+
 def test_origin_stays_whatever_the_others_fail_at(nodes):
     """This test comes last, because it leaves only one server."""
     later = range(10, 40)

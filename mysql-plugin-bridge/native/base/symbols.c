@@ -9,7 +9,7 @@
 #include <link.h>
 #include <string.h>
 
-enum { NAMES_BYTES = 192, PROTECTIONS_BYTES = 192 };
+enum { NAMES_BYTES = 192, PROTECTIONS_BYTES = 256 };
 
 // The doctor reads this array from the library's file, as texts with zeros between them. So it holds no pointer, and no empty text.
 EXPORT const struct symbol_row {

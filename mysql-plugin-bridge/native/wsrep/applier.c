@@ -16,6 +16,7 @@
 #include "long_ddl.h"
 #include "mariadb/batch_proof.h"
 #include "mariadb/saved_state.h"
+#include "missing_rows.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/hold.h"
@@ -104,6 +105,7 @@ static bool call_server(struct provider *p, const struct event *event, uint32_t 
     text_free(&adapted);
     // The server decides that anew with each commit, and after a write set without one repeats its last answer.
     const bool has_commit = event->certified && remote.outcome != BATCH_ROLLED_BACK && !retry_is_put_off();
+    missing_rows_judge(p, event, has_commit && result == WSREP_CB_SUCCESS && !remote.gives_way);
     applier.exits_asked += is_to_exit && (!applier.exits_asked || has_commit);
     atomic_store_explicit(&applier.seqno, WSREP_SEQNO_UNDEFINED, memory_order_relaxed);
     if (!remote.gives_way) {
