@@ -175,3 +175,18 @@ def test_what_fails_on_its_origin_has_no_effect(cluster):
     assert servers.error_of('drop table template, missing')[0] == 1051
     assert servers.everywhere('select count(*) from t') == ((2,),)
     assert servers.everywhere('show tables') == (('t',),)
+
+
+@pytest.mark.full
+def test_origin_leaves_if_ddl_that_cannot_be_sent_has_changed_a_table(mysql_group):
+    servers = Servers(mysql_group, True)
+    servers.alone(1, 'create table own (n int) engine = MyISAM')
+    servers.run(*TABLE, 'drop table if exists missing', 'create table if not exists t (n int)', 'alter table own add m int',
+                'rename table own to renamed', 'truncate renamed', 'drop table renamed')
+    assert servers.everywhere('show tables') == (('t',),)
+    assert 'has changed only this node' in servers.error_of(
+        "set global wsrep_strict_mode = 'PERMISSIVE'", 'create temporary table model (n int) engine = MyISAM',
+        'create table made like model')[1]
+    assert "'create table made like model' has changed table d.made" in servers.logs[1].lines(REPORT)[0]
+    until(lambda: mysql_group.status(2, 'wsrep_cluster_size') == '2', 'n2 goes on without n1')
+    assert servers.run('show tables', node=2) == (('t',),)

@@ -46,7 +46,7 @@ static void end_at_character(char *text, size_t size) {
 }
 
 // Status shows these words, so they end before any string or number, which may be a password or a customer's data.
-static void copy_words(const struct statement *statement, char words[OUTCOME_WORDS_BYTES]) {
+void digest_copy_words(const struct statement *statement, char words[OUTCOME_WORDS_BYTES]) {
     struct text text = {0};
     struct lexer lexer = lexer_begin(statement);
     do {
@@ -75,6 +75,22 @@ static bool is_read(const struct text *shown) { return shown && shown->length > 
 static bool has_local_rows(const struct server_reader *reader, struct object table, const struct text *shown) {
     return (shown_table_has_option(shown->at, " ENGINE=") && !shown_table_has_option(shown->at, " ENGINE=InnoDB")) ||
            (reader->is_local && reader->is_local(reader->context, table.database, table.name));
+}
+
+// The log tables of database mysql are each server's own, and a dump may drop and create them.
+struct table_sum digest_sum_tables(const struct server_reader *reader, const struct text *names) {
+    struct table_sum sum = {.is_read = reader->session && !names->failed};
+    struct text shown = {0};
+    for (struct object table = {OBJECT_TABLE, NULL, NULL}; sum.is_read && names_next(names, &table.database, &table.name);) {
+        text_clear(&shown);
+        const enum presence presence = definition_show_table(reader, table, &shown);
+        const bool is_local = presence == OBJECT_IS_PRESENT && has_local_rows(reader, table, &shown);
+        sum.is_read = presence != OBJECT_IS_UNREAD;
+        sum.shared = 31 * sum.shared + (presence == OBJECT_IS_PRESENT && !is_local ? shown_table_hash(shown.at, reader->is_mariadb) : 0);
+        sum.local += is_local && strcmp(table.database, "mysql") != 0;
+    }
+    text_free(&shown);
+    return sum;
 }
 
 // The first table that exists is the statement's own, perhaps by its new name. A sequence or a system table has local rows.
@@ -125,7 +141,7 @@ void digest_add_outcome(const struct server_reader *reader, const struct ddl_tex
     if (!statement_begins_with(statement, "CREATE ALTER DROP RENAME TRUNCATE GRANT REVOKE SET INSTALL UNINSTALL ")) {
         outcome.flags |= OUTCOME_OF_WRITE;
     }
-    copy_words(statement, outcome.words);
+    digest_copy_words(statement, outcome.words);
     add_objects(reader, ddl, result, &outcome);
     outcome_encode(&outcome, bytes);
 }

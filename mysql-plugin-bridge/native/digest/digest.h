@@ -16,6 +16,16 @@ struct ddl_result {
     const struct text *before; // from digest_read_before
 };
 
+// Stands for some tables at one moment, to be compared with another moment on the same node.
+struct table_sum {
+    bool is_read;
+    uint64_t shared; // the hash of the definitions of those whose rows replicate
+    unsigned local;  // how many others exist
+};
+
+struct table_sum digest_sum_tables(const struct server_reader *reader, const struct text *names);
+// The statement's beginning, as status may show it.
+void digest_copy_words(const struct statement *statement, char words[OUTCOME_WORDS_BYTES]);
 // Whether digest_read_before has anything to read.
 bool digest_needs_before(const struct ddl_text *ddl);
 // Before the statement runs: adds what the digest must know of that time.

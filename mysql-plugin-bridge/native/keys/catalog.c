@@ -15,6 +15,7 @@ enum { BUCKETS = 1024 };
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct table *buckets[BUCKETS]; // at most one description of each name
 static _Atomic uint64_t changes;
+static _Thread_local uint64_t own_changes;
 
 // Under the lock.
 static struct table **place_of(const struct table_map *map) {
@@ -72,9 +73,12 @@ void catalog_give_back(struct table *table) {
 
 uint64_t catalog_changes(void) { return changes; }
 
+uint64_t catalog_changes_by_other_threads(void) { return changes - own_changes; }
+
 void catalog_forget(void) {
     pthread_mutex_lock(&lock);
     changes++;
+    own_changes++;
     for (size_t i = 0; i < BUCKETS; i++) {
         while (buckets[i]) {
             struct table *table = buckets[i];

@@ -16,5 +16,6 @@ void catalog_give_back(struct table *table);
 void catalog_forget(void);
 // How often that has happened.
 uint64_t catalog_changes(void);
+uint64_t catalog_changes_by_other_threads(void);
 
 #endif

@@ -44,6 +44,12 @@ void confirmation_await(THD *thread, const struct audit_query *query, enum state
     if (seqno != 0) {
         release_tables(thread, query, kind);
         ddl_outcome_make(0, &outcome);
+    } else if (query->status == 0 && ddl_outcome_is_unsent()) {
+        release_tables(thread, query, kind);
+        if (!ddl_outcome_check_unsent()) {
+            server_raise(ER_ERROR_DURING_COMMIT, "This statement cannot be replicated, and has changed only this node, which leaves the "
+                         "cluster. Use InnoDB for its tables, and run it on another node");
+        }
     }
     ddl_outcome_forget();
     turn_end(thread, query->command);

@@ -203,8 +203,8 @@ static void add_statement_text(struct changes *changes, struct bytes event) {
 // The session's command is that of the event only for DDL and maintenance: the commit of other events may be the implicit one of a later
 // statement.
 //
-// DDL that is not transactional has happened, and cannot be refused. Of InnoDB's tables it has changed nothing: DROP ... IF EXISTS of what
-// does not exist is such a statement. It takes a seqno all the same, or it would get a GTID of this server alone.
+// DDL that is not transactional has happened, and cannot be refused. It must have changed nothing that the nodes share, as DROP ... IF
+// EXISTS of what does not exist; ddl_outcome.c checks that. It takes a seqno all the same, or it would get a GTID of this server alone.
 static void add_statement(struct changes *changes, const struct statement *statement, const struct query *query, struct bytes event,
                           bool is_transactional, bool is_definition) {
     if (statement_begins_with(statement, "BEGIN COMMIT SAVEPOINT ")) {
@@ -229,6 +229,8 @@ static void add_statement(struct changes *changes, const struct statement *state
                "InnoDB's: make temporary tables with ENGINE=InnoDB");
     } else if (is_transactional) {
         refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon does not replicate statements: SET binlog_format = ROW");
+    } else {
+        changes->has_unsent_statement = true;
     }
 }
 

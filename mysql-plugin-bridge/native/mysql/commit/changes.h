@@ -19,6 +19,7 @@ struct changes {
     uint64_t described_at;   // catalog_changes() before the first of them was taken
     bool is_definition;
     bool is_maintenance;
+    bool has_unsent_statement;
     bool has_source_gtid;
     bool must_be_empty;
     enum server_error error; // not 0: the transaction is refused

@@ -12,6 +12,7 @@ struct commit {
     uint32_t thread_id;
     struct trx *trx;
     bool is_definition;
+    bool has_unsent_statement;
     bool has_source_gtid;
     struct commit *next;
 };

@@ -172,6 +172,7 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     const uint32_t flags = WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END | (changes.keys.is_serial ? WSREP_FLAG_PA_UNSAFE : 0) |
                            (changes.keys.has_unchecked_child ? WSREP_FLAG_IMPLICIT_DEPS : 0);
     commit->is_definition = changes.is_definition;
+    commit->has_unsent_statement = changes.has_unsent_statement;
     changes_free(&changes);
     if (!goes) {
         return false;
@@ -266,6 +267,8 @@ int commits_before(struct observed *observed) {
         }
         if (commit->is_definition) {
             ddl_outcome_commits(trx->seqno, (struct bytes){trx->ws.data.at, trx->ws.data.length});
+        } else if (commit->has_unsent_statement) {
+            ddl_outcome_commits_unsent(trx->seqno);
         }
         if (commit->has_source_gtid) {
             return server.outcome->set((struct transaction_outcome){.thread_id = observed->thread_id});

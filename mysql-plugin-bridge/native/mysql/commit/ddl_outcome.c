@@ -7,16 +7,30 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "digest/digest.h"
+#include "keys/catalog.h"
 #include "mysql/admission/turns.h"
+#include "mysql/node/node.h"
 #include "mysql/server/sql.h"
 #include "mysql/statements/names.h"
+#include "order/votes.h"
 
 // Later DDL waits with its locks, which the reading may need. So the wait must end by itself.
 #define PATIENCE (200 * MS)
 
 _Static_assert((int)SQL_FIELDS_MAX >= (int)READER_FIELDS, "a digest reads more fields than a session of the plugin gives");
 
+// For a statement that turns out not to travel, which is known only when it has run.
+struct unsent {
+    struct text tables;
+    char words[OUTCOME_WORDS_BYTES];
+    struct table_sum before;
+    struct table_sum after;
+    uint64_t other_changes;
+    int64_t seqno;
+};
+
 struct reading {
+    struct unsent unsent;
     struct ddl_text ddl;
     struct text before;
     struct text event; // as it travels, so that all nodes read the same text
@@ -50,6 +64,13 @@ static void read_before(struct sql *sql, void *context) {
     if (reader.session) {
         digest_read_before(&reader, &reading->ddl, &reading->before);
     }
+    reading->unsent.before = digest_sum_tables(&reader, &reading->unsent.tables);
+}
+
+static void read_after_unsent(struct sql *sql, void *context) {
+    struct reading *reading = context;
+    const struct server_reader reader = reader_of(sql);
+    reading->unsent.after = digest_sum_tables(&reader, &reading->unsent.tables);
 }
 
 static void read_outcome(struct sql *sql, void *context) {
@@ -72,7 +93,9 @@ static bool read_in_own_thread(void (*read)(struct sql *, void *context)) {
 void ddl_outcome_begin(const struct statement *statement, const char *database) {
     ddl_outcome_forget();
     running.ddl = (struct ddl_text){*statement, database, "", ""};
-    if (digest_needs_before(&running.ddl)) {
+    if (touched_objects(&running.ddl, &running.unsent.tables) == OBJECT_TABLE && running.unsent.tables.length > 0) {
+        digest_copy_words(statement, running.unsent.words);
+        running.unsent.other_changes = catalog_changes_by_other_threads();
         read_in_own_thread(read_before);
     }
 }
@@ -101,6 +124,26 @@ void ddl_outcome_commits(int64_t seqno, struct bytes events) {
     }
 }
 
+void ddl_outcome_commits_unsent(int64_t seqno) { running.unsent.seqno = seqno; }
+
+bool ddl_outcome_is_unsent(void) { return running.seqno == 0 && running.unsent.seqno != 0 && running.unsent.before.is_read; }
+
+// The statement may have changed, renamed and dropped tables of other engines, which only this node has. Beside DDL of other sessions it is
+// not known who has made a change.
+bool ddl_outcome_check_unsent(void) {
+    const struct unsent *unsent = &running.unsent;
+    if (!read_in_own_thread(read_after_unsent) || !unsent->after.is_read || catalog_changes_by_other_threads() != unsent->other_changes ||
+        (unsent->after.shared == unsent->before.shared && unsent->after.local <= unsent->before.local)) {
+        return true;
+    }
+    const char *database = NULL;
+    const char *table = NULL;
+    names_next(&unsent->tables, &database, &table);
+    node_differs(node_provider(), unsent->seqno, "DDL %lld has not had the same outcome on all nodes: '%s' has changed table %s.%s on this "
+                 "node alone, because the server has not run it as a transaction", (long long)unsent->seqno, unsent->words, database, table);
+    return false;
+}
+
 void ddl_outcome_is_applied(int64_t seqno, struct bytes event) { keep(seqno, event); }
 
 int64_t ddl_outcome_seqno(void) { return running.seqno; }
@@ -127,6 +170,7 @@ void ddl_outcome_forget(void) {
         unread_statements--;
         unpark_all(&unread_statements);
     }
+    text_free(&running.unsent.tables);
     text_free(&running.before);
     text_free(&running.event);
     running = (struct reading){0};

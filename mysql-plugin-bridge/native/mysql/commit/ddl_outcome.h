@@ -12,12 +12,18 @@
 void ddl_outcome_begin(const struct statement *statement, const char *database);
 // A client's statement has its place in the commit order. `events` are the data of its write set.
 void ddl_outcome_commits(int64_t seqno, struct bytes events);
-// The same for an applier, before it runs the statement.
+// A client's statement commits, and its write set is empty, because the server has not run it as a transaction.
+void ddl_outcome_commits_unsent(int64_t seqno);
+// The same as ddl_outcome_commits for an applier, before it runs the statement.
 void ddl_outcome_is_applied(int64_t seqno, struct bytes event);
 // The seqno of that commit, or 0 if there has been none.
 int64_t ddl_outcome_seqno(void);
 // The statement has released its tables. Adds its outcome.
 void ddl_outcome_make(unsigned error, struct text *outcome);
+// Whether the statement names tables, and all that it has committed is unsent.
+bool ddl_outcome_is_unsent(void);
+// Such a statement has released its tables. False: it has changed them, and this node leaves.
+bool ddl_outcome_check_unsent(void);
 void ddl_outcome_forget(void);
 
 #endif
