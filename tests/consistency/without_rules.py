@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Programs on nodes that lack the rules which refuse or complete single DDL statements. The comparison of outcomes then stands alone: a
 node may differ, but it must say so at that statement, and the other nodes must be equal and have every acknowledged row."""
+import copy
 import re
 import shutil
 import subprocess
@@ -35,6 +36,8 @@ RULES = {
 REPORT = r'(?<!has stopped: )DDL \d+ has not had the same outcome'  # the other nodes repeat it
 REPORT_SECONDS = 1
 LOOK_SECONDS = 0.05
+# They would make each program's first table differ, and so hide all other differences.
+OF_EVERY_TABLE = ('SET GLOBAL innodb_default_row_format', 'SET GLOBAL default_storage_engine')
 
 
 def take_out(native: Path, function: str, statement: str) -> None:
@@ -78,7 +81,7 @@ class Reports:
                 waits = any('Waiting for' in thread[6] and 'lock' in thread[6] for thread in connection.rows('SHOW PROCESSLIST'))
             except pymysql.MySQLError:  # the node has just left, or a program has ended this session
                 continue
-            if waits or status.get('wsrep_last_committed') != position or status.get('wsrep_local_state_comment') != 'Synced':
+            if waits or status.get('wsrep_last_committed') != position or 'Desynced' in status.get('wsrep_local_state_comment', ''):
                 position, moved_at = status.get('wsrep_last_committed'), time.monotonic()
         else:
             self.delays[node] = time.monotonic() - moved_at
@@ -105,14 +108,13 @@ def require_sound_rest(nodes: Nodes, player: Player, reports: Reports) -> None:
         except pymysql.MySQLError:
             continue
         raise Finding('differing node serves', f'n{node} has reported a difference, and has taken a write')
-    rest = Nodes(nodes.kind)
-    rest.cluster, rest.numbers = nodes.cluster, [node for node in nodes.numbers if node not in reports.delays]
-    rest.admins, rest.empty_contents = {node: nodes.admins[node] for node in rest.numbers}, None
+    rest = copy.copy(nodes)
+    rest.numbers = [node for node in nodes.numbers if node not in reports.delays]
+    rest.admins = {node: nodes.admins[node] for node in rest.numbers}
     if not rest.numbers:
         raise Finding('node lost', 'every node has reported a difference')
     try:
         rest.settle()
-        rest.first_variables = nodes.first_variables
         rest.restore_variables()
         judge.require_same_dumps(rest)
         judge.require_ledger(rest, player.ledger)
@@ -121,7 +123,9 @@ def require_sound_rest(nodes: Nodes, player: Player, reports: Reports) -> None:
 
 
 def run(nodes: Nodes, program: Program) -> campaign.Verdict:
+    program = program._replace(steps=tuple(step for step in program.steps if not step.sql.startswith(OF_EVERY_TABLE)))
     nodes.prepare()
+    nodes.first_binlogs.clear()  # they have the values of virtual columns, which may now depend on the session that computes them
     began, player = time.monotonic(), Player(nodes, program)
     finding = None
     with Reports(nodes) as reports:
