@@ -112,7 +112,7 @@ final class StableCursor {
         if (view.contains(node.self())) {
             membership.primaryView(view);
         } else {
-            transfer.membersChanged(node.now()); // a donor may go and come back while this node is away
+            transfer.missedView(node.now());
         }
     }
 

@@ -254,6 +254,13 @@ public final class SnapshotRequest {
         }
     }
 
+    /** A view without this node. Its donor may fail meanwhile, and forget that before it can say so. */
+    void missedView(final long nowNs) {
+        if (!donor.equals(MemberId.NONE) && !isGiven) {
+            awaitWord(nowNs);
+        }
+    }
+
     /** Members or their states changed: the donor may be gone, or its server, or its sidecar. */
     void membersChanged(final long nowNs) {
         former.membersChanged(nowNs);

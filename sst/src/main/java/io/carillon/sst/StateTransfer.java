@@ -284,6 +284,14 @@ public final class StateTransfer {
         membersChanged(nowNs);
     }
 
+    /** A view without this node. A donor may go and come back while this node is away. */
+    public void missedView(final long nowNs) {
+        if (isIn(NodePhase.AWAIT_SNAPSHOT)) {
+            request.missedView(nowNs);
+        }
+        membersChanged(nowNs);
+    }
+
     /** The donor may be gone, or its server; and so may be whoever was to give verdicts. */
     public void membersChanged(final long nowNs) {
         verdicts.membersChanged();

@@ -3,6 +3,7 @@
 
 package io.carillon.replicator.simulator;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.EnumSet;
@@ -35,5 +36,11 @@ class FailureSeedsTest {
     void nobodyWaitsForAnOutcomeThatARestartedOriginHasForgotten() {
         assertTrue(NodeRuns.runWithFailingAppliers(1432, NodeRuns.FEW_EVENTS, NodeBug.NONE)
             .contains(ObservedFailures.Mark.OUTCOME_OF_ANOTHER_NODE));
+    }
+
+    /** A donor fails while its joiner is cut off, and gives another node a snapshot before that joiner returns. */
+    @Test
+    void aJoinerThatWasAwayDoesNotWaitForADonorThatHasForgottenIt() {
+        assertDoesNotThrow(() -> NodeRuns.runWithFailingAppliers(1147, NodeRuns.FEW_EVENTS, NodeBug.NONE));
     }
 }
