@@ -48,7 +48,7 @@ def play_and_judge(nodes: Nodes, player: Player) -> None:
             player.play()
         if any('global' in step.sql.lower() for step in player.program.steps):
             nodes.restore_variables()
-        judge.require_sound(nodes, player.ledger)
+        judge.require_sound(nodes, player.program, player.ledger)
     except pymysql.MySQLError as error:  # the player keeps the errors of steps, so this is one of the judge's own statements
         judge.require_members(nodes)
         raise Finding('not judged', f'a statement of the judge has failed: {error}') from error

@@ -15,7 +15,7 @@ from rig import Failure, binlogs, check, until
 from consistency import dumps
 from consistency.ledger import Ledger
 from consistency.nodes import SYSTEM_SCHEMAS, Connection, Nodes, quoted
-from consistency.program import ENCODING
+from consistency.program import ENCODING, Program
 
 DROP = re.compile(r'drop\s+(table|view|procedure|function|trigger|user|database|schema)s?\s+(?:if\s+exists\s+)?(.+)',
                   re.IGNORECASE | re.DOTALL)
@@ -167,11 +167,12 @@ def require_same_gtids(nodes: Nodes) -> None:
         raise Finding('GTIDs differ', f'{failure}: {sorted(executed())}') from failure
 
 
-def require_same_binary_logs(nodes: Nodes) -> None:
+def require_same_binary_logs(nodes: Nodes, program: Program) -> None:
+    has_virtual_columns = any(' VIRTUAL' in step.sql for step in program.steps)
     logs = {node: binlogs.transactions(nodes.cluster, node, first_file=name) for node, name in nodes.first_binlogs.items()}
     for node, other in itertools.pairwise(logs):
         for one, another in itertools.zip_longest(logs[node], logs[other]):
-            if not (one and another and binlogs.have_same_rows(one, another)):
+            if not (one and another and binlogs.have_same_rows(one, another, has_virtual_columns)):
                 raise Finding('binary logs differ', f'n{node} has {one!s:.900}, and n{other} has {another!s:.900}')
 
 
@@ -234,7 +235,7 @@ def require_first_tries(nodes: Nodes) -> None:
             raise Finding('key missing', f'n{node}: {lines[0]}')
 
 
-def require_sound(nodes: Nodes, ledger: Ledger) -> None:
+def require_sound(nodes: Nodes, program: Program, ledger: Ledger) -> None:
     require_settled(nodes)
     require_members(nodes)
     if nodes.kind == 'mysql':
@@ -245,5 +246,5 @@ def require_sound(nodes: Nodes, ledger: Ledger) -> None:
     else:
         require_same_dumps(nodes)
     require_ledger(nodes, ledger)
-    require_same_binary_logs(nodes)
+    require_same_binary_logs(nodes, program)
     require_first_tries(nodes)

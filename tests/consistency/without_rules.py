@@ -125,7 +125,6 @@ def require_sound_rest(nodes: Nodes, player: Player, reports: Reports) -> None:
 def run(nodes: Nodes, program: Program) -> campaign.Verdict:
     program = program._replace(steps=tuple(step for step in program.steps if not step.sql.startswith(OF_EVERY_TABLE)))
     nodes.prepare()
-    nodes.first_binlogs.clear()  # they have the values of virtual columns, which may now depend on the session that computes them
     began, player = time.monotonic(), Player(nodes, program)
     finding = None
     with Reports(nodes) as reports:

@@ -76,12 +76,13 @@ def has_all_columns(kind: int, images: bytes) -> bool:
     return all(int.from_bytes(images[at:at + size], 'little') & every == every for at in starts)
 
 
-def have_same_rows(one: Transaction, other: Transaction) -> bool:
-    """A node with its own binlog_row_image logs fewer columns in fewer events. Then only the tables and kinds of change are compared."""
+def have_same_rows(one: Transaction, other: Transaction, has_virtual_columns: bool) -> bool:
+    """A node with its own binlog_row_image logs fewer columns in fewer events, and each session computes virtual columns by its own
+    settings. Then only the tables and kinds of change are compared."""
     def changes(transaction: Transaction) -> list[tuple[bytes, int]]:
         return [change for change, _ in groupby(event[:2] for event in transaction.rows)]
     are_whole = all(has_all_columns(kind, images) for _, kind, images in one.rows + other.rows)
-    return one.rows == other.rows if are_whole else changes(one) == changes(other)
+    return one.rows == other.rows if are_whole and not has_virtual_columns else changes(one) == changes(other)
 
 
 def transactions(cluster: Cluster, node: int, after: int = -1, first_file: str = '') -> list[Transaction]:
