@@ -173,13 +173,32 @@ static void read_table(struct reading *reading, struct text *shown) {
     }
 }
 
+// The information schema shows DEFAULT NULL like no default. The origin has logged the text that it cannot ask for.
+static void add_lacking_defaults(struct reading *reading, const struct statement *logged) {
+    struct text shown = {0};
+    struct text unused = {0};
+    if (reading->reader->is_beside_client) {
+        reading->definition.hash += table_ddl_add_dropping_of_defaults(logged, &unused);
+    } else if (definition_show_table(reading->reader, reading->object, &shown) == OBJECT_IS_PRESENT) {
+        const struct statement own = {shown.at, shown.length, 0, logged->server_version};
+        reading->definition.hash += table_ddl_add_dropping_of_defaults(&own, &unused);
+    } else {
+        reading->definition.presence = OBJECT_IS_UNREAD;
+    }
+    text_free(&shown);
+    text_free(&unused);
+}
+
 // MySQL's client keeps the lock of the table that CREATE TABLE ... SELECT has filled.
-static void read_locked_table(struct reading *reading) {
+static void read_locked_table(struct reading *reading, const struct statement *logged) {
     add_answer(reading, "SELECT engine, row_format, table_collation FROM information_schema.tables" OF_TABLE, 0);
     add_answer(reading, "SELECT ordinal_position, column_name, column_type, is_nullable, column_default, collation_name "
                "FROM information_schema.columns" OF_TABLE, 0);
     add_answer(reading, "SELECT index_name, non_unique, seq_in_index, column_name, sub_part "
                "FROM information_schema.statistics" OF_TABLE, 0);
+    if (reading->definition.presence == OBJECT_IS_PRESENT) {
+        add_lacking_defaults(reading, logged);
+    }
 }
 
 static bool is_occasion(enum occasion occasion, const struct statement *statement) {
@@ -212,7 +231,7 @@ struct definition definition_read(const struct server_reader *reader, const stru
     }
     struct reading reading = {reader, object, condition.failed ? NULL : condition.at, .definition.presence = OBJECT_IS_ABSENT};
     if (object.kind == OBJECT_TABLE && !reader->is_mariadb && table_ddl_read(&ddl->statement).opens_transaction) {
-        read_locked_table(&reading);
+        read_locked_table(&reading, &ddl->statement);
     } else if (object.kind == OBJECT_TABLE) {
         read_table(&reading, shown);
     }

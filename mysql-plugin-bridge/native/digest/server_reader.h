@@ -18,6 +18,7 @@ struct server_reader {
     unsigned (*select)(void *session, const char *query, reader_row *row, void *context);
     void *session;
     bool is_mariadb;
+    bool is_beside_client; // of MySQL, which may still have the locks of its statement
     uint32_t version; // as 101119
     // Whether the operator lets each node have its own rows in that table. May be NULL.
     bool (*is_local)(void *context, const char *database, const char *table);

@@ -209,7 +209,8 @@ bool table_ddl_has_visible_column(const struct statement *statement) {
     return false;
 }
 
-void table_ddl_add_dropping_of_defaults(const struct statement *statement, struct text *to) {
+size_t table_ddl_add_dropping_of_defaults(const struct statement *statement, struct text *to) {
+    size_t count = 0;
     struct lexer lexer = lexer_begin(statement);
     const char *table = NULL;
     while (lexer_advance(&lexer) && !token_is(lexer.token, "( ")) {
@@ -222,11 +223,12 @@ void table_ddl_add_dropping_of_defaults(const struct statement *statement, struc
         if (!column_lacks(&lexer, "DEFAULT NOT GENERATED AUTO_INCREMENT ") || !prints_default) {
             continue;
         }
-        if (to->length == 0) {
+        if (count++ == 0) {
             text_format(to, "ALTER TABLE %.*s", (int)(behind_table - table), table);
         } else {
             text_format(to, ", ");
         }
         text_format(to, "ALTER %.*s DROP DEFAULT", (int)column.length, column.at);
     }
+    return count;
 }

@@ -36,7 +36,7 @@ struct table_ddl table_ddl_read(const struct statement *statement);
 bool table_ddl_drops_column(const struct statement *statement, const char *column);
 bool table_ddl_has_visible_column(const struct statement *statement);
 // In the definition that the server logs for CREATE TABLE ... SELECT, a column that may be NULL and has no default reads as if that were
-// NULL. This adds the ALTER TABLE that takes those defaults away again, or nothing if there are none.
-void table_ddl_add_dropping_of_defaults(const struct statement *statement, struct text *to);
+// NULL. This adds the ALTER TABLE that takes those defaults away again, or nothing if there are none. Returns their number.
+size_t table_ddl_add_dropping_of_defaults(const struct statement *statement, struct text *to);
 
 #endif

@@ -86,7 +86,8 @@ static struct server_reader reader_of(const struct check *check, void *session) 
         number = number * 100 + (uint32_t)strtoul(version, &end, 10);
         version = *end ? end + 1 : end;
     }
-    return (struct server_reader){local_query_select, session, true, number, is_local, check->provider};
+    return (struct server_reader){.select = local_query_select, .session = session, .is_mariadb = true, .version = number,
+                                  .is_local = is_local, .context = check->provider};
 }
 
 static void read_before(void *session, void *context) {

@@ -38,6 +38,7 @@ struct reading {
     int64_t seqno;
     unsigned error;
     bool needs_turn;
+    bool is_of_client;
 };
 
 static _Thread_local struct reading running;
@@ -75,7 +76,8 @@ static void read_after_unsent(struct sql *sql, void *context) {
 
 static void read_outcome(struct sql *sql, void *context) {
     struct reading *reading = context;
-    const struct server_reader reader = reader_of(sql);
+    struct server_reader reader = reader_of(sql);
+    reader.is_beside_client = reading->is_of_client;
     text_clear(reading->outcome);
     digest_add_outcome(&reader, &reading->ddl, (struct ddl_result){reading->error, false, &reading->before}, reading->outcome);
 }
@@ -93,9 +95,12 @@ static bool read_in_own_thread(void (*read)(struct sql *, void *context)) {
 void ddl_outcome_begin(const struct statement *statement, const char *database) {
     ddl_outcome_forget();
     running.ddl = (struct ddl_text){*statement, database, "", ""};
-    if (touched_objects(&running.ddl, &running.unsent.tables) == OBJECT_TABLE && running.unsent.tables.length > 0) {
-        digest_copy_words(statement, running.unsent.words);
-        running.unsent.other_changes = catalog_changes_by_other_threads();
+    if (!sql_is_own_thread() && touched_objects(&running.ddl, &running.unsent.tables) != OBJECT_TABLE) {
+        text_free(&running.unsent.tables);
+    }
+    digest_copy_words(statement, running.unsent.words);
+    running.unsent.other_changes = catalog_changes_by_other_threads();
+    if (running.unsent.tables.length > 0 || digest_needs_before(&running.ddl)) {
         read_in_own_thread(read_before);
     }
 }
@@ -156,6 +161,7 @@ void ddl_outcome_make(unsigned error, struct text *outcome) {
     struct text converted = {0};
     running.ddl = (struct ddl_text){names_readable(query.text, server.charset(query.client_charset, 0), query.sql_mode, &converted),
                                     query.database, query.user, query.host};
+    running.is_of_client = !sql_is_own_thread();
     running.outcome = outcome;
     running.error = error;
     const bool is_read = digest_needs_server(&running.ddl) && read_in_own_thread(read_outcome);
