@@ -367,6 +367,18 @@ def test_replacement_is_refused_behind_another_statement_of_the_request(nodes):
 
 
 @pytest.mark.full
+@pytest.mark.parametrize(('setting', 'remedy'), (('binlog_format = STATEMENT', 'binlog_format=ROW'), ("time_zone = '+13:00'", 'time_zone')))
+def test_write_under_a_lock_is_judged_behind_another_statement_of_the_request(nodes, setting, remedy):
+    with nodes.connect(1, database='shop', client_flag=CLIENT.MULTI_STATEMENTS) as connection, connection.cursor() as cursor:
+        cursor.execute(VIRTUAL.format('v date as (date(at)), key (v)'))
+        cursor.execute(f'lock tables t write; set {setting}; insert into t (id, n, at) values (1, crc32(uuid()) div 4, now())')
+        with pytest.raises(pymysql.MySQLError, match=remedy):
+            while cursor.nextset():
+                pass
+    assert answers(nodes, 'select count(*) from t') == [((0,),)] * 3
+
+
+@pytest.mark.full
 def test_kill_does_not_stop_a_statement_that_the_other_nodes_have_run(nodes):
     with session(nodes) as run, ThreadPoolExecutor(1) as thread:
         (connection,), = run(f'{ROWS}; select connection_id()')

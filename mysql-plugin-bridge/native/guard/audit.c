@@ -140,7 +140,7 @@ static void on_general(const struct guard_host *host, void *session, const struc
         host->statement_begins(host->provider, event->connection, (struct bytes){(const uint8_t *)event->user, event->user_length},
                                (struct bytes){(const uint8_t *)text->at, text->length});
         if (client_statement_begin(host->provider, session)) {
-            write_rules_look_again(host->provider, session);
+            write_rules_look_again(host->provider, session, mariadb_statement(session));
         }
     } else if (announces(event, "Query") && mariadb.is_isolated(session)) { // an applier announces a statement after it has run
         host->has_applied_statement();
@@ -167,7 +167,10 @@ static void on_general(const struct guard_host *host, void *session, const struc
             write_rules_close_spoiled_tables();
         }
         created_table_complete(host->provider);
-        client_statement_look_ahead(host->provider, session, !event->error);
+        struct statement next;
+        if (client_statement_look_ahead(host->provider, session, !event->error, &next)) {
+            write_rules_look_again(host->provider, session, next);
+        }
     }
 }
 

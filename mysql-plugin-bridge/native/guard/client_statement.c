@@ -197,19 +197,21 @@ bool client_statement_begin(struct provider *p, void *session) {
     return !begins || mariadb.options(session, OPTION_TABLE_LOCK);
 }
 
-void client_statement_look_ahead(struct provider *p, void *session, bool has_succeeded) {
+bool client_statement_look_ahead(struct provider *p, void *session, bool has_succeeded, struct statement *next) {
     if (!client_statement_is_in_request(session)) {
-        return;
+        return false;
     }
     const struct server_string *ended = mariadb.text(session);
-    const size_t next = (size_t)(ended->at - request.text.at) + ended->length + 1; // behind the semicolon
-    if (!has_succeeded || next >= request.text.length) {
+    const size_t offset = (size_t)(ended->at - request.text.at) + ended->length + 1; // behind the semicolon
+    if (!has_succeeded || offset >= request.text.length) {
         request.session = NULL;
     } else if (mariadb.replicates(session)) {
-        const struct statement rest = {request.text.at + next, request.text.length - next, 0, VERSION_OF_MARIADB};
-        const struct statement statement = statement_without_settings(rest);
-        refuse_replacement(p, session, &statement);
+        const struct statement rest = {request.text.at + offset, request.text.length - offset, 0, VERSION_OF_MARIADB};
+        *next = statement_without_settings(rest);
+        refuse_replacement(p, session, next);
+        return mariadb.options(session, OPTION_TABLE_LOCK);
     }
+    return false;
 }
 
 bool client_statement_end(void *session) {

@@ -5,6 +5,8 @@
 #ifndef CARILLON_GUARD_CLIENT_STATEMENT_H
 #define CARILLON_GUARD_CLIENT_STATEMENT_H
 
+#include "base/lexer.h"
+
 #include <stdbool.h>
 
 struct provider;
@@ -20,8 +22,9 @@ bool client_statement_is_outermost(void *session);
 // The same for all of the statements that the client has sent together.
 bool client_statement_is_in_request(void *session);
 bool client_statement_is_in_row_format(void *session);
-// The server announces only the first statement of a request. This looks at the one behind the statement that has just ended.
-void client_statement_look_ahead(struct provider *p, void *session, bool has_succeeded);
+// The server announces only the first statement of a request. This looks at the one behind the statement that has just ended. True:
+// `next` begins with it, and it will get no lock of its own.
+bool client_statement_look_ahead(struct provider *p, void *session, bool has_succeeded, struct statement *next);
 // For a CREATE OR REPLACE TABLE ... SELECT that client_statement_begin has not seen.
 void client_statement_refuse_replacement(struct provider *p, void *session);
 // With unique_checks and foreign_key_checks off, InnoDB fills an empty table in bulk. If it then meets a duplicate it undoes all rows, and

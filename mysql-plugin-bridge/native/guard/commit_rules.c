@@ -3,8 +3,10 @@
 
 #include "commit_rules.h"
 
+#include "mariadb/query_event.h"
 #include "printed_table.h"
 #include "server.h"
+#include "sql/statement.h"
 #include "strict.h"
 #include "table_facts.h"
 #include "write_rules.h"
@@ -24,6 +26,20 @@ static bool has_rows_without_table(struct bytes events) {
             return true;
         }
         has_table = binlog_type(event) == BINLOG_TABLE_MAP || (has_table && binlog_type(event) != BINLOG_QUERY);
+    }
+    return false;
+}
+
+// The rules for statements see to it that writes travel as rows, but the server does not announce every statement. Beside rows a transaction
+// has only the texts of its bounds, and those of the tables that it creates or drops.
+static bool has_write_as_text(struct bytes events) {
+    struct query_event found;
+    for (struct bytes event; binlog_next(&events, &event);) {
+        if (binlog_type(event) == BINLOG_LOAD_QUERY ||
+            (binlog_type(event) == BINLOG_QUERY && query_event_read(event, &found) &&
+             !statement_begins_with(&found.body, "BEGIN COMMIT ROLLBACK SAVEPOINT XA CREATE DROP "))) {
+            return true;
+        }
     }
     return false;
 }
@@ -105,6 +121,9 @@ bool commit_rules_admit(const struct provider *p, void *session, const struct wr
     }
     if (p->options.strictness != STRICTNESS_ENFORCING) {
         return true;
+    }
+    if (session && has_write_as_text(events) && !mariadb.is_replica(session)) {
+        return refuse_rows(p, "as text a write of this transaction could change other rows on other nodes. Set binlog_format=ROW", flags);
     }
     if (printed_table_may_lose_characters(events)) {
         return refuse_rows(p, "a default or a member of the new table has a question mark, or a character that the other nodes would get "

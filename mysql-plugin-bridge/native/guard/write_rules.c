@@ -163,8 +163,7 @@ static void look_again(struct provider *p, void *session, struct object_name tab
     }
 }
 
-void write_rules_look_again(struct provider *p, void *session) {
-    const struct statement statement = mariadb_statement(session);
+void write_rules_look_again(struct provider *p, void *session, struct statement statement) {
     const bool replaces = statement_begins_with(&statement, "REPLACE ") || statement_has_pair(&statement, "DUPLICATE ", "KEY ");
     const char *current = mariadb.database(session)->at;
     struct text names = {0};

@@ -6,6 +6,7 @@
 #ifndef CARILLON_GUARD_WRITE_RULES_H
 #define CARILLON_GUARD_WRITE_RULES_H
 
+#include "base/lexer.h"
 #include "catalog.h"
 #include "common_globals.h"
 
@@ -22,8 +23,8 @@ bool write_rules_prepare(void);
 void write_rules_lock(struct provider *p, void *session, struct object_name table, bool is_for_writing);
 // The thread's statement has ended.
 void write_rules_close_spoiled_tables(void);
-// The session's statement begins, and will get no lock of its own. The rules that depend on its text or on settings must look again.
-void write_rules_look_again(struct provider *p, void *session);
+// That statement is about to run, and will get no lock of its own. The rules that depend on its text or on settings must look again.
+void write_rules_look_again(struct provider *p, void *session, struct statement statement);
 // Whether some applier has another time zone or precision than the session.
 bool write_rules_is_unlike(void *session, enum common_global global);
 

@@ -24,6 +24,7 @@ enum binlog_type {
     BINLOG_STOP = 3,
     BINLOG_FORMAT = 15,
     BINLOG_XID = 16,
+    BINLOG_LOAD_QUERY = 18,
     BINLOG_TABLE_MAP = 19,
     BINLOG_INSERT_V1 = 23, // these three are MariaDB's
     BINLOG_UPDATE_V1 = 24,
