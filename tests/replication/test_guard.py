@@ -45,11 +45,14 @@ REFUSALS = {
     'schedule': ('set @at = now(); create event e on schedule at @at + interval 1 year do do 1', 'schedule'),
     'new table under a lock': (f'{ROWS}; lock tables t write; create table u (id int primary key)', 'UNLOCK TABLES'),
     'change under a read lock': (f'{ROWS}; lock tables t read; alter table t add c int', 'UNLOCK TABLES'),
+    'trigger under a read lock': (f'{ROWS}; create trigger z after insert on t for each row do 1; lock tables t read; drop trigger z',
+                                  'UNLOCK TABLES'),
     'exchange under a lock': (f'{ROWS}; create table p (id int primary key, n int) partition by hash (id) partitions 1; '
                               'lock tables p write; alter table p exchange partition p0 with table t', 'UNLOCK TABLES'),
     'temporary table in a swap': (f'{ROWS}; create temporary table u like t; rename table t to old, u to t', 'ALTER TABLE'),
     'temporary table that hides one': (f'{ROWS}; create temporary table t (id int); rename table t to u', 'ALTER TABLE'),
-    'database under a lock': (f'{ROWS}; lock tables t write; drop database shop', 'UNLOCK TABLES'),
+    'role of a session that only reads': ('set session transaction read only; create role readers', 'READ WRITE'),
+    'account under a lock': (f'{ROWS}; lock tables t write; create user bob', 'UNLOCK TABLES'),
     'replacement': (f'{ROWS}; create or replace table t (primary key (n)) select 1 n union all select 1', 'DROP TABLE first'),
     'partitions with rows': ('create table p (primary key (id)) partition by hash (id) partitions 2 select 1 id', 'then fill it'),
     'unchecked child with rows': (f'{ROWS}; set foreign_key_checks = 0; create table c {CHILD} select 1 id', 'foreign_key_checks=1'),
@@ -100,6 +103,8 @@ REFUSALS = {
                                          'create table u as select * from t', 'sql_mode'),
     'emoji in a copy': ("create table t (id int primary key, e enum('👍', 'x') charset utf8mb4); create table u select * from t",
                         'then fill it'),
+    'view on a temporary table': ('create temporary table t (id int); create function f() returns int return (select count(*) from t); '
+                                  'create view v as select f()', 'Drop that table'),
     'checksum': (f'{ROWS}; set binlog_format = STATEMENT; replace into t select 9, sum(n) from t', 'carillon check'),
     'system table by a variable': ("set @user = 'app'; delete from mysql.db where user = @user", 'constants'),
     'prepared replacement': (f"{ROWS}; create table u like t; execute immediate 'create or replace table u select * from t'", 'DROP TABLE'),
@@ -178,21 +183,6 @@ WORKING = {
     'lock for reading': (f'{ENGINES}; select * from i for update; check table i; select count(*) from i', 0),
     'system table': (f"{APP}; update mysql.db set drop_priv = 'N' where user = 'app'; select drop_priv from mysql.db where user = 'app'",
                      'N'),
-}
-# The last statement of each fails with this error on its origin alone. No rule stops it: the other nodes learn its outcome.
-FAILING_ON_THE_ORIGIN = {
-    'new trigger under a read lock': (f'{ROWS}; lock tables t read; create trigger z after insert on t for each row do 1', 1099),
-    'dropped trigger under a read lock': (f'{ROWS}; create trigger z after insert on t for each row do 1; lock tables t read; '
-                                          'drop trigger z', 1099),
-    'account under a lock': (f'{ROWS}; lock tables t write; create user bob', 1100),
-    'privilege under a lock': (f'{ROWS}; {APP}; lock tables t write; revoke all on shop.* from app@localhost', 1100),
-    'routine under a lock': (f'{ROWS}; create procedure p() do 1; lock tables t write; create or replace procedure p() do 2', 1192),
-    'event under a lock': (f'{ROWS}; lock tables t write; create event e on schedule every 1 year do do 1', 1192),
-    'view under a lock': (f'{ROWS}; create view v as select 1; lock tables t write; drop view v', 1192),
-    'collation under a lock': (f'{ROWS}; lock tables t write; alter database shop charset ascii', 1192),
-    'role of a session that only reads': ('set session transaction read only; create role readers', 1792),
-    'view on a temporary table': ('create temporary table t (id int); create function f() returns int return (select count(*) from t); '
-                                  'create view v as select f()', 1352),
 }
 # One statement of each fails, and the client commits all the same.
 FAILING = {
@@ -300,16 +290,6 @@ def test_statement_works_on_all_nodes(nodes, name):
     with session(nodes) as run:
         run(statements)
     assert answers(nodes, statements.rpartition('; ')[2]) == [((expected,),)] * 3
-
-
-@pytest.mark.parametrize('name', cases(FAILING_ON_THE_ORIGIN, []))
-def test_statement_that_fails_on_its_origin_has_no_effect_anywhere(nodes, name):
-    statements, code = FAILING_ON_THE_ORIGIN[name]
-    before, _, last = statements.rpartition('; ')
-    with session(nodes) as run:
-        run(before)
-        assert error_of(run, last)[0] == code
-    require_equal(nodes)
 
 
 @pytest.mark.parametrize('name', cases(FAILING, ['after a fragment']))

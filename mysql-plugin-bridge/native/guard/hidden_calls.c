@@ -23,6 +23,7 @@ enum { DEPTH_MAX = 16 };
 
 struct search {
     struct text begun; // the objects whose texts it has asked for, as names_add has them
+    bool (*finds)(const struct statement *behind, const char *database);
     bool may_take_defaults;
     int depth;
 };
@@ -48,7 +49,7 @@ static bool object_reaches(struct search *search, struct object_name object, con
     bool reaches = ++search->depth > DEPTH_MAX || !catalog_read(object, query, &texts);
     if (!reaches && texts.length > 0) {
         const struct statement behind = {texts.at, texts.length, 0, VERSION_OF_MARIADB};
-        reaches = varying_find(&behind).kind != TOKEN_END || text_reaches(search, &behind, object.database);
+        reaches = search->finds(&behind, object.database) || text_reaches(search, &behind, object.database);
     }
     search->depth--;
     text_free(&texts);
@@ -85,9 +86,37 @@ static bool text_reaches(struct search *search, const struct statement *statemen
     return reaches;
 }
 
-bool hidden_calls_vary(const struct statement *statement, const char *database) {
-    struct search search = {0};
+static bool search_behind(const struct statement *statement, const char *database, struct search search) {
     const bool reaches = text_reaches(&search, statement, database);
     text_free(&search.begun);
     return reaches;
+}
+
+static bool varies(const struct statement *behind, const char *database) {
+    (void)database;
+    return varying_find(behind).kind != TOKEN_END;
+}
+
+bool hidden_calls_vary(const struct statement *statement, const char *database) {
+    return search_behind(statement, database, (struct search){.finds = varies});
+}
+
+static bool names_temporary_table(const struct statement *behind, const char *database) {
+    struct text names = {0};
+    for (struct lexer lexer = lexer_begin(behind); lexer_advance(&lexer);) {
+        if (token_is_name(lexer.token) && token_is(lexer.before, "FROM JOIN INTO UPDATE , ")) {
+            statement_add_name(lexer, database, &names);
+        }
+    }
+    bool names_one = false;
+    for (struct object_name table = {0}; !names_one && names_next(&names, &table.database, &table.name);) {
+        names_one = mariadb_has_temporary_table(mariadb.session(), table.database, table.name);
+    }
+    text_free(&names);
+    return names_one;
+}
+
+bool hidden_calls_use_temporary_table(const struct statement *statement, const char *database) {
+    return mariadb.has_temporary_tables(mariadb.session()) &&
+           search_behind(statement, database, (struct search){.finds = names_temporary_table});
 }

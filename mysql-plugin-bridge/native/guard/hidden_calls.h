@@ -9,5 +9,7 @@
 
 // Whether one of those may give other values on each node. The calling session has opened the statement's tables. `database` is its own.
 bool hidden_calls_vary(const struct statement *statement, const char *database);
+// Whether such a text names one of the calling session's temporary tables.
+bool hidden_calls_use_temporary_table(const struct statement *statement, const char *database);
 
 #endif

@@ -56,6 +56,7 @@ extern struct mariadb {
     long long (*options)(const void *session, long long mask);
     int (*isolation)(const void *session);
     int (*moves_tablespace)(const void *session);
+    int (*only_reads)(const void *session); // by the access mode of its transaction
     char (*replicates)(const void *session);
     char (*is_replica)(const void *session);
     char (*is_local)(const void *session);
@@ -77,6 +78,7 @@ extern struct mariadb {
     bool (*lacks_on_database)(void *session, unsigned long long privileges, const char *database, void *found, void *cache,
                               bool ignores_tables, bool is_silent);
     const struct server_string *(*definer)(void *session, bool is_role);
+    bool (*has_temporary_tables)(void *session);
     void *(*temporary_table)(void *session, const char *key, unsigned length);
     void *(*engine)(void *session, const struct server_string *name, bool is_for_temporary_table);
     bool (*lacks_on_routine)(void *session, unsigned long long privileges, const struct server_string *database,

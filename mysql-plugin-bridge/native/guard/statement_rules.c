@@ -260,20 +260,38 @@ static const char *table_rules(struct subject *subject) {
     return reason ? reason : versioned_cascade(subject, &ddl);
 }
 
-// The server finds out only after it has replicated the statement that LOCK TABLES forbids it. A node that does not learn that in time
-// runs the statement, so those that can destroy rows are stopped here.
+// DROP TRIGGER does not name its table, but has that table's key.
+static bool has_locked_tables_of_keys(const struct proposal *proposal) {
+    bool has_all = true;
+    for (size_t i = 0; has_all && i < proposal->key_count; i++) {
+        const wsrep_key_t key = proposal->keys[i];
+        if (key.key_parts_num > 1 && key.key_parts[1].len > 0) {
+            char names[2][NAME_BYTES];
+            for (size_t part = 0; part < 2; part++) {
+                snprintf(names[part], NAME_BYTES, "%.*s", (int)key.key_parts[part].len, (const char *)key.key_parts[part].ptr);
+            }
+            has_all = server_may_have_locked_for_writing(names[0], names[1]);
+        }
+    }
+    return has_all;
+}
+
+// The server finds out only after it has replicated the statement that LOCK TABLES forbids it.
 static const char *unlocked_table(struct subject *subject) {
     static const char reason[] = "under LOCK TABLES this statement would fail on this node, and succeed on the others. Lock its table for "
                                  "WRITE, or run UNLOCK TABLES first";
-    if (!mariadb.options(subject->proposal->session, OPTION_TABLE_LOCK)) {
+    if (!mariadb.options(subject->proposal->session, OPTION_TABLE_LOCK) || runs(subject, WRITES "load flush ")) {
         return NULL;
     }
+    if (runs(subject, "drop_trigger ")) {
+        return has_locked_tables_of_keys(subject->proposal) ? NULL : reason;
+    }
     const bool has_list = runs(subject, "drop_table ");
-    if (!has_list && !runs(subject, "create_table alter_table create_index drop_index truncate optimize repair ")) {
-        return runs(subject, "create_db drop_db rename_table create_sequence alter_sequence drop_sequence ") ? reason : NULL;
+    if (!has_list && !runs(subject, "create_table alter_table create_index drop_index truncate optimize analyze repair create_trigger ")) {
+        return reason;
     }
     struct text names = {0};
-    name_reader *add_names = runs(subject, "create_index drop_index ") ? statement_add_trigger_table : statement_add_tables;
+    name_reader *add_names = runs(subject, "create_trigger create_index drop_index ") ? statement_add_trigger_table : statement_add_tables;
     add_names(subject->text, subject->proposal->event->query.database, &names);
     bool are_locked = true;
     for (const char *database = NULL, *name = NULL; are_locked && names_next(&names, &database, &name);) {
@@ -417,6 +435,9 @@ static const char *reason_against(struct subject *subject) {
         return varying_is_in_schedule(subject->text) ? "each node would compute another schedule. Use constants and NOW()"
                                                      : system_time_zones(subject);
     }
+    if (runs(subject, "create_view ") && hidden_calls_use_temporary_table(subject->text, subject->proposal->event->query.database)) {
+        return "a function of the view uses a temporary table, so only this node would reject the view. Drop that table first";
+    }
     if (runs(subject, "create_view ")) {
         choose_first(subject, statement_add_objects);
         return definers_view_loses_attribute(subject->proposal->session, (struct object_name){subject->database, subject->name})
@@ -426,11 +447,14 @@ static const char *reason_against(struct subject *subject) {
     return runs(subject, WRITES) ? write_rules(subject) : NULL;
 }
 
-// For accounts and stored programs the server looks at this setting only when it writes its own tables.
-static const char *read_only_server(const struct subject *subject) {
+// For accounts and stored programs the server looks at these two settings only when it writes its own tables.
+static const char *read_only_session(const struct subject *subject) {
     void *session = subject->proposal->session;
     if (runs(subject, "flush analyze ") || mariadb.is_replica(session)) {
         return NULL;
+    }
+    if (mariadb.only_reads(session)) {
+        return "the session's transactions are READ ONLY. Run SET SESSION TRANSACTION READ WRITE first";
     }
     return mariadb_is_on("read_only", session) && mariadb.lacks_privilege(session, PRIVILEGE_READ_ONLY_ADMIN, true)
                ? "this server has read_only=ON. Use another node, or an account with READ_ONLY ADMIN"
@@ -443,7 +467,7 @@ bool statement_rules_admit(const struct proposal *proposal) {
         strict_refuse("access denied. Another account as DEFINER or ADMIN needs the privilege SET USER");
         return false;
     }
-    const char *missing = read_only_server(&subject);
+    const char *missing = read_only_session(&subject);
     missing = missing ? missing : late_privileges_missing(proposal);
     if (missing) {
         strict_refuse(missing);
