@@ -117,7 +117,7 @@ static bool begin_applied_statement(void *session, struct bytes events, struct t
     return completion_reduce(session, &event, adapted);
 }
 
-bool guard_begin_applying(struct bytes events, uint32_t flags, struct text *adapted) {
+bool guard_begin_applying(struct bytes events, uint32_t flags, bool is_repeated, struct text *adapted) {
     void *session = guarded_session();
     if (!session) {
         return false;
@@ -130,7 +130,7 @@ bool guard_begin_applying(struct bytes events, uint32_t flags, struct text *adap
         return false;
     }
     applier_settings_take_no_defaults(session);
-    return printed_table_add_as_utf8(events, adapted);
+    return printed_table_add_adapted(events, is_repeated, adapted); // the table outlasts the rollback of its rows
 }
 
 void guard_end_applying(uint32_t flags) {

@@ -38,8 +38,9 @@ void guard_begin_own_statement(void);
 void guard_end_own_statement(void);
 // The calling thread has a new session, in which it is about to replay its client's transaction.
 void guard_begin_replay(void);
-// The calling thread is an applier, and is about to apply a write set. False: it takes `events` as they are, and not `adapted`.
-bool guard_begin_applying(struct bytes events, uint32_t flags, struct text *adapted);
+// The calling thread is an applier, and is about to apply a write set. `is_repeated`: a try has failed for a reason of this node. False:
+// it takes `events` as they are, and not `adapted`.
+bool guard_begin_applying(struct bytes events, uint32_t flags, bool is_repeated, struct text *adapted);
 void guard_end_applying(uint32_t flags);
 // Whether the calling thread runs a statement in total order.
 bool guard_runs_statement(void);

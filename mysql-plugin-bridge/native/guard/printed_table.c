@@ -67,17 +67,20 @@ bool printed_table_may_lose_characters(struct bytes events) {
 
 static bool is_usual_utf8(uint32_t collation) { return collation == UTF8MB3_GENERAL_CI || collation == UTF8MB4_GENERAL_CI; }
 
-bool printed_table_add_as_utf8(struct bytes events, struct text *adapted) {
-    struct query_event found;
-    if (!read_definition(events, &found) ||
-        (is_usual_utf8(found.query.client_charset) && is_usual_utf8(found.query.connection_collation))) {
+static bool is_misread(const struct query_event *found) {
+    if (is_usual_utf8(found->query.client_charset) && is_usual_utf8(found->query.connection_collation)) {
         return false;
     }
     bool is_ascii = true;
-    for (size_t i = 0; i < found.whole.length; i++) {
-        is_ascii &= !(found.whole.text[i] & 0x80);
+    for (size_t i = 0; i < found->whole.length; i++) {
+        is_ascii &= !(found->whole.text[i] & 0x80);
     }
-    if (is_ascii) {
+    return !is_ascii;
+}
+
+bool printed_table_add_adapted(struct bytes events, bool replaces, struct text *adapted) {
+    struct query_event found;
+    if (!read_definition(events, &found) || !(replaces || is_misread(&found))) {
         return false;
     }
     // Of two such fields the server takes the last.
@@ -85,6 +88,14 @@ bool printed_table_add_as_utf8(struct bytes events, struct text *adapted) {
     const uint16_t collations[] = {UTF8MB4_GENERAL_CI, UTF8MB4_GENERAL_CI, (uint16_t)found.query.server_collation};
     text_add(&changes.last_settings, &(uint8_t){FIELD_CHARACTER_SETS}, 1);
     text_add(&changes.last_settings, collations, sizeof collations);
-    text_add(&changes.text, found.whole.text, found.whole.length);
+    const char *kept = found.whole.text;
+    if (replaces) {
+        struct lexer lexer = lexer_begin(&found.body);
+        while (token_is(lexer.token, "CREATE OR REPLACE TABLE IF NOT EXISTS ") && lexer_advance(&lexer)) {
+        }
+        text_format(&changes.text, "CREATE OR REPLACE TABLE ");
+        kept = lexer.token.at;
+    }
+    text_add(&changes.text, kept, (size_t)(found.whole.text + found.whole.length - kept));
     return query_event_rewrite(&found, &changes, adapted);
 }

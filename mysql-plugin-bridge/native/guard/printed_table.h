@@ -15,9 +15,9 @@ bool printed_table_loses_option(void *session);
 bool printed_table_loses_attribute_of(void *session, struct object_name source);
 // The server prints a question mark for a character such as an emoji. Whether the text in these events has one in a member or a default.
 bool printed_table_may_lose_characters(struct bytes events);
-// For an applier. The text is in UTF-8, but its event names the character set of the client. Adds the events with the right one, unless
-// that makes no difference. False: it has added nothing.
-bool printed_table_add_as_utf8(struct bytes events, struct text *adapted);
+// For an applier. The text is in UTF-8, but its event names the character set of the client. Adds the events with the right one. With
+// `replaces` they also replace a table that exists. False: that makes no difference, and it has added nothing.
+bool printed_table_add_adapted(struct bytes events, bool replaces, struct text *adapted);
 // Whether the events are those of such a statement.
 bool printed_table_is_in(struct bytes events);
 

@@ -84,7 +84,7 @@ static void count_work(struct provider *p, int64_t began) {
     }
 }
 
-static bool call_server(struct provider *p, const struct event *event, uint32_t flags, void *recv_ctx) {
+static bool call_server(struct provider *p, const struct event *event, uint32_t flags, bool is_repeated, void *recv_ctx) {
     remote = (struct remote){.kind = HANDLE_REMOTE, .seqno = event_first_seqno(event), .event = event};
     const wsrep_ws_handle_t handle = {.trx_id = event->stid.trx, .opaque = &remote};
     wsrep_trx_meta_t meta = {.stid = event->stid, .depends_on = event->depends_on};
@@ -92,7 +92,7 @@ static bool call_server(struct provider *p, const struct event *event, uint32_t 
     meta.gtid.seqno = event->seqno;
     wsrep_buf_t data = {.ptr = event->data_length ? event->data : NULL, .len = event->data_length};
     struct text adapted = {0};
-    if (guard_begin_applying((struct bytes){data.ptr, data.len}, flags, &adapted)) {
+    if (guard_begin_applying((struct bytes){data.ptr, data.len}, flags, is_repeated, &adapted)) {
         data = (wsrep_buf_t){adapted.at, adapted.length};
     }
     atomic_store_explicit(&applier.seqno, remote.seqno, memory_order_relaxed);
@@ -128,7 +128,7 @@ static bool hand_to_server(struct provider *p, const struct event *event, uint32
     bool is_done;
     for (;;) {
         retry_follow(&retry);
-        is_done = call_server(p, event, flags, recv_ctx);
+        is_done = call_server(p, event, flags, retry.is_of_node, recv_ctx);
         retry_follow(NULL);
         const bool is_put_off = retry_is_put_off();
         if (is_put_off ? event->members > 0 : !(is_done && remote.gives_way)) {
