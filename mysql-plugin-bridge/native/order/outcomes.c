@@ -14,12 +14,16 @@
 #include "uncompared.h"
 #include "votes.h"
 
-// Sends and frees the frame. The text of the answer is the outcome.
-static wsrep_status_t ask(struct provider *p, struct frame_out *question, struct text *outcome) {
+// Sends and frees the frame. The text of the answer is the outcome. A wait without a limit is left to the check for stalls.
+static wsrep_status_t ask(struct provider *p, struct frame_out *question, bool has_limit, struct text *outcome) {
     struct call call = {0};
-    intended_wait_begin();
+    if (has_limit) {
+        intended_wait_begin();
+    }
     const wsrep_status_t status = session_call(p, question, &call, PARK_FOREVER);
-    intended_wait_end();
+    if (has_limit) {
+        intended_wait_end();
+    }
     if (status == WSREP_OK && call.text_length > 0) {
         text_add(outcome, call.text, call.text_length);
     }
@@ -48,7 +52,7 @@ static enum settlement compare(struct provider *p, const struct own_outcome *own
     own_outcome_put(&question, own);
     struct text of_group = {0};
     enum settlement result = OUTCOME_POSTPONED;
-    if (ask(p, &question, &of_group) == WSREP_OK) {
+    if (ask(p, &question, !own->has_failed, &of_group) == WSREP_OK) {
         const struct bytes expected = {(const uint8_t *)of_group.at, of_group.length};
         result = expected.length > 0 ? judge(p, own, expected) : OUTCOME_NOT_COMPARED;
     }
@@ -77,7 +81,7 @@ bool outcome_of_group(struct provider *p, int64_t seqno, struct text *outcome) {
     struct frame_out question;
     frame_begin(&question, FRAME_OUTCOME_WANTED, 0);
     frame_put_u64(&question, (uint64_t)seqno);
-    return ask(p, &question, outcome) == WSREP_OK && outcome->length > 0;
+    return ask(p, &question, true, outcome) == WSREP_OK && outcome->length > 0;
 }
 
 void outcomes_settle_postponed(struct provider *p, const wsrep_gtid_t *position) {
