@@ -89,10 +89,13 @@ public final class ClusterRoom {
         return Math.abs(now - before) > before / STEP_PART;
     }
 
-    /** New members have not heard what was said before. Those of an earlier version cannot, so then each node minds only itself. */
+    /**
+     * New members have not heard what was said before, and one that was restarted has forgotten what it said. Those of an earlier version
+     * cannot hear it, so then each node minds only itself.
+     */
     void view() {
         announced = null;
-        ofMembers.keySet().removeIf(id -> node.state.member(id) == null || node.state.protocol() < Control.Disks.SINCE);
+        ofMembers.clear();
     }
 
     void ordered(final MemberId from, final Room room) {
