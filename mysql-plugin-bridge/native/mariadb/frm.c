@@ -4,6 +4,7 @@
 #include "frm.h"
 
 #include "base/symbols.h"
+#include "base/whole_file.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -225,17 +226,8 @@ bool frm_read(const char *database, const char *table, struct frm *frm) {
         return false;
     }
     path_of(path, sizeof path - 1, database, table, ".frm", 0);
-    FILE *file = fopen(path, "re");
-    if (!file) {
-        frm->is_missing = errno == ENOENT;
-        return false;
-    }
-    char block[BUFSIZ];
-    while (!feof(file) && !ferror(file)) {
-        text_add(&frm->file, block, fread(block, 1, sizeof block, file));
-    }
-    const bool is_read = !ferror(file);
-    fclose(file);
+    const bool is_read = whole_file_read(path, &frm->file);
+    frm->is_missing = !is_read && errno == ENOENT;
     return is_read && frm_parse(frm);
 }
 

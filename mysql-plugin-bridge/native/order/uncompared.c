@@ -6,6 +6,7 @@
 #include "uncompared.h"
 
 #include "base/provider.h"
+#include "base/whole_file.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -88,19 +89,11 @@ static void keep_others(struct provider *p, int64_t seqno) {
 
 void uncompared_load(struct provider *p) {
     char path[PATH_MAX];
-    const int file = find_path(p, path) ? open(path, O_RDONLY | O_CLOEXEC) : -1;
-    if (file < 0) {
-        return;
-    }
     pthread_mutex_lock(&p->vote_lock);
-    const bool is_known = p->uncompared.length > 0;
-    char piece[OUTCOME_BYTES_MAX];
-    for (ssize_t length; !is_known && (length = read(file, piece, sizeof piece)) > 0;) {
-        text_add(&p->uncompared, piece, (size_t)length);
+    if (p->uncompared.length == 0 && find_path(p, path) && whole_file_read(path, &p->uncompared)) {
+        keep_others(p, WSREP_SEQNO_UNDEFINED);
     }
-    keep_others(p, WSREP_SEQNO_UNDEFINED);
     pthread_mutex_unlock(&p->vote_lock);
-    close(file);
 }
 
 void uncompared_add(struct provider *p, const wsrep_uuid_t *history, const struct own_outcome *own) {

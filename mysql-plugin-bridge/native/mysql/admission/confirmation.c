@@ -25,8 +25,8 @@ static void release_tables(THD *thread, const struct audit_query *query, enum st
 
 static void explain(void) {
     if (node_provider()->inconsistent) {
-        server_raise(ER_ERROR_DURING_COMMIT, "The other nodes have not confirmed this statement, and this node has lost a vote and leaves "
-                     "the cluster. Their error logs say what they could not apply. Check there whether the statement has taken effect");
+        server_raise(ER_ERROR_DURING_COMMIT, "The other nodes have not confirmed this statement, and this node leaves the cluster. Run "
+                     "carillon status for the reason, and check on another node whether the statement has taken effect");
     } else {
         server_raise(ER_ERROR_DURING_COMMIT, "This node has committed the statement, but the wait for the other nodes was interrupted. "
                      "Check on another node whether the statement has taken effect");

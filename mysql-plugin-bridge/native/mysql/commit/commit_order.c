@@ -117,7 +117,7 @@ static void await_hold(uint32_t thread_id, int64_t seqno) {
 bool commit_order_enter_as_client(THD *thread, uint32_t thread_id, int64_t seqno, bool is_definition) {
     await_turn_or_overtake(thread, thread_id, seqno, is_definition);
     await_hold(thread_id, seqno);
-    // A node that has lost a vote knows that a moment before its applier has given the write set up.
+    // A node that stops knows that a moment before its applier has given the write set up.
     if (follows_a_hole(seqno) || (settings_keep_order() && node_provider()->inconsistent && commit_order_reached() < seqno - 1)) {
         return false;
     }
