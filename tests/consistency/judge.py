@@ -65,7 +65,8 @@ def require_settled(nodes: Nodes) -> None:
         nodes.settle()
     except pymysql.MySQLError as error:
         require_members(nodes, is_locked=True)
-        raise Finding('hang', f'a node does not apply what the others have committed: {error}') from error
+        states = [state(nodes, node) for node in nodes.numbers]
+        raise Finding('hang', f'a node does not apply what the others have committed: {error}; the nodes are {states}') from error
 
 
 def answer(admin: Connection, sql: str, ignored: re.Pattern[str] = AUTO_INCREMENT) -> object:
