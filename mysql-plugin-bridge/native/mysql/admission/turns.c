@@ -246,8 +246,10 @@ bool turns_hold(const char *database, const char *table) {
     }
     bool holds = false;
     pthread_mutex_lock(&lock);
+    // This node's DDL may wait for the very client that asks, and the later turns of other nodes wait for that DDL.
+    const bool is_own_first = turns && turns->is_own;
     for (const struct turn *turn = turns; turn; turn = turn->next) {
-        const bool binds = !turn->is_own || turn->holds_own_clients;
+        const bool binds = turn->is_own ? turn->holds_own_clients : !is_own_first;
         for (const char *its_database = NULL, *its_table = NULL; binds && names_next(&turn->names, &its_database, &its_table);) {
             holds |= strcmp(its_database, database) == 0 && (!*its_table || strcmp(its_table, table) == 0);
         }
