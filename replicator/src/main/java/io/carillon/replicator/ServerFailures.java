@@ -91,8 +91,11 @@ final class ServerFailures {
             return;
         }
         node.state.correct(from, new Control.StateIs(NodeState.ERROR, 0));
-        if (bySession.put(member.session(), new Report(member.name(), failure, node.now())) == null && !from.equals(node.self())) {
+        final boolean isNews = bySession.put(member.session(), new Report(member.name(), failure, node.now())) == null;
+        if (isNews && !from.equals(node.self())) {
             LOG.warn("The server of {} has stopped: {}", member.name(), failure.reason());
+        } else if (isNews && node.local.isStockMySql()) {
+            node.group.renew(); // The server may hold a turn for DDL, which only it or a view can end.
         }
         if (!wereMajority && 2 * servers(this::hasFailed) > servers(any -> true)) {
             wereMajority = true;
