@@ -35,7 +35,8 @@ bool ddl_session_add_variables(uint32_t thread_id, struct text *fields) {
 
 static void on_database_collation(void *fields, const char *const *row) { annotation_add(fields, "collation_database", row[0]); }
 
-// A parameter of a routine gets the collation that the database had when the session chose it, which the event does not tell.
+// A parameter of a routine gets the collation that the database had when the session chose it, which the event does not tell. So does
+// CONVERT TO CHARACTER SET DEFAULT.
 static bool add_database_collation(uint32_t thread_id, struct text *fields) {
     char id[16];
     snprintf(id, sizeof id, "%u", thread_id);
@@ -174,7 +175,8 @@ void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind k
     } else if ((kind == STATEMENT_ROUTINE || kind == STATEMENT_DATABASE) && statement_begins_with(statement, "DROP ")) {
         annotation_add_number(fields, GLOBALS_PREFIX "automatic_sp_privileges", *(const bool *)global(VARIABLE_GRANTS_TO_CREATORS));
     } else if (statement_begins_with(statement, "CREATE ALTER TRUNCATE ")) {
-        ok = ddl_session_add_variables(thread_id, fields);
+        ok = ddl_session_add_variables(thread_id, fields) &&
+             (!statement_has_pair(statement, "SET CHARSET ", "DEFAULT ") || add_database_collation(thread_id, fields));
         add_time_zone(thread, statement, fields);
     }
     if (kind == STATEMENT_TABLE && !statement_begins_with(statement, "RENAME ")) {
