@@ -52,6 +52,15 @@ static _Noreturn void reject(struct provider *p, const char *why) {
     startup_restart(p);
 }
 
+void snapshot_check_failed(struct provider *p) {
+    if (asked_in_view >= 0 && rejected_snapshots() == 0 && setenv(REJECTED, "1", 1) == 0) {
+        provider_log(p, WSREP_LOG_WARN, "The snapshot's script has failed. The server starts anew, and takes another snapshot while DDL "
+                     "waits on the donor");
+        saved_state_doubt(p);
+        startup_restart(p);
+    }
+}
+
 void snapshot_check_files(struct provider *p, const wsrep_uuid_t *history) {
     const wsrep_gtid_t earliest = {*history, atomic_exchange(&asked_in_view, WSREP_SEQNO_UNDEFINED)};
     if (earliest.seqno < 0) {

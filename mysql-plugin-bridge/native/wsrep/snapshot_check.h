@@ -15,5 +15,7 @@ struct provider;
 void snapshot_check_prepare(struct provider *p, void **request, size_t *length);
 // The server has opened the snapshot. If that differs, this does not return: the server starts anew without a position, or exits.
 void snapshot_check_files(struct provider *p, const wsrep_uuid_t *history);
+// The script has failed. The first time, this does not return: DDL can make the donor's tool fail, so the server starts anew.
+void snapshot_check_failed(struct provider *p);
 
 #endif

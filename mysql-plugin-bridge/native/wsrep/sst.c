@@ -123,6 +123,9 @@ wsrep_status_t sst_request(struct provider *p, struct event *event) {
     int code = 0;
     const bool received = await_snapshot(p, &code);
     state_link_make(p);
+    if (starting && received && code != 0 && code != -EPROTO) {
+        snapshot_check_failed(p);
+    }
     // One that disconnects gave it up by itself.
     if (starting && (received ? code != 0 : !atomic_load(&p->closing))) {
         end_server(p, !received ? "no donor gives it a snapshot any more"

@@ -10,7 +10,9 @@
 #include "sql/account_ddl.h"
 #include "sql/table_ddl.h"
 
+#include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { OPTION_NO_FOREIGN_KEY_CHECKS = 1 << 26, OPTION_NO_UNIQUE_CHECKS = 1 << 27 };
 
@@ -168,6 +170,14 @@ static bool run_with_fresh_grants(struct sql *sql, const struct query *query, co
     return sql_run(sql, "FLUSH LOCAL PRIVILEGES") && run_once(sql, query, annotation, seqno);
 }
 
+// A clone leaves the empty directory of a database that was dropped while it ran. The error names that directory.
+static bool run_without_directory(struct sql *sql, const struct query *query, const struct text *annotation, int64_t seqno) {
+    char path[sizeof sql->message];
+    const char *quote = strchr(sql->message, '\'');
+    snprintf(path, sizeof path, "%.*s", quote ? (int)strcspn(quote + 1, "'") : 0, quote ? quote + 1 : "");
+    return rmdir(path) == 0 && run_once(sql, query, annotation, seqno);
+}
+
 // Some DDL goes on after its commit, and can still fail: DROP FUNCTION then revokes the privileges. The error is kept.
 static bool has_committed(struct sql *sql, int64_t seqno) {
     const unsigned error = sql->error;
@@ -197,6 +207,9 @@ bool definition_run(struct sql *sql, const struct query *query, const struct tex
     }
     if (sql->error == ER_INNODB_MAX_ROW_VERSION || sql->error == ER_INNODB_INSTANT_ADD_MAX_FIELDS) {
         return run_after_rebuild(sql, query, annotation, seqno);
+    }
+    if (sql->error == ER_SCHEMA_DIR_EXISTS) {
+        return run_without_directory(sql, query, annotation, seqno);
     }
     const struct statement statement = definition_statement(query);
     if (statement_begins_with(&statement, "GRANT REVOKE SET ") || statement_is_about(&statement, "USER ROLE ")) {
