@@ -3,7 +3,7 @@
 """The guard for MariaDB in its strictest setting. A statement that can make the nodes differ works on all nodes, or is refused."""
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 
 import pymysql
 import pytest
@@ -356,6 +356,19 @@ def test_write_under_a_lock_is_judged_behind_another_statement_of_the_request(no
             while cursor.nextset():
                 pass
     assert answers(nodes, 'select count(*) from t') == [((0,),)] * 3
+
+
+@pytest.mark.full
+@pytest.mark.parametrize('opening', ('select * from t, missing', "prepare s from 'select * from t'", 'show columns from t'))
+def test_applier_gets_no_table_that_was_opened_with_another_precision(nodes, opening):
+    with session(nodes, 2) as run:
+        run('create table t (id int primary key, third decimal(9, 4) as (id / 3) stored)')
+    with session(nodes) as run:
+        run('flush local tables t; set div_precision_increment = 0')
+        with suppress(pymysql.ProgrammingError):
+            run(opening)
+    nodes.sql(2, 'insert into shop.t (id) values (1)')
+    assert answers(nodes, 'select concat(third) from t') == [(('0.3333',),)] * 3
 
 
 @pytest.mark.full

@@ -164,7 +164,7 @@ static void on_general(const struct guard_host *host, void *session, const struc
         table_facts_end_change();
         system_tables_look_for_unlock(session, false);
         if (client_statement_end(session)) {
-            write_rules_close_spoiled_tables();
+            write_rules_close_spoiled_tables(session, event->error != 0);
         }
         created_table_complete(host->provider);
         struct statement next;

@@ -38,6 +38,7 @@ static struct {
 } variables;
 
 static _Thread_local bool has_spoiled_table;
+static _Thread_local bool has_locked_table;
 
 bool write_rules_prepare(void) {
     variables.row_image = mariadb_variable("binlog_row_image");
@@ -276,6 +277,7 @@ void write_rules_lock(struct provider *p, void *session, struct object_name tabl
     // An open table keeps the precision of the session that has opened it, and then goes to the next session.
     has_spoiled_table |= has_own_value(variables.precision, session) &&
                          table_facts_dependence(table) & (DEPENDS_ON_PRECISION | FINDS_ROWS_BY_PRECISION);
+    has_locked_table = true;
     if (!is_for_writing) {
         // A prepared statement shows itself only now. The server locks the tables that it reads before it drops the old one.
         if (mariadb_runs(session, "create_table ") && mariadb.replicates(session) && strcmp(table.database, "mysql") != 0 &&
@@ -306,9 +308,11 @@ void write_rules_lock(struct provider *p, void *session, struct object_name tabl
     }
 }
 
-void write_rules_close_spoiled_tables(void) {
-    if (has_spoiled_table) {
-        has_spoiled_table = false;
+// A statement that fails, is prepared, or only describes a table can open that table without a lock.
+void write_rules_close_spoiled_tables(void *session, bool has_failed) {
+    if (has_spoiled_table || (has_own_value(variables.precision, session) &&
+                              (has_failed || !(has_locked_table || mariadb_runs(session, "begin commit rollback set_option "))))) {
         mariadb.close_unused_tables();
     }
+    has_spoiled_table = has_locked_table = false;
 }

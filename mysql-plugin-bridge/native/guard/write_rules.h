@@ -22,7 +22,7 @@ extern _Atomic uint64_t writes_to_local_tables;
 bool write_rules_prepare(void);
 void write_rules_lock(struct provider *p, void *session, struct object_name table, bool is_for_writing);
 // The thread's statement has ended.
-void write_rules_close_spoiled_tables(void);
+void write_rules_close_spoiled_tables(void *session, bool has_failed);
 // That statement is about to run, and will get no lock of its own. The rules that depend on its text or on settings must look again.
 void write_rules_look_again(struct provider *p, void *session, struct statement statement);
 // Whether some applier has another time zone or precision than the session.
