@@ -2,16 +2,20 @@
 # SPDX-License-Identifier: Apache-2.0
 """Every node compares what a DDL statement has done with what it has done on its origin. Only a node that differs leaves."""
 import re
+from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from pathlib import Path
 
 import pymysql
 import pytest
 
 from rig import LogTail, until
+from rig.mysql_clients import error_of
 from schema_changes import shop
 
 REPORT = '(?<!has stopped: )DDL [0-9]+ has not had the same outcome'  # the other nodes repeat it
+OF_MISSING_OR_EXISTING_OBJECTS = (1050, 1051, 1146, 1359, 1360)
 TABLE = ('create table t (id int primary key, n int, name varchar(20))', "insert into t values (1, 1, 'a'), (2, 2, 'b')")
 EVENT = "create event e on schedule every 1 day starts '2036-01-01' do do 1"
 # What all nodes have, what one node does alone, the statement that shows it, and what the report must say.
@@ -190,3 +194,101 @@ def test_origin_leaves_if_ddl_that_cannot_be_sent_has_changed_a_table(mysql_grou
     assert "'create table made like model' has changed table d.made" in servers.logs[1].lines(REPORT)[0]
     until(lambda: mysql_group.status(2, 'wsrep_cluster_size') == '2', 'n2 goes on without n1')
     assert servers.run('show tables', node=2) == (('t',),)
+
+
+@pytest.mark.full
+def test_right_to_act_as_another_account_reaches_all_nodes(servers):
+    proxies = "select user, proxied_user, proxied_host from mysql.proxies_priv where user = 'deputy'"
+    servers.run('create user deputy', "create user 'the boss'@localhost", "grant proxy on 'the boss'@localhost to deputy")
+    assert servers.everywhere(proxies) == (('deputy', 'the boss', 'localhost'),)
+    servers.run("revoke proxy on 'the boss'@localhost from deputy")
+    assert servers.everywhere(proxies) == ()
+    servers.run("drop user deputy, 'the boss'@localhost")
+
+
+@pytest.mark.full
+def test_comment_that_the_other_nodes_would_misread_is_refused(servers):
+    assert 'SET NAMES utf8mb4' in servers.error_of('set names latin1', 'create procedure `pé`() do 1')[1]
+    servers.run('set names latin1', "create procedure p() select 'é'")
+    if not servers.is_mysql:
+        assert 'SET NAMES utf8mb4' in servers.error_of('set names latin1', "create procedure q() comment 'é' do 1")[1]
+    assert servers.everywhere("select routine_name from information_schema.routines where routine_schema = 'd'") == (('p',),)
+
+
+@pytest.mark.full
+def test_default_character_set_is_that_of_the_origin(servers):
+    servers.run(*TABLE)
+    with closing(servers.nodes.connect(1)) as link:
+        link.query('use d')
+        servers.run('alter database d character set ascii', node=2)
+        servers.nodes.drained(1)
+        link.query('alter table t convert to character set default')
+    assert servers.everywhere("select table_collation from information_schema.tables where table_schema = 'd'")
+
+
+@pytest.mark.full
+@pytest.mark.parametrize(('first', 'second'), (
+    (('create table x (name varchar(5))', 'drop table x'), ('alter database d charset ascii', 'alter database d charset utf8mb4')),
+    (('create trigger x before insert on t for each row do 1', 'drop trigger x'), ('rename table t to u', 'rename table u to t'))),
+    ids=('collation', 'trigger'))
+def test_ddl_that_other_ddl_overtakes_leaves_the_nodes_equal(servers, first, second):
+    def repeat(node, statements):
+        errors = Counter()
+        with closing(servers.nodes.connect(node)) as link:
+            link.query('use d')
+            for statement in statements * 40:
+                errors[error_of(lambda statement=statement: link.query(statement))[0]] += 1
+        return errors
+    servers.run(*TABLE)
+    servers.nodes.drained(2)
+    with ThreadPoolExecutor() as pool:
+        for errors in pool.map(repeat, (1, 2), (first, second)):
+            assert errors[0] > 0 and errors.keys() <= {0, 1213, *OF_MISSING_OR_EXISTING_OBJECTS}, errors
+    servers.everywhere("select trigger_name, event_object_table from information_schema.triggers where trigger_schema = 'd'")
+
+
+@pytest.mark.full
+def test_commit_does_not_wait_for_ddl_that_waits_for_it(mysql_group):
+    servers = Servers(mysql_group, True)
+    servers.run(*TABLE)
+
+    def runs(node, statement):
+        return mysql_group.sql(node, f"select 1 from information_schema.processlist where info = '{statement}'")
+    with closing(mysql_group.connect(1)) as writer, ThreadPoolExecutor() as pool:
+        writer.query('begin')
+        writer.query("insert into d.t values (3, 3, 'c')")
+        changes = []
+        for node, statement in ((1, 'alter table t add one int'), (2, 'alter table t add two int')):
+            before = mysql_group.status(1, 'wsrep_last_committed')
+            changes.append(pool.submit(servers.run, statement, node=node))
+            until(lambda node=node, statement=statement, before=before: runs(node, statement)
+                  and mysql_group.status(1, 'wsrep_last_committed') != before, 'the statement has asked for its turn')
+        writer.commit()
+        for change in changes:
+            change.result()
+    assert servers.everywhere('select count(*), count(one), count(two) from t') == ((3, 0, 0),)
+
+
+@pytest.mark.full
+def test_empty_directory_does_not_keep_a_database_from_a_node(mysql_group):
+    Path(mysql_group.directory(2), 'data/left_over').mkdir()
+    servers = Servers(mysql_group, True)
+    servers.run('create database left_over')
+    assert servers.everywhere("show databases like 'left_over'") == (('left_over',),)
+
+
+@pytest.mark.full
+def test_ddl_goes_on_when_the_other_servers_have_failed(mysql_group):
+    servers = Servers(mysql_group, True)
+    servers.run(*TABLE)
+    for node in (2, 3):
+        servers.alone(node, 'update t set n = 1')
+    with ThreadPoolExecutor() as pool, closing(mysql_group.connect(2)) as holder:
+        holder.query('lock instance for backup')
+        servers.run('alter table t add unique (n)')
+        before = mysql_group.status(1, 'wsrep_last_committed')
+        pool.submit(mysql_group.sql, 2, 'create table d.late (n int)')
+        until(lambda: mysql_group.status(1, 'wsrep_last_committed') != before, 'n2 has asked for a turn')
+        holder.query('unlock instance')
+        until(lambda: all(servers.logs[node].lines(REPORT) for node in (2, 3)), 'both have failed')
+    servers.run('set max_execution_time = 20000', 'create table late (n int)', 'insert into late values (1)')

@@ -86,6 +86,14 @@ static void add_accounts(const struct ddl_text *ddl, struct text *names) {
     }
 }
 
+void touched_add_proxied(const struct ddl_text *ddl, struct text *names) {
+    struct lexer lexer = lexer_begin(&ddl->statement);
+    if (token_is(lexer.token, "GRANT REVOKE ") && lexer_advance(&lexer) && token_is(lexer.token, "PROXY ") && lexer_advance(&lexer) &&
+        token_is(lexer.token, "ON ") && lexer_advance(&lexer)) {
+        add_account(lexer, ddl, names);
+    }
+}
+
 static enum object_kind add_all(const struct ddl_text *ddl, struct text *names) {
     struct lexer lexer = lexer_begin(&ddl->statement);
     if (token_is(lexer.token, "GRANT REVOKE SET ")) {

@@ -28,6 +28,8 @@ struct ddl_text {
 
 // Adds names as statement.h has them, each one once. All objects of a statement are of one kind.
 enum object_kind touched_objects(const struct ddl_text *ddl, struct text *names);
+// Adds the account behind GRANT PROXY ON or REVOKE PROXY ON, and nothing for another statement.
+void touched_add_proxied(const struct ddl_text *ddl, struct text *names);
 // Whether it is ALTER TABLE. That table is the first of the names.
 bool touched_table_is_altered(const struct statement *statement);
 

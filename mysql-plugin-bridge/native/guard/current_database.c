@@ -21,13 +21,13 @@ static const char *without_utf8(const char *collation) {
     return token_is((struct token){TOKEN_WORD, collation, length}, "utf8 utf8mb3 ") ? collation + length : collation;
 }
 
-bool current_database_is_stale(void *session) {
-    const char *name = mariadb.database(session)->at;
+const char *current_database_collation(void *session) {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, find_variable);
-    if (!name || !variable) {
-        return false;
-    }
+    return mariadb.database(session)->at && variable ? mariadb_text_of(variable, session, SCOPE_SESSION) : "";
+}
+
+bool database_has_other_collation(const char *name, const char *collation) {
     char path[PATH_MAX];
     mariadb.file_of(path, sizeof path - 1, name, "", "db.opt", 0);
     FILE *file = fopen(path, "re");
@@ -37,7 +37,12 @@ bool current_database_is_stale(void *session) {
     char stored[VALUE_BYTES];
     const bool is_read = fscanf(file, "%*s default-collation=%255s", stored) == 1;
     fclose(file);
-    return is_read && strcmp(without_utf8(stored), without_utf8(mariadb_text_of(variable, session, SCOPE_SESSION))) != 0;
+    return is_read && strcmp(without_utf8(stored), without_utf8(collation)) != 0;
+}
+
+bool current_database_is_stale(void *session) {
+    const char *collation = current_database_collation(session);
+    return *collation && database_has_other_collation(mariadb.database(session)->at, collation);
 }
 
 // The server keeps the collation if the database stays the same, so the session leaves it for a moment. The first call shows that the

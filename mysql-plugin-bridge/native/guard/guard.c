@@ -17,7 +17,9 @@
 #include "local_tables.h"
 #include "node_facts.h"
 #include "own_statement.h"
+#include "premises.h"
 #include "printed_table.h"
+#include "proxy_grants.h"
 #include "routine_grants.h"
 #include "rows_elsewhere.h"
 #include "server.h"
@@ -83,6 +85,11 @@ bool guard_withdraws_statement(struct bytes events) {
     return true;
 }
 
+bool guard_finds_statement_outdated(struct bytes events) {
+    struct query_event event;
+    return guarded_session() && query_event_read(events, &event) && premises_are_broken(&event);
+}
+
 void guard_begin_own_statement(void) {
     void *session = guarded_session();
     if (session) {
@@ -114,6 +121,7 @@ static bool begin_applied_statement(void *session, struct bytes events, struct t
     global_settings_adopt(&event);
     applier_settings_take_notes(session, &event);
     routine_grants_prepare(&event);
+    proxy_grants_allow(session, &event);
     return completion_reduce(session, &event, adapted);
 }
 
@@ -136,6 +144,7 @@ bool guard_begin_applying(struct bytes events, uint32_t flags, bool is_repeated,
 void guard_end_applying(uint32_t flags) {
     applier_settings_restore();
     if (flags & WSREP_FLAG_ISOLATION) {
+        proxy_grants_end();
         routine_grants_give(host.provider);
         global_settings_restore();
         table_facts_end_change();

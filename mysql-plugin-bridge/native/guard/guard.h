@@ -33,6 +33,8 @@ void guard_stop(const struct provider *p);
 bool guard_admits_statement(struct bytes events, const wsrep_key_t *keys, size_t key_count, struct text *completed);
 // Every node asks this at the statement's place in the order, and all get the same answer. True: no node runs it. A client has the reason.
 bool guard_withdraws_statement(struct bytes events);
+// The same for a statement that other DDL has overtaken. Its client can simply repeat it, as after a conflict.
+bool guard_finds_statement_outdated(struct bytes events);
 // A client is about to run its statement at that place, as all other nodes do. See own_statement.h.
 void guard_begin_own_statement(void);
 void guard_end_own_statement(void);

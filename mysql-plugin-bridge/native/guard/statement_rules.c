@@ -5,6 +5,7 @@
 
 #include "base/suspects.h"
 #include "catalog.h"
+#include "client_statement.h"
 #include "common_globals.h"
 #include "current_database.h"
 #include "definers.h"
@@ -14,6 +15,7 @@
 #include "local_tables.h"
 #include "mariadb/server_locks.h"
 #include "password_hashes.h"
+#include "premises.h"
 #include "routine_grants.h"
 #include "rows_elsewhere.h"
 #include "server.h"
@@ -365,6 +367,11 @@ static const char *account_rules(struct subject *subject) {
     return runs(subject, "grant ") ? missing_routine(subject) : NULL;
 }
 
+static bool is_read_as_utf8(const struct subject *subject) {
+    const char *charset = mariadb_text_of(mariadb_variable("character_set_client"), subject->proposal->session, SCOPE_SESSION);
+    return strncmp(charset, "utf8", strlen("utf8")) == 0 || strcmp(charset, "binary") == 0;
+}
+
 // The server writes this text anew, in UTF-8, and puts quotes around its three names without any escape.
 static const char *garbled_default_role(const struct subject *subject) {
     const struct statement *text = subject->text;
@@ -374,12 +381,16 @@ static const char *garbled_default_role(const struct subject *subject) {
         quotes += text->text[i] == '\'';
         is_ascii &= !(text->text[i] & 0x80);
     }
-    const char *charset = mariadb_text_of(mariadb_variable("character_set_client"), subject->proposal->session, SCOPE_SESSION);
     if (quotes != 6 || (memchr(text->text, '\\', text->length) && !(text->sql_mode & MODE_NO_BACKSLASH_ESCAPES))) {
         return "the server would send a name with an apostrophe or a backslash wrongly. Use another name for the role or the account";
     }
-    return is_ascii || strncmp(charset, "utf8", strlen("utf8")) == 0 ? NULL
-                                                                     : "the other nodes would read other names. Run SET NAMES utf8mb4";
+    return is_ascii || is_read_as_utf8(subject) ? NULL : "the other nodes would read other names. Run SET NAMES utf8mb4";
+}
+
+// For stored programs and views the server sends a text of its own, in which only the body is as the client has sent it.
+static bool has_converted_letters(const struct subject *subject) {
+    const struct statement sent = mariadb_statement(subject->proposal->session);
+    return statement_has_new_letters(subject->text, &sent) && !is_read_as_utf8(subject);
 }
 
 static bool writes_beyond_system_tables(const struct subject *subject) {
@@ -418,9 +429,18 @@ static const char *reason_against(struct subject *subject) {
         return "the other nodes would not get the values of the statement's parameters. Write the values into its text";
     }
     // An event that names a collation of the database comes from a session that has set collation_database.
-    if (uses_collation_of_database(subject) && !subject->proposal->event->query.database_collation &&
-        current_database_is_stale(subject->proposal->session)) {
-        return "another session has changed the collation of the current database. Connect anew, and repeat the statement";
+    if (uses_collation_of_database(subject) && !subject->proposal->event->query.database_collation) {
+        if (!client_statement_is_outermost(subject->proposal->session) && current_database_is_stale(subject->proposal->session)) {
+            return "another session has changed the collation of the current database. Connect anew, and repeat the statement";
+        }
+        premises_add_collation(subject->proposal->session, subject->proposal->notes);
+    }
+    if (runs(subject, "drop_trigger ") && subject->proposal->key_count > 0) {
+        premises_add_table(subject->proposal->keys[0], subject->proposal->notes);
+    }
+    if (has_converted_letters(subject)) {
+        return "the server would send names and comments in UTF-8, and the other nodes would read them in this client's character set. "
+               "Run SET NAMES utf8mb4";
     }
     if (runs(subject, "create_table alter_table ")) {
         return table_rules(subject);

@@ -257,3 +257,17 @@ bool names_next(const struct text *names, const char **database, const char **ta
     *table = second;
     return second < names->at + names->length;
 }
+
+bool statement_has_new_letters(const struct statement *logged, const struct statement *sent) {
+    const char *rest = sent->text;
+    for (size_t i = 0; i < logged->length; i++) {
+        if (logged->text[i] & 0x80) {
+            rest = memchr(rest, logged->text[i], (size_t)(sent->text + sent->length - rest));
+            if (!rest) {
+                return true;
+            }
+            rest++;
+        }
+    }
+    return false;
+}

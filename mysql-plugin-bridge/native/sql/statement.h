@@ -30,6 +30,8 @@ bool statement_disables_on_replicas(const struct statement *statement);
 struct token statement_object(const struct statement *statement);
 // Whether only a versioned comment parts two of its words, as in INSERT/*!INTO*/t.
 bool statement_has_words_that_touch(const struct statement *statement);
+// Whether the text that the server has logged has bytes beyond ASCII that the client has not sent.
+bool statement_has_new_letters(const struct statement *logged, const struct statement *sent);
 // Adds the definition of an event in the form that keeps the scheduler of this server from running it.
 void statement_add_disabled_event(const struct statement *statement, struct text *to);
 

@@ -200,7 +200,8 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     await_hold(p, event->seqno, recv_ctx);
     monitor_entered(&p->apply, event->seqno);
     if (event->certified && event->flags & WSREP_FLAG_ISOLATION) {
-        event->certified = !guard_withdraws_statement((struct bytes){event->data, event->data_length});
+        const struct bytes events = {event->data, event->data_length};
+        event->certified = !guard_finds_statement_outdated(events) && !guard_withdraws_statement(events);
     }
     const bool is_ddl = event->certified && event->flags & WSREP_FLAG_ISOLATION;
     if (is_ddl) {

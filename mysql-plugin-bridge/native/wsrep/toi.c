@@ -122,7 +122,7 @@ static wsrep_status_t start(struct provider *p, wsrep_conn_id_t connection, cons
     hold_await(p->hold, trx->seqno);
     batch_proof_forget_tables(p->batch_proof);
     trx_meta(p, trx, meta);
-    const bool failed = trx->state == TRX_FAILED;
+    const bool failed = trx->state == TRX_FAILED || guard_finds_statement_outdated((struct bytes){trx->ws.data.at, trx->ws.data.length});
     if (failed) {
         atomic_fetch_add_explicit(&p->counters->local_cert_failures, 1, memory_order_relaxed);
     } else if (guard_withdraws_statement((struct bytes){trx->ws.data.at, trx->ws.data.length})) {

@@ -27,21 +27,6 @@ static bool is_read_as_utf8(const struct query *query) {
     return is;
 }
 
-// Whether the logged text has bytes beyond ASCII that the client has not sent.
-static bool has_new_letters(struct bytes logged, struct bytes sent) {
-    const uint8_t *rest = sent.at;
-    for (size_t i = 0; i < logged.length; i++) {
-        if (logged.at[i] >= 0x80) {
-            rest = memchr(rest, logged.at[i], (size_t)(sent.at + sent.length - rest));
-            if (!rest) {
-                return true;
-            }
-            rest++;
-        }
-    }
-    return false;
-}
-
 // The two forms of a statement.
 struct texts {
     struct statement logged;
@@ -138,7 +123,8 @@ static bool correct_program(enum statement_kind kind, const struct texts *texts,
     if (corrected->length > 0) {
         query.text = (struct bytes){(const uint8_t *)corrected->at, corrected->length};
     }
-    return is_read_as_utf8(&query) || !has_new_letters(query.text, (struct bytes){(const uint8_t *)texts->sent.text, texts->sent.length}) ||
+    const struct statement logged = {.text = (const char *)query.text.at, .length = query.text.length};
+    return is_read_as_utf8(&query) || !statement_has_new_letters(&logged, &texts->sent) ||
            strict_allows("The server would log the definer or the name in UTF-8, and the rest of this statement in the client's character "
                          "set, so the other nodes would read other names. Run SET NAMES utf8mb4");
 }
