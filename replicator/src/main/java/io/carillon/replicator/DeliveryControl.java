@@ -243,7 +243,7 @@ final class DeliveryControl implements Delivery.Listener {
         if (control instanceof Control.Fence fence) {
             node.fences.enforce(fence); // it may be from before this process entered, where the first cursor began
         }
-        if (node.application == null) {
+        if (node.application == null || node.lifecycle.is(NodePhase.LOGGING)) { // A server can fail in the middle of a pass.
             return;
         }
         if (control instanceof Control.VoteResult result && seqno >= delivery.position()) {

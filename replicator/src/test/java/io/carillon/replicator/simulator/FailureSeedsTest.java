@@ -43,4 +43,10 @@ class FailureSeedsTest {
     void aJoinerThatWasAwayDoesNotWaitForADonorThatHasForgottenIt() {
         assertDoesNotThrow(() -> NodeRuns.runWithFailingAppliers(1147, NodeRuns.FEW_EVENTS, NodeBug.NONE));
     }
+
+    /** One pass delivers the write set at which a server fails, and that node's own word that it is synced. */
+    @Test
+    void aServerThatHasFailedIsNotToldThatItIsSynced() {
+        assertDoesNotThrow(() -> NodeRuns.runWithFailingAppliers(4770, NodeRuns.FEW_EVENTS, NodeBug.NONE));
+    }
 }
