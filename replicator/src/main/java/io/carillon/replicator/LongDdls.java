@@ -223,6 +223,11 @@ final class LongDdls {
         return reports.containsKey(member) && reports.get(member).ddl.openSeqno() == seqno;
     }
 
+    /** Tells whether the server of {@code member} may still run a long statement. After a view it has yet to say so again. */
+    boolean mayRun(final MemberState member) {
+        return member.runsDdl() || inGroup.held() >= 0 && !reports.containsKey(member.id());
+    }
+
     /** For how long this node's server has been at the statement {@code seqno}; 0 for a short one. */
     long runningNs(final long seqno) {
         return own.ddl.seqno() == seqno ? TimeUnit.MILLISECONDS.toNanos(own.asOf(node.now()).runningMs()) : 0;

@@ -150,7 +150,7 @@ final class ServerFailures {
 
     /** A server that runs a long statement has released its seqno, and may still fail. */
     private boolean isWidelyApplied(final long seqno) {
-        final long applied = servers(member -> member.hasData() && member.released() >= seqno && !member.runsDdl());
+        final long applied = servers(member -> member.hasData() && member.released() >= seqno && !node.ddl.mayRun(member));
         return 2 * applied >= servers(any -> true) + (wereMajority ? 1 : 0);
     }
 

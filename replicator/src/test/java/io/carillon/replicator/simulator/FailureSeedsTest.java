@@ -49,4 +49,10 @@ class FailureSeedsTest {
     void aServerThatHasFailedIsNotToldThatItIsSynced() {
         assertDoesNotThrow(() -> NodeRuns.runWithFailingAppliers(4770, NodeRuns.FEW_EVENTS, NodeBug.NONE));
     }
+
+    /** A view comes while the only other server with data runs a long statement. */
+    @Test
+    void aViewDoesNotEndTheLoggingOfAFailedNode() {
+        assertDoesNotThrow(() -> NodeRuns.runWithFailingAppliers(5794, NodeRuns.FEW_EVENTS, NodeBug.NONE));
+    }
 }
