@@ -105,6 +105,7 @@ REFUSALS = {
                         'then fill it'),
     'view on a temporary table': ('create temporary table t (id int); create function f() returns int return (select count(*) from t); '
                                   'create view v as select f()', 'Drop that table'),
+    'sequence into a table': ('create sequence s increment by 0; alter table s sequence = 0', 'drop the sequence'),
     'checksum': (f'{ROWS}; set binlog_format = STATEMENT; replace into t select 9, sum(n) from t', 'carillon check'),
     'system table by a variable': ("set @user = 'app'; delete from mysql.db where user = @user", 'constants'),
     'prepared replacement': (f"{ROWS}; create table u like t; execute immediate 'create or replace table u select * from t'", 'DROP TABLE'),

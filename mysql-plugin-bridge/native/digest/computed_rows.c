@@ -160,9 +160,9 @@ static void add_checksum(struct token column, struct text *checksums) {
 // A row's checksum has its key, or all of its columns, so that values which are given to other rows make another sum.
 static enum extent add_query(const struct statement *statement, struct object table, const char *before, const char *after,
                              struct text *query) {
-    // IGNORE drops the rows that a node meets last, and each node had its own rows in a table of another engine.
+    // IGNORE drops the rows that a node meets last, and each node had its own rows in a table of another engine or a sequence.
     const bool chooses_rows = statement_has_pair(statement, "ALTER ONLINE ", "IGNORE ") ||
-                              !shown_table_has_option(before, " ENGINE=InnoDB");
+                              !shown_table_has_option(before, " ENGINE=InnoDB") || shown_table_has_option(before, " SEQUENCE=1");
     enum extent extent = chooses_rows ? ALL_ROWS : NO_ROWS;
     const struct token key = primary_key_of(after);
     struct text of_all = {0};

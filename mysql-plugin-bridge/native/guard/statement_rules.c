@@ -152,6 +152,11 @@ static const char *new_values(struct subject *subject, const struct table_ddl *d
 
 // Each node would convert its own rows. A client may add one after the other nodes have answered, so the scrub compares the table, too.
 static const char *local_rows(struct subject *subject, const struct table_ddl *ddl) {
+    if (!ddl->creates && statement_has_pair(subject->text, "SEQUENCE ", "= 0 ") &&
+        ask(subject, "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = %d AND table_name = %n "
+                     "AND table_type = 'SEQUENCE'") > 0) {
+        return "each node would keep its own state of the sequence as a row. Copy it by CREATE TABLE ... SELECT, and drop the sequence";
+    }
     if (ddl->creates || !token_is(token_unquoted(ddl->engine), "INNODB INNOBASE ") || strcmp(subject->database, "mysql") == 0) {
         return NULL;
     }
