@@ -530,12 +530,5 @@ bool statement_rules_admit(const struct proposal *proposal) {
     if (subject.relies_on_empty_table && proposal->provider->options.strictness == STRICTNESS_ENFORCING) {
         empty_table_add_note((struct object_name){subject.database, subject.name}, proposal->notes);
     }
-    if (reason && !strict_allows_sending(proposal->provider, proposal->session, reason)) {
-        return false;
-    }
-    // The other nodes wait for this node's outcome, so it must be about to run the statement. Appliers may need what LOCK TABLES holds.
-    if (!mariadb.options(proposal->session, OPTION_TABLE_LOCK) && !mariadb.is_replica(proposal->session)) {
-        catch_up(&subject);
-    }
-    return true;
+    return !reason || strict_allows_sending(proposal->provider, proposal->session, reason);
 }

@@ -22,6 +22,7 @@
 #include "order/shield.h"
 #include "order/trx.h"
 #include "order/votes.h"
+#include "pause.h"
 #include "sending.h"
 #include "session/status.h"
 #include "unknown_outcome.h"
@@ -144,6 +145,10 @@ wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection,
     meta_undefined(meta);
     if (!has_plugin() && !copy_source_admits_ddl(provider_of(w), connection)) {
         return WSREP_SIZE_EXCEEDED;
+    }
+    // The other nodes wait for this node's outcome, and flow control does not keep such a node near them.
+    if (!has_plugin() && (status_desynced(provider_of(w)) || status_catches_up(provider_of(w))) && !guard_has_locked_tables()) {
+        pause_catch_up(provider_of(w));
     }
     struct text completed = {0};
     wsrep_status_t status = WSREP_SIZE_EXCEEDED; // the server takes that for final, and leaves the client the reason
