@@ -52,7 +52,8 @@ final class RestoreDirectory implements Closeable {
     private static final String FINISH = MARKER + ".finish";
     private static final String GRASTATE = "grastate.dat";
     /** Without these files a cluster that begins from the data gets a new history. */
-    private static final Set<String> OF_HISTORY = Set.of(GRASTATE, "carillon.state", "carillon.false-positions", "carillon.ddl");
+    private static final Set<String> OF_HISTORY = Set.of(GRASTATE, "carillon.state", "carillon.false-positions", "carillon.ddl",
+        "carillon.outcomes");
     private static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
         .setVisibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.NON_PRIVATE);
 
