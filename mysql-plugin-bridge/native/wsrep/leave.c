@@ -15,7 +15,7 @@ void recv_give_up(struct provider *p, const char *reason, bool sound) {
     } else {
         provider_log(p, WSREP_LOG_ERROR,
             "Inconsistency detected: %s. This node leaves the group and needs a state transfer from another node: "
-            "restart its server", reason);
+            "restart its server. If other servers have stopped, too, run carillon status first", reason);
         status_set_state(p, WSREP_MEMBER_ERROR, "Inconsistent", 12);
     }
     struct frame_out out;
