@@ -98,8 +98,9 @@ def test_ddl_that_an_applier_runs_for_its_client_is_noted_if_it_fails(site, trig
         try:
             site.sql(1, statement)
             until(lambda: cluster.status(2, 'wsrep_debug_sync_waiters') == point, 'an applier of node 2 waits')
+            sent = cluster.status(2, 'wsrep_replicated')
             later = threads.submit(cursor.execute, statement)
-            until(lambda: site.seqno(1) == before + 2, 'node 1 has run both statements')
+            until(lambda: cluster.status(2, 'wsrep_replicated') != sent, 'the later statement is ordered')
         finally:
             cluster.option(2, 'dbug', '')
             cluster.option(2, 'signal', point)

@@ -17,7 +17,7 @@ from rig.observers import await_problem, state_directory
 pytestmark = pytest.mark.servers(NODES='2', POOL='32M', RECOVER='no')
 
 WITHOUT_ROLLBACKS = misspelt('binlog_start_trans_and_stmt')
-WITHOUT_GUARD = misspelt('build_table_filename')
+WITHOUT_GUARD = misspelt('thd_tablespace_op')
 # The tested servers have neither setting of MariaDB 12, so the provider is made to look for ones that they have.
 OTHER_FLAG = {'APPLIER_SKIP_FK_CHECKS_IN_IST': 'DISALLOW_LOCAL_GTID'}
 OTHER_OPTION = {'binlog_storage_engine': 'wsrep_cluster_address'}
@@ -44,7 +44,7 @@ def test_the_tested_server_has_all_protections(shared_cluster):
     (misspelt('wsrep_emulate_bin_log', 'builtin_maria_wsrep_plugin'), '', ['without the protection partial_rollbacks']),
     (misspelt('THD10disconnect'), '--log-bin', ['without the protection unknown_outcomes', 'install a tested version']),
     (misspelt('wsrep_recovery'), '', ['without the protection crash_recovery']),
-    (WITHOUT_GUARD, '', ['without the protection guard', 'build_table_filenamQ', 'carillon.guard=no']),
+    (WITHOUT_GUARD, '', ['without the protection guard', 'thd_tablespace_oQ', 'carillon.guard=no']),
     (OTHER_FLAG, '--wsrep-mode=ALL', ['does not start with DISALLOW_LOCAL_GTID in wsrep_mode']),
     (OTHER_OPTION, '', ['does not start with wsrep_cluster_address=gcomm://', 'binary log in a storage engine'])])
 def test_node_does_not_start(shared_cluster, names, options, expected):

@@ -27,7 +27,7 @@ def test_client_loses_its_connection_when_its_replay_fails(cluster):
     cluster.sql(1, 'create database shop', 'create table shop.item (id int primary key, n int)',
                 'insert into shop.item values (1, 0), (2, 0)')
     cluster.drained(2)
-    # Both nodes lose the row that the replay needs, so they agree in the vote and none leaves.
+    # Both nodes lose the row that the replay needs, so no server has the transaction.
     cluster.option(2, 'dbug', f'd,{BEFORE_APPLYING}')
     cluster.sql(1, 'update shop.item set n = 1 where id = 1', 'set wsrep_on = off', 'delete from shop.item where id = 2')
     await_applier_at(cluster, BEFORE_APPLYING)
@@ -46,4 +46,5 @@ def test_client_loses_its_connection_when_its_replay_fails(cluster):
             answer.result()
     assert raised.value.args[0] == CONNECTION_LOST
     for node in cluster.nodes:
-        assert cluster.sql(node, 'set wsrep_sync_wait = 15', 'select * from shop.item') == ((1, 1),)
+        until(lambda node=node: cluster.status(node, 'wsrep_local_state_comment') == 'Inconsistent', f'n{node} has stopped')
+        assert cluster.sql(node, 'set wsrep_on = off', 'select * from shop.item') == ((1, 1),)

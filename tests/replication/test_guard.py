@@ -554,7 +554,7 @@ def test_permissive_mode_warns_and_off_is_silent(nodes):
         run(f'{ENGINES}; insert into t values (1)')
         for mode, warnings in (('permissive', [1235]), ('off', [])):
             with option(nodes, 'carillon.strict_mode', mode, 'enforcing'):
-                for statement in ('insert into m values (1)', f'alter table t add {mode} double default rand()'):
+                for statement in ('insert into m values (1)', f'alter table t add {mode} double default (0 * rand())'):
                     assert [code for _, code, _ in run(f'{statement}; show warnings')] == warnings
 
 
