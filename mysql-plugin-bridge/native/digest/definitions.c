@@ -140,6 +140,9 @@ static void keep_second_field(void *text, const char *const *fields) { keep_firs
 enum presence definition_show_table(const struct server_reader *reader, struct object table, struct text *shown) {
     const enum presence presence =
         select_about(&(struct reading){.reader = reader, .object = table}, "SHOW CREATE TABLE %t", keep_second_field, shown);
+    if (reader->has_opened_assignment && shown->at && strstr(shown->at, ":=")) {
+        reader->has_opened_assignment(reader->context);
+    }
     return presence == OBJECT_IS_PRESENT && (shown->failed || shown->length == 0) ? OBJECT_IS_UNREAD : presence;
 }
 

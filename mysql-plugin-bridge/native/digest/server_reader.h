@@ -22,6 +22,8 @@ struct server_reader {
     uint32_t version; // as 101119
     // Whether the operator lets each node have its own rows in that table. May be NULL.
     bool (*is_local)(void *context, const char *database, const char *table);
+    // The session has opened a table whose expressions assign a user variable. May be NULL.
+    void (*has_opened_assignment)(void *context);
     void *context;
 };
 

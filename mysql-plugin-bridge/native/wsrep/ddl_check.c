@@ -34,6 +34,7 @@ struct check {
     struct text of_origin;
     struct event instead;
     struct text events_instead;
+    bool has_opened_assignment;
 };
 
 static _Thread_local struct check running;
@@ -73,12 +74,15 @@ static void open_check(struct provider *p, struct bytes events) {
     }
 }
 
-static bool is_local(void *provider, const char *database, const char *table) {
+static bool is_local(void *context, const char *database, const char *table) {
+    const struct check *check = context;
     return (mariadb_find() && !mariadb.passes(*mariadb.binlog_filter, database)) ||
-           local_tables_locality(provider, (struct object_name){database, table}) == LOCALITY_NAMED;
+           local_tables_locality(check->provider, (struct object_name){database, table}) == LOCALITY_NAMED;
 }
 
-static struct server_reader reader_of(const struct check *check, void *session) {
+static void note_assignment(void *check) { ((struct check *)check)->has_opened_assignment = true; }
+
+static struct server_reader reader_of(struct check *check, void *session) {
     const char *version = symbol_address(SYMBOL_SERVER_VERSION);
     uint32_t number = 0;
     for (int part = 0; version && part < 3; part++) {
@@ -87,7 +91,7 @@ static struct server_reader reader_of(const struct check *check, void *session) 
         version = *end ? end + 1 : end;
     }
     return (struct server_reader){.select = local_query_select, .session = session, .is_mariadb = true, .version = number,
-                                  .is_local = is_local, .context = check->provider};
+                                  .is_local = is_local, .has_opened_assignment = note_assignment, .context = check};
 }
 
 static void read_before(void *session, void *context) {
@@ -110,6 +114,10 @@ static struct bytes make_outcome(void) {
         read_outcome(NULL, &running);
     }
     intended_wait_end();
+    // An open table keeps the address of the variable, which has gone with the session. The next client would get that table.
+    if (running.has_opened_assignment && mariadb_find()) {
+        mariadb.close_unused_tables();
+    }
     return outcome_bytes(&running.outcome);
 }
 
