@@ -30,8 +30,8 @@ static bool has_rows_without_table(struct bytes events) {
     return false;
 }
 
-// The rules for statements see to it that writes travel as rows, but the server does not announce every statement. Beside rows a transaction
-// has only the texts of its bounds, and those of the tables that it creates or drops.
+// The rules for statements see to it that writes travel as rows, but the server does not announce every statement. Beside rows a
+// transaction has only the texts of its bounds, and those of the tables that it creates or drops.
 static bool has_write_as_text(struct bytes events) {
     struct query_event found;
     for (struct bytes event; binlog_next(&events, &event);) {

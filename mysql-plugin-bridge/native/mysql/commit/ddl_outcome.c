@@ -145,7 +145,8 @@ bool ddl_outcome_check_unsent(void) {
     const char *table = NULL;
     names_next(&unsent->tables, &database, &table);
     node_differs(node_provider(), unsent->seqno, "DDL %lld has not had the same outcome on all nodes: '%s' has changed table %s.%s on this "
-                 "node alone, because the server has not run it as a transaction", (long long)unsent->seqno, unsent->words, database, table);
+                 "node alone, because the server has not run it as a transaction", (long long)unsent->seqno, unsent->words, database,
+                 table);
     return false;
 }
 
