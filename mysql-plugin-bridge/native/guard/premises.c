@@ -16,10 +16,13 @@ void premises_add_collation(void *session, struct text *notes) {
     }
 }
 
-void premises_add_table(wsrep_key_t key, struct text *notes) {
-    if (key.key_parts_num > 1 && key.key_parts[1].len > 0) {
-        notes_add_name(notes, "needs_table_in", key.key_parts[0].ptr, key.key_parts[0].len);
-        notes_add_name(notes, "needs_table", key.key_parts[1].ptr, key.key_parts[1].len);
+void premises_add_table(const wsrep_key_t *keys, size_t count, struct text *notes) {
+    for (const wsrep_key_t *key = keys; key < keys + count; key++) {
+        if (key->key_parts_num > 1 && key->key_parts[1].len > 0) {
+            notes_add_name(notes, "needs_table_in", key->key_parts[0].ptr, key->key_parts[0].len);
+            notes_add_name(notes, "needs_table", key->key_parts[1].ptr, key->key_parts[1].len);
+            return;
+        }
     }
 }
 

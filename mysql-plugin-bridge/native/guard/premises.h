@@ -11,8 +11,8 @@
 
 // The statement takes the default collation of its session's current database.
 void premises_add_collation(void *session, struct text *notes);
-// The server has looked up the table of that key.
-void premises_add_table(wsrep_key_t key, struct text *notes);
+// The server has looked up the first table that these keys name.
+void premises_add_table(const wsrep_key_t *keys, size_t count, struct text *notes);
 // Every node asks this at the statement's place in the order.
 bool premises_are_broken(const struct query_event *found);
 

@@ -440,8 +440,8 @@ static const char *reason_against(struct subject *subject) {
         }
         premises_add_collation(subject->proposal->session, subject->proposal->notes);
     }
-    if (runs(subject, "drop_trigger ") && subject->proposal->key_count > 0) {
-        premises_add_table(subject->proposal->keys[0], subject->proposal->notes);
+    if (runs(subject, "drop_trigger ")) {
+        premises_add_table(subject->proposal->keys, subject->proposal->key_count, subject->proposal->notes);
     }
     if (has_converted_letters(subject)) {
         return "the server would send names and comments in UTF-8, and the other nodes would read them in this client's character set. "
