@@ -29,9 +29,10 @@ DIFFERENCES = {
                 'create trigger second before insert on t for each row do 2', 'trigger d.second'),
     'event': ((EVENT,), 'alter event e do do 2', "alter event e comment 'x'", 'event d.e has another definition'),
     'database': ((), 'alter database d collate utf8mb4_bin', 'create database if not exists d', 'database d has another definition'),
+    'schema': ((), 'alter database d collate utf8mb4_bin', 'alter database d read only = 0', 'database d has another definition'),
     'account': (('create user u@localhost',), 'grant delete on d.* to u@localhost', 'grant select on d.* to u@localhost',
                 'account u@localhost has another definition'),
-    'sequence': (('create sequence s nocache',), 'alter sequence s maxvalue 100', 'alter sequence s cycle', 'table d.s'),
+    'sequence': (('create sequence s nocache',), 'alter sequence s nocache maxvalue 100', 'alter sequence s nocache cycle', 'table d.s'),
 }
 PAIRS = (('table', 'rows'), ('failure', 'view'), ('routine', 'trigger'), ('event', 'account'))
 
@@ -117,7 +118,7 @@ def test_nodes_that_were_down_compare_and_cannot_outvote_the_origin(servers):
 
 @pytest.mark.full
 def test_databases_and_sequences_are_compared(servers):
-    servers.see_it_leave(3, 'database')
+    servers.see_it_leave(3, 'schema' if servers.is_mysql else 'database')  # MySQL sends no statement that has changed nothing
     if not servers.is_mysql:
         servers.see_it_leave(2, 'sequence')
 

@@ -237,7 +237,9 @@ static void told_to_end_before_a_view(struct node *n) {
     }
 }
 
+// After the first failure the process would start anew.
 static void own_script_fails(struct node *n) {
+    CHECK(setenv("CARILLON_REJECTED_SNAPSHOTS", "1", 1) == 0);
     server_receive(&n->s, 1);
     fake_await_count(&n->f, FRAME_SST_REQUEST, 1);
     const wsrep_gtid_t none = {.seqno = WSREP_SEQNO_UNDEFINED};
