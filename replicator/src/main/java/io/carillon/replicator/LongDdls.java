@@ -14,8 +14,10 @@ import io.carillon.wsrep.LongDdl;
 import io.carillon.wsrep.NodeState;
 import io.carillon.wsrep.WsrepStatus;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -46,6 +48,8 @@ final class LongDdls {
     private final DdlReleases releases = new DdlReleases();
     /** Of the present view. */
     private final Map<MemberId, Report> reports = new HashMap<>();
+    /** The members that were running a long statement when the present view came. */
+    private final Set<MemberId> ranBefore = new HashSet<>();
     private Report own = new Report(LongDdl.NONE, 0);
     private DdlInGroup inGroup = DdlInGroup.NONE;
     private long viewNs;
@@ -99,6 +103,12 @@ final class LongDdls {
 
     /** A view is stable. */
     void view(final RingView view) {
+        ranBefore.removeIf(member -> reports.containsKey(member) || node.now() - viewNs >= REPORTS_NS);
+        reports.forEach((member, report) -> {
+            if (report.ddl.phase() != LongDdl.Phase.ENDED) {
+                ranBefore.add(member);
+            }
+        });
         viewNs = node.now();
         reports.clear();
         isReportUnderWay = false;
@@ -225,7 +235,8 @@ final class LongDdls {
 
     /** Tells whether the server of {@code member} may still run a long statement. After a view it has yet to say so again. */
     boolean mayRun(final MemberState member) {
-        return member.runsDdl() || inGroup.held() >= 0 && !reports.containsKey(member.id());
+        return reports.containsKey(member.id()) ? member.runsDdl()
+            : inGroup.held() >= 0 || ranBefore.contains(member.id()) && node.now() - viewNs < REPORTS_NS;
     }
 
     /** For how long this node's server has been at the statement {@code seqno}; 0 for a short one. */

@@ -54,5 +54,6 @@ class FailureSeedsTest {
     @Test
     void aViewDoesNotEndTheLoggingOfAFailedNode() {
         assertDoesNotThrow(() -> NodeRuns.runWithFailingAppliers(5794, NodeRuns.FEW_EVENTS, NodeBug.NONE));
+        assertDoesNotThrow(() -> NodeRuns.runWithFailingAppliers(16583, NodeRuns.FEW_EVENTS, NodeBug.NONE));
     }
 }
