@@ -123,9 +123,6 @@ wsrep_status_t sst_request(struct provider *p, struct event *event) {
     int code = 0;
     const bool received = await_snapshot(p, &code);
     state_link_make(p);
-    if (starting && received && code != 0 && code != -EPROTO) {
-        snapshot_check_failed(p);
-    }
     // One that disconnects gave it up by itself.
     if (starting && (received ? code != 0 : !atomic_load(&p->closing))) {
         end_server(p, !received ? "no donor gives it a snapshot any more"
@@ -181,6 +178,8 @@ wsrep_status_t provider_sst_received(wsrep_t *w, const wsrep_gtid_t *gtid, const
         monitor_reset(&p->commit, gtid->seqno);
         monitor_reset(&p->apply, gtid->seqno);
         shield_reset(p->shield, gtid->seqno);
+    } else if (!atomic_load(&p->closing)) {
+        snapshot_check_failed(p);
     }
     struct frame_out outcome = outcome_frame(FRAME_SST_RECEIVED, gtid, rcode);
     const wsrep_status_t status = send_outcome(p, &outcome);
