@@ -112,3 +112,28 @@ def test_clone_ends_although_a_commit_is_ordered_behind_the_ddl_that_waits(site:
         until(lambda: commit.done() or site.sql(2, "select 1 from information_schema.processlist where info = 'commit'"), 'it commits')
         pool.submit(site.sql, 2, f"clone local data directory = '{site.home(2)}/clone'").result(40)
         commit.result()
+
+
+@pytest.mark.mariadb
+@pytest.mark.site(nodes=2, place=NO_PLACE)
+def test_ddl_at_the_gate_keeps_no_backup_waiting(site: Site) -> None:
+    """Some of these have their locks before they come to the gate, and must also pass the DDL of the other node that waits there."""
+    site.sql(1, *RELOAD, 'create trigger catalog.old before update on catalog.item for each row set @n = 1')
+    site.cluster.drained(2)
+    statements = ('create trigger g before insert on item for each row set @n = 1', 'drop trigger old', 'create table copy like item',
+                  'create view v as select * from item', 'truncate item', 'create sequence s increment 0',
+                  'alter sequence s increment 0')
+    at_gate = "select 1 from information_schema.processlist where state like 'Waiting for a base%'"
+    with site.cluster.connect(2) as client, site.cluster.connect(2) as tool, ThreadPoolExecutor() as pool:
+        rows(client, 'use catalog')
+        rows(tool, 'set lock_wait_timeout = 10')
+        for number, statement in enumerate(statements):
+            site.cluster.option(2, 'carillon.hold', 'base-without-ddl 60000')
+            site.sql(1, f'create database stops_the_feed_{number}')
+            running = pool.submit(rows, client, statement)
+            until(lambda running=running: running.done() or site.sql(2, at_gate), f'{statement} has passed or waits')
+            try:
+                rows(tool, 'backup stage start', 'backup stage block_commit', 'backup stage end')
+            finally:
+                site.cluster.option(2, 'carillon.hold', 'base 0')
+            running.result()

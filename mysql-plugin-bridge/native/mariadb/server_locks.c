@@ -12,6 +12,7 @@
 
 enum { VISITED_MAX = 64 };
 enum { COMMAND_SLEEP = 0, KILL_QUERY = 4, KILL_CONNECTION = 12 }; // the server's numbers; a connection ends with any from the last on
+enum { LOCK_OF_BACKUP = 0, LOCK_BACKUP_DDL = 10 };
 enum { LOCK_OF_TABLE = 2, LOCK_SHARED = 1, LOCK_SHARED_WRITE = 4, LOCK_SHARED_NO_READ_WRITE = 8 };
 
 enum { SEARCH_HOLDERS = 0, SEARCH_ABORT, SEARCH_END, SEARCH_INTERRUPT };
@@ -123,24 +124,28 @@ void *server_own_thread(uint64_t connection) {
     return thread;
 }
 
-static bool holds_table_lock(const char *database, const char *table, int weakest, bool if_unknown) {
+static bool holds_lock(int kind, const char *database, const char *table, int weakest, bool if_unknown) {
     bool (*is_owner)(void *locks, int kind, const char *database, const char *table, int at_least);
     void *thread = server_thread();
     if (!thread || !symbol_bind(&is_owner, SYMBOL_IS_LOCK_OWNER)) {
         return if_unknown;
     }
-    return is_owner(server.locks_of(thread), LOCK_OF_TABLE, database, table, weakest);
+    return is_owner(server.locks_of(thread), kind, database, table, weakest);
 }
 
 bool server_may_hold_table_lock(const char *database, const char *table) {
-    return holds_table_lock(database, table, LOCK_SHARED_WRITE, true);
+    return holds_lock(LOCK_OF_TABLE, database, table, LOCK_SHARED_WRITE, true);
 }
 
-bool server_holds_any_table_lock(const char *database, const char *table) { return holds_table_lock(database, table, LOCK_SHARED, false); }
+bool server_holds_any_table_lock(const char *database, const char *table) {
+    return holds_lock(LOCK_OF_TABLE, database, table, LOCK_SHARED, false);
+}
 
 bool server_may_have_locked_for_writing(const char *database, const char *table) {
-    return holds_table_lock(database, table, LOCK_SHARED_NO_READ_WRITE, true);
+    return holds_lock(LOCK_OF_TABLE, database, table, LOCK_SHARED_NO_READ_WRITE, true);
 }
+
+bool server_may_block_backup(void) { return holds_lock(LOCK_OF_BACKUP, "", "", LOCK_BACKUP_DDL, true); }
 
 static const char *skip_comments(const char *at) {
     for (;;) {

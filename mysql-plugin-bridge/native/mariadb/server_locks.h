@@ -37,6 +37,8 @@ bool server_may_hold_table_lock(const char *database, const char *table);
 bool server_holds_any_table_lock(const char *database, const char *table);
 // False if the calling thread surely lacks the lock of LOCK TABLES ... WRITE.
 bool server_may_have_locked_for_writing(const char *database, const char *table);
+// False if the calling thread surely lacks the lock of DDL for which a backup waits.
+bool server_may_block_backup(void);
 // What a thread executes, as far as a log may have it: the verb and what it is about.
 void server_statement(void *thread, char *text, size_t size);
 // Which connections keep `thread` from the metadata lock that it waits for, and wait for none; returns how many. The server's own threads,

@@ -54,16 +54,24 @@ bool ddl_gate_is_closed(struct provider *p) {
     return closed;
 }
 
+void ddl_gate_let_pass(struct provider *p, int64_t seqno) {
+    struct feed *feed = p->feed;
+    pthread_mutex_lock(&feed->lock);
+    feed->gate.after = seqno > feed->gate.after ? seqno : feed->gate.after;
+    const bool wakes = feed->gate.stops_feed;
+    pthread_mutex_unlock(&feed->lock);
+    if (wakes) {
+        pthread_cond_broadcast(&feed->wake);
+    }
+}
+
 void ddl_gate_give_way(struct provider *p) {
     struct feed *feed = p->feed;
     pthread_mutex_lock(&feed->lock);
     const bool gives_way = feed->gate.stops_feed && now_ns() - feed->gate.stopped_at >= COMMIT_PATIENCE;
-    if (gives_way) {
-        feed->gate.after = atomic_load(&p->session->received);
-    }
     pthread_mutex_unlock(&feed->lock);
     if (gives_way) {
-        pthread_cond_broadcast(&feed->wake);
+        ddl_gate_let_pass(p, atomic_load(&p->session->received));
     }
 }
 

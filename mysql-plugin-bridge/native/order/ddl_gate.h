@@ -17,7 +17,7 @@ enum gate_keeper { GATE_OF_BASE, GATE_OF_DONATION, GATE_KEEPERS };
 // Under the feed's lock.
 struct ddl_gate {
     int64_t closed_until[GATE_KEEPERS]; // in the time of now_ns
-    int64_t after;                      // the last seqno that had come when the gate was closed
+    int64_t after;                      // DDL up to this seqno passes; at first the last one that had come when the gate was closed
     bool stops_feed;
     int64_t stopped_at;
     _Atomic int64_t last_ddl; // needs no lock
@@ -26,6 +26,8 @@ struct ddl_gate {
 // A time that has passed opens the gate, unless the other keeper has closed it, too.
 void ddl_gate_close_until(struct provider *p, enum gate_keeper keeper, int64_t until);
 bool ddl_gate_is_closed(struct provider *p);
+// DDL up to this seqno does not wait.
+void ddl_gate_let_pass(struct provider *p, int64_t seqno);
 // A prepared commit waits for its place. MySQL's clone waits for such commits, so DDL that has stopped the feed for some seconds passes.
 void ddl_gate_give_way(struct provider *p);
 // DDL of an own client has got this seqno.

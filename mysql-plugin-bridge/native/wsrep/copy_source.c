@@ -7,9 +7,11 @@
 #include "base/protections.h"
 #include "guard/guard.h"
 #include "mariadb/file_catalog.h"
+#include "mariadb/server_locks.h"
 #include "mariadb/waiting_client.h"
 #include "order/ddl_gate.h"
 #include "order/hold.h"
+#include "session/session.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -134,9 +136,13 @@ void copy_source_statement_ends(struct provider *p, uint64_t connection, bool ha
     }
 }
 
-// A client under LOCK TABLES passes, because the tool may wait for its locks.
+// A client that has locks passes, because the tool would wait for them. Some statements lock first, as CREATE TRIGGER does.
 bool copy_source_admits_ddl(struct provider *p, uint64_t connection) {
-    if (!ddl_gate_is_closed(p) || guard_has_locked_tables()) {
+    if (!ddl_gate_is_closed(p)) {
+        return true;
+    }
+    if (guard_has_locked_tables() || server_may_block_backup()) {
+        ddl_gate_let_pass(p, atomic_load(&p->session->received));
         return true;
     }
     struct waiting_client client;

@@ -15,6 +15,7 @@
 #include "long_ddl.h"
 #include "mariadb/batch_proof.h"
 #include "mariadb/leased_table.h"
+#include "order/ddl_gate.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/hold.h"
@@ -110,6 +111,9 @@ static wsrep_status_t start(struct provider *p, wsrep_conn_id_t connection, cons
         free(toi);
         trx_release(p, trx);
         return status;
+    }
+    if (!has_plugin()) {
+        ddl_gate_let_pass(p, trx->seqno); // else the client would wait behind the gate with its locks
     }
     suspect(keys, keys_num);
     watch_add(p, toi);
