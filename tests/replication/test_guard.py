@@ -373,6 +373,21 @@ def test_applier_gets_no_table_that_was_opened_with_another_precision(nodes, ope
 
 
 @pytest.mark.full
+def test_digest_opens_its_table_with_the_precision_that_was_just_set(nodes):
+    with session(nodes) as run:
+        run('create table earlier (id int primary key)')
+    try:
+        for node in nodes.nodes:
+            nodes.sql(node, 'set global div_precision_increment = 0')
+        with session(nodes) as run:
+            run('create table t (id int primary key, third decimal(9, 4) as (id / 3) stored); insert into t (id) values (1)')
+        assert answers(nodes, 'select concat(third) from t') == [(('0.0000',),)] * 3
+    finally:
+        for node in nodes.nodes:
+            nodes.sql(node, 'set global div_precision_increment = default')
+
+
+@pytest.mark.full
 def test_kill_does_not_stop_a_statement_that_the_other_nodes_have_run(nodes):
     with session(nodes) as run, ThreadPoolExecutor(1) as thread:
         (connection,), = run(f'{ROWS}; select connection_id()')

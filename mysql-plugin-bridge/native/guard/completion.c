@@ -113,8 +113,8 @@ const char *completion_find_note(const struct query_event *found, const char *na
 static bool differs_from_own(struct server_string assignment, const struct text *own, size_t *from) {
     const char *equals = memchr(assignment.at, '=', assignment.length);
     const size_t name_length = equals ? (size_t)(equals + 1 - assignment.at) : assignment.length;
-    const char *same = memmem(own->at + *from, own->length - *from, assignment.at, name_length);
-    same = same ? same : memmem(own->at, own->length, assignment.at, name_length);
+    const char *next = own->at + *from;
+    const char *same = strncmp(next, assignment.at, name_length) == 0 ? next : memmem(own->at, own->length, assignment.at, name_length);
     if (!same) { // this server lacks the variable
         return false;
     }

@@ -10,8 +10,9 @@ struct statement statement_without_settings(struct statement statement) {
     const struct statement whole = statement;
     struct lexer lexer = lexer_begin(&whole);
     while (token_is(lexer.token, "SET ") && token_is(lexer_peek(lexer), "STATEMENT ")) {
-        for (int depth = 0; lexer_advance(&lexer) && (depth > 0 || !token_is(lexer.token, "FOR "));) {
-            depth += token_is(lexer.token, "( ") - token_is(lexer.token, ") ");
+        // Each DDL statement has hundreds of such tokens, and most are told from these three without a call.
+        for (int depth = 0; lexer_advance(&lexer) && (depth > 0 || lexer.token.length != 3 || !token_is(lexer.token, "FOR "));) {
+            depth += (*lexer.token.at == '(') - (*lexer.token.at == ')');
         }
         statement.text = lexer.at;
         statement.length = (size_t)(lexer.end - lexer.at);

@@ -12,12 +12,13 @@
 #include "guard/local_tables.h"
 #include "guard/routine_grants.h"
 #include "guard/server.h"
-#include "mariadb/local_query.h"
+#include "mariadb/kept_session.h"
 #include "mariadb/query_event.h"
 #include "order/event.h"
 #include "session/identity.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 enum { COLLATION_UTF8MB4 = 45, COLLATION_BINARY = 63, UTF8_BYTES_MAX = 4, ER_UNKNOWN_ERROR = 1105 };
 
@@ -106,15 +107,25 @@ static void read_outcome(void *session, void *context) {
     digest_add_outcome(&reader, &check->ddl, check->result, &check->outcome);
 }
 
+// A table keeps the precision of the session that has opened it, and then goes to a client or an applier.
+static bool read_in_session(local_work *work) {
+    void *precision = mariadb_find() ? mariadb_variable("div_precision_increment") : NULL;
+    uint32_t digits = 0;
+    if (precision) {
+        memcpy(&digits, mariadb.global_value(precision, NULL, NULL), sizeof digits);
+    }
+    return kept_session_run(work, &running, digits);
+}
+
 // The rows of a large table take long, and another thread reads them.
 static struct bytes make_outcome(void) {
     text_clear(&running.outcome);
     intended_wait_begin();
-    if (!digest_needs_server(&running.ddl) || !local_query_session(read_outcome, &running)) {
+    if (!digest_needs_server(&running.ddl) || !read_in_session(read_outcome)) {
         read_outcome(NULL, &running);
     }
     intended_wait_end();
-    // An open table keeps the address of the variable, which has gone with the session. The next client would get that table.
+    // An open table keeps the address of the variable, which goes with the session. The next client would get that table.
     if (running.has_opened_assignment && mariadb_find()) {
         mariadb.close_unused_tables();
     }
@@ -123,7 +134,7 @@ static struct bytes make_outcome(void) {
 
 static void look_before(void) {
     if (digest_needs_before(&running.ddl)) {
-        local_query_session(read_before, &running);
+        read_in_session(read_before);
     }
 }
 

@@ -24,6 +24,7 @@
 #include "mariadb/binlog_writer.h"
 #include "mariadb/coordinator.h"
 #include "mariadb/gtid_domain.h"
+#include "mariadb/kept_session.h"
 #include "mariadb/lacking_keys.h"
 #include "mariadb/recovery.h"
 #include "mariadb/replica_events.h"
@@ -274,6 +275,7 @@ void provider_free(wsrep_t *w) {
         atomic_store(&p->closing, true);
         stall_check_stop(p);
         watch_stop(p);
+        kept_session_end();
         session_stop(p);
         provider_destroy(p);
     }
