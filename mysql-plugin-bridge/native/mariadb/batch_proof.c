@@ -87,12 +87,11 @@ bool batch_proof_learn(struct provider *p, struct bytes events) {
     if (proof->state == PROOF_OPEN && server.obstacle) {
         batch_proof_give_up(p, server.obstacle);
     }
-    if (proof->state == PROOF_FAILED || !server_is_committing()) {
+    // No batch has such a write set, so it does not matter how the server counts it.
+    if (proof->state == PROOF_FAILED || !server_is_committing() || server_has_changed_for_good()) {
         return false;
     }
-    if (!server_has_changed_for_good()) {
-        learn_tables(proof, events);
-    }
+    learn_tables(proof, events);
     for (size_t i = 0; proof->state == PROOF_OPEN && i < server.gtid_word_count; i++) {
         proof->words_before[i] = atomic_load_explicit(&server.gtid_words[i], memory_order_relaxed);
     }
