@@ -84,6 +84,17 @@ def test_writer_moves_and_no_client_gets_an_error(shop, statements):
         await_status(shop, 'The cluster takes writes', f'n{shop.writer} is locked by connection')
 
 
+@pytest.mark.needs_mysql
+def test_writer_moves_when_ddl_waits_for_its_locked_instance(shop):
+    with buyers(shop) as await_writes, locked(shop, shop.writer, 'lock instance for backup'):
+        await_writes()
+        assert shop.present_writer(shop.beside_writer) == shop.writer
+        shop.cluster.sql(shop.others[0].node, f'create table {shop.schema}.later (id int primary key)')
+        until(lambda: shop.present_writer(shop.others[0]) != shop.writer, 'another writer begins', pause=0.2)
+        await_writes()
+        await_status(shop, 'The cluster takes writes', f'n{shop.writer} is locked by connection')
+
+
 def test_short_locks_leave_the_writer_where_it_is(shop):
     with buyers(shop) as await_writes:
         for _ in range(4):

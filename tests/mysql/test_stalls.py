@@ -60,8 +60,7 @@ def test_backup_lock_that_ddl_waits_for_is_named(group: Group) -> None:
     with group.connect(2) as session, session.cursor() as backup:
         backup.execute('lock instance for backup')
         group.sql(1, 'create table d.u (id int primary key)')
-        until(lambda: problems(group, 2, 'locked', f'waits for connection {session.thread_id()} (a client; idle)'), 'status names the lock',
-              pause=0.2)
+        until(lambda: problems(group, 2, 'locked', f'locked by connection {session.thread_id()}'), 'status names the lock', pause=0.2)
         require_patience(group, 2, 8)
         backup.execute('unlock instance')
 

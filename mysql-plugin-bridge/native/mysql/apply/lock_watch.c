@@ -159,6 +159,9 @@ static void look_at_all_locks(struct sql *sql, struct look *look) {
         if (look->waiting[i].awaits_errand) {
             look_behind(look, errands_session(), look->waiting[i].seqno);
         }
+        if (look->waiting[i].runs_ddl) {
+            backup_locks_expect();
+        }
     }
     bool ok = ask(sql, look, on_blocker, ROW_LOCKS, 0, appliers) && ask(sql, look, on_blocked_by_all, BLOCKED_BY_ALL, 0, appliers);
     for (size_t first = 0, end; ok && first < (end = look->count); first = end) {
