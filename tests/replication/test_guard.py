@@ -65,6 +65,11 @@ REFUSALS = {
     'converted table': (f'{ROWS}; alter table t engine MyISAM; insert into t values (3, 3)', 'shop.t'),
     'conversion of local rows': (f'{ENGINES}; set wsrep_on = off; insert into i values (1); set wsrep_on = on; '
                                  "alter table i engine = 'InnoDB'", 'its own rows'),
+    'ignored primary key in a new table': ('create table t (id int primary key) ignore select 1 id union all select 2 union all select 1',
+                                           'INSERT IGNORE'),
+    'ignored unique key in a new table': ('create table t (id int not null unique) ignore select 1 id union all select 1', 'INSERT IGNORE'),
+    'ignored in silence': ("set old_mode = 'NO_DUP_KEY_WARNINGS_WITH_IGNORE'; create table t (id int primary key) ignore select 1 id",
+                           'INSERT IGNORE'),
     'precision': (VIRTUAL.format('v decimal(20, 9) as (n / 3), key (v)') + '; set div_precision_increment = 0; '
                   'insert into t (id) values (1)', 'div_precision_increment'),
     'stored quotient': (VIRTUAL.format('v text as (n / 7) stored') + '; set div_precision_increment = 0; replace into t (id) values (1)',
@@ -148,6 +153,8 @@ WORKING = {
                   "create table t (id int primary key, c text); insert into t values (1, 'bell'); "
                   "set innodb_ft_user_stopword_table = 'shop/w'; create fulltext index words on t (c); "
                   "select count(*) from t where match (c) against ('bell')", 0),
+    'ignored secondary key in a new table': ('create table t (id int primary key, n int unique) ignore select seq id, seq % 3 n '
+                                             'from seq_1_to_9; select count(*) from t', 3),
     'duplicate in a load without checks': (f'create table t (id int primary key); {BULK}; insert ignore into t values (1), (2), (1); '
                                            'commit; select count(*) from t', 2),
     'duplicate in a load under a lock': (f'create table t (id int primary key); lock tables t write; {BULK}; '

@@ -124,6 +124,20 @@ def test_databases_and_sequences_are_compared(servers):
 
 
 @pytest.mark.full
+@pytest.mark.parametrize('statement', ('create table made select max(id) top from t',
+                                       "execute immediate 'create table made select * from t'", 'call maker()'))
+def test_table_from_a_query_is_compared(cluster, statement):
+    servers = Servers(cluster, False)
+    servers.run(*TABLE, 'create procedure maker() begin create table made select * from t; do 0; end')
+    cluster.option(1, 'carillon.strict_mode', 'permissive')  # the guard knows this cause
+    cluster.sql(3, 'set global innodb_default_row_format = compact')
+    servers.run(statement)
+    until(lambda: servers.logs[3].lines(f'{REPORT}.*table d.made has another definition'), 'n3 has reported the difference')
+    assert servers.run('select count(*) > 0 from made', node=2) == ((1,),)
+    assert servers.logs[1].lines(REPORT) == servers.logs[2].lines(REPORT) == []
+
+
+@pytest.mark.full
 def test_healthy_nodes_do_not_differ(servers):
     run = servers.run
     run('create table counted (id int auto_increment primary key, n int)', 'insert into counted (n) values (1), (2)')

@@ -22,7 +22,7 @@
 
 // The following constants and structures are those of the server's public interface for plugins.
 enum { CLASS_GENERAL = 0, CLASS_CONNECTION = 1, CLASS_TABLE = 15 };
-enum { GENERAL_LOG = 0, GENERAL_ERROR = 1, GENERAL_STATUS = 3, CONNECTION_DISCONNECT = 1 };
+enum { GENERAL_LOG = 0, GENERAL_ERROR = 1, GENERAL_STATUS = 3, GENERAL_WARNING = 4, CONNECTION_DISCONNECT = 1 };
 enum { TABLE_LOCK = 0, TABLE_CREATE = 1, TABLE_RENAME = 3, TABLE_ALTER = 4 };
 enum { PLUGIN_VERSION = 0x0100, AUDIT_PLUGIN = 5, AUDIT_VERSION = 0x0302, LICENSE_GPL = 1, MATURITY_STABLE = 5, UNSIGNED_LONG_LONG = 4 };
 
@@ -151,6 +151,8 @@ static void on_general(const struct guard_host *host, void *session, const struc
         }
     } else if (event->kind == GENERAL_ERROR) {
         has_engine_rolled_back |= is_engines_commit_error(event);
+    } else if (event->kind == GENERAL_WARNING) {
+        created_table_note_warning(event->error, (struct bytes){(const uint8_t *)event->command, event->command_length});
     } else if (event->kind == GENERAL_STATUS) {
         if (mariadb.is_local(session) && would_commit_undone_rows(host, session, event->error)) {
             mariadb.abort_transaction(session); // the client's next statement gets error 1213, as after a conflict
@@ -166,7 +168,7 @@ static void on_general(const struct guard_host *host, void *session, const struc
         if (client_statement_end(session)) {
             write_rules_close_spoiled_tables(session, event->error != 0);
         }
-        created_table_complete(host->provider);
+        created_table_complete(host);
         struct statement next;
         if (client_statement_look_ahead(host->provider, session, !event->error, &next)) {
             write_rules_look_again(host->provider, session, next);

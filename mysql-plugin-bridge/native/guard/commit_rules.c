@@ -3,6 +3,7 @@
 
 #include "commit_rules.h"
 
+#include "created_table.h"
 #include "mariadb/query_event.h"
 #include "printed_table.h"
 #include "server.h"
@@ -123,7 +124,12 @@ bool commit_rules_admit(const struct provider *p, void *session, const struct wr
         return true;
     }
     if (session && has_write_as_text(events) && !mariadb.is_replica(session)) {
-        return refuse_rows(p, "as text a write of this transaction could change other rows on other nodes. Set binlog_format=ROW", flags);
+        return refuse_rows(p, "as text a write of this transaction could change other rows on other nodes. Set binlog_format=ROW, and "
+                              "version tables by time, not by transaction", flags);
+    }
+    if (session && created_table_may_lack_rows(session, events)) {
+        return refuse_rows(p, "IGNORE has left out a row, and this node's new table may have lost another one with it. Create the table "
+                              "first, and then fill it by INSERT IGNORE", flags);
     }
     if (printed_table_may_lose_characters(events)) {
         return refuse_rows(p, "a default or a member of the new table has a question mark, or a character that the other nodes would get "

@@ -7,13 +7,18 @@
 #define CARILLON_GUARD_CREATED_TABLE_H
 
 #include "catalog.h"
+#include "write_set/binlog.h"
 
-struct provider;
+struct guard_host;
 
 // The thread's statement has created this table outside of total order.
 void created_table_note(struct object_name table);
+// The thread's statement has raised a warning, which without IGNORE may have been this error.
+void created_table_note_warning(int error, struct bytes message);
+// Whether the thread's new table may lack a row that its `events` have.
+bool created_table_may_lack_rows(void *session, struct bytes events);
 // The thread has ended a statement, which may be one of a function that the query calls.
-void created_table_complete(const struct provider *p);
+void created_table_complete(const struct guard_host *host);
 bool created_table_is_being_filled(void);
 
 #endif

@@ -11,6 +11,7 @@
 #include "commit_rules.h"
 #include "common_globals.h"
 #include "completion.h"
+#include "created_table.h"
 #include "definers.h"
 #include "empty_table.h"
 #include "global_settings.h"
@@ -134,9 +135,11 @@ bool guard_begin_applying(struct bytes events, uint32_t flags, bool is_repeated,
     if (flags & WSREP_FLAG_ISOLATION) {
         return begin_applied_statement(session, events, adapted);
     }
-    if (!printed_table_is_in(events)) {
+    struct query_event definition;
+    if (!printed_table_read(events, &definition)) {
         return false;
     }
+    completion_remove_filter(&definition);
     applier_settings_take_no_defaults(session);
     return printed_table_add_adapted(events, is_repeated, adapted); // the table outlasts the rollback of its rows
 }
@@ -175,6 +178,10 @@ bool guard_runs_replica(void) {
 bool guard_may_run_client_text(void) {
     void *session = guarded_session();
     return !session || !audit_hears_statements() || client_statement_is_in_request(session);
+}
+
+bool guard_completes_created_table(void) {
+    return audit_hears_statements() && created_table_is_being_filled() && !guard_runs_replica();
 }
 
 bool guard_has_locked_tables(void) {

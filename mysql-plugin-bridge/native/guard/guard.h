@@ -23,6 +23,8 @@ struct guard_host {
     // The calling thread is a client's. It begins a statement, or has ended one.
     void (*statement_begins)(struct provider *p, uint64_t connection, struct bytes account, struct bytes statement);
     void (*statement_ends)(struct provider *p, uint64_t connection, bool has_failed);
+    // The calling thread has ended CREATE TABLE ... SELECT, and released the table. False: it lacks a default that the other nodes give it.
+    void (*has_created_table)(struct provider *p, bool is_complete);
 };
 
 void guard_start(struct guard_host host);
@@ -61,6 +63,8 @@ bool guard_runs_replica(void);
 bool guard_may_run_client_text(void);
 // Whether the calling client is under LOCK TABLES.
 bool guard_has_locked_tables(void);
+// Whether the host will hear has_created_table at the end of the calling thread's statement.
+bool guard_completes_created_table(void);
 // All statements that have begun have lower ids than this.
 uint64_t guard_next_query_id(void);
 // Adds lines as protections_describe_off does.

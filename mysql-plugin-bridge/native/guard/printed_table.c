@@ -36,7 +36,7 @@ bool printed_table_loses_attribute_of(void *session, struct object_name source) 
 }
 
 // Among rows, only this statement and SAVEPOINT travel as text.
-static bool read_definition(struct bytes events, struct query_event *found) {
+bool printed_table_read(struct bytes events, struct query_event *found) {
     struct bytes rest = events;
     struct bytes event = {0};
     while (binlog_next(&rest, &event) && binlog_is_remark(event)) {
@@ -49,12 +49,12 @@ static bool read_definition(struct bytes events, struct query_event *found) {
 
 bool printed_table_is_in(struct bytes events) {
     struct query_event found; // not cleared: it has a kilobyte, and appliers ask this of every write set
-    return read_definition(events, &found);
+    return printed_table_read(events, &found);
 }
 
 bool printed_table_may_lose_characters(struct bytes events) {
     struct query_event found;
-    if (!read_definition(events, &found)) {
+    if (!printed_table_read(events, &found)) {
         return false;
     }
     for (struct lexer lexer = lexer_begin(&found.body); lexer_advance(&lexer);) {
@@ -80,7 +80,7 @@ static bool is_misread(const struct query_event *found) {
 
 bool printed_table_add_adapted(struct bytes events, bool replaces, struct text *adapted) {
     struct query_event found;
-    if (!read_definition(events, &found) || !(replaces || is_misread(&found))) {
+    if (!printed_table_read(events, &found) || !(replaces || is_misread(&found))) {
         return false;
     }
     // Of two such fields the server takes the last.

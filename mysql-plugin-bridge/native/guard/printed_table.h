@@ -9,6 +9,8 @@
 #include "catalog.h"
 #include "write_set/binlog.h"
 
+struct query_event;
+
 // Whether the session's statement names such a part.
 bool printed_table_loses_option(void *session);
 // Whether a column that the statement takes from that table may have one.
@@ -20,5 +22,7 @@ bool printed_table_may_lose_characters(struct bytes events);
 bool printed_table_add_adapted(struct bytes events, bool replaces, struct text *adapted);
 // Whether the events are those of such a statement.
 bool printed_table_is_in(struct bytes events);
+// The same, and gives the event of the definition.
+bool printed_table_read(struct bytes events, struct query_event *found);
 
 #endif

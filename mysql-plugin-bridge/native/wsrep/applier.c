@@ -7,6 +7,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "batch_turn.h"
+#include "created_check.h"
 #include "ddl_check.h"
 #include "ddl_notes.h"
 #include "ddl_waits.h"
@@ -232,6 +233,9 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     }
     if (!remote.commit_left) {
         monitor_leave(&p->commit, event->seqno);
+    }
+    if (is_done && event->certified && is_whole_transaction(flags) && !follows_a_hole(p, event)) {
+        created_check_applied(p, event->seqno, (struct bytes){event->data, event->data_length});
     }
     remote.commit_left = false; // the next write set may never reach the server
     remote.seqno = WSREP_SEQNO_UNDEFINED;

@@ -9,6 +9,7 @@
 #include "base/provider.h"
 #include "batch_turn.h"
 #include "conflicts.h"
+#include "created_check.h"
 #include "ddl_check.h"
 #include "ddl_waits.h"
 #include "guard/guard.h"
@@ -212,6 +213,9 @@ wsrep_status_t provider_release(wsrep_t *w, wsrep_ws_handle_t *handle) {
     }
     conflict_tell(p, trx);
     trx_leave_order(p, trx);
+    if (through || (trx->state == TRX_REPLAYING && !trx->has_failed_replay)) {
+        created_check_committed(p, trx->seqno, (struct bytes){trx->ws.data.at, trx->ws.data.length}, !through);
+    }
     trx_release(p, trx);
     handle->opaque = NULL;
     return WSREP_OK;

@@ -10,6 +10,7 @@
 #include "ddl_notes.h"
 #include "digest/digest.h"
 #include "guard/local_tables.h"
+#include "guard/printed_table.h"
 #include "guard/routine_grants.h"
 #include "guard/server.h"
 #include "mariadb/kept_session.h"
@@ -189,6 +190,21 @@ enum settlement ddl_check_end(int64_t seqno, bool is_applier, const wsrep_buf_t 
     }
     const struct own_outcome own = {seqno, result->error != 0, make_outcome(), outcome_bytes(&running.of_origin)};
     return own.bytes.length > 0 ? outcome_settle(p, &own) : OUTCOME_NOT_COMPARED;
+}
+
+// The server prints the definition in UTF-8, whatever character set its event names.
+void ddl_check_add_created_table(struct provider *p, struct bytes events, bool is_readable, struct text *outcome) {
+    running = (struct check){.provider = p};
+    if (!is_off() && printed_table_read(events, &running.event)) {
+        running.ddl = (struct ddl_text){running.event.body, running.event.query.database, "", ""};
+        if (is_readable) {
+            make_outcome();
+        } else {
+            read_outcome(NULL, &running);
+        }
+        *outcome = running.outcome;
+    }
+    running = (struct check){0};
 }
 
 void ddl_check_forget(void) {

@@ -19,4 +19,8 @@ struct event *ddl_check_begin_applying(struct provider *p, struct event *event);
 enum settlement ddl_check_end(int64_t seqno, bool is_applier, const wsrep_buf_t *error);
 void ddl_check_forget(void);
 
+// Adds the outcome of the CREATE TABLE ... SELECT in `events`, or nothing if these are of another kind. Unless the table `is_readable`, the
+// outcome equals any.
+void ddl_check_add_created_table(struct provider *p, struct bytes events, bool is_readable, struct text *outcome);
+
 #endif
