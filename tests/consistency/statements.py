@@ -103,6 +103,7 @@ DEFINITIONS = (
     f'CREATE TABLE IF NOT EXISTS `é` <|CHARSET = latin1 |COMMENT {ODD} >SELECT MAX(id) FROM {{t}} GROUP BY n ORDER BY MAX(id)',
     "<PREPARE later FROM 'ALTER TABLE {t} ADD <since TIMESTAMP COMMENT \"é\"|CHECK (id != 99)>'|EXECUTE later|EXECUTE later>",
     'DROP TABLE IF EXISTS sifted; CREATE TABLE sifted (PRIMARY KEY (<n|id), UNIQUE (n>)) <IGNORE|REPLACE> SELECT id, id % 3 n FROM {t}',
+    'mariadb: CREATE VIEW IF NOT EXISTS v AS SELECT id, n FROM {t}',
     'mariadb: CREATE OR REPLACE TABLE copy <(PRIMARY KEY (id)) SELECT id, n FROM {t}|(PRIMARY KEY (n)) SELECT n FROM {t}|LIKE {t}>',
     'mariadb: SET STATEMENT <lock_wait_timeout = 50|time_zone = "+02:00"> FOR ALTER TABLE {t} ADD since '
     "<TIMESTAMP DEFAULT '2024-01-02 00:30:00'|DATETIME(6) DEFAULT NOW(6)|CHAR(36) DEFAULT UUID()|INT DEFAULT @@port|TEXT CHARSET utf8>",

@@ -26,6 +26,9 @@ VIRTUAL = 'create table t (id int primary key, n int, at timestamp null, {})'
 ENGINES = ('create table m (id int) engine MEMORY; create table a (id int) engine Aria; create table i (id int) engine MyISAM; '
            'create table t (id int primary key)')
 # The last statement of each is refused, with these words.
+EACH_UNLESS_EXISTS = '; '.join(f'create {kind} if not exists {rest}' for kind, rest in (
+    ('view', 'v as select 1 a'), ('procedure', 'p() do 1'), ('function', 'f() returns int return 1'), ('index', 'i on t (id)'),
+    ('trigger', 'z before insert on t for each row do 1'), ('event', 'e on schedule every 1 day disable do do 1')))
 REFUSALS = {
     'random default': (f'{ROWS}; alter table t add u char(36) default uuid()', 'without its default'),
     'default within a function': (f"{ROWS}; alter table t add column if not exists u text default concat('a', @@port)", 'its default'),
@@ -169,6 +172,8 @@ WORKING = {
     'lax table': ('set innodb_strict_mode = 0; create table t (id int primary key) key_block_size = 3; select count(*) from t', 0),
     'minimal rows': (f'{ROWS}; set binlog_row_image = MINIMAL; replace into t (id) values (1); select n from t where id = 1', None),
     'statement format': (f'{ROWS}; set binlog_format = STATEMENT; update t set n = crc32(uuid()) div 4 limit 1; select count(*) from t', 2),
+    'objects that exist': (f'create table t (id int primary key); {EACH_UNLESS_EXISTS}; {EACH_UNLESS_EXISTS}; '
+                           "execute immediate 'create view if not exists v as select 2 a'; select a from v", 1),
     'view with its attributes': (f'{APP}; create definer = app@localhost view v as select 1 a; '
                                  'alter definer = app@localhost view v as select 2 a; select a from v', 2),
     'virtual column without an index': (VIRTUAL.format('v date as (date(at)), w int as (n + 1), key (w)') + "; set time_zone = '+13:00', "

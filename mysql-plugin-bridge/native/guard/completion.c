@@ -74,6 +74,26 @@ static bool has_setting_from_variable(const struct query_event *event) {
     return statement_has(&settings, "? @ ");
 }
 
+static struct lexer at_name_of_view(const struct statement *statement) {
+    struct lexer lexer = lexer_begin(statement);
+    while (lexer_advance(&lexer) && !token_is(lexer.before, "VIEW ")) {
+    }
+    return lexer;
+}
+
+// The server sends a text of its own for a view, and leaves IF NOT EXISTS out.
+static void add_statement(void *session, const struct statement *sent, struct text *to) {
+    const struct statement typed = mariadb_statement(session);
+    if (mariadb_runs(session, "create_view ") && token_is(at_name_of_view(&typed).token, "IF ")) {
+        const struct lexer lexer = at_name_of_view(sent);
+        text_add(to, sent->text, (size_t)(lexer.token.at - sent->text));
+        text_format(to, "%s", token_is(lexer.token, "IF ") ? "" : "IF NOT EXISTS ");
+        text_add(to, lexer.token.at, (size_t)(lexer.end - lexer.token.at));
+    } else {
+        lock_timeouts_add_without(sent, to);
+    }
+}
+
 // Appliers trust only the first prefix, so one that the client has typed does no harm. Of two SET STATEMENT the server takes only the inner
 // one, so an applier without the guard obeys the client's.
 bool completion_add(void *session, const struct query_event *found, const struct text *notes, struct text *events) {
@@ -85,7 +105,7 @@ bool completion_add(void *session, const struct query_event *found, const struct
         text_format(&changes.text, NOTES "%s */", notes->at);
     }
     text_format(&changes.text, " FOR ");
-    lock_timeouts_add_without(has_setting_from_variable(found) ? &found->body : &found->whole, &changes.text);
+    add_statement(session, has_setting_from_variable(found) ? &found->body : &found->whole, &changes.text);
     if (!*found->query.user && mariadb_runs(session, ON_ACCOUNTS) && statement_has(&found->body, "CURRENT_USER ")) {
         add_invoker(session, &changes.first_settings);
     }
