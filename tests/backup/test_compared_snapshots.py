@@ -1,16 +1,19 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """A snapshot counts only if its objects equal the catalog of its donor."""
+import os
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import pymysql
 import pytest
 
 from rig import until
 from rig.backups import NO_PLACE, PATIENCE_S, Site, running_site
 from rig.contents import require_same, rows
 from rig.copies import OBJECTS, RELOAD, ToolTrap, use_last_release
+from rig.host import give_to_server
 from rig.mysql_groups import CopiedGroup, is_running
 from rig.server_kind import IS_MYSQL
 
@@ -56,6 +59,24 @@ def test_snapshot_that_lacks_a_reloaded_database_is_taken_again_while_ddl_waits(
     require_equal_joiner(pair)
     assert EQUAL in said(pair, 2)
     pair.sql(1, *RELOAD)
+
+
+@pytest.mark.mariadb  # a named pipe stops mariadb-backup while it copies definitions
+def test_no_ddl_comes_between_the_definitions_of_a_snapshot_and_its_position(pair: Site) -> None:
+    trap = pair.home(1) / 'data/sys/trap.frm'
+    os.mkfifo(trap)
+    give_to_server(trap)
+    with pair.cluster.connect(1) as locker:
+        rows(locker, 'lock tables catalog.item read')  # with it a client passes the gate
+        pair.launch(2)
+        until((pair.home(1) / 'data/mysql/carillon_catalog.opt').exists, 'the donor has stored its catalog', PATIENCE_S)
+        with pytest.raises(pymysql.MySQLError, match='DDL waits while'):
+            pair.sql(1, 'set lock_wait_timeout = 1', "alter table kept.p comment 'waits'")
+        rows(locker, 'flush query cache', 'unlock tables')
+    trap.write_bytes(b'')
+    until(lambda: 'DDL has run while the definitions were copied' in said(pair, 1), 'the donor fails the snapshot', pause=0.2)
+    trap.unlink()
+    require_equal_joiner(pair)
 
 
 @pytest.mark.mariadb  # the option is one of mariadb-backup

@@ -8,6 +8,7 @@
 #include "base/provider.h"
 #include "event.h"
 #include "feed.h"
+#include "passing.h"
 #include "session/health.h"
 #include "session/session.h"
 
@@ -52,6 +53,21 @@ bool ddl_gate_is_closed(struct provider *p) {
     const bool closed = is_closed(p->feed);
     pthread_mutex_unlock(&p->feed->lock);
     return closed;
+}
+
+int64_t ddl_gate_passed(struct provider *p) {
+    pthread_mutex_lock(&p->feed->lock);
+    const int64_t passed = p->feed->gate.after;
+    pthread_mutex_unlock(&p->feed->lock);
+    return passed;
+}
+
+bool ddl_gate_has_ddl_under_way(struct provider *p) {
+    struct feed *feed = p->feed;
+    pthread_mutex_lock(&feed->lock);
+    const bool may_move = is_closed(feed) && !feed->paused;
+    pthread_mutex_unlock(&feed->lock);
+    return may_move && (monitor_reached(&p->apply) < ddl_gate_passed(p) || passing_has_statement(p->passing));
 }
 
 void ddl_gate_let_pass(struct provider *p, int64_t seqno) {

@@ -26,6 +26,10 @@ struct ddl_gate {
 // A time that has passed opens the gate, unless the other keeper has closed it, too.
 void ddl_gate_close_until(struct provider *p, enum gate_keeper keeper, int64_t until);
 bool ddl_gate_is_closed(struct provider *p);
+// No DDL with a later seqno has passed the closed gate.
+int64_t ddl_gate_passed(struct provider *p);
+// Whether DDL that has passed the closed gate may still change something.
+bool ddl_gate_has_ddl_under_way(struct provider *p);
 // DDL up to this seqno does not wait.
 void ddl_gate_let_pass(struct provider *p, int64_t seqno);
 // A prepared commit waits for its place. MySQL's clone waits for such commits, so DDL that has stopped the feed for some seconds passes.

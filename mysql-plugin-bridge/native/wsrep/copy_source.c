@@ -12,6 +12,7 @@
 #include "order/ddl_gate.h"
 #include "order/hold.h"
 #include "session/session.h"
+#include "unknown_outcome.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -29,6 +30,10 @@ static _Atomic enum donation donation;
 static _Atomic uint64_t blocker;
 static char blockers_account[ACCOUNT_BYTES];
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+
+// That connection, from then until its last statement, on a donor; and how far DDL had passed the gate at its catalog.
+static _Atomic uint64_t unpaused_blocker;
+static _Atomic int64_t ddl_of_catalog;
 
 static void sleep_briefly(void) {
     _Atomic uint32_t unchanging = 0;
@@ -112,6 +117,29 @@ static bool is_of_blocker(struct bytes account) {
     return is_same;
 }
 
+static void await_end_of_ddl(struct provider *p) {
+    while (donation == DONATION_BY_MARIABACKUP && ddl_gate_has_ddl_under_way(p) && !p->closing && !p->inconsistent) {
+        sleep_briefly();
+    }
+}
+
+// A donor does not pause for this stage, and DDL in total order ignores the tool's lock. Only the gate keeps DDL from changing a table
+// whose definition is already copied.
+static void block_ddl_on_donor(struct provider *p, uint64_t connection) {
+    ddl_gate_close_until(p, GATE_OF_DONATION, PARK_FOREVER);
+    await_end_of_ddl(p);
+    unpaused_blocker = connection;
+}
+
+// The catalog and the copy could both be of the time before that DDL, while the position is after it.
+static void fail_tool_if_ddl_has_passed(struct provider *p) {
+    if (ddl_gate_passed(p) != ddl_of_catalog) {
+        provider_log(p, WSREP_LOG_WARN, "DDL has run while the definitions were copied, so this snapshot fails. The joiner takes another");
+        client_end();
+    }
+    unpaused_blocker = 0;
+}
+
 // The server answers a statement before it tells of its end. So the tool's next statement, which comes through another connection and
 // before it copies the definitions, has to wait for the catalog.
 void copy_source_statement_begins(struct provider *p, uint64_t connection, struct bytes account, struct bytes statement) {
@@ -120,6 +148,11 @@ void copy_source_statement_begins(struct provider *p, uint64_t connection, struc
         snprintf(blockers_account, sizeof blockers_account, "%.*s", (int)account.length, (const char *)account.at);
         blocker = connection;
         pthread_mutex_unlock(&lock);
+        if (donation == DONATION_BY_MARIABACKUP) {
+            block_ddl_on_donor(p, connection);
+        }
+    } else if (connection != 0 && connection == unpaused_blocker && is_text(statement, "BACKUP STAGE END")) {
+        fail_tool_if_ddl_has_passed(p);
     } else if (blocker && is_text(statement, "SHOW ENGINE INNODB STATUS")) {
         while (is_of_blocker(account) && !p->closing) {
             sleep_briefly();
@@ -130,6 +163,8 @@ void copy_source_statement_begins(struct provider *p, uint64_t connection, struc
 void copy_source_statement_ends(struct provider *p, uint64_t connection, bool has_failed) {
     if (connection != 0 && connection == blocker) {
         if (!has_failed) {
+            await_end_of_ddl(p);
+            ddl_of_catalog = ddl_gate_passed(p);
             store_catalog(p);
         }
         atomic_compare_exchange_strong(&blocker, &connection, 0);
