@@ -68,6 +68,7 @@ REFUSALS = {
     'converted table': (f'{ROWS}; alter table t engine MyISAM; insert into t values (3, 3)', 'shop.t'),
     'conversion of local rows': (f'{ENGINES}; set wsrep_on = off; insert into i values (1); set wsrep_on = on; '
                                  "alter table i engine = 'InnoDB'", 'its own rows'),
+    'glued words': ('create table t (id int primary key); create trigger z before insert on t for each row delete/*!from*/u', 'blanks'),
     'ignored primary key in a new table': ('create table t (id int primary key) ignore select 1 id union all select 2 union all select 1',
                                            'INSERT IGNORE'),
     'ignored unique key in a new table': ('create table t (id int not null unique) ignore select 1 id union all select 1', 'INSERT IGNORE'),

@@ -76,7 +76,7 @@ bool definers_is_forbidden(void *session, const struct statement *sent) {
 // Of two characteristics that contradict each other the last one counts. No function's body has these words.
 bool definers_function_needs_trust(const void *session, const struct statement *sent) {
     if (!mariadb_runs(session, "create_function ")) {
-        return false;
+        return mariadb_runs(session, "alter_function "); // whether it is deterministic stands only in the catalog
     }
     bool is_deterministic = false;
     bool may_write = true;

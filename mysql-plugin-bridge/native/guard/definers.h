@@ -12,7 +12,7 @@
 bool definers_read(const struct statement *sent, struct text *account);
 // Whether the text that is about to be sent has a definer that the session may not name. The server would find that out only afterwards.
 bool definers_is_forbidden(void *session, const struct statement *sent);
-// Whether it creates a function that a server with a binary log accepts only with log_bin_trust_function_creators, even from an applier.
+// Whether it makes a function that a server with a binary log may accept only with log_bin_trust_function_creators, even from an applier.
 bool definers_function_needs_trust(const void *session, const struct statement *sent);
 // Whether it creates a function that this server will reject for lack of that trust, but again only after it has sent the statement.
 bool definers_function_lacks_trust(void *session, const struct statement *sent);

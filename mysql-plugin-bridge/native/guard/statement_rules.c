@@ -398,6 +398,20 @@ static bool has_converted_letters(const struct subject *subject) {
     return statement_has_new_letters(subject->text, &sent) && !is_read_as_utf8(subject);
 }
 
+// In that body the server leaves out the marks of executable comments, and puts no blank in their place.
+static bool has_glued_words(const struct subject *subject) {
+    const struct statement typed = mariadb_statement(subject->proposal->session);
+    for (struct lexer lexer = lexer_begin(&typed); lexer_advance(&lexer);) {
+        const char *gap = lexer.before.at + lexer.before.length;
+        const size_t length = (size_t)(lexer.token.at - gap);
+        if (lexer.before.kind == TOKEN_WORD && lexer.token.kind == TOKEN_WORD && strspn(gap, "/*M!0123456789") >= length &&
+            strncmp(gap, "/**", strlen("/**")) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool writes_beyond_system_tables(const struct subject *subject) {
     const struct proposal *proposal = subject->proposal;
     bool is_beyond = false;
@@ -446,6 +460,9 @@ static const char *reason_against(struct subject *subject) {
     if (has_converted_letters(subject)) {
         return "the server would send names and comments in UTF-8, and the other nodes would read them in this client's character set. "
                "Run SET NAMES utf8mb4";
+    }
+    if (runs(subject, "create_trigger create_procedure create_function ") && has_glued_words(subject)) {
+        return "the server would store two words of the body as one. Put blanks around the executable comment between them";
     }
     if (runs(subject, "create_table alter_table ")) {
         return table_rules(subject);
