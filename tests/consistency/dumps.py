@@ -19,6 +19,8 @@ OPTIONS = ('--no-defaults', '--user=root', '--force', '--skip-opt', '--create-op
 MYSQL_OPTIONS = ('--set-gtid-purged=OFF', '--no-tablespaces')
 # Each node has its own next value, and only one node runs an event.
 OF_EACH_NODE = re.compile(r' AUTO_INCREMENT=\d+| (ENABLE|DISABLE ON (SLAVE|REPLICA))(?= (DO|COMMENT) )')
+# A RENAME that fails on its origin spells the table's name anew in that node's triggers. A dump has each trigger behind its table.
+TABLE_OF_TRIGGER = re.compile(r' ON (?:`[^`]*`|[^ `])+(?= FOR EACH ROW )')
 # After CREATE TABLE ... SELECT one node of MySQL may spell out a column's character set or collation that another node only implies.
 CHARACTER_SET = re.compile(r' CHARACTER SET (\w+)(?: COLLATE (\w+))?')
 
@@ -35,6 +37,7 @@ def statements(nodes: Nodes, node: int) -> list[str]:
                            '--databases', '--', *sorted(schema for schema, in schemas)], capture_output=True, check=False, timeout=300)
     dump, errors = done.stdout.decode(**ENCODING), done.stderr.decode(**ENCODING)
     require('CREATE DATABASE' in dump, f'n{node} gives no dump: {errors}')
+    dump = TABLE_OF_TRIGGER.sub('', dump)
     usual = dict(nodes.admins[node].rows('SELECT character_set_name, default_collate_name FROM information_schema.character_sets'))
 
     def by_collation(named: re.Match[str]) -> str:
