@@ -111,6 +111,16 @@ def test_rows_that_no_key_names_conflict_in_both_orders(shared_cluster, shared_l
 
 
 @pytest.mark.full
+@pytest.mark.parametrize('write', ['delete from t where id = {}', 'update t set n = 6 where id = {}'])
+def test_rows_without_a_primary_key_conflict_if_they_are_equal(shared_cluster, shared_lone_server, write):
+    definitions = ['create table t (id int, n int, c char(4), place geometry, twice int as (2 * id) virtual)',
+                   "insert into t (id, c, place) select seq, 'a', point(1, 2) from seq_1_to_4"]
+    errors = [error_of_race(shared_cluster, shared_lone_server, definitions, 'update t set place = null where id = 2', write.format(row))
+              for row in (2, 3)]
+    assert errors == [DEADLOCK, 0]
+
+
+@pytest.mark.full
 def test_new_foreign_key_is_known_at_once(shared_cluster, shared_lone_server):
     definitions = [*PARENT, 'create table child (up varchar(9), n int default 0)', KEYLESS[1]]
     assert error_of_race(shared_cluster, shared_lone_server, definitions, "delete from parent where id = 'a'",

@@ -97,6 +97,10 @@ static bool spell_key(struct keys *keys, const struct table *table, const struct
     for (size_t i = 0; i < key->part_count; i++) {
         const struct key_part *part = &key->parts[i];
         const struct value *value = &row[part->column];
+        if (key->role == KEY_ROW && value->state == VALUE_NULL) {
+            text_add(&keys->scratch, "N", 1);
+            continue;
+        }
         if (value->state != VALUE_GIVEN) { // NULL equals nothing, and refers to nothing
             keys->is_partial |= value->state == VALUE_ABSENT;
             return false;
@@ -161,6 +165,12 @@ static void add_row(struct keys *keys, const struct table *table, enum binlog_ty
     struct reference_changes *latest = &keys->latest;
     for (size_t i = 0; i < table->key_count; i++) {
         const struct key *key = &table->keys[i];
+        if (key->role == KEY_ROW) {
+            if (type != BINLOG_INSERT) {
+                add_row_key(keys, table, key, row, WSREP_KEY_EXCLUSIVE);
+            }
+            continue;
+        }
         const bool changes = !after || is_changed(key, row, after);
         const wsrep_key_type_t key_type = key->role == KEY_PARENT ? WSREP_KEY_REFERENCE : changes ? WSREP_KEY_EXCLUSIVE : WSREP_KEY_UPDATE;
         if (changes || key->role == KEY_IDENTITY || (key->role == KEY_PARENT && !key->is_only_for_changes)) {

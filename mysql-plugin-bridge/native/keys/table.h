@@ -19,7 +19,8 @@ enum key_role {
     KEY_IDENTITY,   // the primary key, or a unique one without NULL in its stead
     KEY_UNIQUE,
     KEY_REFERENCED, // columns that a foreign key of some table refers to
-    KEY_PARENT      // columns that refer to a row of some table
+    KEY_PARENT,     // columns that refer to a row of some table
+    KEY_ROW         // in a table without an identity, the values of a row that changes, with those that are NULL
 };
 
 struct key_part {

@@ -111,6 +111,18 @@ static void add_unique_key(struct describing *d, const struct frm_key *unique, e
     add_key(d, &key);
 }
 
+// The server's key for such a row is a hash of its memory, which has addresses, as that of a GEOMETRY. Fewer columns would do as well.
+static void add_key_of_row(struct describing *d) {
+    struct key key = new_key(KEY_ROW, d->table->database, d->table->name);
+    key.first_byte = KEY_OF_VALUES;
+    for (size_t i = 0; i < d->table->column_count && key.part_count < KEY_PARTS_MAX; i++) {
+        if (!d->frm->columns[i].is_virtual) {
+            key.parts[key.part_count++].column = i;
+        }
+    }
+    add_key(d, &key);
+}
+
 // Both sides of a foreign key come to the same bytes, since both go by the parent's definition. `parent` is NULL if there is none.
 static struct key key_of_side(struct describing *d, const struct foreign_key *foreign, enum foreign_side side, const struct frm *parent) {
     const struct foreign_table *of_parent = &foreign->sides[SIDE_PARENT];
@@ -206,6 +218,9 @@ static bool fill(struct describing *d, const struct table_map *map) {
     }
     add_foreign_keys(d, SIDE_CHILD);
     add_foreign_keys(d, SIDE_PARENT);
+    if (!frm->has_primary_key) {
+        add_key_of_row(d);
+    }
     for (size_t i = 0; i < frm->column_count; i++) {
         has_readable_rows &= !frm->columns[i].has_unknown_size;
     }
