@@ -127,6 +127,35 @@ static bool add_catalog(const char *data_dir, const char *unreadable, struct tex
     return ok && !catalog->failed;
 }
 
+// The fields of a line in the server's log of the DDL that has run during a backup.
+enum { DDL_ENGINE = 2, DDL_DATABASE = 4, DDL_TABLE, DDL_NEW_ENGINE = 7, DDL_NEW_DATABASE = 9, DDL_NEW_TABLE, DDL_FIELDS };
+
+static bool is_other_engine(const char *engine) { return *engine && strcmp(engine, "InnoDB") != 0; }
+
+// mariadb-backup can give such a table the rows of another one, and no name or definition shows that. So the catalog gets a line that no
+// copy has.
+static bool add_renamed_tables(const char *data_dir, struct text *catalog) {
+    char path[PATH_MAX];
+    snprintf(path, sizeof path, "%s/ddl.log", data_dir);
+    struct text log = {0};
+    const bool is_read = whole_file_read(path, &log);
+    for (char *rest = is_read ? log.at : NULL, *line; (line = strsep(&rest, "\n"));) {
+        const char *fields[DDL_FIELDS];
+        for (size_t i = 0; i < DDL_FIELDS; i++) {
+            fields[i] = line ? strsep(&line, "\t") : "";
+        }
+        if (*fields[DDL_NEW_TABLE] && (is_other_engine(fields[DDL_ENGINE]) || is_other_engine(fields[DDL_NEW_ENGINE])) &&
+            (strcmp(fields[DDL_DATABASE], fields[DDL_NEW_DATABASE]) != 0 || strcmp(fields[DDL_TABLE], fields[DDL_NEW_TABLE]) != 0)) {
+            text_format(catalog, "a sure copy of %s/%s, which was renamed meanwhile\trows\n", fields[DDL_DATABASE], fields[DDL_TABLE]);
+            break;
+        }
+    }
+    const int error = errno;
+    text_free(&log);
+    errno = error;
+    return is_read || error == ENOENT;
+}
+
 enum { HEADER_BYTES = 32 + UUID_TEXT_BYTES };
 
 // The seqno follows.
@@ -136,12 +165,13 @@ static void write_header(const wsrep_uuid_t *history, char header[HEADER_BYTES])
     snprintf(header, HEADER_BYTES, "carillon catalog 1 at %s:", uuid);
 }
 
-bool file_catalog_store(const char *data_dir, wsrep_gtid_t position) {
+bool file_catalog_store(const char *data_dir, wsrep_gtid_t position, bool is_for_mariabackup) {
     char header[HEADER_BYTES];
     write_header(&position.uuid, header);
     struct text catalog = {0};
     text_format(&catalog, "%s%lld\n", header, (long long)position.seqno);
-    const bool ok = add_catalog(data_dir, COPY_CATALOG_OPTIONAL, &catalog) && whole_file_replace(data_dir, STORED_AS, catalog.at);
+    const bool ok = (!is_for_mariabackup || add_renamed_tables(data_dir, &catalog)) &&
+                    add_catalog(data_dir, COPY_CATALOG_OPTIONAL, &catalog) && whole_file_replace(data_dir, STORED_AS, catalog.at);
     const int error = errno;
     text_free(&catalog);
     errno = error;

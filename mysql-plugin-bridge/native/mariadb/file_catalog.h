@@ -9,7 +9,7 @@
 #include "base/wsrep_abi.h"
 
 // Stores the catalog in a file that every tool copies. No DDL may run meanwhile. False: errno has the reason.
-bool file_catalog_store(const char *data_dir, wsrep_gtid_t position);
+bool file_catalog_store(const char *data_dir, wsrep_gtid_t position, bool is_for_mariabackup);
 void file_catalog_remove(const char *data_dir);
 
 enum file_catalog_verdict { FILE_CATALOG_EQUAL, FILE_CATALOG_DIFFERS, FILE_CATALOG_ABSENT };

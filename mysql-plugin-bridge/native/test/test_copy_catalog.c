@@ -33,8 +33,8 @@ static void a_copy_must_have_each_object_as_it_was_and_no_other(void) {
     put("orphan.ibd", "rows");
     put("#sql-alter-1.frm", "half");
     CHECK(has_verdict(0, FILE_CATALOG_ABSENT, ""));
-    CHECK(file_catalog_store(data, (wsrep_gtid_t){{.data = {1}}, 7}) && has_verdict(7, FILE_CATALOG_ABSENT, ""));
-    CHECK(file_catalog_store(data, (wsrep_gtid_t){.seqno = 7}));
+    CHECK(file_catalog_store(data, (wsrep_gtid_t){{.data = {1}}, 7}, false) && has_verdict(7, FILE_CATALOG_ABSENT, ""));
+    CHECK(file_catalog_store(data, (wsrep_gtid_t){.seqno = 7}, true));
     put("t#P#p0.ibd", "other rows");
     put("orphan.ibd", NULL);
     put("#sql-alter-1.frm", NULL);

@@ -40,11 +40,11 @@ static void sleep_briefly(void) {
     park(&unchanging, 0, now_ns() + LOOK_PERIOD);
 }
 
-static void store_catalog(struct provider *p) {
+static void store_catalog(struct provider *p, bool is_for_mariabackup) {
     wsrep_gtid_t position = {.seqno = monitor_reached(&p->apply)};
     provider_group(p, &position.uuid);
     pthread_mutex_lock(&lock);
-    const bool is_stored = file_catalog_store(p->args.data_dir, position);
+    const bool is_stored = file_catalog_store(p->args.data_dir, position, is_for_mariabackup);
     const int error = errno;
     pthread_mutex_unlock(&lock);
     if (!is_stored) {
@@ -106,7 +106,7 @@ void copy_source_end_donation(struct provider *p) {
 
 void copy_source_paused(struct provider *p) {
     if (donation == DONATION_BY_OTHER_METHOD && !has_plugin()) {
-        store_catalog(p);
+        store_catalog(p, false);
     }
 }
 
@@ -165,7 +165,7 @@ void copy_source_statement_ends(struct provider *p, uint64_t connection, bool ha
         if (!has_failed) {
             await_end_of_ddl(p);
             ddl_of_catalog = ddl_gate_passed(p);
-            store_catalog(p);
+            store_catalog(p, true);
         }
         atomic_compare_exchange_strong(&blocker, &connection, 0);
     }
