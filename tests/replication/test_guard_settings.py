@@ -76,6 +76,15 @@ def test_accounts_change_as_on_their_origin(nodes):
 
 
 @pytest.mark.full
+@pytest.mark.parametrize('statement', ["set password = password('own')", "execute immediate 'set password = password(\"own\")'",
+                                       "prepare s from 'set password = password(\"own\")'; execute s; execute s"])
+def test_own_password_changes_on_all_nodes(nodes, statement):
+    as_app(nodes, 1, *statement.split('; '))
+    nodes.drained(2)
+    assert nodes.sql(2, "select password from mysql.user where user = 'app'") == nodes.sql(1, "select password('own')")
+
+
+@pytest.mark.full
 def test_statement_timeout_stops_neither_ddl_nor_appliers(nodes):
     with nodes.connect(2) as connection, connection.cursor() as cursor:
         cursor.execute('set global max_statement_time = 0.001, global wsrep_slave_threads = 16')  # only new appliers get the timeout

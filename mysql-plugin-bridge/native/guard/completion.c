@@ -37,6 +37,11 @@ static void add_invoker(void *session, struct text *to) {
     add_counted(to, host, length);
 }
 
+// SET PASSWORD needs no name, and the server forgets whom it means once the statement is prepared.
+static bool may_mean_own_account(void *session, const struct statement *body) {
+    return mariadb_runs(session, "set_option ") || (mariadb_runs(session, ON_ACCOUNTS) && statement_has(body, "CURRENT_USER "));
+}
+
 static bool is_completed(const struct statement *whole) {
     return whole->length >= strlen(PREFIX) && memcmp(whole->text, PREFIX, strlen(PREFIX)) == 0;
 }
@@ -106,7 +111,7 @@ bool completion_add(void *session, const struct query_event *found, const struct
     }
     text_format(&changes.text, " FOR ");
     add_statement(session, has_setting_from_variable(found) ? &found->body : &found->whole, &changes.text);
-    if (!*found->query.user && mariadb_runs(session, ON_ACCOUNTS) && statement_has(&found->body, "CURRENT_USER ")) {
+    if (!*found->query.user && may_mean_own_account(session, &found->body)) {
         add_invoker(session, &changes.first_settings);
     }
     const uint32_t microseconds = FIELD_MICROSECONDS | (uint32_t)(mariadb.start_time(session) % 1000000) << CHAR_BIT;
