@@ -18,7 +18,7 @@ OPTIONS = ('--no-defaults', '--user=root', '--force', '--skip-opt', '--create-op
            '--events', '--default-character-set=utf8mb4')
 MYSQL_OPTIONS = ('--set-gtid-purged=OFF', '--no-tablespaces')
 # Each node has its own next value, and only one node runs an event.
-OF_EACH_NODE = re.compile(r' AUTO_INCREMENT=\d+| (ENABLE|DISABLE ON (SLAVE|REPLICA))(?= (DO|COMMENT) )')
+OF_EACH_NODE = re.compile(r' AUTO_INCREMENT=\d+| (ENABLE|DISABLE( ON (SLAVE|REPLICA))?)(?= (DO|COMMENT) )')
 # A RENAME that fails on its origin spells the table's name anew in that node's triggers. A dump has each trigger behind its table.
 TABLE_OF_TRIGGER = re.compile(r' ON (?:`[^`]*`|[^ `])+(?= FOR EACH ROW )')
 # After CREATE TABLE ... SELECT one node of MySQL may spell out a column's character set or collation that another node only implies.
