@@ -16,6 +16,7 @@ from rig.copies import OBJECTS, RELOAD, ToolTrap, use_last_release
 from rig.host import give_to_server
 from rig.mysql_groups import CopiedGroup, is_running
 from rig.server_kind import IS_MYSQL
+from schema_changes import shop
 
 pytestmark = pytest.mark.full
 EQUAL = 'The snapshot equals the catalog of its donor'
@@ -76,6 +77,26 @@ def test_no_ddl_comes_between_the_definitions_of_a_snapshot_and_its_position(pai
     trap.write_bytes(b'')
     until(lambda: 'DDL has run while the definitions were copied' in said(pair, 1), 'the donor fails the snapshot', pause=0.2)
     trap.unlink()
+    require_equal_joiner(pair)
+
+
+@pytest.mark.mariadb  # only mariadb-backup waits so
+def test_snapshot_that_waits_for_ddl_can_be_killed_and_is_taken_again(pair: Site) -> None:
+    waiting = "select id from information_schema.processlist where state = 'Waiting for DDL to end before a snapshot'"
+    trap = ToolTrap(pair, 1)
+    pair.launch(2)
+    with ThreadPoolExecutor() as pool:
+        with trap.stopped_tool(pair.pid(1)):
+            shop.stop_at(pair.cluster, 1, shop.BEGINS)
+            ddl = pool.submit(pair.sql, 1, 'create table catalog.late (id int primary key)')
+            until(lambda: shop.waits_at(pair.cluster, 1, shop.BEGINS), 'the DDL has begun')
+        try:
+            until(lambda: pair.sql(1, waiting), 'the tool waits for the DDL', PATIENCE_S)
+            pair.sql(1, f'kill query {pair.sql(1, waiting)[0][0]}')
+            until(lambda: "The snapshot's connection was killed" in said(pair, 1), 'the donor fails the snapshot')
+        finally:
+            shop.go_on(pair.cluster, 1)
+        ddl.result()
     require_equal_joiner(pair)
 
 

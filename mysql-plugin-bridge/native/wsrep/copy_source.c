@@ -117,17 +117,40 @@ static bool is_of_blocker(struct bytes account) {
     return is_same;
 }
 
-static void await_end_of_ddl(struct provider *p) {
-    while (donation == DONATION_BY_MARIABACKUP && ddl_gate_has_ddl_under_way(p) && !p->closing && !p->inconsistent) {
+// False: the client was killed, or has waited lock_wait_timeout.
+static bool await_while(struct provider *p, uint64_t connection, bool (*must_wait)(struct provider *), const char *state) {
+    struct waiting_client client;
+    waiting_client_begin(&client, connection, state);
+    const int64_t deadline = now_ns() + waiting_client_timeout(&client) * SECOND;
+    bool gives_up = false;
+    while (!gives_up && must_wait(p)) {
         sleep_briefly();
+        gives_up = waiting_client_is_killed(&client) || now_ns() >= deadline;
     }
+    waiting_client_end(&client);
+    return !gives_up;
+}
+
+static bool donor_runs_ddl(struct provider *p) {
+    return donation == DONATION_BY_MARIABACKUP && ddl_gate_has_ddl_under_way(p) && !p->closing && !p->inconsistent;
+}
+
+// The statement may have had its answer, so only the end of its connection keeps the tool from copying beside that DDL.
+static bool await_end_of_ddl(struct provider *p, uint64_t connection) {
+    const bool has_ended = await_while(p, connection, donor_runs_ddl, "Waiting for DDL to end before a snapshot");
+    if (!has_ended) {
+        provider_log(p, WSREP_LOG_WARN, "The snapshot's connection was killed or has waited lock_wait_timeout for DDL, so this snapshot "
+                     "fails");
+        client_end();
+    }
+    return has_ended;
 }
 
 // A donor does not pause for this stage, and DDL in total order ignores the tool's lock. Only the gate keeps DDL from changing a table
 // whose definition is already copied.
 static void block_ddl_on_donor(struct provider *p, uint64_t connection) {
     ddl_gate_close_until(p, GATE_OF_DONATION, PARK_FOREVER);
-    await_end_of_ddl(p);
+    await_end_of_ddl(p, connection);
     unpaused_blocker = connection;
 }
 
@@ -162,8 +185,7 @@ void copy_source_statement_begins(struct provider *p, uint64_t connection, struc
 
 void copy_source_statement_ends(struct provider *p, uint64_t connection, bool has_failed) {
     if (connection != 0 && connection == blocker) {
-        if (!has_failed) {
-            await_end_of_ddl(p);
+        if (!has_failed && await_end_of_ddl(p, connection)) {
             ddl_of_catalog = ddl_gate_passed(p);
             store_catalog(p, true);
         }
@@ -180,18 +202,10 @@ bool copy_source_admits_ddl(struct provider *p, uint64_t connection) {
         ddl_gate_let_pass(p, atomic_load(&p->session->received));
         return true;
     }
-    struct waiting_client client;
-    waiting_client_begin(&client, connection, "Waiting for a base or a snapshot of this node");
-    const int64_t deadline = now_ns() + waiting_client_timeout(&client) * SECOND;
-    bool gives_up = false;
-    while (!gives_up && ddl_gate_is_closed(p)) {
-        sleep_briefly();
-        gives_up = waiting_client_is_killed(&client) || now_ns() >= deadline;
-    }
-    waiting_client_end(&client);
-    if (gives_up) {
+    const bool is_open = await_while(p, connection, ddl_gate_is_closed, "Waiting for a base or a snapshot of this node");
+    if (!is_open) {
         waiting_client_fail("DDL waits while a base or a snapshot is copied from this node, and this statement was killed or has "
                             "waited lock_wait_timeout; try restarting transaction");
     }
-    return !gives_up;
+    return is_open;
 }
