@@ -10,6 +10,7 @@
 #include "base/uuid.h"
 #include "digest/outcome.h"
 #include "session/calls.h"
+#include "session/post.h"
 #include "session/session.h"
 #include "uncompared.h"
 #include "votes.h"
@@ -72,6 +73,16 @@ enum settlement outcome_settle(struct provider *p, const struct own_outcome *own
         uncompared_remove(p, own->seqno);
     }
     return result;
+}
+
+void outcome_offer(struct provider *p, const struct own_outcome *own) {
+    if (p->session->takes_outcomes) {
+        struct frame_out offer;
+        frame_begin(&offer, FRAME_OUTCOME, 0);
+        own_outcome_put(&offer, own);
+        session_post_frame(p, &offer);
+        frame_out_free(&offer);
+    }
 }
 
 bool outcome_of_group(struct provider *p, int64_t seqno, struct text *outcome) {

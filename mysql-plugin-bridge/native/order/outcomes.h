@@ -29,6 +29,8 @@ enum settlement {
 
 // Waits for the group's outcome of the statement, and compares. The origin's client may get an answer only after the first two results.
 enum settlement outcome_settle(struct provider *p, const struct own_outcome *own);
+// For an origin that has nothing to compare. It never waits. If the frame is lost, another node's outcome becomes the group's.
+void outcome_offer(struct provider *p, const struct own_outcome *own);
 // For an applier that is about to run the statement `seqno`: waits for the group's outcome, unless the statement is long or its origin is
 // gone. False: there is none yet.
 bool outcome_of_group(struct provider *p, int64_t seqno, struct text *outcome);

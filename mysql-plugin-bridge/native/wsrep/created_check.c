@@ -15,22 +15,19 @@
 static _Thread_local struct text committed_definition;
 static _Thread_local int64_t committed_seqno;
 
-static void settle(struct provider *p, int64_t seqno, struct text *outcome) {
-    const struct own_outcome own = {.seqno = seqno, .bytes = outcome_bytes(outcome)};
-    if (own.bytes.length > 0) {
-        outcome_settle(p, &own);
-    }
-    text_free(outcome);
-}
-
 void created_check_applied(struct provider *p, int64_t seqno, struct bytes events) {
-    if (!has_plugin() && printed_table_is_in(events)) {
-        struct text outcome = {0};
-        ddl_check_add_created_table(p, events, true, &outcome);
-        settle(p, seqno, &outcome);
+    if (has_plugin() || !printed_table_is_in(events)) {
+        return;
     }
+    struct text outcome = {0};
+    ddl_check_add_created_table(p, events, true, &outcome);
+    if (outcome_bytes(&outcome).length > 0) {
+        outcome_settle(p, &(struct own_outcome){.seqno = seqno, .bytes = outcome_bytes(&outcome)});
+    }
+    text_free(&outcome);
 }
 
+// The server holds the session's mutex here, so nothing may wait for the group.
 void created_check_committed(struct provider *p, int64_t seqno, struct bytes events, bool is_replayed) {
     struct query_event definition;
     if (has_plugin() || !printed_table_read(events, &definition)) {
@@ -47,14 +44,24 @@ void created_check_committed(struct provider *p, int64_t seqno, struct bytes eve
 // This node's order has gone on since the commit, so what it reads counts only if no further DDL has begun.
 void created_check_end(struct provider *p, bool is_complete) {
     const struct bytes events = outcome_bytes(&committed_definition);
-    struct text outcome = {0};
-    if (events.length > 0) {
-        ddl_check_add_created_table(p, events, is_complete, &outcome);
-        if (is_complete && ddl_gate_last_ddl(p) > committed_seqno) {
-            text_free(&outcome);
-            ddl_check_add_created_table(p, events, false, &outcome);
-        }
+    if (events.length == 0) {
+        return;
     }
-    settle(p, committed_seqno, &outcome);
+    struct text outcome = {0};
+    if (is_complete) {
+        ddl_check_add_created_table(p, events, true, &outcome);
+    }
+    const bool is_read = is_complete && ddl_gate_last_ddl(p) <= committed_seqno;
+    if (!is_read) {
+        text_free(&outcome);
+        ddl_check_add_created_table(p, events, false, &outcome);
+    }
+    const struct own_outcome own = {.seqno = committed_seqno, .bytes = outcome_bytes(&outcome)};
+    if (own.bytes.length > 0 && is_read) {
+        outcome_settle(p, &own);
+    } else if (own.bytes.length > 0) {
+        outcome_offer(p, &own);
+    }
+    text_free(&outcome);
     text_free(&committed_definition);
 }

@@ -72,16 +72,23 @@ final class OutcomeExchange {
         serverReports = on;
     }
 
-    /** The server waits for the outcome of {@code seqno}. It repeats the call on a new connection. */
+    /** The server repeats its call on a new connection. Without a call it only offers its own outcome, and waits for no answer. */
     void ask(final long call, final long seqno, final @Nullable DdlOutcome own) {
-        questions.removeIf(question -> question.call == call);
-        questions.add(new Question(call, seqno, own, outcome -> node.application.onOutcome(call, outcome.bytes())));
+        add(new Question(call, seqno, own, outcome -> {
+            if (call != SubmissionQueue.NOBODY) {
+                node.application.onOutcome(call, outcome.bytes());
+            }
+        }));
     }
 
     /** The statement has failed on a server that cannot compare. {@code answer} gets the group's outcome. */
     void askForServer(final long seqno, final Consumer<DdlOutcome> answer) {
-        questions.removeIf(question -> question.call == SubmissionQueue.NOBODY && question.seqno == seqno);
-        questions.add(new Question(SubmissionQueue.NOBODY, seqno, DdlOutcome.unknown(seqno), answer));
+        add(new Question(SubmissionQueue.NOBODY, seqno, DdlOutcome.unknown(seqno), answer));
+    }
+
+    private void add(final Question question) {
+        questions.removeIf(earlier -> earlier.call == question.call && earlier.seqno == question.seqno);
+        questions.add(question);
     }
 
     /** {@code seqno} is DDL of this node's server. The other nodes must not wait for an outcome that an older provider never reports. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.replicator.submission.SubmissionQueue;
 import io.carillon.wsrep.DdlOutcome;
 import io.carillon.wsrep.LongDdl;
 import java.nio.charset.StandardCharsets;
@@ -69,6 +70,16 @@ class OutcomeExchangeTest {
 
     private static String answer(final ToyServer server) {
         return server.results.get(server.call);
+    }
+
+    @Test
+    void originThatWaitsForNoAnswerStillDecides() {
+        alterTable();
+        end(b, false);
+        a.replicator.outcome(SubmissionQueue.NOBODY, new DdlOutcome(seqno, false, new byte[] {'a'}));
+        cluster.settle();
+        assertEquals("outcome a", answer(b));
+        assertNull(a.results.get(SubmissionQueue.NOBODY));
     }
 
     @ParameterizedTest
