@@ -49,6 +49,21 @@ def test_parallel_replica_catches_up(cluster, place):
                 assert cluster.sql(node, checksums) == source.sql(checksums), mode
 
 
+@pytest.mark.parametrize('node_log', ['off', pytest.param('on', marks=pytest.mark.servers(EXTRA='--log-bin=binlog'))])
+def test_table_from_a_query_of_the_source_reaches_all_nodes(cluster, place, node_log):
+    """A replica's thread does not read the table that it has made, and offers an outcome without it."""
+    with PlainServer(f'{place}/source', '--log-bin=binlog', '--binlog-format=ROW', '--server-id=99', '--gtid-domain-id=9') as source:
+        follow(cluster, source)
+        source.sql('create database shop', 'use shop', 'create table made (id int primary key) select 1 id', 'insert into made values (2)',
+                   'create table hollow select * from made where id = 0', 'create table own engine = MyISAM select * from made',
+                   'insert into hollow values (3)')
+        position = source.sql('select @@gtid_binlog_pos')[0][0]
+        assert cluster.sql(1, 'start slave', f"select master_gtid_wait('{position}', 60)") == ((0,),)
+        cluster.drained(2)
+        assert cluster.sql(2, 'select id from shop.made union select id from shop.hollow') == ((1,), (2,), (3,))
+        assert 'has not reported its outcome' not in cluster.log_since(2, 0)
+
+
 def contended_transaction(choices):
     """A short transaction overtakes a long one, and takes a lock that the long one needs."""
     def padding(*lengths):

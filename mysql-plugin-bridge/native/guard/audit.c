@@ -104,6 +104,7 @@ static void on_table(const struct guard_host *host, void *session, const struct 
         if (event->kind == TABLE_CREATE && mariadb.is_local(session) && mariadb.replicates(session) &&
             mariadb_runs(session, "create_table ")) {
             created_table_note(table);
+            created_table_log_for_replica(session);
         } else if (event->kind == TABLE_RENAME) {
             table_facts_forget((struct object_name){tail->new_database.at, tail->new_name.at});
         }

@@ -16,6 +16,7 @@
 #include <string.h>
 
 enum { ER_DUP_ENTRY = 1062, ER_NO_REFERENCED_ROW_2 = 1452, ER_DUP_ENTRY_WITH_KEY_NAME = 1586 };
+enum { LOGGED_AS_TEXT = 1 };
 enum rejection { REJECTED_NONE, REJECTED_BY_UNIQUE_KEY, REJECTED_BEFORE_STORING };
 
 static _Thread_local char database[NAME_BYTES];
@@ -32,6 +33,15 @@ void created_table_note(struct object_name table) {
     snprintf(database, sizeof database, "%s", table.database);
     snprintf(name, sizeof name, "%s", table.name);
     rejection = REJECTED_NONE;
+}
+
+void created_table_log_for_replica(void *session) {
+    if (*mariadb.has_no_binary_log && mariadb.is_replica(session) && mariadb.options(session, OPTION_WITHIN_SOURCES_TRANSACTION)) {
+        const struct server_string *text = mariadb.text(session);
+        if (mariadb.log_statement(session, LOGGED_AS_TEXT, text->at, text->length, true, false, false, 0) > 0) {
+            mariadb.abort_transaction(session); // the other nodes could not apply its rows
+        }
+    }
 }
 
 void created_table_note_warning(int error, struct bytes message) {

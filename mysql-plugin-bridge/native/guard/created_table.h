@@ -13,6 +13,8 @@ struct guard_host;
 
 // The thread's statement has created this table outside of total order.
 void created_table_note(struct object_name table);
+// A replica gets the statement as a definition and rows. The server puts that definition into the write set only if it has a binary log.
+void created_table_log_for_replica(void *session);
 // The thread's statement has raised a warning, which without IGNORE may have been this error.
 void created_table_note_warning(int error, struct bytes message);
 // Whether the thread's new table may lack a row that its `events` have.

@@ -64,6 +64,8 @@ static const struct {
     {&mariadb.refuses_definer, SYMBOL_SP_PROCESS_DEFINER},
     {&mariadb.use_database, SYMBOL_MYSQL_CHANGE_DB},
     {&mariadb.isolate, SYMBOL_WSREP_TO_ISOLATION_BEGIN},
+    {&mariadb.log_statement, SYMBOL_THD_BINLOG_QUERY},
+    {&mariadb.has_no_binary_log, SYMBOL_WSREP_EMULATE_BIN_LOG},
     {&mariadb.variable, SYMBOL_INTERN_FIND_SYS_VAR},
     {&mariadb.all_variables, SYMBOL_ENUMERATE_SYS_VARS},
     {&mariadb.variables_version, SYMBOL_SYSTEM_VARIABLE_HASH_VERSION},

@@ -15,7 +15,7 @@
 
 // Bits of a session's options.
 enum { OPTION_SAFE_UPDATES = 1 << 16, OPTIONS_OF_TRANSACTION = 3 << 19, OPTION_TABLE_LOCK = 1 << 21, OPTIONS_WITHOUT_KEY_CHECKS = 3 << 26 };
-enum { OPTION_NO_FOREIGN_KEY_CHECKS = 1 << 26, OPTION_NO_UNIQUE_CHECKS = 1 << 27 };
+enum { OPTION_WITHIN_SOURCES_TRANSACTION = 1 << 25, OPTION_NO_FOREIGN_KEY_CHECKS = 1 << 26, OPTION_NO_UNIQUE_CHECKS = 1 << 27 };
 // Bits of an account's privileges. The server stores them by these numbers in mysql.global_priv.
 enum { PRIVILEGE_SELECT = 1, PRIVILEGE_INSERT = 2, PRIVILEGE_UPDATE = 4, PRIVILEGE_DELETE = 8, PRIVILEGE_CREATE = 16 };
 enum { PRIVILEGE_REFERENCES = 1 << 11, PRIVILEGE_SUPER = 1 << 15, PRIVILEGE_EXECUTE = 1 << 18, PRIVILEGE_ALTER_ROUTINE = 1 << 24 };
@@ -86,6 +86,8 @@ extern struct mariadb {
     bool (*refuses_definer)(void *session);
     unsigned (*use_database)(void *session, const struct server_string *name, bool even_if_dropped);
     int (*isolate)(void *session, const char *database, const char *table, void *tables, void *alteration, void *parents, void *creation);
+    int (*log_statement)(void *session, int form, const char *text, size_t length, bool is_transactional, bool is_direct, bool omits_use,
+                         int error);
     void *(*variable)(const char *name, size_t length);
     const struct server_counter *(*all_variables)(void *session, bool is_sorted, int scope); // under variables_lock
     unsigned long long (*variables_version)(void);
@@ -112,6 +114,7 @@ extern struct mariadb {
     const char *system_time_zone;
     const char *creates_users_safely; // safe_user_create
     void *const *binlog_filter;
+    const bool *has_no_binary_log;
     _Atomic unsigned long long *wsrep_mode;
     _Atomic unsigned long long *next_query_id;
     const struct server_counter *commands;
