@@ -189,5 +189,6 @@ def test_watch_names_the_connection_whose_lock_an_open_statement_waits_for(nodes
         cursor.execute('lock tables item read')
         nodes.sql(1, COLUMN, database='shop')
         until(lambda: log.lines(f'To end it: KILL {locker.thread_id()}'), 'the log names the connection')
+        until(lambda: f'it waits for a lock of connection {locker.thread_id()}' in shop.carillon_status(nodes, 1), 'the status names it')
         sales.go_on()
         cursor.execute('unlock tables')

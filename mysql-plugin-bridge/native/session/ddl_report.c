@@ -11,6 +11,7 @@
 #include "session.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define CONSENT_TIMEOUT (3 * SECOND)
 
@@ -109,6 +110,20 @@ void ddl_report_withdraw_promise(struct provider *p, int64_t seqno) {
 void ddl_report_held(struct provider *p, int change) {
     lock(p)->held_clients += (uint32_t)change;
     post_and_unlock(p);
+}
+
+void ddl_report_lock_holder(struct provider *p, int64_t seqno, uint64_t connection) {
+    char obstacle[OBSTACLE_MAX] = "";
+    if (connection) {
+        snprintf(obstacle, sizeof obstacle, "it waits for a lock of connection %llu", (unsigned long long)connection);
+    }
+    struct ddl_report *report = lock(p);
+    if (report->phase == DDL_OPEN && report->seqno == seqno && strcmp(report->obstacle, obstacle) != 0) {
+        memcpy(report->obstacle, obstacle, sizeof obstacle);
+        post_and_unlock(p);
+    } else {
+        pthread_mutex_unlock(&report->lock);
+    }
 }
 
 bool ddl_report_stopped(struct provider *p, int64_t seqno) {

@@ -51,6 +51,8 @@ bool ddl_report_has_promised(struct provider *p, int64_t seqno);
 void ddl_report_withdraw_promise(struct provider *p, int64_t seqno);
 // One more client is held back, or one less.
 void ddl_report_held(struct provider *p, int change);
+// The open statement `seqno` waits for a lock of this connection; 0: of none.
+void ddl_report_lock_holder(struct provider *p, int64_t seqno, uint64_t connection);
 // This write set waits for the open statement. Returns whether it is the first one.
 bool ddl_report_stopped(struct provider *p, int64_t seqno);
 // Under write_lock: writes the report to a new connection, and waits for the socket. False: the connection broke.

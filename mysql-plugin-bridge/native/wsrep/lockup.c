@@ -14,6 +14,7 @@
 #include "order/feed.h"
 #include "order/passing.h"
 #include "order/trx.h"
+#include "session/ddl_report.h"
 #include "session/status.h"
 #include "watch.h"
 
@@ -217,6 +218,7 @@ static bool interrupts_waiter(struct provider *p, const struct blocked *blocked,
 struct look {
     struct provider *p;
     struct blocked blocked;
+    uint64_t holder; // the first connection that is in the way
     bool found;
 };
 
@@ -230,6 +232,7 @@ static void look_at(void *thread, void *argument) {
     if (!look->found) {
         return;
     }
+    look->holder = holders[0].connection;
     blocked->thread = thread;
     lockup->since = lockup->since ? lockup->since : now_ns();
     server_statement(thread, blocked->statement, sizeof blocked->statement);
@@ -297,6 +300,9 @@ static bool look_at_turn(struct provider *p, struct lockup *lockup, int64_t turn
     }
     if (!look.found) {
         lockup->since = 0;
+    }
+    if (turn == p->passing->open) { // other write sets pass it, so no stall tells of this wait
+        ddl_report_lock_holder(p, turn, look.found && now_ns() - lockup->since >= SAID_AFTER ? look.holder : 0);
     }
     return given_up || !lockup->given_up;
 }

@@ -193,6 +193,7 @@ final class LongDdls {
             return isAwaited || is.phase() != LongDdl.Phase.ENDED;
         }
         return is.seqno() != said.ddl.seqno() || is.phase() != said.ddl.phase() || is.promised() != said.ddl.promised()
+            || !is.obstacle().equals(said.ddl.obstacle())
             || (is.heldClients() != said.ddl.heldClients() || is.stoppedAt() != said.ddl.stoppedAt())
             && node.now() - said.atNs >= WAITERS_NS;
     }

@@ -9,7 +9,7 @@ package io.carillon.wsrep;
  * @param seqno of the statement; -1: there was none.
  * @param runningMs for how long it has run on this server, or ran.
  * @param statement its first words.
- * @param obstacle why write sets do not pass it; empty if they do.
+ * @param obstacle why write sets do not pass it. If they do, it is empty or names the lock that the statement waits for.
  * @param promised seqno of a DDL statement whose client gets no answer before the group has released that statement; -1: none.
  * @param connection id of that client in the server.
  * @param stoppedAt seqno of the first write set that waits for the statement, and with it all later ones; -1: none.

@@ -24,7 +24,7 @@ public record DdlStatus(long seqno, String statement, String since, long running
      *
      * @param state {@code passing}, {@code blocking}, {@code repeating}, {@code ended} or {@code pending}.
      * @param runningMs for how long it has run there, or ran; -1: unknown.
-     * @param obstacle why write sets do not pass it there; empty if they do.
+     * @param obstacle why write sets do not pass it there. If they do, it is empty or names the lock that the statement waits for.
      * @param connection id of the statement's client, if that is on this node and has no answer yet; else -1.
      * @param heldClients how many other clients the node holds back.
      * @param stoppedAt seqno of a write set that waits for the statement there, and with it all later ones; -1: none.

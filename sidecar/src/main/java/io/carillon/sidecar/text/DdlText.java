@@ -26,9 +26,10 @@ final class DdlText {
     private static String state(final JsonNode node) {
         final long ms = node.path("runningMs").asLong();
         final String time = String.format(Locale.ROOT, "%.1f s", ms / 1000.0);
+        final String obstacle = node.path("obstacle").asText();
         return switch (node.path("state").asText()) {
-            case "passing" -> "running for " + time + ", writes to other tables pass";
-            case "blocking" -> "running for " + time + ", all writes wait because " + node.path("obstacle").asText();
+            case "passing" -> "running for " + time + ", writes to other tables pass" + (obstacle.isEmpty() ? "" : "; " + obstacle);
+            case "blocking" -> "running for " + time + ", all writes wait because " + obstacle;
             case "repeating" -> "running again after a crash, for " + time;
             case "ended" -> ms < 0 ? "ended" : "ended after " + time;
             default -> "not begun";

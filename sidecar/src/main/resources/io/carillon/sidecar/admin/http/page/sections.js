@@ -37,7 +37,8 @@ function transferSection({node, kind, donor, done, total, secondsLeft}) {
 
 function ddlState({state, runningMs, obstacle}) {
   const time = duration(runningMs / 1000);
-  return {passing: `running for ${time}; writes to other tables pass`, blocking: `running for ${time}; all writes wait because ${obstacle}`,
+  return {passing: `running for ${time}; writes to other tables pass${obstacle ? `; ${obstacle}` : ''}`,
+    blocking: `running for ${time}; all writes wait because ${obstacle}`,
     repeating: `running again after a crash, for ${time}`, ended: runningMs < 0 ? 'ended' : `ended after ${time}`}[state] || 'not begun';
 }
 
