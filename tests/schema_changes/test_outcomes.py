@@ -32,6 +32,9 @@ DIFFERENCES = {
     'schema': ((), 'alter database d collate utf8mb4_bin', 'alter database d read only = 0', 'database d has another definition'),
     'account': (('create user u@localhost',), 'grant delete on d.* to u@localhost', 'grant select on d.* to u@localhost',
                 'account u@localhost has another definition'),
+    'history': (('create table t (id int primary key, n int) with system versioning partition by system_time limit 1 auto',
+                 'insert into t values (1, 1)', 'update t set n = 2', 'update t set n = 3'),
+                'alter table t truncate partition p1', 'alter table t drop partition p0', 'table d.t has other rows'),
     'sequence': (('create sequence s nocache',), 'alter sequence s nocache maxvalue 100', 'alter sequence s nocache cycle', 'table d.s'),
 }
 PAIRS = (('table', 'rows'), ('failure', 'view'), ('routine', 'trigger'), ('event', 'account'))
@@ -121,6 +124,11 @@ def test_databases_and_sequences_are_compared(servers):
     servers.see_it_leave(3, 'schema' if servers.is_mysql else 'database')  # MySQL sends no statement that has changed nothing
     if not servers.is_mysql:
         servers.see_it_leave(2, 'sequence')
+
+
+@pytest.mark.full
+def test_history_is_compared_when_a_partition_of_it_goes(cluster):
+    Servers(cluster, False).see_it_leave(3, 'history')
 
 
 @pytest.mark.full

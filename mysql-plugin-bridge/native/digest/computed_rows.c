@@ -157,11 +157,18 @@ static void add_checksum(struct token column, struct text *checksums) {
     text_format(checksums, ", IFNULL(CRC32(%.*s), 'NULL')", (int)column.length, column.at);
 }
 
+// Each node chooses the partition of a former version by itself, and may add partitions.
+static bool removes_partition_of_history(const struct statement *statement, const char *before, const char *after) {
+    return shown_table_has_option(before, "PARTITION BY SYSTEM_TIME") && shown_table_has_option(after, " WITH SYSTEM VERSIONING") &&
+           statement_has_pair(statement, "DROP TRUNCATE EXCHANGE CONVERT ", "PARTITION ");
+}
+
 // A row's checksum has its key, or all of its columns, so that values which are given to other rows make another sum.
 static enum extent add_query(const struct statement *statement, struct object table, const char *before, const char *after,
                              struct text *query) {
     // IGNORE drops the rows that a node meets last, and each node had its own rows in a table of another engine or a sequence.
-    const bool chooses_rows = statement_has_pair(statement, "ALTER ONLINE ", "IGNORE ") ||
+    const bool removes_history = removes_partition_of_history(statement, before, after);
+    const bool chooses_rows = statement_has_pair(statement, "ALTER ONLINE ", "IGNORE ") || removes_history ||
                               !shown_table_has_option(before, " ENGINE=InnoDB") || shown_table_has_option(before, " SEQUENCE=1");
     enum extent extent = chooses_rows ? ALL_ROWS : NO_ROWS;
     const struct token key = primary_key_of(after);
@@ -181,7 +188,7 @@ static enum extent add_query(const struct statement *statement, struct object ta
     query->failed |= of_all.failed || of_some.failed;
     if (extent == ALL_ROWS && of_all.length > 0 && !query->failed) {
         text_format(query, "SELECT CONCAT(COUNT(*), ' ', IFNULL(SUM(CRC32(CONCAT_WS(','%s))), 0))", of_all.at);
-        template_fill(" FROM %t", table.database, table.name, query);
+        template_fill(removes_history ? " FROM %t FOR SYSTEM_TIME ALL" : " FROM %t", table.database, table.name, query);
     } else if (extent == THE_FIRST_ROWS && !query->failed) {
         text_format(query, "SELECT CONCAT_WS(','%s)", of_some.at);
         template_fill(" FROM %t", table.database, table.name, query);
