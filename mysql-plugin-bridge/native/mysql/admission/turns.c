@@ -8,6 +8,8 @@
 #include "mysql/commit/keys.h"
 #include "mysql/node/node.h"
 #include "mysql/replica/replica_threads.h"
+#include "mysql/server/errand.h"
+#include "mysql/server/settings.h"
 #include "order/ddl_gate.h"
 #include "order/trx.h"
 #include "session/identity.h"
@@ -15,9 +17,11 @@
 #include "wsrep/api.h"
 #include "wsrep/commit.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #define MOMENT (10 * MS)
+#define LOOK_PERIOD (100 * MS)
 
 // Behind the header of an ignorable event; then the names.
 struct __attribute__((packed)) word {
@@ -27,6 +31,16 @@ struct __attribute__((packed)) word {
 };
 
 static const char MAGIC[] = "turn";
+
+// It has a row if one of the listed sessions waits for a lock, and somebody waits for a lock of the other session. That also covers a chain
+// of waits. While the instrument is off, any session may have such a lock.
+static const char MAY_BE_IN_THE_WAY[] =
+    "SELECT 1 FROM performance_schema.threads WHERE FIND_IN_SET(processlist_id, ?) AND processlist_state LIKE 'Waiting for %' "
+    "AND (EXISTS (SELECT 1 FROM performance_schema.threads b "
+    "JOIN performance_schema.metadata_locks h ON h.owner_thread_id = b.thread_id AND h.lock_status = 'GRANTED' "
+    "JOIN performance_schema.metadata_locks w ON w.object_type = h.object_type AND w.object_schema <=> h.object_schema "
+    "AND w.object_name <=> h.object_name AND w.lock_status = 'PENDING' WHERE b.processlist_id = CAST(? AS UNSIGNED)) "
+    "OR EXISTS (SELECT 1 FROM performance_schema.setup_instruments WHERE name = 'wait/lock/metadata/sql/mdl' AND enabled = 'NO'))";
 
 // As the group has ordered them.
 struct turn {
@@ -41,6 +55,7 @@ struct turn {
 // A statement of this server that has asked for a turn.
 struct claim {
     THD *thread;
+    uint64_t session; // as in the process list
     int command;
     uint64_t number;
     struct claim *next;
@@ -101,6 +116,41 @@ static bool is_behind_another_node(uint64_t number) {
     return is_behind;
 }
 
+// Under the lock.
+static const struct claim *claim_of(uint64_t number) {
+    const struct claim *claim = claims;
+    while (claim && claim->number != number) {
+        claim = claim->next;
+    }
+    return claim;
+}
+
+static void on_row(void *is_found, const char *const *fields) {
+    (void)fields;
+    *(bool *)is_found = true;
+}
+
+// A session can keep locks between its statements, as by LOCK TABLES. If this node's first DDL waits for one of them, so do the turns of
+// other nodes behind it. No applier is part of that deadlock, so the lock watch does not see it. Without an answer the next look tells.
+static bool holds_up_first_turns(uint64_t session) {
+    struct text first = {0};
+    pthread_mutex_lock(&lock);
+    for (const struct turn *turn = turns; turn && turn->is_own; turn = turn->next) {
+        const struct claim *claim = claim_of(turn->number);
+        if (claim) {
+            text_format(&first, "%llu,", (unsigned long long)claim->session);
+        }
+    }
+    pthread_mutex_unlock(&lock);
+    char own[24];
+    snprintf(own, sizeof own, "%llu", (unsigned long long)session);
+    bool is_found = false;
+    const bool holds_up = first.length > 0 && !first.failed &&
+                          errand_select(on_row, &is_found, MAY_BE_IN_THE_WAY, (const char *[]){first.at, own}) && is_found;
+    text_free(&first);
+    return holds_up;
+}
+
 static bool may_wait(THD *thread) { return !server.is_killed(thread) && node_is_ready() && !replica_must_yield(thread); }
 
 void turn_take(THD *thread, int command, const struct text *names) {
@@ -112,18 +162,25 @@ void turn_take(THD *thread, int command, const struct text *names) {
     if (!claim) {
         return;
     }
+    const uint64_t session = *session_value(thread, SESSION_ID);
     pthread_mutex_lock(&lock);
     const uint64_t number = ++last_number;
-    *claim = (struct claim){thread, command, number, claims};
+    *claim = (struct claim){thread, session, command, number, claims};
     claims = claim;
     claim_count++;
     pthread_mutex_unlock(&lock);
     const int64_t seqno = say(number, names);
     struct monitor *applied = &node_provider()->apply;
-    while (may_wait(thread)) {
+    for (int64_t next_look = 0; may_wait(thread);) {
         if (monitor_wait(applied, &(struct waiter){0}, seqno, now_ns() + MOMENT) == MONITOR_ENTERED) {
             if (!is_behind_another_node(number)) {
                 return;
+            }
+            if (now_ns() >= next_look) {
+                if (holds_up_first_turns(session)) {
+                    return;
+                }
+                next_look = now_ns() + LOOK_PERIOD;
             }
             turns_await();
         }
@@ -158,15 +215,6 @@ static void remove_turn(struct turn **place) {
     turn_count--;
     text_free(&turn->names);
     free(turn);
-}
-
-// Under the lock.
-static bool is_claimed(uint64_t number) {
-    const struct claim *claim = claims;
-    while (claim && claim->number != number) {
-        claim = claim->next;
-    }
-    return claim != NULL;
 }
 
 // Under the lock. NULL: the session has none, or a view has ended it.
@@ -222,7 +270,7 @@ bool turns_hear(struct bytes events, const wsrep_uuid_t *origin) {
         turn_count++;
     }
     // Its client gave up while the node was cut off, and nobody may have heard that.
-    const bool is_deserted = word.begins && is_own && !is_claimed(word.number);
+    const bool is_deserted = word.begins && is_own && !claim_of(word.number);
     pthread_mutex_unlock(&lock);
     tell_change();
     if (is_deserted) {

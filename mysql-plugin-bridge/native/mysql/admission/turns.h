@@ -9,7 +9,8 @@
 #include "mysql/server/server.h"
 #include "write_set/binlog.h"
 
-// Waits until the turns of other nodes before this one are over, or the client is killed. `names` as in statement.h.
+// Waits until the turns of other nodes before this one are over, or wait for this client's locks, or the client is killed. `names` as in
+// statement.h.
 void turn_take(THD *thread, int command, const struct text *names);
 // `command` is the server's number for the statement that has ended, or ANY_COMMAND.
 enum { ANY_COMMAND = -1 };
