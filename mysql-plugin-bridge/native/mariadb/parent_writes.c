@@ -55,14 +55,23 @@ static uint64_t bits_of(const struct table_set *tables) {
     return bits;
 }
 
-// The keys of a cascade have InnoDB's spelling, which is that of the files.
-static uint64_t hash_in_innodb(const struct spelled_table *table) {
+static struct spelled_table spelled(struct table_name name) {
+    struct spelled_table table;
+    snprintf(table.database, sizeof table.database, "%.*s", (int)name.database.length, (const char *)name.database.at);
+    snprintf(table.name, sizeof table.name, "%.*s", (int)name.table.length, (const char *)name.table.at);
+    return table;
+}
+
+uint64_t table_hash_in_innodb(struct table_name of) {
     unsigned (*encode)(const char *from, char *to, size_t size);
-    symbol_bind(&encode, SYMBOL_TABLENAME_TO_FILENAME);
+    if (!symbol_bind(&encode, SYMBOL_TABLENAME_TO_FILENAME)) {
+        return table_hash(of);
+    }
+    const struct spelled_table table = spelled(of);
     char database[FILE_NAME_BYTES];
     char name[FILE_NAME_BYTES];
-    return table_hash((struct table_name){{(const uint8_t *)database, encode(table->database, database, sizeof database)},
-                                          {(const uint8_t *)name, encode(table->name, name, sizeof name)}});
+    return table_hash((struct table_name){{(const uint8_t *)database, encode(table.database, database, sizeof database)},
+                                          {(const uint8_t *)name, encode(table.name, name, sizeof name)}});
 }
 
 void parent_writes_watch(const struct ddl_statement *statement, struct bytes names) {
@@ -78,10 +87,8 @@ void parent_writes_watch(const struct ddl_statement *statement, struct bytes nam
     }
     struct children children = {0};
     for (struct table_name name; names_next_table(&names, &name);) {
-        struct spelled_table table;
-        snprintf(table.database, sizeof table.database, "%.*s", (int)name.database.length, (const char *)name.database.at);
-        snprintf(table.name, sizeof table.name, "%.*s", (int)name.table.length, (const char *)name.table.at);
-        table_set_add(&named, hash_in_innodb(&table));
+        const struct spelled_table table = spelled(name);
+        table_set_add(&named, table_hash_in_innodb(name));
         if (ddl_statement_may_change(statement, table.name)) {
             children.tables[children.count++ % CHILDREN_MAX] = table;
         }

@@ -20,5 +20,7 @@ bool parent_write_may_have_missed_key(struct table_name table);
 // Whether any of a transaction's `names` may have become a parent since the last call for that transaction. Call it before each new key,
 // and when the transaction is sent. `known_additions` is the transaction's; it may have any value while there are no names.
 bool parent_writes_precede_new_key(struct bytes names, uint64_t *known_additions);
+// The keys of a cascade have InnoDB's spelling, which is that of the files.
+uint64_t table_hash_in_innodb(struct table_name table);
 
 #endif

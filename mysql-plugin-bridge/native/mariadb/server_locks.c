@@ -231,6 +231,21 @@ bool server_describe(uint64_t connection, struct lock_holder *session) {
     return thread != NULL;
 }
 
+bool server_has_open_transaction(uint64_t connection, uint64_t transaction) {
+    const char *(*state_of)(const void *thread);
+    const bool is_shown = known() && server.transaction_of && symbol_bind(&state_of, SYMBOL_WSREP_THD_TRANSACTION_STATE_STR);
+    void *thread = is_shown ? server.find((long long)connection, false) : NULL;
+    if (!thread) {
+        return false;
+    }
+    server.lock_data(thread);
+    const char *state = state_of(thread);
+    const bool is_open = server.transaction_of(thread) == transaction && strcmp(state, "aborted") != 0 && strcmp(state, "must_replay") != 0;
+    server.unlock_data(thread);
+    server.unlock_kill(thread); // which the search took
+    return is_open;
+}
+
 // The server holds its locks meanwhile, as where it aborts by itself: the thread does not end.
 static bool on_edge(struct search *search, void *locks) {
     void *thread = owner(search, locks);

@@ -48,6 +48,8 @@ int server_lock_holders(void *thread, struct lock_holder *holders, int max);
 int server_lock_holders_of(uint64_t connection, struct lock_holder *holders, int max);
 // False: there is no such connection.
 bool server_describe(uint64_t connection, struct lock_holder *session);
+// Whether that connection is in that transaction, and has not finished a rollback of it. False, too, if the server does not show that.
+bool server_has_open_transaction(uint64_t connection, uint64_t transaction);
 // Where the server executes write set `seqno` under a thread object that is made within the call, as it does with fragments of other nodes'
 // transactions: calls `visit` with that, if it waits for a metadata lock. It cannot end meanwhile. `other` is any thread of the server.
 void server_visit_waiting(void *other, int64_t seqno, void (*visit)(void *thread, void *argument), void *argument);

@@ -97,6 +97,7 @@ struct trx *trx_new(struct provider *p, uint64_t id, bool listed) {
     trx->kind = HANDLE_LOCAL;
     trx->id = id;
     trx->connection_id = 0;
+    atomic_store_explicit(&trx->table_bits, 0, memory_order_relaxed);
     trx->previous_seqno = WSREP_SEQNO_UNDEFINED;
     trx->seen_at_most = INT64_MAX;
     trx->is_unshielded = false;

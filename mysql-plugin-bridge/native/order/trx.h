@@ -34,6 +34,8 @@ struct trx {
     pthread_mutex_t lock;
     uint64_t id;
     uint64_t connection_id;
+    _Atomic uint64_t client;     // its connection, from its first key on (rivals.h)
+    _Atomic uint64_t table_bits; // has a bit for each table of its keys
     pid_t os_thread;     // that has sent its write set; like the next, it is written before the verdict
     uint64_t sent_bytes; // of rows
     bool listed;

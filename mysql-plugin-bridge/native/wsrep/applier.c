@@ -143,7 +143,7 @@ static bool hand_to_server(struct provider *p, const struct event *event, uint32
         }
         retry_pause(&retry);
     }
-    retry_end(&retry, is_done);
+    retry_end(&retry, is_done && !atomic_load(&p->inconsistent)); // MariaDB also returns success for a failure that it has reported
     return is_done;
 }
 

@@ -9,6 +9,7 @@
 #include "mariadb/mixed_mariadb.h"
 #include "mariadb/parent_writes.h"
 #include "order/trx.h"
+#include "rivals.h"
 #include "write_set/write_set.h"
 
 static struct trx *attach(struct provider *p, wsrep_ws_handle_t *handle) {
@@ -37,6 +38,7 @@ wsrep_status_t provider_append_key(wsrep_t *w, wsrep_ws_handle_t *handle, const 
         trx->lacks_gap_locks_since = guard_lacks_gap_locks_since();
     }
     trx_misses_foreign_key(trx); // before it names a further table, whose foreign keys it does know
+    const size_t known_names = trx->ws.names.length;
     for (size_t i = 0; i < count; i++) {
         if (keys[i].key_parts_num == WS_KEY_PARTS_MAX && (type == WSREP_KEY_UPDATE || type == WSREP_KEY_EXCLUSIVE)) {
             const wsrep_buf_t *parts = keys[i].key_parts;
@@ -47,6 +49,7 @@ wsrep_status_t provider_append_key(wsrep_t *w, wsrep_ws_handle_t *handle, const 
             return WSREP_NODE_FAIL;
         }
     }
+    rivals_note_keys(trx, known_names);
     return WSREP_OK;
 }
 

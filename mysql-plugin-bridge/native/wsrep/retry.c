@@ -20,6 +20,9 @@
 #define LOOK_PERIOD (100 * MS)
 #define QUIET_TIME SECOND           // deadlocks between appliers are over by then
 
+// Clients can write during each try, and must not keep a node whose data differs in the cluster for ever.
+enum { TRIES_ALONE_MAX = 8 };
+
 // With less than this a server can fail with any error.
 #define ROOM_MIN (8ULL << 20)
 
@@ -48,6 +51,9 @@ static bool belongs_to_node(const struct provider *p, unsigned error) {
     return room(p) < ROOM_MIN;
 }
 
+// The latest failure has a cause that only time removes.
+static bool may_pass(const struct retry *retry) { return retry->is_of_node || retry->rivals == RIVALS_LINGER; }
+
 void retry_init(void) { failed_write_set_init(retry_puts_off); }
 
 void retry_follow(struct retry *retry) {
@@ -60,8 +66,12 @@ bool retry_puts_off(unsigned error, const char *message) {
     if (!retry || !(retry->event->flags & WSREP_FLAG_TRX_START) || atomic_load(&retry->p->inconsistent)) {
         return false;
     }
+    const bool is_watched = retry->rivals != RIVALS_UNKNOWN;
+    const bool is_disturbed = is_watched && retry->tries_alone < TRIES_ALONE_MAX && rivals_have_written();
+    const bool is_first = has_plugin() ? retry->failures == 0 : !is_watched;
+    retry->has_met_rivals |= is_disturbed;
     retry->is_of_node = belongs_to_node(retry->p, error);
-    is_put_off = retry->is_of_node || (retry->failures == 0 && retry->event->members == 0);
+    is_put_off = may_pass(retry) || is_disturbed || (is_first && retry->event->members == 0);
     if (is_put_off) {
         retry->first_failed_at = retry->failures++ ? retry->first_failed_at : now_ns();
         snprintf(retry->reason, sizeof retry->reason, "error %u, %s", error, message);
@@ -103,10 +113,7 @@ static bool wait_until(struct retry *retry, int64_t deadline) {
     return !has_plugin() || !(health_shuts_down() || atomic_load(&retry->p->closing));
 }
 
-void retry_pause(struct retry *retry) {
-    if (!retry->is_of_node || retry->failures == 1) {
-        return;
-    }
+static void pause_longer(struct retry *retry) {
     retry->pause_ns = retry->pause_ns == 0 ? FIRST_PAUSE : retry->pause_ns < LONGEST_PAUSE / 2 ? 2 * retry->pause_ns : LONGEST_PAUSE;
     const int64_t deadline = now_ns() + retry->pause_ns;
     const uint64_t before = room(retry->p);
@@ -116,6 +123,16 @@ void retry_pause(struct retry *retry) {
             break;
         }
     }
+}
+
+void retry_pause(struct retry *retry) {
+    if (may_pass(retry) && retry->failures > 1) {
+        pause_longer(retry);
+    }
+    const bool aborts = !has_plugin() && retry->failures > 0 && !retry->is_of_node;
+    retry->rivals = aborts ? rivals_abort(retry->p, retry->event) : RIVALS_UNKNOWN;
+    retry->has_met_rivals |= retry->rivals == RIVALS_ROLLED_BACK || retry->rivals == RIVALS_LINGER;
+    retry->tries_alone += aborts;
 }
 
 void retry_prepare(struct retry *retry, uint32_t flags) {
@@ -139,6 +156,9 @@ void retry_end(struct retry *retry, bool is_applied) {
         retry_notice_set(WSREP_SEQNO_UNDEFINED, "");
         provider_log(retry->p, WSREP_LOG_INFO, "Write set %lld waits no longer, after %lld s", seqno,
                      (long long)((now_ns() - retry->first_failed_at) / SECOND));
+    } else if (is_applied && retry->has_met_rivals) {
+        provider_log(retry->p, WSREP_LOG_INFO, "Write set %lld has failed beside open transactions of clients, and was applied after their "
+                     "rollback: %s", seqno, retry->reason);
     } else if (is_applied && retry->failures == 1 && !retry->is_of_node) {
         provider_log(retry->p, WSREP_LOG_WARN, "Write set %lld has failed beside earlier write sets, and was applied after them: %s", seqno,
                      retry->reason);

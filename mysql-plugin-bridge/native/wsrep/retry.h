@@ -5,6 +5,8 @@
 #ifndef CARILLON_RETRY_H
 #define CARILLON_RETRY_H
 
+#include "rivals.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -18,6 +20,9 @@ struct retry {
     uint32_t failures;
     bool is_of_node;   // the latest failure has a cause that can pass
     bool is_announced; // the log and the sidecar have heard that the applier waits
+    uint32_t tries_alone; // before which the rivals were aborted
+    enum rivals rivals;   // before the latest try
+    bool has_met_rivals;
     int64_t first_failed_at;
     int64_t pause_ns;
     char reason[256];
@@ -31,7 +36,7 @@ void retry_follow(struct retry *retry);
 bool retry_puts_off(unsigned error, const char *message);
 // Tells whether that has happened to the calling thread's latest try.
 bool retry_is_put_off(void);
-// Waits until the next try is due. All earlier write sets must be applied.
+// Waits until the next try is due, and aborts the clients' transactions that could fail it. All earlier write sets must be applied.
 void retry_pause(struct retry *retry);
 // A fragment that fails takes its transaction with it, and gets no other try. So this waits until the data directory has room for it.
 void retry_prepare(struct retry *retry, uint32_t flags);
