@@ -68,10 +68,9 @@ bool retry_puts_off(unsigned error, const char *message) {
     }
     const bool is_watched = retry->rivals != RIVALS_UNKNOWN;
     const bool is_disturbed = is_watched && retry->tries_alone < TRIES_ALONE_MAX && rivals_have_written();
-    const bool is_first = has_plugin() ? retry->failures == 0 : !is_watched;
     retry->has_met_rivals |= is_disturbed;
     retry->is_of_node = belongs_to_node(retry->p, error);
-    is_put_off = may_pass(retry) || is_disturbed || (is_first && retry->event->members == 0);
+    is_put_off = may_pass(retry) || is_disturbed || (!is_watched && retry->event->members == 0);
     if (is_put_off) {
         retry->first_failed_at = retry->failures++ ? retry->first_failed_at : now_ns();
         snprintf(retry->reason, sizeof retry->reason, "error %u, %s", error, message);
@@ -81,6 +80,8 @@ bool retry_puts_off(unsigned error, const char *message) {
 }
 
 bool retry_is_put_off(void) { return is_put_off; }
+
+const struct event *retry_without_rivals(void) { return followed && followed->rivals != RIVALS_UNKNOWN ? followed->event : NULL; }
 
 static void announce(struct retry *retry) {
     if (!retry->is_announced) {
@@ -129,7 +130,7 @@ void retry_pause(struct retry *retry) {
     if (may_pass(retry) && retry->failures > 1) {
         pause_longer(retry);
     }
-    const bool aborts = !has_plugin() && retry->failures > 0 && !retry->is_of_node;
+    const bool aborts = retry->failures > 0 && !retry->is_of_node;
     retry->rivals = aborts ? rivals_abort(retry->p, retry->event) : RIVALS_UNKNOWN;
     retry->has_met_rivals |= retry->rivals == RIVALS_ROLLED_BACK || retry->rivals == RIVALS_LINGER;
     retry->tries_alone += aborts;

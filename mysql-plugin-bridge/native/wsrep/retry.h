@@ -36,6 +36,8 @@ void retry_follow(struct retry *retry);
 bool retry_puts_off(unsigned error, const char *message);
 // Tells whether that has happened to the calling thread's latest try.
 bool retry_is_put_off(void);
+// The calling thread's write set, if its failure would count in this try; else NULL.
+const struct event *retry_without_rivals(void);
 // Waits until the next try is due, and aborts the clients' transactions that could fail it. All earlier write sets must be applied.
 void retry_pause(struct retry *retry);
 // A fragment that fails takes its transaction with it, and gets no other try. So this waits until the data directory has room for it.

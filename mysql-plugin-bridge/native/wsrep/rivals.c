@@ -46,6 +46,12 @@ void rivals_note_keys(struct trx *trx, size_t known_names) {
     }
 }
 
+void rivals_note_write(void) {
+    if (watched_tables) {
+        watched_tables = 0;
+    }
+}
+
 // A write set that is applied alone may cascade to tables that none of its events names.
 static uint64_t tables_of(const struct event *event) {
     uint64_t tables = 0;
@@ -73,9 +79,9 @@ static void add_rival(struct trx *trx, void *context) {
 static bool is_open(struct rival rival) { return server_has_open_transaction(rival.connection, rival.transaction); }
 
 enum rivals rivals_abort(struct provider *p, const struct event *event) {
-    struct search search = {.tables = tables_of(event)};
+    struct search search = {.tables = has_plugin() ? UINT64_MAX : tables_of(event)};
     watched_tables = search.tables;
-    void *thread = server_thread();
+    void *thread = has_plugin() ? NULL : server_thread();
     if (!thread) {
         return RIVALS_NONE;
     }

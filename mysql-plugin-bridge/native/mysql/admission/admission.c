@@ -33,6 +33,7 @@
 #include "virtual_indexes.h"
 #include "write_set/mixed.h"
 #include "wsrep/api.h"
+#include "wsrep/rivals.h"
 
 // Appliers may be at a long statement, with which the session's next transaction has nothing to do.
 #define CATCH_UP_PATIENCE SECOND
@@ -116,6 +117,7 @@ static void note_unlogged_write(const struct observed_caches *caches) {
 int admission_write(struct observed *observed, int *refusals) {
     THD *thread = server.current_thread();
     if (replicates(thread)) {
+        rivals_note_write();
         *refusals += !may_write(thread, observed);
         evaluation_statement_writes(thread);
     } else if (!sql_is_own_thread() && observed_caches(observed)->table_count > 0) { // temporary tables are not among them

@@ -19,6 +19,7 @@
 #include "mysql/replica/source_gtid.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/kinds.h"
+#include "open_writers.h"
 #include "order/feed.h"
 #include "order/votes.h"
 #include "replay.h"
@@ -118,7 +119,7 @@ static bool apply(struct worker *worker, struct bytes events, int64_t seqno) {
     worker->busy_since = now_ns();
     bool is_said = false;
     bool ok;
-    while (!(ok = replay(&worker->replayer, sql, events, seqno))) {
+    while (!(ok = open_writers_await(sql, retry_without_rivals()) && replay(&worker->replayer, sql, events, seqno))) {
         ok = is_left_for_next_start(seqno) || follows_a_hole(seqno);
         if (ok) {
             sql_close(sql); // with its locks
