@@ -139,7 +139,8 @@ final class BackupDiagnosis {
         }
         if (!news.verifyError().isEmpty()) {
             add(Level.ERROR, "backup-verify-failed", "The backup's last verification has failed: " + news.verifyError(),
-                "Take a new base with '" + NOW + "'. This report stands until a verification succeeds:", "carillon backup verify");
+                "Take a new base with '" + NOW + "', or two if there is only one. This report stands until a verification succeeds:",
+                "carillon backup verify");
         }
     }
 
