@@ -560,6 +560,21 @@ def test_write_that_travels_as_text_has_no_varying_function_behind_it(nodes, obj
 
 
 @pytest.mark.full
+def test_prepared_write_that_travels_as_text_runs_once(nodes):
+    steps = "prepare s from 'insert into i values (1)'; execute s; insert into i values (2)"
+    with session(nodes) as run, nodes.connect(1, database='shop', client_flag=CLIENT.MULTI_STATEMENTS) as link, link.cursor() as together:
+        run(f'{ENGINES}; set global wsrep_mode = REPLICATE_MYISAM')
+        try:
+            run(f"{steps}; execute immediate 'insert into i values (3)'")
+            together.execute(f'create procedure p() begin {steps}; end; {steps}; call p()')
+            while together.nextset():
+                pass
+        finally:
+            run('set global wsrep_mode = default')
+    assert answers(nodes, 'select id, count(*) from i group by id') == [((1, 3), (2, 3), (3, 1))] * 3
+
+
+@pytest.mark.full
 def test_account_changes_itself(nodes):
     nodes.sql(1, 'create user app@localhost', 'grant all on *.* to app@localhost')
     with session(nodes, user='app') as run:

@@ -40,6 +40,9 @@ static _Thread_local struct request {
     struct server_string text;
 } request;
 
+// The session whose present statement is PREPARE, or NULL. While it prepares, the server shows only the statement that is prepared.
+static _Thread_local const void *preparer;
+
 bool client_statement_prepare(void) {
     format_variable = mariadb_variable("binlog_format");
     checks_variable = mariadb_variable("unique_checks");
@@ -55,6 +58,12 @@ bool client_statement_is_outermost(void *session) {
 bool client_statement_is_in_request(void *session) {
     return request.session == session && (uintptr_t)mariadb.text(session)->at - (uintptr_t)request.text.at < request.text.length &&
            mariadb.protocol_command(session) == COMMAND_QUERY;
+}
+
+bool client_statement_only_prepares(const void *session) { return session == preparer; }
+
+static void note_if_preparer(const void *session, const struct statement *statement) {
+    preparer = statement_begins_with(statement, "PREPARE ") ? session : NULL;
 }
 
 static const char *current_database_of(void *session) { return mariadb.database(session)->at ? mariadb.database(session)->at : ""; }
@@ -172,6 +181,7 @@ bool client_statement_begin(struct provider *p, void *session) {
         request = (struct request){session, outermost.text};
     }
     outermost.open++;
+    preparer = NULL;
     client_statement_check_uniqueness(session);
     if (!mariadb.replicates(session) || mariadb.is_replica(session)) { // a replica logs a statement only when it has run
         return false;
@@ -180,6 +190,7 @@ bool client_statement_begin(struct provider *p, void *session) {
         return false;
     }
     const struct statement statement = mariadb_statement(session);
+    note_if_preparer(session, &statement);
     refuse_replacement(p, session, &statement);
     refuse_unchecked_load(p, session, &statement);
     refuse_write_within_creation(p, session, &statement);
@@ -208,6 +219,7 @@ bool client_statement_look_ahead(struct provider *p, void *session, bool has_suc
     } else if (mariadb.replicates(session)) {
         const struct statement rest = {request.text.at + offset, request.text.length - offset, 0, VERSION_OF_MARIADB};
         *next = statement_without_settings(rest);
+        note_if_preparer(session, next);
         refuse_replacement(p, session, next);
         return mariadb.options(session, OPTION_TABLE_LOCK);
     }
@@ -215,6 +227,7 @@ bool client_statement_look_ahead(struct provider *p, void *session, bool has_suc
 }
 
 bool client_statement_end(void *session) {
+    preparer = NULL;
     // The server makes a new copy of the text when it retries a statement, so the text alone does not tell.
     outermost.open -= outermost.open > 0;
     const bool is_own = outermost.session == session;

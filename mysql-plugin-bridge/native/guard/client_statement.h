@@ -21,6 +21,8 @@ bool client_statement_end(void *session);
 bool client_statement_is_outermost(void *session);
 // The same for all of the statements that the client has sent together.
 bool client_statement_is_in_request(void *session);
+// Whether the session runs the statement PREPARE.
+bool client_statement_only_prepares(const void *session);
 bool client_statement_is_in_row_format(void *session);
 // The server announces only the first statement of a request. This looks at the one behind the statement that has just ended. True:
 // `next` begins with it, and it will get no lock of its own.

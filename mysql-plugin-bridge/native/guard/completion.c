@@ -3,6 +3,7 @@
 
 #include "completion.h"
 
+#include "client_statement.h"
 #include "lock_timeouts.h"
 #include "server.h"
 #include "session_variables.h"
@@ -89,7 +90,9 @@ static struct lexer at_name_of_view(const struct statement *statement) {
 // The server sends a text of its own for a view, and leaves IF NOT EXISTS out.
 static void add_statement(void *session, const struct statement *sent, struct text *to) {
     const struct statement typed = mariadb_statement(session);
-    if (mariadb_runs(session, "create_view ") && token_is(at_name_of_view(&typed).token, "IF ")) {
+    if (client_statement_only_prepares(session)) { // if wsrep_mode replicates its table as text, the server sends a write now, too
+        text_format(to, "DO 0");
+    } else if (mariadb_runs(session, "create_view ") && token_is(at_name_of_view(&typed).token, "IF ")) {
         const struct lexer lexer = at_name_of_view(sent);
         text_add(to, sent->text, (size_t)(lexer.token.at - sent->text));
         text_format(to, "%s", token_is(lexer.token, "IF ") ? "" : "IF NOT EXISTS ");
