@@ -183,7 +183,7 @@ enum settlement ddl_check_end(int64_t seqno, bool is_applier, const wsrep_buf_t 
     struct ddl_result *result = &running.result;
     const bool is_known = ddl_error_of_thread(is_applier, &result->error) || error_given(error);
     result->error = result->error == 0 && error_given(error) ? ER_UNKNOWN_ERROR : result->error;
-    result->ignores_error = !is_known || (is_applier && seqno == p->start.seqno + 1) || (is_off() && !error_given(error));
+    result->ignores_error = !is_known || (is_applier && (seqno == p->start.seqno + 1 || (is_off() && !error_given(error))));
     result->before = &running.before;
     if (is_applier) {
         routine_grants_give(p); // on the origin they are a part of the statement
