@@ -94,3 +94,52 @@ def test_holder_that_commits_behind_a_replay_gives_way(cluster: Cluster) -> None
         assert second.result() == DEADLOCK
     cluster.require_equal('d')
     assert cluster.sql(1, 'select id from d.t') == ((1,), (2,))
+
+
+@pytest.mark.full
+@pytest.mark.servers(NODES='2', START_FROM='copies')
+@pytest.mark.parametrize('statement', ['create trigger d.made before insert on d.t for each row do 1', 'create table d.made select 1 id'],
+                         ids=['trigger', 'table'])
+def test_client_behind_a_pause_gives_its_lock_to_the_backup(cluster: Cluster, statement: str) -> None:
+    point = 'before_replicate_sync'
+    cluster.sql(2, 'create database d', 'create table d.t (id int primary key)')
+    with ThreadPoolExecutor() as pool:
+        with cluster.connect(2) as session, session.cursor() as backup:
+            backup.execute('set lock_wait_timeout = 30')
+            backup.execute('backup stage start')
+            cluster.option(2, 'dbug', f'd,{point}')
+            client = pool.submit(cluster.sql, 2, statement)
+            try:
+                until(lambda: cluster.status(2, 'wsrep_debug_sync_waiters') == point, 'the client has its locks')
+                blocking = pool.submit(backup.execute, 'backup stage block_ddl')
+                until(lambda: 'Provider paused' in cluster.log_since(2, 0), 'the backup has paused the node')
+            finally:
+                cluster.option(2, 'dbug', '')
+                cluster.option(2, 'signal', point)
+            blocking.result()
+        assert client.exception() is None or client.exception().args[0] == DEADLOCK
+    made = ("select trigger_name from information_schema.triggers where trigger_schema = 'd' union all "
+            "select table_name from information_schema.tables where table_schema = 'd' and table_name = 'made'")
+    for node in cluster.nodes:
+        cluster.drained(node)
+        assert cluster.sql(node, made) == (('made',),)
+
+
+@pytest.mark.full
+@pytest.mark.servers(NODES='2', START_FROM='copies')
+def test_client_that_waits_for_its_node_to_catch_up_gives_its_lock_to_an_applier(cluster: Cluster) -> None:
+    point = 'apply_monitor_slave_enter_sync'
+    trigger = 'create trigger d.made before insert on d.t for each row do 1'
+    cluster.sql(2, 'create database d', 'create table d.t (id int primary key)', 'set global wsrep_desync = on')
+    cluster.option(2, 'dbug', f'd,{point}')
+    with ThreadPoolExecutor() as pool:
+        try:
+            cluster.sql(1, trigger)
+            client = pool.submit(cluster.sql, 2, 'set wsrep_sync_wait = 0', trigger)
+            await_sessions(cluster, "state = 'Waiting for this node to catch up before DDL'")
+        finally:
+            cluster.option(2, 'dbug', '')
+            cluster.option(2, 'signal', point)
+        assert 'while its node caught up' in str(client.exception())
+    cluster.drained(2)
+    assert cluster.sql(2, "select trigger_name from information_schema.triggers where trigger_schema = 'd'") == (('made',),)

@@ -408,12 +408,16 @@ static void list_holders(void *thread, void *argument) {
 }
 
 // Of the thread that is found here only the address is used, to learn where a thread has its locks.
-int server_lock_holders_of(uint64_t connection, struct lock_holder *holders, int max) {
-    struct holder_list list = {holders, max, 0};
-    struct waiting waiting = {.other = server_own_thread(connection), .connection = connection, .visit = list_holders, .argument = &list};
+void server_visit_waiting_connection(uint64_t connection, void (*visit)(void *thread, void *argument), void *argument) {
+    struct waiting waiting = {.other = server_own_thread(connection), .connection = connection, .visit = visit, .argument = argument};
     if (waiting.other && server.each_ticket) {
         server.each_ticket(on_ticket, &waiting);
     }
+}
+
+int server_lock_holders_of(uint64_t connection, struct lock_holder *holders, int max) {
+    struct holder_list list = {holders, max, 0};
+    server_visit_waiting_connection(connection, list_holders, &list);
     return list.count;
 }
 

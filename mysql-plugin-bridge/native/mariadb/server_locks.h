@@ -53,6 +53,8 @@ bool server_has_open_transaction(uint64_t connection, uint64_t transaction);
 // Where the server executes write set `seqno` under a thread object that is made within the call, as it does with fragments of other nodes'
 // transactions: calls `visit` with that, if it waits for a metadata lock. It cannot end meanwhile. `other` is any thread of the server.
 void server_visit_waiting(void *other, int64_t seqno, void (*visit)(void *thread, void *argument), void *argument);
+// The same for the thread of a connection.
+void server_visit_waiting_connection(uint64_t connection, void (*visit)(void *thread, void *argument), void *argument);
 // Whether a write waits for a lock of FLUSH TABLES or BACKUP STAGE, and whose that is. `other` is any thread of the server.
 struct backup_holder server_find_backup_holder(void *other);
 // Interrupts the statement of a client that keeps `thread` from a metadata lock while it waits for one itself. False: there is none.

@@ -15,6 +15,7 @@
 #include "order/passing.h"
 #include "order/trx.h"
 #include "session/ddl_report.h"
+#include "session/health.h"
 #include "session/status.h"
 #include "watch.h"
 
@@ -250,8 +251,10 @@ static enum trx_state transaction_behind_pause(struct provider *p, uint64_t conn
 
 // To commit, the statement needs InnoDB's locks on the children of its table. A writer of a child has no metadata lock on the table, and
 // may by now wait for one. So it is aborted in any state, as by replicated DDL; otherwise all the statement's work would be lost.
-static void clear_innodb_locks(struct provider *p, const struct lock_holder *holders, int count) {
+static void clear_innodb_locks(struct provider *p) {
     void *pauser = p->watch->pauser;
+    struct lock_holder holders[LOCK_HOLDERS_MAX];
+    const int count = server_lock_holders(pauser, holders, LOCK_HOLDERS_MAX);
     uint64_t blockers[INNODB_HOLDERS_MAX];
     for (int left = innodb_lock_holders(server_connection(pauser), blockers, INNODB_HOLDERS_MAX); left-- > 0;) {
         if (transaction_behind_pause(p, blockers[left]) != TRX_FAILED) {
@@ -267,19 +270,30 @@ static void clear_innodb_locks(struct provider *p, const struct lock_holder *hol
     }
 }
 
-// DDL of the method RSU aborts nobody. It would wait for the locks of commits that themselves wait for the end of its pause. These give
-// back their locks, and are replayed after the pause.
-static void clear_way_of_pauser(struct provider *p) {
-    struct watch *watch = p->watch;
+// Whoever has paused the node aborts nobody. BACKUP STAGE then waits for the locks of DDL, and DDL of the method RSU for those of its
+// table. A holder that itself waits for the end of the pause gives back its locks, and its write set is applied after the pause.
+static void clear_metadata_locks(void *pauser, void *provider) {
+    struct provider *p = provider;
     struct lock_holder holders[LOCK_HOLDERS_MAX];
-    const int count = server_lock_holders(watch->pauser, holders, LOCK_HOLDERS_MAX);
+    const int count = server_lock_holders(pauser, holders, LOCK_HOLDERS_MAX);
     for (int i = 0; i < count; i++) {
-        if (transaction_behind_pause(p, holders[i].connection) == TRX_CERTIFIED) {
-            server_abort_holder(watch->pauser, holders[i].connection);
+        if (!statement_gives_way(p, holders[i].connection, monitor_reached(&p->apply)) &&
+            transaction_behind_pause(p, holders[i].connection) == TRX_CERTIFIED) {
+            server_abort_holder(pauser, holders[i].connection);
         }
     }
+}
+
+static void clear_way_of_pauser(struct provider *p) {
+    struct watch *watch = p->watch;
+    const struct backup_lock pause = atomic_load(&p->health->notices.pause);
+    if (watch->pauser) {
+        clear_metadata_locks(watch->pauser, p);
+    } else if (pause.connection) {
+        server_visit_waiting_connection(pause.connection, clear_metadata_locks, p);
+    }
     if (watch->pauser && now_ns() - watch->innodb_asked_at >= INNODB_PERIOD) {
-        clear_innodb_locks(p, holders, count);
+        clear_innodb_locks(p);
         watch->innodb_asked_at = now_ns();
     }
 }

@@ -13,6 +13,7 @@
 #include "ddl_waits.h"
 #include "mariadb/batch_proof.h"
 #include "mariadb/server_locks.h"
+#include "mariadb/waiting_client.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "session/calls.h"
@@ -22,6 +23,9 @@
 #include "watch.h"
 
 #define PAUSE_PATIENCE SECOND
+#define LOOK_PERIOD (50 * MS)
+
+static _Thread_local bool is_catching_up_killed;
 
 wsrep_status_t provider_last_committed_id(wsrep_t *w, wsrep_gtid_t *out) {
     struct provider *p = provider_of(w);
@@ -50,12 +54,27 @@ static wsrep_status_t sync_point(struct provider *p, int64_t deadline, int64_t *
     return status == WSREP_OK ? WSREP_OK : WSREP_TRX_FAIL;
 }
 
+// The client may have locks already, as with CREATE TRIGGER. An applier that needs one kills its statement, and waits.
 void pause_catch_up(struct provider *p) {
     const int64_t deadline = deadline_after(p, -1);
     int64_t seqno = WSREP_SEQNO_UNDEFINED;
-    if (sync_point(p, deadline, &seqno) == WSREP_OK) {
-        monitor_wait(&p->apply, &(struct waiter){0}, seqno, deadline);
+    if (is_catching_up_killed || sync_point(p, deadline, &seqno) != WSREP_OK) {
+        return;
     }
+    const void *thread = server_thread();
+    struct waiting_client client;
+    waiting_client_begin(&client, thread ? server_connection(thread) : 0, "Waiting for this node to catch up before DDL");
+    while (!is_catching_up_killed && now_ns() < deadline &&
+           monitor_wait(&p->apply, &(struct waiter){0}, seqno, now_ns() + LOOK_PERIOD) != MONITOR_ENTERED) {
+        is_catching_up_killed = waiting_client_is_killed(&client);
+    }
+    waiting_client_end(&client);
+}
+
+bool pause_take_kill(void) {
+    const bool is_killed = is_catching_up_killed;
+    is_catching_up_killed = false;
+    return is_killed;
 }
 
 wsrep_status_t provider_sync_wait(wsrep_t *w, wsrep_gtid_t *upto, int timeout, wsrep_gtid_t *out) {

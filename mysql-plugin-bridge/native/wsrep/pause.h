@@ -5,6 +5,7 @@
 #ifndef CARILLON_PAUSE_H
 #define CARILLON_PAUSE_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct provider;
@@ -15,7 +16,10 @@ int64_t order_hold(struct provider *p);
 void order_go_on(struct provider *p);
 // Waits for the end of a pause that seqno is behind.
 void order_await_turn(struct provider *p, int64_t seqno);
-// Waits until the server has all that was committed before. It gives up without a primary view, and after repl.causal_read_timeout.
+// Waits until the server has all that was committed before. It gives up without a primary view, after repl.causal_read_timeout, and if the
+// client's statement is killed.
 void pause_catch_up(struct provider *p);
+// Whether a kill has ended such a wait of this thread since the last call.
+bool pause_take_kill(void);
 
 #endif

@@ -15,6 +15,7 @@
 #include "long_ddl.h"
 #include "mariadb/batch_proof.h"
 #include "mariadb/leased_table.h"
+#include "mariadb/waiting_client.h"
 #include "order/ddl_gate.h"
 #include "order/event.h"
 #include "order/feed.h"
@@ -106,6 +107,7 @@ static wsrep_status_t start(struct provider *p, wsrep_conn_id_t connection, cons
     if (status == WSREP_OK && !has_plugin() && !leased_table_admits(p->lease, connection, keys, keys_num, events)) {
         status = WSREP_SIZE_EXCEEDED; // the server takes that for final, and leaves the client the reason
     }
+    debug_sync(&p->debug_sync, DEBUG_SYNC_BEFORE_REPLICATE);
     status = status == WSREP_OK ? certify_send(p, trx, trx->flags) : status;
     if (status != WSREP_OK) {
         free(toi);
@@ -156,7 +158,11 @@ wsrep_status_t provider_to_execute_start(wsrep_t *w, wsrep_conn_id_t connection,
     }
     struct text completed = {0};
     wsrep_status_t status = WSREP_SIZE_EXCEEDED; // the server takes that for final, and leaves the client the reason
-    if (count != 1 || guard_admits_statement((struct bytes){action->ptr, action->len}, keys, keys_num, &completed)) {
+    const bool is_admitted = count != 1 || guard_admits_statement((struct bytes){action->ptr, action->len}, keys, keys_num, &completed);
+    if (pause_take_kill() && is_admitted) { // the guard has judged by data that is out of date
+        waiting_client_fail("The statement was killed while its node caught up, as by earlier DDL that needs its locks; try restarting "
+                            "transaction");
+    } else if (is_admitted) {
         const wsrep_buf_t instead = {completed.at, completed.length};
         status = start(provider_of(w), connection, keys, keys_num, completed.length > 0 ? &instead : action, count, flags, meta);
     }
