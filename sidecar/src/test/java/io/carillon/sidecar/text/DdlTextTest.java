@@ -12,9 +12,11 @@ import org.junit.jupiter.api.Test;
 
 /** What {@code carillon status} prints of a long DDL statement. */
 final class DdlTextTest {
+    private static final Map<String, String> OBSTACLES = Map.of("n3", "the table is partitioned", "n7", "it waits for a lock");
+
     private static Map<String, Object> node(final String name, final String state, final long runningMs, final long connection,
         final int heldClients, final long stoppedAt) {
-        return Map.of("name", name, "state", state, "runningMs", runningMs, "obstacle", "the table is partitioned",
+        return Map.of("name", name, "state", state, "runningMs", runningMs, "obstacle", OBSTACLES.getOrDefault(name, ""),
             "connection", connection, "heldClients", heldClients, "stoppedAt", stoppedAt);
     }
 
@@ -23,7 +25,7 @@ final class DdlTextTest {
         final Map<String, Object> ddl = Map.of("seqno", 100, "statement", "ALTER TABLE t", "since", "2026-03-01T12:00:02Z",
             "nodes", List.of(node("n1", "ended", 4_200, 7, 2, -1), node("n2", "passing", 8_000, -1, 1, 121),
                 node("n3", "blocking", 3_000, -1, 0, -1), node("n4", "repeating", 500, -1, 0, -1), node("n5", "ended", -1, -1, 0, -1),
-                node("n6", "pending", -1, -1, 0, -1)));
+                node("n6", "pending", -1, -1, 0, -1), node("n7", "passing", 8_000, -1, 0, -1)));
         assertEquals("""
             DDL       ALTER TABLE t (seqno 100), since 2026-03-01T12:00:02Z
                 n1               ended after 4.2 s; waiting: its client (connection 7), 2 writers
@@ -32,6 +34,7 @@ final class DdlTextTest {
                 n4               running again after a crash, for 0.5 s
                 n5               ended
                 n6               not begun
+                n7               running for 8.0 s, writes to other tables pass; it waits for a lock
             """, DdlText.of(new ObjectMapper().valueToTree(ddl)));
     }
 }
