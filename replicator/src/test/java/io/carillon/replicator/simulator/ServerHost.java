@@ -244,6 +244,10 @@ final class ServerHost implements SimulatedHost, UpperLayer {
         return this;
     }
 
+    boolean hasLogged(final long seqno) {
+        return files.log().indexOfSeqno(seqno) >= 0;
+    }
+
     // ---- the layer above the member
 
     @Override

@@ -34,6 +34,10 @@ final class ServerVotes {
 
     /** A primary view has come, and the sidecar may be a new one. */
     void castAgain() {
+        // The provider forgets a vote after 1,024 write sets, long before a real log does. The logs of a simulation are far shorter.
+        if (server.replicator() != null) {
+            failed.removeIf(failure -> !host.hasLogged(failure.seqno));
+        }
         failed.forEach(this::cast);
     }
 
