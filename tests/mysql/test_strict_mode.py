@@ -244,14 +244,15 @@ def test_odd_session_that_has_waited_for_a_new_division_leaves_no_table_open(sha
 def overtake(group, origin, odd, action):
     """Gives the error of `action`, which session `odd` of n1 begins while DDL is about to give the name t to a table with a division."""
     with ThreadPoolExecutor() as pool, group.connect(1, database='d') as reader:
-        def waiting():
-            return group.value(1, "select count(*) from performance_schema.metadata_locks where lock_status = 'PENDING'")
+        def waits(condition):  # the scrub may wait behind the DDL, too
+            return group.value(1, 'select count(*) from performance_schema.metadata_locks join performance_schema.threads '
+                                  f"on thread_id = owner_thread_id where lock_status = 'PENDING' and {condition}")
         # The DDL waits for the reader, and the odd session behind the DDL. An applier disconnects the reader after a second.
         run(reader, 'begin', 'select * from t')
         altered = pool.submit(group.sql, origin, 'rename table d.t to d.old, d.new to d.t')
-        until(lambda: waiting() == 1 or altered.done(), 'the DDL waits', 30, 0.01)
+        until(lambda: waits("lock_type = 'EXCLUSIVE'") or altered.done(), 'the DDL waits', 30, 0.01)
         failed = pool.submit(error_of, lambda: action(odd))
-        until(lambda: waiting() == 2 or altered.done(), 'the odd session waits', 30, 0.01)
+        until(lambda: waits(f'processlist_id = {odd.thread_id()}') or altered.done(), 'the odd session waits', 30, 0.01)
         error_of(reader.rollback)
         altered.result()
         return failed.result()
