@@ -62,6 +62,7 @@ def test_definitions_follow_the_global_settings_of_their_origin(nodes):
         with pytest.raises(pymysql.MySQLError, match='log_bin_trust_function_creators'):
             as_app(nodes, 2, statement)
     nodes.sql(2, 'create function shop.h() returns int no sql return 1')
+    nodes.drained(1)
     nodes.sql(1, 'alter function shop.h contains sql')
     nodes.drained(2)
     assert nodes.sql(2, 'select @@innodb_default_row_format, @@automatic_sp_privileges, @@log_bin_trust_function_creators, shop.f(), '
