@@ -120,6 +120,19 @@ def test_nodes_that_were_down_compare_and_cannot_outvote_the_origin(servers):
 
 
 @pytest.mark.full
+def test_statement_that_has_outlasted_a_crash_may_fail_when_it_comes_again(cluster):
+    """The crash has taken the commit before it, but not the account, which is in a table of Aria."""
+    servers = Servers(cluster, False)
+    servers.run(*TABLE)
+    servers.alone(3, 'create user u@localhost')
+    cluster.sql(3, 'flush tables', 'flush engine logs')
+    servers.do('kill', 3)
+    servers.run('update t set n = 5', 'create user u@localhost')
+    servers.do('start', 3)
+    assert servers.everywhere('select sum(n) from t') == ((10,),)
+
+
+@pytest.mark.full
 def test_databases_and_sequences_are_compared(servers):
     servers.see_it_leave(3, 'schema' if servers.is_mysql else 'database')  # MySQL sends no statement that has changed nothing
     if not servers.is_mysql:

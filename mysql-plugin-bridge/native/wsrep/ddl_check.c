@@ -15,6 +15,7 @@
 #include "guard/server.h"
 #include "mariadb/kept_session.h"
 #include "mariadb/query_event.h"
+#include "mariadb/recovery.h"
 #include "order/event.h"
 #include "session/identity.h"
 
@@ -174,7 +175,14 @@ struct event *ddl_check_begin_applying(struct provider *p, struct event *event) 
     return &running.instead;
 }
 
-// After a crash between a statement and the writing of its position, the statement comes again, and may fail by what it has done.
+// After a crash between a statement and the writing of its position, the statement comes again, and may fail by what it has done. The crash
+// may also have taken the commits before it, but no earlier DDL.
+static bool may_have_run_before(const struct provider *p, int64_t seqno) {
+    static _Atomic bool has_ended_any;
+    const bool is_first = !atomic_exchange(&has_ended_any, true);
+    return seqno == p->start.seqno + 1 || (is_first && recovery_follows_crash());
+}
+
 enum settlement ddl_check_end(int64_t seqno, bool is_applier, const wsrep_buf_t *error) {
     struct provider *p = running.provider;
     if (!p) {
@@ -183,7 +191,8 @@ enum settlement ddl_check_end(int64_t seqno, bool is_applier, const wsrep_buf_t 
     struct ddl_result *result = &running.result;
     const bool is_known = ddl_error_of_thread(is_applier, &result->error) || error_given(error);
     result->error = result->error == 0 && error_given(error) ? ER_UNKNOWN_ERROR : result->error;
-    result->ignores_error = !is_known || (is_applier && (seqno == p->start.seqno + 1 || (is_off() && !error_given(error))));
+    const bool is_repeated = may_have_run_before(p, seqno);
+    result->ignores_error = !is_known || (is_applier && (is_repeated || (is_off() && !error_given(error))));
     result->before = &running.before;
     if (is_applier) {
         routine_grants_give(p); // on the origin they are a part of the statement
