@@ -16,24 +16,17 @@
   </licenses>
 
   <modules>
-    <module>base</module>
     <module>wsrep-api</module>
-    <module>setup</module>
-    <module>service</module>
-    <module>binlog</module>
     <module>group-comm</module>
     <module>certification</module>
     <module>sst</module>
     <module>replicator</module>
-    <module>store</module>
     <module>mysql-plugin-bridge</module>
-    <module>sidecar</module>
-    <module>endpoint</module>
-    <module>sql-client</module>
-    <module>check</module>
-    <module>doctor</module>
-    <module>backup</module>
-    <module>cli</module>
+    <module>programs/common</module>
+    <module>programs/store</module>
+    <module>programs/sidecar</module>
+    <module>programs/endpoint</module>
+    <module>programs/cli</module>
     <module>packaging</module>
     <module>jepsen</module>
   </modules>
@@ -69,10 +62,8 @@
 
   <dependencyManagement>
     <dependencies>
-      <dependency><groupId>io.carillon</groupId><artifactId>carillon-base</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-wsrep-api</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.carillon</groupId><artifactId>carillon-setup</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.carillon</groupId><artifactId>carillon-service</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.carillon</groupId><artifactId>carillon-common</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-group-comm</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-certification</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-sst</artifactId><version>${project.version}</version></dependency>
@@ -81,12 +72,7 @@
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-mysql-plugin-bridge</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-sidecar</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-endpoint</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.carillon</groupId><artifactId>carillon-check</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.carillon</groupId><artifactId>carillon-doctor</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.carillon</groupId><artifactId>carillon-binlog</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.carillon</groupId><artifactId>carillon-sql-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.carillon</groupId><artifactId>carillon-cli</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.carillon</groupId><artifactId>carillon-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws-sdk.version}</version>
         <!-- The client of the JDK takes the place of these. -->
         <exclusions>

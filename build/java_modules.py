@@ -8,6 +8,7 @@ from functools import cache
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parent.parent
+MODULES = ('*', 'programs/*')
 # The top POM writes this file after it has compiled a module's tests.
 CLASS_PATH = 'target/test-classpath'
 
@@ -28,13 +29,14 @@ def is_compiled(root: Path, modules: list[Path]) -> bool:
     if not all((module / CLASS_PATH).exists() for module in modules):
         return False
     compiled_at = min((module / CLASS_PATH).stat().st_mtime for module in modules)
-    patterns = ('pom.xml', '*/pom.xml', '*/src/**/*', '*/native/Makefile', '*/native/**/*.[ch]', '*/native/**/*.def')
+    patterns = ('pom.xml', *(f'{folder}/{files}' for folder in MODULES for files in ('pom.xml', 'src/**/*')),
+                '*/native/Makefile', '*/native/**/*.[ch]', '*/native/**/*.def')
     return all(source.lstat().st_ctime < compiled_at for pattern in patterns for source in root.glob(pattern))
 
 
 def compiled_modules(root: Path = REPOSITORY) -> list[Path]:
     """The modules that have Java code. Maven compiles them first if a source has changed since the last build."""
-    modules = sorted(pom.parent for pom in root.glob('*/pom.xml') if (pom.parent / 'src/main/java').is_dir())
+    modules = sorted(pom.parent for folder in MODULES for pom in root.glob(f'{folder}/pom.xml') if (pom.parent / 'src/main/java').is_dir())
     if modules:
         with (root / 'pom.xml').open() as lock:  # the linters and the tests may ask at the same time
             fcntl.flock(lock, fcntl.LOCK_EX)

@@ -12,7 +12,8 @@
 
   <dependencies>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-sst</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-binlog</artifactId></dependency>
+    <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
     <dependency>
       <groupId>io.carillon</groupId><artifactId>carillon-group-comm</artifactId><version>${project.version}</version>
       <type>test-jar</type><scope>test</scope>

@@ -11,7 +11,7 @@
   <name>Carillon :: wsrep-api</name>
 
   <dependencies>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-base</artifactId></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
     <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
     <dependency><groupId>net.openhft</groupId><artifactId>zero-allocation-hashing</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

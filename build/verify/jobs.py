@@ -21,8 +21,8 @@ class Job:
         return 3 * self.seconds + 900
 
     def is_named_by(self, argument: str) -> bool:
-        """A part may also be named as its script is, such as verify.d/20-junit, or by the end of its name."""
-        wanted = re.sub(r'^(.*verify\.d/)?(\d+-)?', '', argument)
+        """A part may also be named as its script is, such as build/verify/20-junit, or by the end of its name."""
+        wanted = re.sub(r'^(.*/)?\d+-', '', argument)
         return f'{self.name}/'.startswith(f'{wanted}/') or self.name.endswith(f'-{wanted}') and '/' not in self.name
 
 

@@ -6,6 +6,7 @@
     <groupId>io.carillon</groupId>
     <artifactId>carillon</artifactId>
     <version>1.0.0</version>
+    <relativePath>../..</relativePath>
   </parent>
   <artifactId>carillon-cli</artifactId>
   <name>Carillon :: cli</name>
@@ -13,10 +14,13 @@
   <dependencies>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-sidecar</artifactId></dependency>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-endpoint</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-sql-client</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-check</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-doctor</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-backup</artifactId></dependency>
+    <dependency><groupId>io.carillon</groupId><artifactId>carillon-store</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId></dependency>
+    <dependency><groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId></dependency>
   </dependencies>
 
   <build>

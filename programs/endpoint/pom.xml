@@ -6,14 +6,14 @@
     <groupId>io.carillon</groupId>
     <artifactId>carillon</artifactId>
     <version>1.0.0</version>
+    <relativePath>../..</relativePath>
   </parent>
   <artifactId>carillon-endpoint</artifactId>
   <name>Carillon :: endpoint</name>
 
   <dependencies>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-wsrep-api</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-service</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-setup</artifactId></dependency>
+    <dependency><groupId>io.carillon</groupId><artifactId>carillon-common</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-haproxy</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>

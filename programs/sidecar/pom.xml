@@ -6,16 +6,15 @@
     <groupId>io.carillon</groupId>
     <artifactId>carillon</artifactId>
     <version>1.0.0</version>
+    <relativePath>../..</relativePath>
   </parent>
   <artifactId>carillon-sidecar</artifactId>
   <name>Carillon :: sidecar</name>
 
   <dependencies>
     <dependency><groupId>io.carillon</groupId><artifactId>carillon-mysql-plugin-bridge</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-store</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-service</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-setup</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-binlog</artifactId></dependency>
+    <dependency><groupId>io.carillon</groupId><artifactId>carillon-replicator</artifactId></dependency>
+    <dependency><groupId>io.carillon</groupId><artifactId>carillon-common</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

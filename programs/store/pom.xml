@@ -6,6 +6,7 @@
     <groupId>io.carillon</groupId>
     <artifactId>carillon</artifactId>
     <version>1.0.0</version>
+    <relativePath>../..</relativePath>
   </parent>
   <artifactId>carillon-store</artifactId>
   <name>Carillon :: store</name>

@@ -3,7 +3,7 @@
 """The bugs of tests/run planted-backup-bugs."""
 from typing import NamedTuple
 
-BACKUP = 'backup/src/main/java/io/carillon/backup'
+BACKUP = 'programs/cli/src/main/java/io/carillon/backup'
 
 
 class Bug(NamedTuple):

@@ -15,19 +15,19 @@ import pytest
 from rig import ROOT, until
 from rig.mysql_groups import is_running
 
-TABLE = tomllib.loads(Path(ROOT, 'verify.d/jobs.toml').read_text(encoding='utf-8'))
+TABLE = tomllib.loads(Path(ROOT, 'build/verify/jobs.toml').read_text(encoding='utf-8'))
 PASS = 'echo 1 passed, 0 failed'
 
 
 @pytest.fixture
 def start(tmp_path):
     """Starts the runner with a tier that has these jobs."""
-    shutil.copytree(f'{ROOT}/verify.d', tmp_path / 'verify.d')
+    shutil.copytree(f'{ROOT}/build/verify', tmp_path / 'build/verify')
 
     def runner(jobs, *arguments, tier='default', workers=1):
         lines = (f'"{name}" = [1, {json.dumps(command)}]\n' for name, command in jobs.items())
-        (tmp_path / 'verify.d/jobs.toml').write_text(f'[{tier}.all]\nworkers = {workers}\n' + ''.join(lines))
-        return subprocess.Popen(['verify.d/run', tier, *arguments], cwd=tmp_path, env={**os.environ, 'VERIFY_LOGS': str(tmp_path)},
+        (tmp_path / 'build/verify/jobs.toml').write_text(f'[{tier}.all]\nworkers = {workers}\n' + ''.join(lines))
+        return subprocess.Popen(['build/verify/run', tier, *arguments], cwd=tmp_path, env={**os.environ, 'VERIFY_LOGS': str(tmp_path)},
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     return runner
 

@@ -50,7 +50,7 @@ def test_rpm_passes_rpmlint_and_offers_no_library():
 @pytest.mark.long
 def test_resource_agent_passes_its_tests_with_python_3_9(tmp_path):
     run('micromamba', 'create', '-q', '-y', '-p', f'{tmp_path}/python', '-c', 'conda-forge', 'python=3.9')
-    subprocess.run([f'{ROOT}/verify.d/pytest', 'tests/deployment/test_ocf_agent.py'], cwd=ROOT, check=True,
+    subprocess.run([f'{ROOT}/build/verify/pytest', 'tests/deployment/test_ocf_agent.py'], cwd=ROOT, check=True,
                    env={**os.environ, 'VERIFY_TIER': 'full', 'AGENT_PYTHON': f'{tmp_path}/python/bin/python3'})
 
 

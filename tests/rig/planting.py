@@ -28,5 +28,5 @@ def plant(changes: Iterable[tuple[str, str, str]], dist: Path, planted: Path) ->
             changed.write_text(re.sub(r'import org\.jspecify.*|@Nullable', '', text))
             subprocess.run([f'{tools}/javac', '-J-XX:TieredStopAtLevel=1', '-nowarn', '-proc:none', '-d', work, '-cp', f'{dist}/lib/*',
                             changed], check=True)
-            jar, = planted.glob(f'lib/*{source.split("/")[0]}-[0-9]*.jar')
+            jar, = planted.glob(f'lib/carillon-{Path(source.split("/src/")[0]).name}-[0-9]*.jar')
             subprocess.run([f'{tools}/jar', '--update', '--file', jar, '-C', work, 'io'], check=True)

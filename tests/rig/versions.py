@@ -15,7 +15,7 @@ with open(os.path.join(ROOT, 'build/last-release'), encoding='ascii') as last_re
     RELEASED_VERSION, RELEASED = last_release.read().split()
 NEXT = os.path.join(ROOT, 'tests/deployment/next-version.patch')
 # Nothing of it is in a distribution.
-BESIDE = ('bench', 'docs', 'verify.d', 'README.md')
+BESIDE = ('bench', 'docs', 'README.md')
 
 
 def git(*arguments):

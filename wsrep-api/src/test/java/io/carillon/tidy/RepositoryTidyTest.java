@@ -38,9 +38,8 @@ class RepositoryTidyTest {
 
     private static final Pattern PACKAGE = Pattern.compile("(?m)^package ([\\w.]+);");
     private static final Pattern OWN_IMPORT = Pattern.compile("(?m)^import (?:static )?(io\\.carillon(?:\\.[a-z]\\w*)+)\\.");
-    private static final List<String> MODULES = List.of("wsrep-api", "service", "group-comm", "certification", "sst", "replicator", "store",
-        "mysql-plugin-bridge", "sidecar", "endpoint", "check", "doctor", "binlog", "sql-client", "backup", "cli", "jepsen",
-            "base", "setup");
+    private static final List<String> MODULES = List.of("wsrep-api", "group-comm", "certification", "sst", "replicator",
+        "mysql-plugin-bridge", "programs/common", "programs/store", "programs/sidecar", "programs/endpoint", "programs/cli", "jepsen");
 
     private static final List<SourceFile> SOURCES = SourceFile.all();
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** The commands in docs/commands.md are those of the program. {@code -Dcarillon.docs.write=true} writes them anew. */
 final class CommandsPageTest {
-    private static final Path PAGE = Path.of("../docs/commands.md");
+    private static final Path PAGE = Path.of("../../docs/commands.md");
     private static final String MARK = "<!-- CommandsPageTest generates the rest of this page from the commands' help. -->\n";
 
     @Test

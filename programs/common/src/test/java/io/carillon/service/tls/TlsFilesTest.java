@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
 @Timeout(60)
 class TlsFilesTest {
     /** Keys in all forms that the options of the nodes take; the endpoints share them. */
-    private static final Path FORMS = Path.of("../group-comm/src/test/resources/tls");
+    private static final Path FORMS = Path.of("../../group-comm/src/test/resources/tls");
     private static final long LOOK_MS = 10;
 
     @TempDir

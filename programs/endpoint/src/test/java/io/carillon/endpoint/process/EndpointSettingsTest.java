@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an endpoint makes of its file and its command line. */
 final class EndpointSettingsTest {
-    private static final Path PACKAGED = Path.of("../packaging/common/etc/carillon/endpoint.conf");
-    private static final Path PAGE = Path.of("../docs/endpoint-reference.md");
+    private static final Path PACKAGED = Path.of("../../packaging/common/etc/carillon/endpoint.conf");
+    private static final Path PAGE = Path.of("../../docs/endpoint-reference.md");
 
     @TempDir
     private Path directory;

@@ -17,7 +17,7 @@ final class SessionPhaseTest {
     @ParameterizedTest
     @EnumSource(SessionPhase.class)
     void phaseIsOnThePageOfInternals(final SessionPhase phase) throws IOException {
-        assertTrue(Files.readString(Path.of("../docs/internals/endpoint.md")).contains("| `" + phase + "` |"), phase.name());
+        assertTrue(Files.readString(Path.of("../../docs/internals/endpoint.md")).contains("| `" + phase + "` |"), phase.name());
     }
 
     @ParameterizedTest

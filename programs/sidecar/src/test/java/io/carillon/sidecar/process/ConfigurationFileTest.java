@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The files that the Debian package brings, and what is said of those that cannot be used. */
 final class ConfigurationFileTest {
-    private static final Path PACKAGED = Path.of("../packaging/common/etc/carillon");
+    private static final Path PACKAGED = Path.of("../../packaging/common/etc/carillon");
     private static final int USAGE = 2;
 
     @TempDir

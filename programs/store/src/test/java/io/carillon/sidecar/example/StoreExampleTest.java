@@ -23,7 +23,7 @@ class StoreExampleTest {
     void thePageHasTheProgram() throws IOException {
         final String source = Files.readString(Path.of("src/test/java/io/carillon/sidecar/example/StoreExample.java"));
         final String shown = source.substring(source.indexOf("import static")).replace("/** The program of docs/store.md. */\n", "");
-        assertTrue(Files.readString(Path.of("../docs/store.md")).contains(shown), "docs/store.md shows another program");
+        assertTrue(Files.readString(Path.of("../../docs/store.md")).contains(shown), "docs/store.md shows another program");
     }
 
     @Test

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /** A starting node warns once of the names in {@code socket.ssl_cipher} that it ignores, such as those of a configuration for Galera. */
 @Timeout(60)
 final class CipherWarningTest {
-    private static final Path KEYS = Path.of("../group-comm/src/test/resources/tls");
+    private static final Path KEYS = Path.of("../../group-comm/src/test/resources/tls");
 
     @TempDir
     private Path directory;
