@@ -9,14 +9,14 @@ from rig.host import has_root_powers
 from rig.server_kind import IS_MYSQL
 
 # The marks of the tests that each tier runs. Without VERIFY_TIER, pytest runs all tests that it is given.
-RUNS = {'default': {'default'}, 'full': {'default', 'full'}, 'long': {'long'}}
+RUNS = {'default': {'default'}, 'full': {'default', 'full'}, 'long': {'long'}, 'release': {'release'}, 'soak': {'soak'}}
 NEEDS_ROOT = 'it needs root'
 
 
 def is_chosen(item):
     if item.get_closest_marker('mariadb' if IS_MYSQL else 'needs_mysql'):
         return False
-    mark = next(filter(item.get_closest_marker, ('long', 'full')), 'default')
+    mark = next(filter(item.get_closest_marker, ('soak', 'release', 'long', 'full')), 'default')
     return 'VERIFY_TIER' not in os.environ or mark in RUNS[os.environ['VERIFY_TIER']]
 
 
