@@ -1,6 +1,7 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """A cluster of MariaDB servers on this machine, as bench/cluster starts it, seen from a Python program."""
+import functools
 import json
 import os
 import re
@@ -9,6 +10,7 @@ import socket
 import subprocess
 import sys
 import time
+from pathlib import Path
 
 import pymysql
 
@@ -112,7 +114,76 @@ class Cluster:
         return run.stdout.strip()
 
     def up(self):
+        """Starts all nodes as a new cluster, and waits until they are synced."""
         self.do('up')
+
+    def launch(self, node):
+        """Starts the server without waiting for it."""
+        self.do('launch', node)
+
+    def await_up(self, node):
+        """Waits until the node is synced. A Failure tells that its server has ended, or that the time is up."""
+        self.do('synced', node)
+
+    def start(self, node):
+        """`launch` and `await_up`. A start that must fail stands in `with pytest.raises(Failure)`."""
+        self.do('start', node)
+
+    def bootstrap(self, node):
+        """Starts the node as the first of a cluster."""
+        self.do('start', node, 'bootstrap')
+
+    def stop(self, node):
+        """Shuts the server down, if it runs. One that does not end in time is killed, which is a Failure."""
+        self.do('stop', node)
+
+    def kill(self, *nodes):
+        for node in nodes:
+            self.do('kill', node)
+
+    def pause(self, node):
+        self.signal(node, signal.SIGSTOP)
+
+    def resume(self, node):
+        self.signal(node, signal.SIGCONT)
+
+    def down(self):
+        """Stops all servers that run, the last one first. It never fails, so it suits a `finally`."""
+        self.do('down', check=False)
+
+    def end(self):
+        """Kills all servers, with their sidecars and the scripts of their snapshots."""
+        self.do('end')
+
+    def wipe(self):
+        """Removes the files of all nodes."""
+        self.do('wipe')
+
+    def is_running(self, node):
+        return bool(self.do('pid', node, check=False))
+
+    def pid(self, node):
+        """That of the server, which must run."""
+        return int(self.do('pid', node))
+
+    def sidecar(self, node):
+        """The process id of the sidecar that the server has started, or None."""
+        return int(self.do('sidecar', node, check=False) or 0) or None
+
+    @functools.cached_property
+    def base(self):
+        """Node N listens for clients on this port plus N."""
+        return int(self.do('base'))
+
+    def address(self, node):
+        return self.do('address', node)
+
+    def directory(self, node):
+        return Path(self.socket(node)).parent
+
+    def overview(self):
+        """A line with the state of each node."""
+        return self.do('status')
 
     def socket(self, node):
         if node not in self.sockets:
@@ -215,8 +286,7 @@ class Cluster:
         self.do('thaw')
 
     def signal(self, node, number, sidecar=False):
-        pid = self.do('sidecar' if sidecar else 'pid', node)
-        os.kill(int(pid), number)
+        os.kill(self.sidecar(node) if sidecar else self.pid(node), number)
 
     def cut(self, node):
         """Nothing passes between the node and the others, which need addresses of their own (ADDRESSES=own), until `mend`."""

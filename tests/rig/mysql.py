@@ -182,6 +182,12 @@ class Servers(Cluster):
         for node in nodes:
             self.await_end(node)
 
+    def pid(self, node: int) -> int:
+        return self.started[node].pid
+
+    def is_running(self, node: int) -> bool:
+        return self.started[node].poll() is None
+
     def children(self, node: int) -> list[int]:
         """The sidecar, where there is one."""
         found = subprocess.run(['pgrep', '-P', str(self.started[node].pid)], stdout=subprocess.PIPE, text=True, check=False)
