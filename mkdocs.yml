@@ -26,6 +26,7 @@ nav:
   - Install:
       - MariaDB: install.md
       - MySQL: mysql.md
+      - By hand: by-hand.md
       - Systems and packages: platforms.md
       - Security: security.md
       - Log encryption: log-encryption.md

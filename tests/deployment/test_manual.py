@@ -86,7 +86,7 @@ def test_only_the_installation_writes_a_line_of_provider_options():
     """The server uses the last such line, so a reader who copied a second one would lose the first, and with it TLS."""
     lines = [page.name for page, text in pages().items() if page.parent == DOCS
              for _ in re.findall(r'wsrep[_-]provider[_-]options *=', re.sub(r'(?s)<!--.*?-->|`[^`\n]+`', '', text))]
-    assert lines == ['install.md']
+    assert lines == ['by-hand.md']
 
 
 def test_pages_name_versions_by_their_numbers():

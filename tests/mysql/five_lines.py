@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""Three servers with an address each, and of Carillon nothing in my.cnf but the lines that docs/mysql.md shows."""
+"""Three servers with an address each, and of Carillon nothing in my.cnf but the lines that docs/by-hand.md shows."""
 import re
 from pathlib import Path
 
@@ -9,9 +9,9 @@ from rig.mysql import HOME, PLACE, Group, Settings
 
 
 def documented_lines() -> Settings:
-    block = Path(ROOT, 'docs/mysql.md').read_text(encoding='utf-8').split('    [mysqld]\n')[1].split('\n\n')[0]
+    block = Path(ROOT, 'docs/by-hand.md').read_text(encoding='utf-8').split('    [mysqld]\n')[1].split('\n\n')[0]
     lines: Settings = dict(re.findall(r'(\w+) *= *"?([^"\n]*)', block))
-    require('wsrep_cluster_address' in lines, f'docs/mysql.md shows the lines {lines}')
+    require('wsrep_cluster_address' in lines, f'docs/by-hand.md shows the lines {lines}')
     return lines
 
 

@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""The my.cnf of docs/mysql.md makes a data directory, and lets no server start without the plugin."""
+"""The my.cnf of docs/by-hand.md makes a data directory, and lets no server start without the plugin."""
 import subprocess
 from pathlib import Path
 

@@ -77,7 +77,7 @@ record NodeSecuring(ThisMachine machine, InstalledServer server, NodeConfigurati
         }
         if (before.named().containsKey("socket.ssl_key") || before.options().usesUdp()) {
             throw new IOException("this node uses " + (before.options().usesUdp() ? "UDP" : "certificates of your own") + ", which this"
-                + " command does not replace. security.md shows how to protect its links and snapshots");
+                + " command does not replace. by-hand.md shows how to protect its links and snapshots");
         }
     }
 

@@ -69,7 +69,7 @@ record Preflight(ThisMachine machine, InstalledServer server) {
         }
         if (!planned.user().equals(ThisMachine.USER)) {
             throw new IOException("the server runs as user " + planned.user() + ", and Carillon's services as " + ThisMachine.USER
-                + ". install.md shows the way by hand");
+                + ". by-hand.md shows the way by hand");
         }
     }
 

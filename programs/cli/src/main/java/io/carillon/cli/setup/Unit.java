@@ -28,7 +28,7 @@ record Unit(String name) {
 
     static void requireSystemd() throws IOException {
         if (!Files.isDirectory(Path.of("/run/systemd/system")) || Supervisor.ofMachine().kind() != Supervisor.Kind.SYSTEMD) {
-            throw new IOException("systemd does not run the services of this machine. install.md shows the way by hand, and containers.md"
+            throw new IOException("systemd does not run the services of this machine. by-hand.md shows the way by hand, and containers.md"
                 + " the image");
         }
         if (!ENDPOINT.exists()) {
