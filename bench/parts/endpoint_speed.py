@@ -153,7 +153,7 @@ def others_commits(cluster: Cluster, endpoint: Endpoint, server: int, options: a
     processors = os.sched_getaffinity(0)
     own, others = {min(processors)}, processors - {min(processors)}
     require(others, 'two processors are needed to measure commits of other nodes')
-    first = [int(cluster.do('pid', 1)), int(cluster.do('sidecar', 1)), endpoint.pid()]
+    first = [cluster.pid(1), cluster.sidecar(1), endpoint.pid()]
     pin(first, own)
     pin((pid for pid in cluster.processes() if pid not in first), others)
 
@@ -201,11 +201,11 @@ def without_endpoint(place: str, options: argparse.Namespace) -> list[dict]:
 
 def with_endpoint(place: str, options: argparse.Namespace) -> tuple[list[dict], list[str]]:
     cluster = Cluster('carillon', 'speed', RIG=f'{place}/speed', **options_of_servers(place))
-    cluster.do('wipe')
+    cluster.wipe()
     try:
         cluster.up()
         cluster.sysbench_prepare(TABLES, ROWS)
-        server = int(cluster.do('base')) + 1
+        server = cluster.base + 1
         with ExitStack() as running:
             # All clients at the server beside it, as for the other sides.
             endpoint = Endpoint(cluster, 1, writers='all')
@@ -223,7 +223,7 @@ def with_endpoint(place: str, options: argparse.Namespace) -> tuple[list[dict], 
             print(f'\ncommits of another node, 99 %: {idle:.2f} ms; {direct:.2f} while clients read all they can from this node, '
                   f'and {busy:.2f} while they do so through its endpoint')
     finally:
-        cluster.do('down', check=False)
+        cluster.down()
     if session > MOST_SESSION_KIB:
         missed.append(f'an idle session takes {session:.1f} KiB, not {MOST_SESSION_KIB}')
     if busy > direct * (1 + MOST_GROWTH):

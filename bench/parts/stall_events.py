@@ -80,7 +80,7 @@ def isolate(cluster):
 
 
 def leave(cluster):
-    stopping = threading.Thread(target=cluster.do, args=('stop', VICTIM))
+    stopping = threading.Thread(target=cluster.stop, args=(VICTIM,))
     stopping.start()
     yield Watch('leaves', 30, 4)
     stopping.join()
@@ -89,7 +89,7 @@ def leave(cluster):
 
 def restarted(cluster):
     """Node 1 is a possible donor of what the victim missed."""
-    starting = threading.Thread(target=cluster.do, args=('start', VICTIM))
+    starting = threading.Thread(target=cluster.start, args=(VICTIM,))
     starting.start()
     yield Watch('joins', 100, None, 30)
     starting.join()

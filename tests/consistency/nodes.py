@@ -94,12 +94,12 @@ def mariadb_nodes(provider: str, count: int, options: str, of_last_node: Setting
     # The first node has no binary log, since the server then takes other paths. The judge compares the logs of the others.
     cluster.settings |= {f'EXTRA{node}': LOGGING for node in cluster.nodes[1:]}
     cluster.settings[f'EXTRA{count}'] = ' '.join([LOGGING, *(f'--{name}={value}' for name, value in of_last_node.items())])
-    cluster.do('wipe')
+    cluster.wipe()
     try:
         cluster.up()
         yield cluster
     finally:
-        cluster.do('end')
+        cluster.end()
 
 
 class Nodes:

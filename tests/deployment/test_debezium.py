@@ -100,7 +100,7 @@ def test_every_change_is_read_once_and_in_order(endpoints, java, place):
         working = thread.submit(client.work)
         try:
             await_more_changes()
-            cluster.do('kill', former[1:])
+            cluster.kill(int(former[1:]))
             second = writer(endpoints, former)
             await_more_changes()
             drain(cluster, int(second[1:]))

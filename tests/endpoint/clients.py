@@ -172,11 +172,11 @@ def unnoticed(place: str, share: float, what: str, most_ms: float, happens: Call
 
 
 def killed(place: str, options: argparse.Namespace) -> None:
-    unnoticed(place, options.share, "the writer's server is killed", KILLED_MS, lambda cluster, node: cluster.do('kill', node))
+    unnoticed(place, options.share, "the writer's server is killed", KILLED_MS, lambda cluster, node: cluster.kill(node))
 
 
 def stopped(place: str, options: argparse.Namespace) -> None:
-    unnoticed(place, options.share, "the writer's server stands still", STOPPED_MS, lambda cluster, node: cluster.do('pause', node))
+    unnoticed(place, options.share, "the writer's server stands still", STOPPED_MS, lambda cluster, node: cluster.pause(node))
 
 
 def drained(place: str, options: argparse.Namespace) -> None:

@@ -226,7 +226,7 @@ CHECKS: list[Callable[[Endpoint], str]] = [
 
 def bad_input(place: str, _options: argparse.Namespace) -> None:
     cluster = Cluster('carillon', 'input', NODES='1', RIG=f'{place}/input', **options_of_servers(place))
-    cluster.do('wipe')
+    cluster.wipe()
     try:
         cluster.up()
         # Root cannot be locked out by wrong passwords, and the host not by broken logins.
@@ -252,4 +252,4 @@ def bad_input(place: str, _options: argparse.Namespace) -> None:
             require(grown < MOST_GROWTH_MIB, f'the endpoint has {grown} MiB more than before')
             print(f'ok      memory: {grown} MiB more than before', flush=True)
     finally:
-        cluster.do('down', check=False)
+        cluster.down()

@@ -120,7 +120,7 @@ def sessions(place: str, _: argparse.Namespace) -> None:
         with Clients(running, transfer) as clients:
             clients.await_commits(ROUNDS, 'clients commit')
             drain(cluster, first.node)
-            cluster.do('kill', writer(running, former=name).removeprefix('n'))
+            cluster.kill(int(writer(running, former=name).removeprefix('n')))
             clients.await_commits(ROUNDS, 'clients commit at the third writer')
         clients.require_no_error()
         clients.require_kept(cluster, first.node, ACCOUNTS * BALANCE)

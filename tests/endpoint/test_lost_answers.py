@@ -55,9 +55,9 @@ def kill_writers(endpoints, is_enough):
         node = int(name[1:])
         goal = int(cluster.status(node, 'wsrep_last_committed')) + 200
         until(lambda: int(cluster.status(node, 'wsrep_last_committed')) > goal, 'the clients write', 60)
-        cluster.do('kill', node)
+        cluster.kill(node)
         rig.endpoints.writer(endpoints, name)
-        cluster.do('start', node)
+        cluster.start(node)
         cluster.await_healthy()
         if is_enough():
             return

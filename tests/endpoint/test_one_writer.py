@@ -128,12 +128,12 @@ def rejecting(shop):
 
 @contextmanager
 def killed(shop):
-    shop.cluster.do('kill', shop.writer)
+    shop.cluster.kill(shop.writer)
     try:
         yield
     finally:
         shop.cluster.settings[f'OPTS{shop.writer}'] = f'carillon.sidecar=unix:{shop.beside_writer.directory}/c.sock'
-        shop.cluster.do('start', shop.writer)
+        shop.cluster.start(shop.writer)
 
 
 @contextmanager
@@ -147,7 +147,7 @@ def stopped(process):
 
 
 def server_hangs(shop):
-    return stopped(int(shop.cluster.do('pid', shop.writer)))
+    return stopped(shop.cluster.pid(shop.writer))
 
 
 def endpoint_hangs(shop):

@@ -176,5 +176,5 @@ def test_account_that_cannot_move_is_named_once_in_the_log_and_by_the_doctor(run
 def test_session_survives_a_killed_server(running):
     with CommandLineClient(running[0], 'curve') as client:
         former = client.node()
-        running[0].cluster.do('kill', former[1:])
+        running[0].cluster.kill(int(former[1:]))
         assert client.node() in {'n1', 'n2', 'n3'} - {former}

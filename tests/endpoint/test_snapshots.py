@@ -219,7 +219,7 @@ def present_writer(endpoints):
 def restart(endpoints, node):
     cluster = endpoints[0].cluster
     cluster.settings[f'OPTS{node}'] = f'carillon.sidecar=unix:{endpoints[node - 1].directory}/c.sock'
-    cluster.do('start', node)
+    cluster.start(node)
 
 
 @pytest.fixture(name='running', scope='module')
@@ -294,7 +294,7 @@ def test_snapshot_holds_after_a_kill(running):
     def kill():
         bulk.update({table: begin_bulk_read(running[node % 3], table) for table in ('quiet', 'busy')})
         cluster.sql(node, f'update common.busy set v = 1 where id = {ROWS}')
-        cluster.do('kill', node)
+        cluster.kill(node)
     try:
         found = outcomes(KILL, running, kill)
         assert {table: rest_of(cursor) for table, cursor in bulk.items()} == {'quiet': ({0}, True), 'busy': ({0}, False)}
@@ -311,5 +311,5 @@ def test_snapshot_holds_after_a_kill_of_the_reader(running):
     def kill():
         until(lambda: {each['name']: each['clients'] for each in reader.status()['members']}[f'n{reader.node}'] >= len(READER),
               'the sessions use the reader')
-        cluster.do('kill', reader.node)
+        cluster.kill(reader.node)
     assert outcomes(READER, [reader], kill) == expected(READER)

@@ -148,7 +148,7 @@ async def perform(endpoints, event):
     if event == 'drain':
         drain(cluster, node)
     else:
-        cluster.do('kill', node)
+        cluster.kill(node)
     writer(endpoints, former)
 
     answers = {name: await ask(client, STORIES[name].question) for name, client in clients.items()}

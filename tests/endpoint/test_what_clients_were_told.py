@@ -365,7 +365,7 @@ def outcomes(request, nodes):
         if request.param == 'drain':
             drain(cluster, node)
         else:
-            cluster.do('kill', node)
+            cluster.kill(node)
             external.end_sidecar(node)  # the cluster gets smaller, and with it the step of keys
             survivor = node % 3 + 1
             until(lambda: cluster.sql(survivor, 'select @@auto_increment_increment')[0][0] == 2, 'the step of keys is 2')

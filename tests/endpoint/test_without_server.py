@@ -89,13 +89,13 @@ def test_restart_of_every_node_and_a_kill_close_no_connection(shared_endpoints, 
                 client.await_commits()
                 autocommit_client.await_commits()
                 drain(cluster, member.node)
-                cluster.do('stop', member.node)
+                cluster.stop(member.node)
                 member.stop()
-                cluster.do('start', member.node)
+                cluster.start(member.node)
                 member.__enter__()
         killed = shared_endpoints[int(writer(shared_endpoints)[1]) - 1]
         killed.process.kill()
-        cluster.do('kill', killed.node)
+        cluster.kill(killed.node)
         client.await_commits()
     assert not client.errors + autocommit_client.errors
     with closing(alone.connect(database='shop')) as connection:

@@ -24,7 +24,7 @@ def empty_nodes(place):
                     OPTS='carillon.expect=3;carillon.min_voters=2')
     subprocess.run([f'{HERE}/stage-dist', place], check=True)
     yield nodes
-    nodes.do('end')
+    nodes.end()
 
 
 def await_unready(nodes, node, words):
@@ -35,15 +35,15 @@ def await_unready(nodes, node, words):
 def test_nodes_that_start_alike_begin_one_cluster_that_keeps_two_voters(empty_nodes):
     nodes = empty_nodes
     nodes.settings['SSL'] = '1'
-    nodes.do('launch', 2)
-    nodes.do('launch', 3)
+    nodes.launch(2)
+    nodes.launch(3)
     await_unready(nodes, 2, 'connected (now 2)')
-    nodes.do('launch', 1)
+    nodes.launch(1)
     nodes.await_healthy(PATIENCE_S)
     nodes.sql(3, 'create database shop', 'create table shop.t (id int primary key)', 'insert into shop.t values (1)')
 
     nodes.option(2, 'carillon.min_voters', 3)
-    nodes.do('stop', 3)
+    nodes.stop(3)
     await_unready(nodes, 2, 'Fewer members vote than carillon.min_voters')
     for statement in ('insert into shop.t values (2)', 'drop table shop.t'):
         with pytest.raises(pymysql.MySQLError):
@@ -52,12 +52,12 @@ def test_nodes_that_start_alike_begin_one_cluster_that_keeps_two_voters(empty_no
     nodes.sql(2, 'insert into shop.t values (3)')
 
     # The last but one node stays a voter when it stops, so its log brings the cluster back when the last node loses everything.
-    nodes.do('stop', 2)
+    nodes.stop(2)
     await_unready(nodes, 1, 'waits for the voting members n2')
-    nodes.do('stop', 1)
+    nodes.stop(1)
     shutil.rmtree(os.path.dirname(nodes.socket(1)))
     for node in nodes.nodes:
-        nodes.do('launch', node)
+        nodes.launch(node)
     nodes.await_healthy(PATIENCE_S)
     assert [nodes.sql(node, 'set wsrep_sync_wait = 1', 'select id from shop.t') for node in nodes.nodes] == [((1,), (3,))] * 3
 
@@ -67,12 +67,12 @@ def test_database_that_was_never_replicated_stops_the_founding(empty_nodes, plac
     nodes = empty_nodes
     with open(f'{place}/shop.sql', 'w', encoding='utf-8') as file:
         file.write('CREATE DATABASE shop;\n')
-    Cluster('carillon', **{**nodes.settings, 'INITIAL': file.name}).do('launch', 2)
-    nodes.do('launch', 1)
-    nodes.do('launch', 3)
+    Cluster('carillon', **{**nodes.settings, 'INITIAL': file.name}).launch(2)
+    nodes.launch(1)
+    nodes.launch(3)
     await_unready(nodes, 1, 'databases that were never replicated on n2')
-    nodes.do('stop', 2)
-    nodes.do('start', 2, 'bootstrap')
+    nodes.stop(2)
+    nodes.bootstrap(2)
     nodes.await_healthy(PATIENCE_S)
     assert nodes.sql(1, "show databases like 'shop'") == (('shop',),)
 
@@ -81,12 +81,12 @@ def test_database_that_was_never_replicated_stops_the_founding(empty_nodes, plac
 def test_founder_that_is_killed_before_its_server_has_a_position_begins_again(empty_nodes):
     nodes = empty_nodes
     for node in nodes.nodes:
-        nodes.do('launch', node)
+        nodes.launch(node)
     until(lambda: os.path.exists(nodes.log_file(1)) and 'Entered group' in nodes.log_since(1, 0), 'n1 founds', PATIENCE_S)
     with open(f'{os.path.dirname(nodes.socket(1))}/starting', encoding='ascii') as file:
         os.kill(int(file.read()), 9)
     await_unready(nodes, 2, 'waits for the voting members n1')
-    nodes.do('launch', 1)
+    nodes.launch(1)
     nodes.await_healthy(PATIENCE_S)
 
 
@@ -95,7 +95,7 @@ def test_founder_advises_to_wait_for_its_joiners_and_not_to_lower_min_voters(emp
     nodes = empty_nodes
     nodes.settings['OPTS2'] = nodes.settings['OPTS3'] = 'dbug=d,before_send_state_request'
     for node in nodes.nodes:
-        nodes.do('launch', node)
+        nodes.launch(node)
     await_unready(nodes, 1, 'Fewer members vote than carillon.min_voters')
     status = subprocess.run([f'{place}/dist/bin/carillon', 'status', '--dir', f'{place}/n1/data.carillon'], stdout=subprocess.PIPE,
                             text=True, check=False).stdout

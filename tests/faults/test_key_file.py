@@ -28,9 +28,9 @@ def write_key(path, prefix=''):
 
 
 def restart(cluster, node, **settings):
-    cluster.do('stop', node)
+    cluster.stop(node)
     cluster.settings.update(settings)
-    cluster.do('start', node)
+    cluster.start(node)
 
 
 def files_with_secret(cluster, node):
@@ -60,7 +60,7 @@ def test_warning_key_and_loss_of_the_key(cluster):
     assert f'If the key is lost, remove {place}/data.carillon/log' in cluster.log_since(1, 0)
     cluster.sql(2, 'delete from d.t where id > 10')
     shutil.rmtree(place / 'data.carillon/log')
-    cluster.do('start', 1)
+    cluster.start(1)
     assert cluster.require_equal('d') == 1 and cluster.sql(1, 'select count(*) from d.t') == ((10,),)
 
 
@@ -69,15 +69,15 @@ def test_saved_write_sets_are_encrypted_and_can_be_read(cluster):
     place = home(cluster, 1)
     key = write_key(place / 'log.key')
     cluster.sql(1, 'create database d', 'create table d.t (id int primary key, v text)')
-    cluster.do('stop', 1)
+    cluster.stop(1)
     subprocess.run(['cp', '-a', place / 'data', place / 'backup'], check=True)
     cluster.settings['OPTS1'] = f'carillon.log.key_file={key}'
-    cluster.do('start', 1, 'bootstrap')
+    cluster.bootstrap(1)
     cluster.sql(1, 'set wsrep_trx_fragment_size = 1', 'begin', f"insert into d.t values (1, '{SECRET}')", 'commit')
-    cluster.do('stop', 1)
+    cluster.stop(1)
     shutil.rmtree(place / 'data')
     (place / 'backup').rename(place / 'data')
-    cluster.do('start', 1, 'bootstrap')
+    cluster.bootstrap(1)
 
     (saved,) = place.glob('data.carillon/saved/*.binlog.encrypted')
     assert files_with_secret(cluster, 1) == []

@@ -22,10 +22,10 @@ def test_bootstrapped_node_is_operational_before_the_others_start(cluster):
     cluster.freeze()
     for node in cluster.nodes:
         cluster.signal(node, signal.SIGKILL, sidecar=True)
-        cluster.do('kill', node)
+        cluster.kill(node)
     saved = Path(cluster.socket(1)).parent / 'data/grastate.dat'
     saved.write_text(re.sub(r'safe_to_bootstrap:.*', 'safe_to_bootstrap: 1', saved.read_text()))
-    cluster.do('start', 1, 'bootstrap')
+    cluster.bootstrap(1)
     cluster.option(1, 'pc.bootstrap', 'yes')
 
     # Kolla-Ansible polls, too. The node applies what its log has before it is synced again.
@@ -37,8 +37,8 @@ def test_bootstrapped_node_is_operational_before_the_others_start(cluster):
     assert alone['wsrep_incoming_addresses'] in before['wsrep_incoming_addresses'].split(',')
 
     for node in (2, 3):
-        cluster.do('launch', node)
+        cluster.launch(node)
     cluster.await_healthy()
-    cluster.do('stop', 1)
-    cluster.do('start', 1)
+    cluster.stop(1)
+    cluster.start(1)
     assert cluster.sql(1, 'select id from shop.t') == ((1,),)

@@ -23,7 +23,7 @@ def nodes(place):
 def log_disks(nodes):
     with ExitStack() as stack:
         disks = [stack.enter_context(closing(Disk(nodes, node, DISK_MB, 'data.carillon'))) for node in nodes.nodes]
-        stack.callback(nodes.do, 'down', check=False)
+        stack.callback(nodes.down)
         nodes.up()
         nodes.sql(1, 'create database shop', 'create table shop.t (part int, id int, body text, primary key (part, id))')
         yield disks

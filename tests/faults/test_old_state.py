@@ -39,10 +39,10 @@ class Machines:
 
     def stop(self, *nodes):
         for node in nodes:
-            self.cluster.do('stop', node)
+            self.cluster.stop(node)
 
     def kill(self, *nodes):
-        pids = [int(self.cluster.do(what, node)) for node in nodes for what in ('pid', 'sidecar')]
+        pids = [pid for node in nodes for pid in (self.cluster.pid(node), self.cluster.sidecar(node))]
         for number in (signal.SIGSTOP, signal.SIGKILL):
             for pid in pids:
                 os.kill(pid, number)
@@ -50,7 +50,7 @@ class Machines:
 
     def launch(self, *nodes):
         """Starts the servers; the function that is returned waits until they are synced."""
-        starts = [self.pool.submit(self.cluster.do, 'start', node) for node in nodes]
+        starts = [self.pool.submit(self.cluster.start, node) for node in nodes]
         return lambda: [start.result() for start in starts]
 
     def start(self, *nodes):
@@ -108,7 +108,7 @@ def site(cluster):
         try:
             yield Machines(cluster, pool)
         finally:
-            cluster.do('down', check=False)  # ends the starts that still wait
+            cluster.down()  # ends the starts that still wait
 
 
 @pytest.mark.servers(OPTS=SHORT_WAIT, FLUSH='1')

@@ -64,7 +64,7 @@ def kill_all(cluster):
 
 def start_together(cluster, *nodes):
     with ThreadPoolExecutor() as threads:
-        list(threads.map(lambda node: cluster.do('start', node), nodes))
+        list(threads.map(lambda node: cluster.start(node), nodes))
 
 
 @pytest.fixture
@@ -74,7 +74,7 @@ def filled(cluster):
     return cluster
 
 
-@pytest.mark.parametrize(('end', 'with_position'), [(kill_all, True), pytest.param(lambda cluster: cluster.do('down'), True, marks=long),
+@pytest.mark.parametrize(('end', 'with_position'), [(kill_all, True), pytest.param(lambda cluster: cluster.down(), True, marks=long),
                                                     pytest.param(kill_all, False, marks=long)], ids=['kill', 'stop', 'no-grastate'])
 def test_backup_on_all_nodes_undoes_a_delete(filled, end, with_position):
     backup = back_up(filled)
@@ -83,7 +83,7 @@ def test_backup_on_all_nodes_undoes_a_delete(filled, end, with_position):
     snapshots = filled.snapshots(2)
     for node in filled.nodes:
         restore(filled, node, backup, with_position)
-    filled.do('start', 1, 'bootstrap')
+    filled.bootstrap(1)
     assert rows(filled, 1) == {100}
     start_together(filled, 2, 3)
     fill(filled, 2, 101, 110)
@@ -95,14 +95,14 @@ def test_backup_on_all_nodes_undoes_a_delete(filled, end, with_position):
 def test_restored_node_that_is_started_plainly_replays_nothing(filled):
     backup = back_up(filled)
     filled.sql(1, 'delete from d.t')
-    filled.do('down')  # n1 is the last one, and could go on alone
+    filled.down()  # n1 is the last one, and could go on alone
     restore(filled, 1, backup)
     filled.settings['OPTS'] = 'pc.wait_prim_timeout=PT5S'
     log = LogTail(filled, 1)
     with pytest.raises(Failure):
-        filled.do('start', 1)
+        filled.start(1)
     assert log.lines(f'{RESTORED}.*galera_new_cluster')
-    filled.do('start', 1, 'bootstrap')
+    filled.bootstrap(1)
     assert rows(filled, 1) == {100}
 
 
@@ -110,9 +110,9 @@ def test_restored_node_that_is_started_plainly_replays_nothing(filled):
 def test_nodes_that_are_not_restored_follow_the_restored_one(filled):
     backup = back_up(filled)
     filled.sql(1, 'delete from d.t')
-    filled.do('down')
+    filled.down()
     restore(filled, 1, backup)
-    filled.do('start', 1, 'bootstrap')
+    filled.bootstrap(1)
     for row in range(101, 111):  # beyond the seqno of the others
         fill(filled, 1, row, row)
     start_together(filled, 2, 3)
@@ -124,13 +124,13 @@ def test_later_backup_than_that_of_the_first_node_is_not_mixed_in(filled):
     early = back_up(filled, 'early')
     filled.sql(1, 'delete from d.t where id <= 50')
     late = back_up(filled, 'late')
-    filled.do('down')
+    filled.down()
     restore(filled, 1, early)
     restore(filled, 2, late)
-    filled.do('start', 1, 'bootstrap')
+    filled.bootstrap(1)
     for row in range(101, 111):
         fill(filled, 1, row, row)
-    filled.do('start', 2)
+    filled.start(2)
     assert rows(filled, 1, 2) == {110}
 
 
@@ -138,10 +138,10 @@ def test_later_backup_than_that_of_the_first_node_is_not_mixed_in(filled):
 def test_node_restored_into_a_running_cluster_catches_up_without_a_snapshot(filled):
     backup = back_up(filled)
     fill(filled, 1, 101, 110)
-    filled.do('stop', 3)
+    filled.stop(3)
     snapshots = filled.snapshots(3)
     restore(filled, 3, backup)
-    filled.do('start', 3)
+    filled.start(3)
     assert rows(filled) == {110}
     assert filled.snapshots(3) == snapshots
     assert 'may be lost' not in filled.log_since(3, 0)
@@ -153,7 +153,7 @@ def test_crashed_node_gets_its_commits_back_although_grastate_was_written_anew(f
     filled.sql(1, 'set global innodb_flush_log_at_timeout = 2700', *(f'insert into d.t values ({row})' for row in range(101, 151)))
     kill_all(filled)
     write_grastate(filled, 1, history, -1, True)  # as cluster managers do
-    filled.do('start', 1, 'bootstrap')
+    filled.bootstrap(1)
     start_together(filled, 2, 3)
     assert rows(filled) == {150}
     assert not any(RESTORED in filled.log_since(node, 0) for node in filled.nodes)

@@ -37,13 +37,10 @@ class Nodes:
             self.rig.launch(node, *options)
         else:
             self.rig.settings['EXTRA'] = ' '.join(('--innodb-log-file-size=8M', *options))
-            self.rig.do('launch', node)
+            self.rig.launch(node)
 
     def stop(self, node):
-        if self.is_mysql:
-            self.rig.stop(node)
-        else:
-            self.rig.do('stop', node)
+        self.rig.stop(node)
 
     def await_answer(self, node, status, words=''):
         def answers():
@@ -90,7 +87,7 @@ def nodes(place, request):
     if pair.is_mysql:
         pair.rig.end()
     else:
-        pair.rig.do('down', check=False)
+        pair.rig.down()
 
 
 def begin_empty_cluster_beside(nodes, volume):

@@ -36,7 +36,7 @@ def kill_all_and_replace(cluster):
     for node in cluster.nodes:
         replace_container(cluster, node)
     with ThreadPoolExecutor() as threads:
-        list(threads.map(lambda node: cluster.do('start', node), cluster.nodes))
+        list(threads.map(lambda node: cluster.start(node), cluster.nodes))
 
 
 def insert(cluster, node, count):
@@ -60,7 +60,7 @@ def containers(place):
         try:
             yield cluster
         finally:
-            cluster.do('down', check=False)
+            cluster.down()
 
 
 def test_all_come_back_after_a_kill_with_every_acknowledged_row(containers):
@@ -87,11 +87,11 @@ def test_snapshot_neither_copies_nor_deletes_a_state(containers, method):
     containers.sql(1, *SNAPSHOT_USER, 'create database d', 'create table d.t (id int primary key auto_increment)')
     containers.settings.update(SST=method, EXTRA=containers.settings['EXTRA'] + ' --wsrep-sst-donor=n1')
     for node in (2, 3):
-        containers.do('stop', node)
+        containers.stop(node)
         data = home(containers, node) / 'data'
         (data / 'grastate.dat').unlink()
         owner, snapshots = (data / 'carillon-owner.galera.cache').read_text(), containers.snapshots(node)
-        containers.do('start', node)
+        containers.start(node)
         assert containers.snapshots(node) == snapshots + 1
         assert (data / 'carillon-owner.galera.cache').read_text() == owner
         assert not os.path.lexists(data / 'of-the-donor')

@@ -35,21 +35,21 @@ def terminated_afterwards(cluster, node, **settings):
 
 @pytest.mark.parametrize('method', ['rsync', pytest.param('mysqldump', marks=pytest.mark.long)])
 def test_server_that_waits_for_its_group_ends_and_keeps_its_position(shared_cluster, method):
-    shared_cluster.do('down')
+    shared_cluster.down()
     saved = read(shared_cluster, 2, 'data/grastate.dat')
     with terminated_afterwards(shared_cluster, 2, SST=method) as log:
         until(lambda: 'seqno:   -1' in read(shared_cluster, 2, 'data/grastate.dat'), 'n2 has connected', 60)
     assert log.lines('The server shuts down while it waits for its group')
     assert read(shared_cluster, 2, 'data/grastate.dat').splitlines()[:5] == saved.splitlines()[:5]
     snapshots = shared_cluster.snapshots(2)
-    shared_cluster.do('start', 1, 'bootstrap')
-    shared_cluster.do('start', 2)
+    shared_cluster.bootstrap(1)
+    shared_cluster.start(2)
     assert len(log.lines('kept everything it acknowledged')) == 2
     assert shared_cluster.snapshots(2) == snapshots
 
 
 def test_server_that_waits_for_a_donor_ends(shared_cluster):
-    shared_cluster.do('stop', 2)
+    shared_cluster.stop(2)
     os.remove(os.path.join(os.path.dirname(shared_cluster.socket(2)), 'data/grastate.dat'))
     shared_cluster.sql(1, 'set global wsrep_desync = on')
     with terminated_afterwards(shared_cluster, 2) as log:

@@ -13,8 +13,8 @@ def test_temporary_table_survives_the_start_of_other_servers(cluster, place):
     with cluster.connect(1) as connection, connection.cursor() as cursor:
         cursor.execute('create database scratch')
         cursor.execute('create temporary table scratch.t (id int) engine = Aria select 1 as id')
-        cluster.do('stop', 2)
-        cluster.do('start', 2)
+        cluster.stop(2)
+        cluster.start(2)
         with PlainServer(place) as lone:
             tmpdirs = {lone.sql('select @@tmpdir'), *(cluster.sql(node, 'select @@tmpdir') for node in cluster.nodes)}
         cursor.execute('alter table scratch.t add column more int')  # opens the table's files again

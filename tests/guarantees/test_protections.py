@@ -26,12 +26,12 @@ OTHER_OPTION = {'binlog_storage_engine': 'wsrep_cluster_address'}
 @contextmanager
 def second_node(cluster, names, options=''):
     """Launches node 2 anew with a changed provider, and gives a function that returns what the node has logged since."""
-    cluster.do('stop', 2)
+    cluster.stop(2)
     log = Path(cluster.log_file(2))
     log.write_text('')
     cluster.settings['EXTRA'] = options
     with changed_library(Path(cluster.settings['RIG'], 'dist/lib/libcarillon.so'), names):
-        cluster.do('launch', 2)
+        cluster.launch(2)
         yield log.read_text
 
 
@@ -58,7 +58,7 @@ def test_node_does_not_start(shared_cluster, names, options, expected):
 def test_node_starts_without_the_guard_if_that_is_turned_off_by_name(shared_cluster, monkeypatch):
     monkeypatch.setitem(shared_cluster.settings, 'OPTS', 'carillon.guard=no')
     with second_node(shared_cluster, WITHOUT_GUARD) as logged:
-        shared_cluster.do('synced', 2)
+        shared_cluster.await_up(2)
     assert "The protection guard is turned off by this node's options" in logged()
     await_problem(shared_cluster.http(2), 'protection', 'guard is off on n2', 'carillon_protection_off{protection="guard"} 1')
 
@@ -68,7 +68,7 @@ def lacking(shared_cluster):
     """Node 2 lacks a symbol for rollbacks and an optional one. It also fails the probe of the lock watch, which finds a wrong method."""
     names = {**WITHOUT_ROLLBACKS, **misspelt('wsrep_gtid_domain_id'), 'visitor10enter_node': 'visitor10leave_node', **OTHER_FLAG}
     with second_node(shared_cluster, names, '--log-bin'):
-        shared_cluster.do('synced', 2)
+        shared_cluster.await_up(2)
     return shared_cluster
 
 

@@ -78,7 +78,7 @@ def test_one_socket_of_a_quickstart_leads_to_its_running_nodes_and_a_dead_one_is
     for node in cluster.nodes:
         Path(place, f'n{node}').mkdir()
         Path(place, f'n{node}/mysqld.sock').symlink_to(cluster.socket(node))
-    cluster.do('kill', 3)
+    cluster.kill(3)
     until(lambda: all(cluster.status(node, 'wsrep_cluster_size') == '2' for node in (1, 2)), 'n3 has left')
     report = json.loads(carillon('check', '--json', '--database=nowhere', *AS_ROOT, f'{place}/n2/mysqld.sock').stdout)
     assert [node['address'] for node in report['nodes']] == [f'{place}/n{node}/mysqld.sock' for node in (2, 1)]

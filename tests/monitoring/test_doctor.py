@@ -189,7 +189,7 @@ def test_a_port_is_taken(machine, port):
 
 
 def of_running(cluster, *arguments):
-    sockets = [cluster.socket(node) for node in cluster.nodes if cluster.do('pid', node, check=False)]
+    sockets = [cluster.socket(node) for node in cluster.nodes if cluster.is_running(node)]
     return doctor('--server-config', Path(cluster.socket(2)).with_name('my.cnf'), '--endpoint-config', '/nowhere', *arguments, *sockets)
 
 
@@ -224,7 +224,7 @@ def test_with_a_running_cluster(place):
         cluster.sql(1, 'create user viewer@localhost', 'grant select on *.* to viewer@localhost')
         with planted(cluster, 3, "set global init_connect = 'set timestamp = unix_timestamp() + 600'", "set global init_connect = ''"):
             only(of_running(cluster, '--user', 'viewer'), 'The clock of n3 is 9 min ahead')
-        cluster.do('kill', 3)
+        cluster.kill(3)
         until(lambda: cluster.status(2, 'wsrep_cluster_size') == '2', 'n3 has left the view')
         only(of_running(cluster), 'n3 is missing')
 
@@ -233,7 +233,7 @@ def test_with_a_running_cluster(place):
 def test_galera_hears_what_a_move_would_meet(place):
     cluster = Cluster('galera', RIG=f'{place}/rig', NODES='2', OPTS='evs.send_window=512', **RIG)
     with ExitStack() as running:
-        running.callback(cluster.do, 'down', check=False)
+        running.callback(cluster.down)
         cluster.up()
         cluster.sql(1, 'create database shop', 'create table shop.log (line text)')
         findings = '\n'.join(of_running(cluster, '--galera'))

@@ -106,7 +106,7 @@ def test_a_crowd_is_bounded_and_unnoticed_by_the_ring(nodes):
     """Ten thousand connections stay open on this side: silent ones, half requests, and endless headers."""
     _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
-    sidecar, view = int(nodes.do('sidecar', 1)), nodes.status(1, 'wsrep_cluster_conf_id')
+    sidecar, view = nodes.sidecar(1), nodes.status(1, 'wsrep_cluster_conf_id')
     files = len(os.listdir(f'/proc/{sidecar}/fd'))
     requests = (b'', b'', b'', b'GET /api/status HTTP/1.1\r\nHo', b'GET /ui HTTP/1.1\r\n' + b'X: y\r\n' * 5000)
     with ExitStack() as crowd:

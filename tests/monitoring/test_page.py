@@ -65,7 +65,7 @@ def page(shared_place):
             driver.get('http://%s:%d/ui' % cluster.http(1))
             yield Page(driver, cluster, os.environ.get('SCREENSHOTS', shared_place))
     finally:
-        cluster.do('down', check=False)
+        cluster.down()
 
 
 def test_it_shows_a_healthy_cluster(page):
@@ -99,7 +99,7 @@ def test_names_and_keys_stay_text(page):
 
 def test_a_killed_node_is_missing_and_then_catches_up(page):
     build_gate(page.cluster)
-    page.cluster.do('kill', 3)
+    page.cluster.kill(3)
     page.await_text('h1', 'survives no further failure', 5)
     page.await_text('#problems', 'n3 is missing: its connection was closed, as after a crash.', 5)
     assert 'gone: n3' in page.text('#history') and 'Missing' in page.text('#ring')
@@ -131,7 +131,7 @@ def started_behind_gate(cluster):
     cluster.sql(1, 'insert into shop.gate values (1)')
     cluster.settings['EXTRA3'] = '--slave-run-triggers-for-rbr=YES --slow-query-log=ON'
     with ThreadPoolExecutor() as pool:
-        start = pool.submit(cluster.do, 'start', 3)
+        start = pool.submit(cluster.start, 3)
         try:
             yield
         finally:
@@ -153,12 +153,12 @@ def by_keyboard(page):
 
 def test_a_snapshot_shows_its_time_left(page):
     cluster = page.cluster
-    cluster.do('stop', 3)
+    cluster.stop(3)
     cluster.sql(1, 'use shop', "insert into orders (note) select repeat('x', 5000) from seq_1_to_10000")
     for name in ('data', 'data.carillon'):
         shutil.rmtree(Path(cluster.socket(3)).with_name(name))
     with ThreadPoolExecutor() as pool:
-        start = pool.submit(cluster.do, 'start', 3)
+        start = pool.submit(cluster.start, 3)
         until(lambda: re.search(r'n3 receives a snapshot from n\d.* of about .* s left', page.text('#transfers')),
               'the snapshot is shown', 60, 0.1)
         status = carillon(cluster, 2, 'status').stdout
@@ -186,6 +186,6 @@ def test_it_loads_nothing_from_outside_and_logs_no_error(page):
 def test_it_says_when_its_node_is_gone(page):
     page.driver.get('http://%s:%d/ui/' % page.cluster.http(3))
     page.await_text('#where', 'seen from n3')
-    page.cluster.do('kill', 3)
+    page.cluster.kill(3)
     page.await_text('h1', 'n3 does not answer', 5)
     page.photograph('outdated')

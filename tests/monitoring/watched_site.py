@@ -100,7 +100,7 @@ class Site:
         return [pool.submit(self.external.start, node) for node in nodes]
 
     def kill(self, node, sidecar=False):
-        pid = int(self.cluster.do('pid', node))
+        pid = self.cluster.pid(node)
         os.kill(pid, signal.SIGKILL)
         if sidecar:
             self.external.sidecars[node].kill()
@@ -119,7 +119,7 @@ class Site:
 
     @contextmanager
     def stopped(self):
-        self.cluster.do('stop', NODE)
+        self.cluster.stop(NODE)
         yield
         self.external.start(NODE)
 
@@ -132,7 +132,7 @@ class Site:
             os.kill(pid, signal.SIGCONT)
 
     def hung(self):
-        return self.paused(int(self.cluster.do('pid', NODE)))
+        return self.paused(self.cluster.pid(NODE))
 
     def sidecar_silent(self):
         return self.paused(self.external.sidecars[NODE].pid)
@@ -146,7 +146,7 @@ class Site:
     @contextmanager
     def snapshot(self, joiner, donor):
         """The donor has been chosen, and has not begun to send."""
-        self.cluster.do('stop', joiner)
+        self.cluster.stop(joiner)
         empty(f'{self.external.directory(joiner)}/data')
         self.hold.touch()
         extra = self.cluster.settings['EXTRA']
@@ -245,7 +245,7 @@ class Site:
         self.cluster.sql(NODE, 'set wsrep_on = OFF', 'delete from shop.item where id = 2')
         self.cluster.sql(1, 'update shop.item set stock = stock + 1 where id = 2')
         yield
-        self.cluster.do('stop', NODE)
+        self.cluster.stop(NODE)
         self.external.start(NODE)
 
     @contextmanager

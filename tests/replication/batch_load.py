@@ -43,11 +43,11 @@ def status(cluster, name):
 @contextmanager
 def second_server_stopped(cluster):
     cluster.drained(2)
-    cluster.do('pause', 2)
+    cluster.pause(2)
     try:
         yield
     finally:
-        cluster.do('cont', 2)
+        cluster.resume(2)
 
 
 def update_rows_at_once(cluster):

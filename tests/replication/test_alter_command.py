@@ -28,11 +28,11 @@ class TestAlter(AlterScenarios):
 
     @staticmethod
     def kill(nodes, node):
-        nodes.do('kill', node)
+        nodes.kill(node)
 
     @staticmethod
     def start(nodes, node):
-        nodes.do('start', node)
+        nodes.start(node)
 
     @staticmethod
     def table_id(nodes, node):
@@ -40,18 +40,18 @@ class TestAlter(AlterScenarios):
 
     @staticmethod
     def replace_by_snapshot(nodes, node, donor):
-        nodes.do('stop', node)
+        nodes.stop(node)
         place = os.path.dirname(nodes.socket(node))
         for name in ('data', 'data.carillon'):
             shutil.rmtree(f'{place}/{name}')
         os.remove(f'{place}/started')
-        Cluster(nodes.provider, **{**nodes.settings, 'EXTRA': f'{nodes.settings["EXTRA"]} --wsrep-sst-donor=n{donor}'}).do('start', node)
+        Cluster(nodes.provider, **{**nodes.settings, 'EXTRA': f'{nodes.settings["EXTRA"]} --wsrep-sst-donor=n{donor}'}).start(node)
         nodes.await_healthy()
 
     def resume_without_n2(self, nodes):
         snapshots = nodes.snapshots(2)
         assert 'An absent node makes the change when it returns' in alter.run(nodes, ADD)
-        nodes.do('start', 2)
+        nodes.start(2)
         nodes.await_healthy()
         assert nodes.snapshots(2) == snapshots
 
@@ -73,7 +73,7 @@ class TestAlter(AlterScenarios):
         lone_server.sql('set global server_id = 99', 'create database shop charset utf8mb4',
                         'create table shop.t (id int primary key, a int, b int)')
         file, position, *_ = nodes.sql(1, 'show master status')[0]
-        lone_server.sql(f"change master to master_host = '127.0.0.1', master_port = {int(nodes.do('base')) + 1}, master_user = 'replica', "
+        lone_server.sql(f"change master to master_host = '127.0.0.1', master_port = {nodes.base + 1}, master_user = 'replica', "
                         f"master_ssl = 0, master_use_gtid = no, master_log_file = '{file}', master_log_pos = {position}", 'start slave')
         with inserting(nodes, [nodes.connect(2)]):
             alter.run(nodes, ADD)
@@ -86,13 +86,13 @@ class TestAlter(AlterScenarios):
     def test_one_address_finds_all_nodes(self, nodes):
         nodes.sql(1, "create user finder@'127.0.0.1'", "grant all on *.* to finder@'127.0.0.1'")
         nodes.drained(2)
-        addresses = {node: f'127.0.0.1:{int(nodes.do("base")) + node}' for node in nodes.nodes}
+        addresses = {node: f'127.0.0.1:{nodes.base + node}' for node in nodes.nodes}
         command = ('--user', 'finder', ADD, addresses[2])
         assert 'set wsrep_node_incoming_address' in alter.run(nodes, *command, status=alter.REFUSED)  # they share a host
         for node, address in addresses.items():
-            nodes.do('stop', node)
+            nodes.stop(node)
             extra = f'{nodes.settings["EXTRA"]} --wsrep-node-incoming-address={address}'
-            Cluster(nodes.provider, **{**nodes.settings, 'EXTRA': extra}).do('start', node)
+            Cluster(nodes.provider, **{**nodes.settings, 'EXTRA': extra}).start(node)
             nodes.await_healthy()
         said = alter.run(nodes, *command)
         assert 'shop.t is changed on n1, n2, n3.' in said and indexed_nodes(nodes) == [1, 2, 3]
@@ -172,15 +172,15 @@ class TestAlter(AlterScenarios):
     @pytest.mark.long
     def test_a_member_of_the_released_version_is_named(self, nodes):
         released = versions.build(os.environ.get('RIG', '/var/tmp/carillon-bench/upgrade'), RELEASED)
-        nodes.do('stop', 3)
+        nodes.stop(3)
         provider = f'{released}/lib/libcarillon.so'
-        Cluster(provider, **{**nodes.settings, 'PROVIDER': provider, 'OPTS': ''}).do('start', 3)  # it does not know the newer options
+        Cluster(provider, **{**nodes.settings, 'PROVIDER': provider, 'OPTS': ''}).start(3)  # it does not know the newer options
         try:
             nodes.await_healthy()
             assert 'n3 runs a version of Carillon that cannot' in alter.run(nodes, ADD, status=alter.REFUSED)
         finally:
-            nodes.do('stop', 3)
-            nodes.do('start', 3)
+            nodes.stop(3)
+            nodes.start(3)
         assert indexed_nodes(nodes) == []
 
 
@@ -201,5 +201,5 @@ def test_a_log_whose_disk_fills_up_stops_the_statement(place):
         assert indexed_nodes(nodes) == [1, 2, 3]
         require_clean(nodes)
     finally:
-        nodes.do('down', check=False)
+        nodes.down()
         log_disk.close()

@@ -85,8 +85,8 @@ def test_vote_after_a_failed_batch_is_on_the_member_that_fails(cluster):
     until(lambda: log.lines('Inconsistency detected'), 'the node is outvoted')
     assert log.lines('have failed as one batch')
     assert [line for line in log.lines('was not applied as elsewhere') if f'Write set {failing} ' not in line] == []
-    cluster.do('stop', 2)
-    cluster.do('start', 2)
+    cluster.stop(2)
+    cluster.start(2)
     cluster.await_healthy()
     cluster.require_equal('shop')
 
@@ -99,8 +99,8 @@ def test_members_of_a_failed_batch_are_applied_once(cluster):
     assert cluster.sql(2, 'set wsrep_sync_wait = 15', 'select sum(n) from shop.item') == ((UPDATES,),)
     cluster.require_equal('shop')
     snapshots = cluster.snapshots(2)
-    cluster.do('stop', 2)
-    cluster.do('start', 2)
+    cluster.stop(2)
+    cluster.start(2)
     cluster.await_healthy()
     assert cluster.snapshots(2) == snapshots
 
@@ -114,9 +114,9 @@ def test_node_that_is_killed_within_a_failed_batch_loses_nothing(cluster, point,
     # No log of the group has this insert, so it must outlive the kill by itself. FLUSH ENGINE LOGS does nothing while the setting is 0.
     change_second_node_only(cluster, 'set global innodb_flush_log_at_trx_commit = 1')
     change_second_node_only(cluster, f'insert into shop.item (id) values ({MISSING_ROW})')
-    cluster.do('kill', 2)
-    until(lambda: not cluster.do('pid', 2, check=False), 'the server has exited')
-    cluster.do('start', 2)
+    cluster.kill(2)
+    until(lambda: not cluster.is_running(2), 'the server has exited')
+    cluster.start(2)
     cluster.await_healthy()
     assert cluster.sql(2, 'set wsrep_sync_wait = 15', 'select sum(n) from shop.item') == ((UPDATES,),)
     cluster.require_equal('shop')

@@ -35,9 +35,9 @@ def await_batches(cluster):
 
 
 def restart_killed(cluster, node):
-    until(lambda: not cluster.do('pid', node, check=False), 'the server has exited')
+    until(lambda: not cluster.is_running(node), 'the server has exited')
     snapshots = cluster.snapshots(node)
-    cluster.do('start', node)
+    cluster.start(node)
     cluster.await_healthy()
     assert cluster.snapshots(node) == snapshots
 
@@ -182,7 +182,7 @@ def test_strict_replica_ends_equal_after_a_kill_at_each_step(cluster, place):
             follow(replica, cluster, 2)
             require_replicated(replica, cluster, 'shop.item')
         await_batches(cluster)
-        cluster.do('kill', 2)
+        cluster.kill(2)
         restart_killed(cluster, 2)
         update_rows_at_once(cluster)
         require_replicated(replica, cluster, 'shop.item')
@@ -229,7 +229,7 @@ def test_kills_under_load_without_forced_commits(cluster):
         with cluster.sysbench_start('oltp_update_index', 16, 60, [1], 1, 2000) as load:
             try:
                 until(lambda enough=before + 3000: last_seqno(cluster) > enough, 'the load has run', 60)
-                cluster.do('kill', victim)
+                cluster.kill(victim)
             finally:
                 load.kill()
         restart_killed(cluster, victim)
@@ -245,12 +245,12 @@ def test_node_says_that_its_encrypted_log_may_have_transactions_twice(cluster):
     keys.write_text(f'1;{"ab" * 32}\n')
     cluster.settings |= {'EXTRA2': f'--plugin-load-add=file_key_management --file-key-management-filename={keys} --encrypt-binlog '
                                    '--skip-gtid-strict-mode', 'FLUSH': '0', 'RECOVER': 'no'}
-    cluster.do('stop', 2)
-    cluster.do('start', 2)
+    cluster.stop(2)
+    cluster.start(2)
     create_shop(cluster)
     assert [logged_commits(cluster) for _ in range(2)] == [UPDATES, UPDATES]
     log = LogTail(cluster, 2)
-    cluster.do('kill', 2)
+    cluster.kill(2)
     cluster.sql(1, 'update shop.item set n = 0')
     restart_killed(cluster, 2)
     assert log.lines("ERROR.*Replicas must not follow this node's binary log")

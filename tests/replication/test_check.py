@@ -18,11 +18,11 @@ class TestCheck(CheckScenarios):
 
     @staticmethod
     def stop(nodes, node):
-        nodes.do('stop', node)
+        nodes.stop(node)
 
     @staticmethod
     def start(nodes, node):
-        nodes.do('start', node)
+        nodes.start(node)
 
     def test_sequences_and_periods_may_differ_and_rows_of_other_engines_may_not(self, nodes, sql):
         sql('create sequence drawn increment 0 engine InnoDB', 'select nextval(drawn)', 'create sequence changed increment 0 engine InnoDB',

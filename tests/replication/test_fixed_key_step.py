@@ -30,8 +30,8 @@ def test_the_step_stays_when_a_node_leaves_and_returns(shared_cluster):
         cursor.execute('select @@auto_increment_increment')
         assert cursor.fetchone() == (STEP,)
         assert_computed_keys(cursor, 3)
-        for action, size in ('stop', '2'), ('start', '3'):
-            cluster.do(action, '2')
+        for action, size in (cluster.stop, '2'), (cluster.start, '3'):
+            action(2)
             until(lambda size=size: cluster.status(3, 'wsrep_cluster_size') == size, f'the cluster has {size} members', 60, 0.2)
             assert_computed_keys(cursor, 3)
     cluster.await_healthy()

@@ -171,9 +171,9 @@ def test_machines_in_different_time_zones(place, monkeypatch):
     with running_cluster(place, NODES='2') as nodes:
         nodes.sql(1, 'create database shop', 'create table shop.t (id int primary key, at timestamp null)',
                   'insert into shop.t values (1, now())')
-        nodes.do('stop', 2)
+        nodes.stop(2)
         monkeypatch.setenv('TZ', 'AAA-13')
-        nodes.do('start', 2)
+        nodes.start(2)
         nodes.await_healthy()
         converting = "create table shop.u (id int primary key, at timestamp default '2024-01-02')"
         assert is_refused(nodes, 2, converting, 'different time zones')

@@ -25,6 +25,6 @@ def test_server_shuts_down_after_an_error_in_a_background_session(cluster):
         writer.execute('rollback')
         truncation.result()
     log = LogTail(cluster, 1)
-    cluster.do('stop', 1)
+    cluster.stop(1)
     assert not log.lines('got signal')
     assert log.lines('server_audit: STOPPED') and log.lines('Shutdown complete')

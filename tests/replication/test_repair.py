@@ -16,8 +16,8 @@ class TestRepair(RepairScenarios):
 
     @staticmethod
     def restart(nodes, node):
-        nodes.do('stop', node)
-        nodes.do('start', node)
+        nodes.stop(node)
+        nodes.start(node)
 
     def test_uuids_and_addresses_are_copied_as_text(self, nodes, sql):
         sql('create table visit (id uuid primary key, v6 inet6, v4 inet4)',

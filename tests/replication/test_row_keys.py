@@ -158,8 +158,8 @@ def test_node_that_cannot_read_the_foreign_keys_says_so_and_misses_no_conflict(c
 @pytest.mark.servers(NODES='3')
 def test_conflicts_are_found_beside_the_released_version(cluster, shared_lone_server):
     provider = f'{versions.released()}/dist/lib/libcarillon.so'
-    cluster.do('stop', 2)
-    Cluster(provider, **{**cluster.settings, 'PROVIDER': provider}).do('start', 2)
+    cluster.stop(2)
+    Cluster(provider, **{**cluster.settings, 'PROVIDER': provider}).start(2)
     cluster.await_healthy()
     assert cluster.sql(2, 'select @@wsrep_provider') == ((provider,),)
     for early, late in ((1, 2), (2, 1)):

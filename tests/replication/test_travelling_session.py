@@ -108,8 +108,8 @@ def test_value_that_a_node_does_not_take_stays_behind_alone(nodes):
 @pytest.mark.long
 def test_node_of_the_last_release_sends_and_takes_the_settings_that_it_knows(nodes, shared_place):
     provider = f"{shutil.copytree(f'{versions.released()}/dist', f'{shared_place}/released', symlinks=True)}/lib/libcarillon.so"
-    nodes.do('stop', 2)
-    Cluster(provider, **{**nodes.settings, 'PROVIDER': provider}).do('start', 2)
+    nodes.stop(2)
+    Cluster(provider, **{**nodes.settings, 'PROVIDER': provider}).start(2)
     try:
         nodes.await_healthy()
         for origin in nodes.nodes:
@@ -122,5 +122,5 @@ def test_node_of_the_last_release_sends_and_takes_the_settings_that_it_knows(nod
             assert answers(nodes, f'select unix_timestamp(at), charset(c) from {table}') == [((1704108600, 'utf8mb4'),)] * 2
         assert check.run(nodes)['result'] == 'equal'
     finally:
-        nodes.do('stop', 2)
-        nodes.do('start', 2)
+        nodes.stop(2)
+        nodes.start(2)

@@ -247,7 +247,7 @@ class Cluster:
             else:
                 since = time.monotonic()
             if time.monotonic() - start > seconds:
-                raise Failure(f'{self.label}: not all nodes synced after {seconds} s:\n{self.do("status")}')
+                raise Failure(f'{self.label}: not all nodes synced after {seconds} s:\n{self.overview()}')
             time.sleep(0.05)
 
     def processes(self):
@@ -283,7 +283,7 @@ class Cluster:
         self.do('freeze')
 
     def thaw(self):
-        self.do('thaw')
+        self.do('thaw', check=False, quiet=True)
 
     def signal(self, node, number, sidecar=False):
         os.kill(self.sidecar(node) if sidecar else self.pid(node), number)

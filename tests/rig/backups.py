@@ -201,35 +201,24 @@ class Site:
 
     def pid(self, node: int) -> int:
         """The server's process, or 0 if it does not run."""
-        if isinstance(self.cluster, CopiedGroup):
-            return self.cluster.started[node].pid if self.cluster.started[node].poll() is None else 0
-        return int(self.cluster.do('pid', node, check=False) or 0)
+        return self.cluster.pid(node) if self.cluster.is_running(node) else 0
 
     def start(self, node: int, bootstrap: bool = False) -> None:
-        if isinstance(self.cluster, CopiedGroup):
-            self.cluster.start(node, *['--wsrep-new-cluster'] * bootstrap)
+        if bootstrap:
+            self.cluster.bootstrap(node)
         else:
-            self.cluster.do('start', node, *['bootstrap'] * bootstrap)
+            self.cluster.start(node)
 
     def launch(self, node: int) -> None:
         """Starts the server, and does not wait for it."""
-        if isinstance(self.cluster, CopiedGroup):
-            self.cluster.launch(node)
-        else:
-            self.cluster.do('launch', node)
+        self.cluster.launch(node)
 
     def await_synced(self, *nodes: int) -> None:
         for node in nodes:
-            if isinstance(self.cluster, CopiedGroup):
-                self.cluster.await_up(node)
-            else:
-                self.cluster.do('synced', node)
+            self.cluster.await_up(node)
 
     def stop(self, node: int) -> None:
-        if isinstance(self.cluster, CopiedGroup):
-            self.cluster.stop(node)
-        else:
-            self.cluster.do('stop', node)
+        self.cluster.stop(node)
 
     def kill(self, *nodes: int) -> None:
         """Kills the servers with their sidecars and archivers."""

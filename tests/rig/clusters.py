@@ -17,12 +17,12 @@ PATIENT_RING = 'carillon.ring.holder_timeout=PT5S'
 def running_cluster(place: str, **settings: str) -> Iterator[Cluster]:
     """New nodes in `place`, all synced. Each server starts its own sidecar."""
     cluster = Cluster('carillon', **{'RIG': f'{place}/rig', **settings})
-    cluster.do('wipe')
+    cluster.wipe()
     try:
         cluster.up()
         yield cluster
     finally:
-        cluster.do('end')
+        cluster.end()
 
 
 @contextmanager
@@ -42,7 +42,7 @@ def services(place: str, in_mysql: mysql.Settings | None = None, **settings: str
         return
     ports = {'BASE': settings.pop('BASE')} if 'BASE' in settings else {}
     former = Cluster('carillon', RIG=f'{place}/services', **ports)
-    former.do('wipe')
+    former.wipe()
     external = External(former)
     external.cluster.settings.update(settings)
     try:

@@ -61,7 +61,7 @@ class Endpoint:
     def __init__(self, cluster: Cluster, node: int, moving: bool = False, **options: str) -> None:
         self.cluster, self.directory = cluster, os.path.dirname(cluster.socket(node))
         self.program, tls = program(cluster), f'{os.path.dirname(self.directory)}/tls'
-        base = int(cluster.do('base'))
+        base = cluster.base
         self.node, self.port, self.port_reads, peers = node, base + 60 + node, base + 70 + node, base + 80 + node
         cert, key = certificate(self.directory)
         self.options = {

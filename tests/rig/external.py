@@ -49,10 +49,10 @@ class External:
             subprocess.run([os.path.join(HERE, 'stage-dist'), home], check=True)
         self.installed = os.path.join(home, 'installed')
         self.install(dist)
-        self.cluster = Cluster(os.path.join(dist, 'lib/libcarillon.so'), RIG=rig, BASE=str(int(cluster.do('base')) + 40))
+        self.cluster = Cluster(os.path.join(dist, 'lib/libcarillon.so'), RIG=rig, BASE=str(cluster.base + 40))
         self.sidecars = {}
         self.options = {}  # more of the provider's, by node
-        self.cluster.do('wipe')
+        self.cluster.wipe()
         for node in self.cluster.nodes:
             os.makedirs(self.directory(node), exist_ok=True)
             give_to_server(self.directory(node))
@@ -92,9 +92,9 @@ class External:
     def configure(self, node):
         self.cluster.settings[f'OPTS{node}'] = f'carillon.sidecar=unix:{self.directory(node)}/c.sock;{self.options.get(node, "")}'
 
-    def start(self, node, *bootstrap):
+    def start(self, node):
         self.configure(node)
-        self.cluster.do('start', node, *bootstrap)
+        self.cluster.start(node)
 
     def up(self):
         for node in self.cluster.nodes:
@@ -109,7 +109,7 @@ class External:
         require(status in (0, 143), f'sidecar {node} ended with {status}')
 
     def close(self):
-        self.cluster.do('end')
+        self.cluster.end()
         for sidecar in self.sidecars.values():
             sidecar.kill()
             sidecar.wait()

@@ -37,32 +37,16 @@ class Nodes:
         return rows
 
     def stop(self, node: int) -> None:
-        if self.is_mysql:
-            self.cluster.stop(node)
-        else:
-            self.cluster.do('stop', node)
+        self.cluster.stop(node)
 
     def launch(self, node: int) -> None:
-        if self.is_mysql:
-            self.cluster.launch(node)
-        else:
-            self.cluster.do('launch', node)
+        self.cluster.launch(node)
 
     def kill(self, node: int) -> None:
-        if self.is_mysql:
-            self.cluster.kill(node)
-        else:
-            self.cluster.do('kill', node)
-
-    def await_synced(self, node: int) -> None:
-        if self.is_mysql:
-            self.cluster.await_up(node)
-        else:
-            self.cluster.do('synced', node)
+        self.cluster.kill(node)
 
     def start(self, node: int) -> None:
-        self.launch(node)
-        self.await_synced(node)
+        self.cluster.start(node)
 
     def restart(self, node: int) -> None:
         self.stop(node)

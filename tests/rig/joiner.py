@@ -72,7 +72,7 @@ class Joiner:
 
     def lose_everything(self):
         """Stops it; what it kept is gone, but for its log."""
-        self.cluster.do('stop', self.node)
+        self.cluster.stop(self.node)
         for name in ('data', 'data.carillon'):
             shutil.rmtree(os.path.join(self.home, name), ignore_errors=True)
         os.makedirs(self.home, exist_ok=True)
@@ -98,7 +98,7 @@ class Joiner:
     def start(self, method='rsync', donor=None):
         """Starts it and waits until it is in sync."""
         self.offset = os.path.getsize(self.log)
-        Cluster(self.cluster.provider, **self.settings(method, donor)).do('start', self.node)
+        Cluster(self.cluster.provider, **self.settings(method, donor)).start(self.node)
 
     def said(self):
         with open(self.log, errors='replace') as file:

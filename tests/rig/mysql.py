@@ -4,6 +4,7 @@
 import functools
 import os
 import shutil
+import signal
 import subprocess
 from collections import defaultdict
 from collections.abc import Callable, Iterator
@@ -182,6 +183,12 @@ class Servers(Cluster):
         for node in nodes:
             self.await_end(node)
 
+    def pause(self, node: int) -> None:
+        self.started[node].send_signal(signal.SIGSTOP)
+
+    def resume(self, node: int) -> None:
+        self.started[node].send_signal(signal.SIGCONT)
+
     def pid(self, node: int) -> int:
         return self.started[node].pid
 
@@ -233,8 +240,11 @@ class Group(Servers):
     def is_up(self, node: int) -> bool:
         return self.status(node, 'wsrep_ready') == 'ON'
 
+    def bootstrap(self, node: int) -> None:
+        self.start(node, '--wsrep-new-cluster')
+
     def up(self) -> None:
-        self.start(1, '--wsrep-new-cluster')
+        self.bootstrap(1)
         for node in self.nodes[1:]:
             self.launch(node)
         for node in self.nodes[1:]:

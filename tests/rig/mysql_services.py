@@ -1,9 +1,7 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """A group of MySQL nodes whose sidecars outlive their servers, with the commands that the tests of endpoints give a cluster of MariaDB."""
-import os
 import shutil
-import signal
 import subprocess
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
@@ -37,23 +35,13 @@ class ServedGroup(CopiedGroup):
     def http(self, node: int) -> tuple[str, int]:
         return self.address(node), self.port(node) + 7
 
-    def do(self, *arguments: object, check: bool = True, quiet: bool = False) -> str:
-        """The commands of tests/rig/cluster that these tests need."""
-        command, node = arguments[0], int(str(arguments[1])) if len(arguments) > 1 else 0
-        if command == 'kill':
-            self.kill(node)
-        elif command == 'stop':
-            self.stop(node)
-        elif command == 'start':
-            # The other nodes can notice a kill, and choose another writer, before the killed process has exited.
-            until(lambda: self.started[node].poll() is not None, f'the earlier server of n{node} has exited', 30)
-            self.start(node)
-        elif command in ('pause', 'cont'):
-            os.kill(self.started[node].pid, signal.SIGSTOP if command == 'pause' else signal.SIGCONT)
-        else:
-            return str({'base': lambda: self.base, 'pid': lambda: self.started[node].pid, 'address': lambda: self.address(node),
-                        'processes': lambda: ' '.join(str(server.pid) for server in self.started.values())}[str(command)]())
-        return ''
+    def launch(self, node: int, *options: str) -> None:
+        # The other nodes can notice a kill, and choose another writer, before the killed process has exited.
+        until(lambda: node not in self.started or not self.is_running(node), f'the earlier server of n{node} has exited', 30)
+        super().launch(node, *options)
+
+    def processes(self) -> list[int]:
+        return [server.pid for server in self.started.values()]
 
 
 class MysqlServices(External):

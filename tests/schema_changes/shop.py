@@ -191,7 +191,7 @@ class Sales:
 
 def kill(cluster, *nodes):
     """Kills the servers of these nodes with their sidecars."""
-    kill_processes([int(cluster.do(which, node)) for node in nodes for which in ('sidecar', 'pid')])
+    kill_processes([pid for node in nodes for pid in (cluster.sidecar(node), cluster.pid(node))])
 
 
 def kill_processes(processes):
@@ -207,7 +207,7 @@ def starting(cluster, *nodes, options=''):
     """These nodes start within the block, with more provider `options`, and are synced after it."""
     each = Cluster(cluster.provider, **{**cluster.settings, 'OPTS': f'{cluster.settings.get("OPTS", "")};{options}'})
     with ThreadPoolExecutor() as pool:
-        starts = [pool.submit(each.do, 'start', node) for node in nodes]
+        starts = [pool.submit(each.start, node) for node in nodes]
         yield starts
         for start in starts:
             start.result()

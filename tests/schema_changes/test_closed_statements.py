@@ -37,7 +37,7 @@ def test_replica_changes_between_nodes_with_gtid_mode(cluster, lone_server):
                     "set global gtid_slave_pos = '7-1-1'")
 
     def replicate_from(node):
-        port = int(cluster.do('base')) + node
+        port = cluster.base + node
         lone_server.sql('stop slave', f"change master to master_host = '127.0.0.1', master_port = {port}, master_user = 'replica', "
                         'master_ssl = 0, master_use_gtid = slave_pos, do_domain_ids = (7)', 'start slave')
         cluster.drained(node)
@@ -83,20 +83,20 @@ def test_member_of_the_release_keeps_statements_closed_until_it_is_upgraded(clus
     with_release = Cluster(f'{release}/lib/libcarillon.so', **{**cluster.settings, 'PROVIDER': f'{release}/lib/libcarillon.so'})
     shop.create(cluster)
     with Sales(cluster, may_fail=True) as sales:
-        cluster.do('stop', 3)
+        cluster.stop(3)
         for node in (1, 2):
             shop.stop_at(cluster, node, BEGINS)
         ddl = Client(cluster, 1, shop.INDEX)
         until(lambda: shop.is_open(cluster, 1) and shop.is_open(cluster, 2), 'the statement is open')
         shop.go_on(cluster, 1)
-        with_release.do('start', 3)
+        with_release.start(3)
         assert ddl.result() == 0
         shop.go_on(cluster, 2)
         cluster.drained(2)
 
         run_closed(cluster, shop.COLUMN, r'the cluster has members of an earlier release \(n3\)', (1, 2))
         sales.go_on()
-        cluster.do('stop', 3)
-        cluster.do('start', 3)
+        cluster.stop(3)
+        cluster.start(3)
         with shop.open_ddl(cluster, 'optimize table item'):
             sales.go_on()

@@ -95,9 +95,9 @@ def test_alter_command_waits_for_the_statement(nodes):
 def test_killed_sidecar_is_replaced_while_the_statement_stays_open(nodes, node):
     with Sales(nodes, may_fail=True) as sales:
         ddl = shop.begin_open(nodes, COLUMN)
-        former = nodes.do('sidecar', node)
+        former = nodes.sidecar(node)
         os.kill(int(former), signal.SIGKILL)
-        until(lambda: nodes.do('sidecar', node, check=False) not in ('', former), 'a new sidecar')
+        until(lambda: nodes.sidecar(node) not in (None, former), 'a new sidecar')
         sales.go_on(count=50)
         nodes.await_healthy()
         until(lambda: [one['state'] for one in shop.ddl_status(nodes, node)[0]['nodes']] == ['passing'] * 3, 'all have reported again')
@@ -112,7 +112,7 @@ def test_orderly_stop_waits_for_the_statement(nodes):
         log = LogTail(nodes, 3)
         ddl = Client(nodes, 1, COLUMN)
         until(lambda: shop.is_open(nodes, 3), 'the statement is open')
-        nodes.do('stop', 3)
+        nodes.stop(3)
         assert ddl.result() == 0
         assert not shop.has_record(nodes, 3)
         with open(f'{shop.data_directory(nodes, 3)}/grastate.dat', encoding='utf-8') as state:
@@ -144,14 +144,14 @@ def test_partition(nodes, cut):
 def test_stopped_server_holds_nobody_for_long(nodes):
     with Sales(nodes) as sales:
         ddl = shop.begin_open(nodes, COLUMN)
-        nodes.do('pause', 3)
+        nodes.pause(3)
         try:
             sales.go_on(1, 2)
             finish(nodes, ddl, 1, 2)
             assert Client(nodes, 2, 'update item set colour = 1 where id = 1').result() == 0
             sales.go_on(1, 2)
         finally:
-            nodes.do('cont', 3)
+            nodes.resume(3)
         shop.go_on(nodes, 3)
 
 

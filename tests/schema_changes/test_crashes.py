@@ -104,7 +104,7 @@ def test_loss_of_power(place):
     disks = {node: disk.Disk(cluster, node, 900, 'data', 'data.carillon', options=',commit=300') for node in cluster.nodes}
 
     def lose_power(_, *nodes):
-        processes = [int(cluster.do(which, node)) for node in nodes for which in ('sidecar', 'pid')]
+        processes = [pid for node in nodes for pid in (cluster.sidecar(node), cluster.pid(node))]
         for node in nodes:
             disks[node].lose_power()
         shop.kill_processes(processes)
@@ -118,7 +118,7 @@ def test_loss_of_power(place):
         for victims in VICTIMS.values():
             crash_at_each_point(cluster, victims, lose_power)
     finally:
-        cluster.do('down', check=False)
+        cluster.down()
         for one in disks.values():
             one.close()
 

@@ -24,7 +24,7 @@ def ignore_apply_errors(cluster, value):
 
 def new_view(cluster, node):
     view = shop.status(cluster, 1, 'wsrep_cluster_conf_id')
-    os.kill(int(cluster.do('sidecar', node)), signal.SIGKILL)
+    os.kill(cluster.sidecar(node), signal.SIGKILL)
     until(lambda: shop.status(cluster, 1, 'wsrep_cluster_conf_id') != view, 'a new view')
     cluster.await_healthy()
 
@@ -67,5 +67,5 @@ def test_only_the_node_on_which_it_fails_leaves(cluster, ignored):
         assert ddl.result() == 0
         until(lambda: log.lines('Inconsistency detected.*has failed here with error 1061'), 'n3 has compared its outcome')
         sales.go_on(1, 2)
-        cluster.do('stop', 3)
+        cluster.stop(3)
         shop.start(cluster, 3)

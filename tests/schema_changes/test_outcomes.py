@@ -51,12 +51,6 @@ class Servers:
     def run(self, *statements, node=1):
         return self.nodes.sql(node, 'set wsrep_sync_wait = 1', 'select count(*) from mysql.plugin', 'use d', *statements)
 
-    def do(self, action, node):
-        if self.is_mysql:
-            getattr(self.nodes, action)(node)
-        else:
-            self.nodes.do(action, node)
-
     def alone(self, node, statement):
         self.run('set sql_log_bin = 0' if self.is_mysql else 'set wsrep_on = off', statement, node=node)
 
@@ -109,10 +103,10 @@ def test_nodes_that_were_down_compare_and_cannot_outvote_the_origin(servers):
     servers.run(*TABLE)
     for node in (3, 2):
         servers.alone(node, 'update t set n = 1')
-        servers.do('stop', node)
+        servers.nodes.stop(node)
     servers.run('alter table t add unique (n)', "insert into t values (3, 3, 'c')")
     for node in (2, 3):
-        servers.do('launch', node)
+        servers.nodes.launch(node)
         until(lambda node=node: servers.logs[node].lines(f'{REPORT}.*error 1062'), f'n{node} has reported the difference')
     servers.run("insert into t values (4, 4, 'd')")
     assert servers.error_of("insert into t values (5, 4, 'e')")[0] == 1062
@@ -126,9 +120,9 @@ def test_statement_that_has_outlasted_a_crash_may_fail_when_it_comes_again(clust
     servers.run(*TABLE)
     servers.alone(3, 'create user u@localhost')
     cluster.sql(3, 'flush tables', 'flush engine logs')
-    servers.do('kill', 3)
+    servers.nodes.kill(3)
     servers.run('update t set n = 5', 'create user u@localhost')
-    servers.do('start', 3)
+    servers.nodes.start(3)
     assert servers.everywhere('select sum(n) from t') == ((10,),)
 
 

@@ -64,16 +64,14 @@ class Bed:
             servers['EXTRA'] += ' --wsrep-mode=REPLICATE_MYISAM,REPLICATE_ARIA --default-storage-engine=InnoDB'
         self.cluster = Cluster('carillon', 'main', NODES='2' if mode == 'alternating' else '1', RIG=str(self.rig), POOL='64M',
                                TZ=extern_suite.TIME_ZONE, **servers)
-        self.base = int(self.cluster.do('base'))
+        self.base = self.cluster.base
         self.running = ExitStack()
         self.servers: list[CleanServer] = []
 
     def start(self) -> None:
         self.running.close()
-        self.cluster.do('wipe')
-        for node in self.cluster.nodes:  # a server that a test has wrecked may never end in order
-            self.running.callback(self.cluster.do, 'stop', node, check=False, quiet=True)
-            self.running.callback(self.cluster.do, 'kill', node, check=False, quiet=True)
+        self.cluster.wipe()
+        self.running.callback(self.cluster.end)  # a server that a test has wrecked may never end in order
         self.cluster.up()
         os.symlink('n1', self.rig / 'mysqld.1')
         endpoints = [self.running.enter_context(Endpoint(self.cluster, node, self.moving, metrics=f'{HOST}:{self.base + 90 + node}',

@@ -51,13 +51,13 @@ class Side:
 
     def start(self) -> None:
         cluster = self.cluster
-        cluster.do('wipe')
+        cluster.wipe()
         if ARCHIVE_PLACE in cluster.settings['OPTS']:
             os.makedirs(ARCHIVE_PLACE)
             give_to_server(ARCHIVE_PLACE)
         cluster.up()
         self.sidecars = cluster.sidecars()
-        self.servers = [int(cluster.do('pid', node)) for node in cluster.nodes]
+        self.servers = [cluster.pid(node) for node in cluster.nodes]
         cluster.sysbench_prepare(TABLES, self.setup.rows)
         cluster.sql(1, f'create database {INSERT_DATABASE}',
                     *(f'create table {INSERT_DATABASE}.sbtest{table} like {DATABASE}.sbtest{table}' for table in range(1, TABLES + 1)))
@@ -72,8 +72,8 @@ class Side:
         self.signal(signal.SIGSTOP)
 
     def stop(self) -> None:
-        self.cluster.do('thaw', check=False, quiet=True)
-        self.cluster.do('down', check=False)
+        self.cluster.thaw()
+        self.cluster.down()
 
     def signal(self, number: int) -> None:
         for pid in self.servers + self.sidecars:

@@ -31,7 +31,7 @@ class Faults:
 
     def __init__(self, nodes, endpoints):
         self.nodes, self.endpoints, self.cluster = nodes, endpoints, nodes.cluster
-        self.first_port = int(self.cluster.do('base'))
+        self.first_port = self.cluster.base
         # The node that is the writer before the fault, and the process of its server.
         self.writer, self.pid = 0, 0
         self.fault = None
@@ -59,7 +59,7 @@ class Faults:
 
     async def find_writer(self):
         self.writer = await self.agreed_writer()
-        self.pid = int(self.cluster.do('pid', self.writer))
+        self.pid = self.cluster.pid(self.writer)
 
     async def agreed_writer(self, former=0):
         """Waits until new sessions of all endpoints reach the same server, and another one than `former`."""
@@ -124,7 +124,7 @@ class Faults:
         if fault == 'kill':
             if self.nodes.sidecars[self.writer].poll() is not None:
                 self.nodes.sidecar(self.writer)
-            await asyncio.to_thread(self.cluster.do, 'start', self.writer)
+            await asyncio.to_thread(self.cluster.start, self.writer)
             await asyncio.to_thread(self.cluster.await_healthy)
         elif fault == 'drain':
             await self.ask_sidecar(f'drain off n{self.writer}')
