@@ -135,7 +135,7 @@ def machine_network():
 def machines(machine_network, place):
     """
     A function that boots a new rig.machines.Machine, named n1, n2, ... at 10.0.0.1, 10.0.0.2, ...: a Debian with systemd and MariaDB, or
-    the image that it is given. Making an image takes minutes and downloads packages, once, so mark such a test `long`.
+    the image that it is given. Making an image takes minutes and downloads packages, once, so mark such a test `release`.
     """
     booted = []
     with ExitStack() as running:

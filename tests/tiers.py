@@ -10,6 +10,8 @@ from rig.server_kind import IS_MYSQL
 
 # The marks of the tests that each tier runs. Without VERIFY_TIER, pytest runs all tests that it is given.
 RUNS = {'default': {'default'}, 'full': {'default', 'full'}, 'long': {'long'}, 'release': {'release'}, 'soak': {'soak'}}
+# The first seed of the tests that have the mark soak.
+SEED = int(os.environ.get('VERIFY_SEED', 21))
 NEEDS_ROOT = 'it needs root'
 
 

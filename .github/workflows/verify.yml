@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Calls one tier of ./verify, which installs what it needs: the default for each change, full each night, and either on request.
-# The long tier takes longer than a hosted job may run.
+# The tiers long and release take longer than a hosted job may run.
 name: verify
 
 on:

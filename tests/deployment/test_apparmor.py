@@ -24,7 +24,7 @@ def install_carillon(machine):
     machine.do('dpkg', '--install', os.path.basename(package()))
 
 
-@pytest.mark.long
+@pytest.mark.release
 @pytest.mark.parametrize('steps', [(install_profile, install_carillon), (install_carillon, install_profile)], ids=['before', 'after'])
 def test_profile_of_mysql_has_the_rules_once_until_a_purge(machines, steps):
     machine = machines()

@@ -58,7 +58,7 @@ def test_volume_that_the_server_cannot_open_stays_as_it_is(place, server, file, 
 
 
 @pytest.mark.parametrize('server, options', [('mariadb', ()), pytest.param('mysql', (), marks=pytest.mark.full),
-                                             pytest.param('mysql', ('--wsrep-new-cluster',), marks=pytest.mark.long)])
+                                             pytest.param('mysql', ('--wsrep-new-cluster',), marks=pytest.mark.release)])
 @pytest.mark.root
 def test_first_start_makes_the_accounts_and_a_new_container_runs_on_a_copy(place, server, options):
     container = Container(place, server)
@@ -88,9 +88,9 @@ def write_and_read(inside, server):
 
 @pytest.mark.parametrize('server, accounts, is_forced', [
     ('mariadb', '', True),
-    pytest.param('mariadb', 'CREATE USER mysql@localhost IDENTIFIED VIA unix_socket;', False, marks=pytest.mark.long),
-    pytest.param('mysql', '', True, marks=pytest.mark.long),
-    pytest.param('mysql', '', False, marks=pytest.mark.long)])
+    pytest.param('mariadb', 'CREATE USER mysql@localhost IDENTIFIED VIA unix_socket;', False, marks=pytest.mark.release),
+    pytest.param('mysql', '', True, marks=pytest.mark.release),
+    pytest.param('mysql', '', False, marks=pytest.mark.release)])
 @pytest.mark.root
 @pytest.mark.full
 def test_plain_volume_gets_the_socket_account(place, server, accounts, is_forced):
@@ -103,7 +103,7 @@ def test_plain_volume_gets_the_socket_account(place, server, accounts, is_forced
         assert server == 'mysql' or write_local_table(inside).stdout == '1\n'
 
 
-@pytest.mark.long
+@pytest.mark.release
 @pytest.mark.parametrize('server', ['mariadb', 'mysql'])
 @pytest.mark.root
 def test_account_with_a_password_stays_and_the_probe_names_the_remedy(place, server):

@@ -9,7 +9,7 @@ from deployment.site_of_machines import Site, address, assert_kept, connect, doc
 from rig import ledger, pages, until
 from rig.ledger import Ledger
 
-pytestmark = [pytest.mark.long, pytest.mark.root]
+pytestmark = [pytest.mark.release, pytest.mark.root]
 DATA = '/var/lib/mysql'
 GALERA = '/usr/lib/galera/libgalera_smm.so'
 # What both tools set.

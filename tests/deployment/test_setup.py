@@ -17,7 +17,7 @@ from deployment.site_of_machines import (PASSWORD, ROW, TRUST, Site, await_synce
 from rig import ROOT, until
 from rig.machines import run
 
-pytestmark = [pytest.mark.long, pytest.mark.root]
+pytestmark = [pytest.mark.release, pytest.mark.root]
 BOTH = pytest.mark.parametrize('site', ['mariadb', 'mysql'], indirect=True)
 
 

@@ -21,7 +21,7 @@ from rig.clients import OK, Client, create_tables, require_kept, start_clients
 from rig.clusters import PATIENT_RING, services
 from rig.server_kind import IS_MYSQL
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.release
 
 CONFLICTS = {1213, 1205, 1020}
 PATIENCE_S = 180

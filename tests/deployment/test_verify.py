@@ -25,8 +25,9 @@ def start(tmp_path):
     shutil.copytree(f'{ROOT}/build/verify', tmp_path / 'build/verify')
 
     def runner(jobs, *arguments, tier='default', workers=1):
+        stage, rest = ('searches', '') if tier == 'soak' else ('all', '[soak.searches]')
         lines = (f'"{name}" = [1, {json.dumps(command)}]\n' for name, command in jobs.items())
-        (tmp_path / 'build/verify/jobs.toml').write_text(f'[{tier}.all]\nworkers = {workers}\n' + ''.join(lines))
+        (tmp_path / 'build/verify/jobs.toml').write_text(f'[{tier}.{stage}]\nworkers = {workers}\n{"".join(lines)}{rest}')
         return subprocess.Popen(['build/verify/run', tier, *arguments], cwd=tmp_path, env={**os.environ, 'VERIFY_LOGS': str(tmp_path)},
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     return runner
@@ -78,6 +79,20 @@ def test_long_continues_until_it_has_passed_whole(start):
     assert verdicts(start({'a': PASS, 'b': PASS}, tier='long')) == (['ok', 'ok'], 0)
 
 
+@pytest.mark.full
+@pytest.mark.root
+def test_soak_gives_each_round_a_fresh_seed_and_prints_it(start, tmp_path):
+    runner = start({'a': f'echo $SEED >>seeds; {PASS}'}, '--minutes', '0.02', tier='soak')
+    said, seeds = runner.communicate(timeout=60)[0], (tmp_path / 'seeds').read_text().split()
+    assert runner.returncode == 0 and len(set(seeds)) == len(seeds) > 1
+    assert re.findall(r'(?m)^search +\S+ +echo (\d+) ', said) == seeds
+
+
+def test_long_runs_each_search_once():
+    listed = subprocess.check_output([f'{ROOT}/verify', '--list', 'long'], text=True)
+    assert re.findall(r'(?m)^(\S+)/21 ', listed) == list(TABLE['soak']['searches']) and '$SEED' not in listed
+
+
 @pytest.mark.parametrize('name', ['quick', 'build', 'junit', 'provider', 'simulations', 'servers', 'endpoint', 'pytest', 'mysql',
                                   'mariadb-suites', 'promises', 'verify.d/36-pytest'])
 def test_released_name_of_a_part_works(name):
@@ -88,16 +103,26 @@ def commands_of(tier, part=''):
     return ' '.join(job[1] for stage in TABLE[tier].values() for name, job in stage.items() if name != 'workers' and name.startswith(part))
 
 
+def files_in(commands):
+    named = [Path(ROOT, path) for path in re.findall(r'tests/\S+', commands)]
+    return [file for path in named for file in (path.rglob('test_*.py') if path.is_dir() else [path])]
+
+
 @pytest.mark.parametrize('tier', ['default', 'full', 'long'])
 def test_each_tier_collects_every_pytest_file_once(tier):
-    named = [path for pattern in re.findall(r'tests/\S+', commands_of(tier, 'pytest')) for path in Path(ROOT).glob(pattern)]
-    files = [file for path in named for file in (path.rglob('test_*.py') if path.is_dir() else [path])]
-    assert sorted(files) == sorted(Path(ROOT, 'tests').rglob('test_*.py'))
+    assert sorted(files_in(commands_of(tier, 'pytest'))) == sorted(Path(ROOT, 'tests').rglob('test_*.py'))
+
+
+@pytest.mark.parametrize('tier', ['release', 'soak'])
+def test_tier_collects_every_file_that_has_its_mark(tier):
+    marked = {file for file in Path(ROOT, 'tests').glob('*/*.py') if f'mark.{tier}' in file.read_text(encoding='utf-8')}
+    folders = {file.parent for file in files_in(commands_of(tier))}
+    assert marked and {file for file in marked if file.match('test_*')} <= set(files_in(commands_of(tier)))
+    assert {file.parent for file in marked} <= folders
 
 
 def test_every_command_of_the_tests_belongs_to_a_tier():
-    """The exception, simulate, runs the tests of the part simulations with further seeds and without an end."""
     words = set(re.findall(r'[\w-]+', ' '.join(map(commands_of, TABLE))))
     commands = {path.name for path in Path(ROOT).glob('tests/*/*')
                 if path.is_file() and os.access(path, os.X_OK) and path.parent.name != 'rig'}
-    assert commands - words == {'simulate'}
+    assert commands - words == set()

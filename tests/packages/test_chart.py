@@ -16,7 +16,7 @@ from rig import HERE, release
 from rig.machines import add_card, chroot, remove_card, run
 from rig.server_kind import KIND
 
-pytestmark = [pytest.mark.long, pytest.mark.root]
+pytestmark = [pytest.mark.release, pytest.mark.root]
 HELM = os.environ.get('K8S', '/var/tmp/carillon-kubernetes') + '/tools/bin/helm'
 PROXY_OFFSET = 10000
 

@@ -26,7 +26,7 @@ PROGRAM = 'mysqld' if IS_MYSQL else 'mariadbd'
 
 def rows(*subjects):
     TESTED_ROWS.update(subjects)
-    return lambda test: pytest.mark.long(pytest.mark.root(test))
+    return lambda test: pytest.mark.release(pytest.mark.root(test))
 
 
 @pytest.fixture(name='image', scope='module')

@@ -38,7 +38,7 @@ def test_command_provider_and_chart_have_the_version_of_the_build():
     assert f'\nversion: {version}\nappVersion: {version}\n' in Path(ROOT, 'packaging/kubernetes/carillon/Chart.yaml').read_text()
 
 
-@pytest.mark.long
+@pytest.mark.release
 @pytest.mark.root
 def test_rpm_passes_rpmlint_and_offers_no_library():
     run(f'{ROOT}/build/install-packages', 'rpmlint')
@@ -47,14 +47,14 @@ def test_rpm_passes_rpmlint_and_offers_no_library():
     assert '/usr/share/man/man1/carillon.1.gz' in run('rpm', '--query', '--list', '--package', str(release.rpm()))
 
 
-@pytest.mark.long
+@pytest.mark.release
 def test_resource_agent_passes_its_tests_with_python_3_9(tmp_path):
     run('micromamba', 'create', '-q', '-y', '-p', f'{tmp_path}/python', '-c', 'conda-forge', 'python=3.9')
     subprocess.run([f'{ROOT}/build/verify/pytest', 'tests/deployment/test_ocf_agent.py'], cwd=ROOT, check=True,
                    env={**os.environ, 'VERIFY_TIER': 'full', 'AGENT_PYTHON': f'{tmp_path}/python/bin/python3'})
 
 
-@pytest.mark.long
+@pytest.mark.release
 @pytest.mark.root
 def test_firewalld_takes_the_services_of_a_machine_without_a_server(machines):
     machine = machines(Image(IMAGES, 'firewalld', ('firewalld', 'rpm'), server(IMAGES, 13).beneath))
@@ -137,7 +137,7 @@ def upgrade_and_remove(site, node):
     assert node.do('find', '/usr', '/etc/systemd', '-name', '*carillon*', '!', '-type', 'd') == ''
 
 
-@pytest.mark.long
+@pytest.mark.release
 @pytest.mark.root
 @pytest.mark.parametrize('kind, product', [(RpmSite, 'mariadb'), (TarSite, 'mariadb'), (RpmSite, 'mysql')])
 def test_three_nodes_fail_over_restore_and_upgrade(machines, place, kind, product):
@@ -164,7 +164,7 @@ class ReleasedSite(Site):
         until(lambda: machine.shell('pidof -x debian-start').returncode == 1, 'Debian has checked the tables', 300, 1)
 
 
-@pytest.mark.long
+@pytest.mark.release
 @pytest.mark.root
 def test_deb_of_the_last_release_upgrades_under_load(machines, place):
     with ReleasedSite(machines, 'mariadb', place) as site:

@@ -12,7 +12,7 @@ from rig import until, virtual_machine
 from rig.machines import Image, chroot
 from rig.virtual_machine import PATIENCE_S, VirtualMachine
 
-pytestmark = [pytest.mark.long, pytest.mark.root]
+pytestmark = [pytest.mark.release, pytest.mark.root]
 POLICY = '/etc/selinux/default/policy/policy.*'
 CONTEXTS = '/etc/selinux/default/contexts/files/file_contexts'
 RIGHTS = """

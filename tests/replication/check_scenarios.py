@@ -8,6 +8,7 @@ import pytest
 
 from rig import check, until
 from rig.check import on_one_node, writing
+from tiers import SEED
 
 from consistency.planted_differences import errors_of_check
 
@@ -145,7 +146,8 @@ class CheckScenarios:
             ('account', "'ann'@'%'"), ('account', "'bob'@'%'"), ('database', 'shop')]}
         assert {group['definition'] for each in report['differences'] if each['kind'] == 'account' for group in each['groups']} == {''}
 
-    @pytest.mark.parametrize(('seeds', 'each'), [(range(1, 2), 20), pytest.param(range(2, 22), 100, marks=pytest.mark.long)], ids=str)
+    @pytest.mark.parametrize(('seeds', 'each'), [(range(1, 2), 20), pytest.param(range(SEED, SEED + 2), 100, marks=pytest.mark.soak)],
+                             ids=str)
     def test_planted_differences_are_found_and_no_others(self, nodes, seeds, each):
         assert [error for seed in seeds for error in errors_of_check(nodes, seed, each)] == []
 

@@ -11,6 +11,7 @@ import pytest
 from consistency.planted_differences import errors_of_repair
 from rig import check, repair, until
 from rig.check import on_one_node, writing
+from tiers import SEED
 
 ROWS = 1000
 OTHER_SESSIONS = "select id from information_schema.processlist where user in ('root', 'mysql') and command = 'Sleep'"
@@ -166,7 +167,7 @@ class RepairScenarios:
 
     @pytest.mark.parametrize(('seed', 'each', 'with_snapshot'), [
         pytest.param(1, 20, False, marks=pytest.mark.full),
-        *(pytest.param(seed, 100, seed >= 12, marks=pytest.mark.long) for seed in range(2, 22))])
+        *(pytest.param(SEED, 100, with_snapshot, marks=pytest.mark.soak) for with_snapshot in (False, True))])
     def test_planted_differences_are_repaired_while_clients_write(self, nodes, seed, each, with_snapshot):
         restart = partial(self.restart, nodes) if with_snapshot else None
         with no_lost_write(nodes, [1, 2] if with_snapshot else [1, 2, 3]):

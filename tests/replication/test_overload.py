@@ -32,6 +32,7 @@ def test_appliers_are_added_unless_one_was_chosen(cluster):
 
 
 @pytest.mark.long
+@pytest.mark.alone
 @pytest.mark.servers(**SLOW_DISK | {'OPTS': 'carillon.apply.logged_batches=no;carillon.apply.more_threads=no', 'THREADS': '4'})
 def test_synced_nodes_stay_near_for_five_minutes_of_overload(cluster):
     cluster.sysbench_prepare()
@@ -49,6 +50,7 @@ def test_synced_nodes_stay_near_for_five_minutes_of_overload(cluster):
 
 
 @pytest.mark.long
+@pytest.mark.alone
 @pytest.mark.servers(POOL='1G', REDO='1G', START_FROM='copies')
 def test_fifty_updates_of_500000_rows_change_no_view(cluster):
     """The origins take turns, so that the index holds two references for each row."""

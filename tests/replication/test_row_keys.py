@@ -1,8 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""Which transactions of two MariaDB nodes conflict: all that must, and no others. KEY_SEEDS=FIRST-LAST chooses the long test's seeds."""
-import os
-
+"""Which transactions of two MariaDB nodes conflict: all that must, and no others."""
 import pytest
 
 from consistency.choices import Choices
@@ -10,10 +8,9 @@ from consistency.key_scenes import Scene, any_scene, plain_chain
 from replication.key_judge import DATABASE, Judge, Pair
 from rig import Cluster, versions
 from rig.mysql_clients import DEADLOCK, run
+from tiers import SEED
 
 pytestmark = pytest.mark.servers(NODES='2', OPTS='gcs.fc_limit=1000')
-
-FIRST_SEED, LAST_SEED = map(int, os.environ.get('KEY_SEEDS', '2-40').split('-'))
 
 
 def scenes_of(seed, count, make=any_scene):
@@ -36,8 +33,8 @@ def test_generated_pairs_end_as_on_one_server(shared_cluster, shared_lone_server
         play_all_ways(judge, 1)
 
 
-@pytest.mark.long
-@pytest.mark.parametrize('seed', range(FIRST_SEED, LAST_SEED + 1))
+@pytest.mark.soak
+@pytest.mark.parametrize('seed', range(SEED, SEED + 5))
 def test_further_seeds(shared_cluster, shared_lone_server, seed):
     with Judge(shared_cluster, shared_lone_server, scenes_of(seed, 60)) as judge:
         play_all_ways(judge, 3)
