@@ -6,16 +6,15 @@ import hashlib
 import json
 import os
 import re
-import runpy
 import shutil
 import subprocess
 from pathlib import Path
 
+from deployment import manual
 from rig import ROOT, Failure, machines, require, until
 from rig.machines import Image, Machine
 
-DOCS = runpy.run_path(f'{ROOT}/tests/deployment/docs')
-PLACE = DOCS['PLACE']
+PLACE = manual.PLACE
 PAGE = 'openstack.md'
 # The page's fourth machine is for clients.
 NODES = ('n1', 'n2', 'n3')
@@ -38,7 +37,7 @@ class PatientMachine(Machine):
         return super().shell(script, text, seconds)
 
 
-class Controllers(DOCS['Page']):
+class Controllers(manual.Page):
     """Follows the page up to the section `before`, or to its end."""
 
     def __init__(self, before=None):
@@ -81,7 +80,7 @@ class Controllers(DOCS['Page']):
 
     def on_page(self, pattern):
         """The first group of `pattern` in the page."""
-        found = re.search(pattern, DOCS['text_of'](PAGE))
+        found = re.search(pattern, manual.text_of(PAGE))
         require(found, f'docs/{PAGE} has nothing like {pattern}')
         return found[1]
 

@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""./quickstart touches only its own nodes. `tests/run docs tutorial.md` tries it with real servers."""
+"""./quickstart touches only its own nodes. test_manual_commands.py tries it with real servers."""
 import os
 import subprocess
 from contextlib import contextmanager

@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the commands of a page that needs a container engine or Kubernetes, which the machines of tests/deployment/docs lack."""
+"""Runs the commands of a page that needs a container engine or Kubernetes, which the machines of deployment/manual.py lack."""
 import re
 import subprocess
 from pathlib import Path

@@ -1,7 +1,6 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""docs [-h] [--list] [--debian 13] [PAGE...]: runs every command of the operators' pages on Debian machines, as the pages say.
+"""Runs the commands of a page of the manual on Debian machines, as the page says.
 
 They are made of directories and namespaces (tests/rig/machines.py), as root. A comment before each block, which no reader sees, says
 where it runs; a block without one fails, and so does a command within the text that no block has. N is a machine, or several:
@@ -11,26 +10,24 @@ where it runs; a block without one fails, and so does a command within the text 
     <!-- MySQL 8.4.2 is released -->   from here on apt finds that version
     <!-- reference -->                 the rest of the page only names statements, so those within its text need no block
     <!-- run by tests/run NAME -->     the block needs more than these machines have, so that command runs it
-    <!-- as in by-hand.md: Install --> they are brought there by that section
+    <!-- as in PAGE: HEADING -->       they are brought there by that section
     <!-- N: -->                        the block's commands succeed there, one after the other
     <!-- N: command -->                so does this one: what breaks something, or looks at what came of it
     <!-- N in DIR: -->                 likewise, in another directory than root's own
     <!-- N soon: command -->           it will, within three minutes
     <!-- N fails: -->                  the block's last command does not succeed
     <!-- N file /path: -->             the block is that file, or what is behind the colon
-    <!-- N options: -->                these provider options are added to the line that install.md has written
+    <!-- N options: -->                these provider options are added to the line that `carillon init`, `join` or by-hand.md has written
     <!-- N from n1: path -->           the file or directory is brought there from another machine, as by scp
     <!-- N lose power -->              and are switched on again
     <!-- N says: -->                   the line is in the last output, or in the journal, of one of them; ... stands for anything
     <!-- N prints: -->                 the block is the whole last output, but for times, ids and versions; ... stands for anything
 In `carillon join TOKEN` and `carillon secure TOKEN`, TOKEN is the next one of the tokens that a command has printed last.
 """
-import argparse
 import os
 import re
 import shutil
 import subprocess
-import sys
 import time
 from pathlib import Path
 
@@ -42,8 +39,7 @@ PAGES = ('install.md', 'operate.md', 'security.md', 'clients.md', 'endpoint.md',
          'guarantees.md', 'comparison.md', 'glossary.md', 'mysql.md', 'log-encryption.md', 'check.md', 'monitoring.md', 'doctor.md',
          'tutorial.md', 'mysql-replica.md', 'backup.md', 'upgrade.md', 'files.md', 'messages.md', 'endpoint-reference.md',
          'mysql-reference.md', 'scrub.md', 'repair.md', 'by-hand.md')
-SOON_S = 180
-OPTIONS_FILE = '/etc/mysql/mariadb.conf.d/71-options.cnf'
+OPTION_FILES = ('/etc/mysql/mariadb.conf.d/zz-carillon.cnf', '/etc/mysql/mariadb.conf.d/71-options.cnf')
 COMMENT = re.compile(r'<!-- (.*?) -->', re.DOTALL)
 WHERE = re.compile(r'(n\d(?: n\d)*)(?: (soon|fails|says|prints|options|file /\S+|from n\d|in /\S+))?:\s*(.*)', re.DOTALL)
 POWER = re.compile(r'(n\d(?: n\d)*) loses? power')
@@ -100,6 +96,13 @@ def steps_of(page):
     return steps
 
 
+def parts_of(page):
+    """The steps from each comment that makes new machines up to the next one. No part depends on another."""
+    steps = steps_of(page)
+    starts = [index for index, step in enumerate(steps) if MACHINES.fullmatch(step.comment or '')]
+    return [steps[start:end] for start, end in zip(starts, [*starts[1:], None])]
+
+
 def unknown(page):
     """What the page has and nobody runs."""
     steps = steps_of(page)
@@ -108,7 +111,7 @@ def unknown(page):
         known = step.comment is not None and any(kind.fullmatch(step.comment) for kind in kinds)
         if not known:
             yield f'docs/{page}:{step.line}: nothing says where this runs: {step.comment or step.block}'
-    run = '\n'.join(f'{step.comment}\n{step.block}' for other in PAGES for step in steps_of(other)).lower()
+    run = '\n'.join(f'{step.comment}\n{step.block}' for other in {*PAGES, page} for step in steps_of(other)).lower()
     instructions = text_of(page).split('<!-- reference -->')[0]
     for code in re.findall(r'`([^`\n]+)`', re.sub(r'(?m)^    .*$', '', COMMENT.sub('', instructions))):
         if COMMANDS.match(code) and code.lower() not in run:
@@ -147,13 +150,15 @@ def pattern_of(text):
 class Page:
     """One page and its machines."""
 
+    soon_s = 180
+
     def __init__(self, name, debian):
         self.name, self.debian, self.steps = name, debian, steps_of(name)
         self.machines, self.said, self.tokens = {}, {}, []
 
-    def run(self):
+    def run(self, steps):
         try:
-            self.follow(self.steps, self.name)
+            self.follow(steps, self.name)
         except Failure:
             self.save_journals()
             raise
@@ -180,6 +185,7 @@ class Page:
             print(f'        {page}:{step.line} {time.monotonic() - began:.1f} s', flush=True)
 
     def take(self, step):
+        require(step.comment, f'nothing says where this runs: {step.block}')
         if count := MACHINES.fullmatch(step.comment):
             self.begin(int(count[1]), for_mysql=bool(count[2]))
         elif CHECKOUT.fullmatch(step.comment):
@@ -231,9 +237,10 @@ class Page:
             said = self.said[machine.name]
             require(re.fullmatch(pattern_of(VARYING.sub('', text)), ' '.join(VARYING.sub('', said).split())), f'it printed:\n{said}')
         elif kind == 'options':
-            before, quote, after = machine.read(OPTIONS_FILE).rpartition('"')
-            require(quote, f'{OPTIONS_FILE} has no provider options in quotes')
-            machine.write(OPTIONS_FILE, f'{before}; {text}"{after}')
+            path = next(filter(machine.has, OPTION_FILES))
+            changed, count = re.subn(r'(?m)^(wsrep_provider_options *= *".*)"$', lambda line: f'{line[1]}; {text}"', machine.read(path))
+            require(count == 1, f'{path} lacks the one line of provider options in quotes')
+            machine.write(path, changed)
         elif kind == 'file':
             machine.write(where, text + '\n')
         else:
@@ -241,7 +248,7 @@ class Page:
 
     def command(self, machine, kind, text):
         text = re.sub(r'(carillon (?:join|secure)) TOKEN', lambda found: f'{found[1]} {self.tokens.pop(0)}', text)
-        end = time.monotonic() + SOON_S
+        end = time.monotonic() + self.soon_s
         while True:
             ran = machine.shell(text)
             self.said[machine.name] = ran.stdout
@@ -256,36 +263,3 @@ class Page:
         said = ''.join(self.said.get(machine.name, '') + machine.shell('journalctl --no-pager').stdout for machine in found)
         require(re.search(pattern_of(text), re.sub(r'\s+', ' ', said)),
                 f'{", ".join(machine.name for machine in found)} did not say: {text}')
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('pages', nargs='*', metavar='PAGE', help=f'of: {", ".join(PAGES)}')
-    parser.add_argument('--list', action='store_true', help='only looks whether every command has a place to run')
-    parser.add_argument('--debian', type=int, choices=machines.RELEASES, help="the machines' release; default: this machine's")
-    options = parser.parse_args()
-    failures = [failure for page in PAGES for failure in unknown(page)]
-    for failure in failures:
-        print(f'FAILED  {failure}')
-    passed = 0
-    if options.list:
-        passed = len(PAGES) - len({failure.split(':')[0] for failure in failures})
-    elif not failures:
-        if host.IS_ROOT or options.pages != ['tutorial.md']:  # the tutorial needs no machine, so an ordinary user can follow it
-            machines.isolate()
-            machines.network()
-        for name in options.pages or PAGES:
-            began = time.monotonic()
-            try:
-                Page(name, options.debian).run()
-                print(f'ok      docs/{name}, {time.monotonic() - began:.0f} s', flush=True)
-                passed += 1
-            except Failure as failure:
-                failures.append(str(failure))
-                print(f'FAILED  {failure}', flush=True)
-    print(f'{passed} passed, {len(failures)} failed')
-    return 1 if failures else 0
-
-
-if __name__ == '__main__':
-    sys.exit(main())
