@@ -19,42 +19,38 @@ markdown_extensions:
   - pymdownx.superfences
 nav:
   - Contents: index.md
-  - Start:
+  - Guide:
       - Tutorial: tutorial.md
-      - Comparison: comparison.md
       - Guarantees: guarantees.md
-  - Install:
-      - MariaDB: install.md
-      - MySQL: mysql.md
-      - By hand: by-hand.md
-      - Systems and packages: platforms.md
-      - Security: security.md
-      - Log encryption: log-encryption.md
-      - Containers: containers.md
-      - Kubernetes: kubernetes.md
-      - Pacemaker: pacemaker.md
-      - Kolla and OpenStack-Ansible: deployment-tools.md
-  - Connect:
+      - Installing: install.md
       - Connecting clients: clients.md
-      - Endpoints: endpoint.md
-      - OpenStack: openstack.md
-  - Migrate:
-      - From Galera: migrate.md
-      - From a running MySQL: mysql-replica.md
-      - Between MySQL and MariaDB: migrate-mysql.md
-  - Operate:
       - Daily tasks: operate.md
       - Monitoring: monitoring.md
-      - Doctor: doctor.md
       - Backup and restore: backup.md
       - After failures: recover.md
+      - Upgrading: upgrade.md
+      - Troubleshooting: troubleshooting.md
+  - Topics:
+      - Comparison: comparison.md
+      - Stock MySQL: mysql.md
+      - Endpoints: endpoint.md
+      - Security: security.md
+      - Log encryption: log-encryption.md
       - Schema changes: schema-changes.md
       - Consistency check: check.md
       - The scrub: scrub.md
       - Repair: repair.md
       - The guard for MariaDB: guard.md
-      - Upgrading: upgrade.md
-      - Troubleshooting: troubleshooting.md
+      - By hand: by-hand.md
+      - Systems and packages: platforms.md
+      - Containers: containers.md
+      - Kubernetes: kubernetes.md
+      - Pacemaker: pacemaker.md
+      - OpenStack: openstack.md
+      - Kolla and OpenStack-Ansible: deployment-tools.md
+      - From Galera: migrate.md
+      - From a running MySQL: mysql-replica.md
+      - Between MySQL and MariaDB: migrate-mysql.md
   - Reference:
       - Commands: commands.md
       - Options: options.md
