@@ -22,7 +22,7 @@ from rig.mysql_groups import running_group
 from rig.mysql_services import mysql_services
 from rig.plain_server import PORT, PlainServer
 
-pytest_plugins = ['tiers']
+pytest_plugins = ['tiers', 'isolation']
 
 PLACE = scratch('tests')
 # The first port of the servers of one test, and of those that the tests of a file share.

@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""`carillon run` archives, and begins a cluster from a backup. tests/deployment/kubernetes does both with three pods."""
+"""`carillon run` archives, and begins a cluster from a backup. test_kubernetes.py does both with three pods."""
 import json
 import os
 import secrets

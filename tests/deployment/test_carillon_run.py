@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""`carillon run` in namespaces that look like the image to it. tests/deployment/container tests the image itself."""
+"""`carillon run` in namespaces that look like the image to it. test_container.py tests the image itself."""
 import subprocess
 from pathlib import Path
 

@@ -4,13 +4,11 @@
 
 `-k operate.md` chooses a page. DEBIAN=13 gives the machines that release instead of this machine's.
 """
-import os
-
 import pytest
 
 from deployment import manual
+from rig.machines import DEBIAN
 
-DEBIAN = int(os.environ['DEBIAN']) if 'DEBIAN' in os.environ else None
 PARTS = [pytest.param(page, steps, id=f'{page}-{number}')
          for page in manual.PAGES for number, steps in enumerate(manual.parts_of(page), 1)]
 

@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""The resource agent with one real server, and a script in place of Pacemaker's crm_attribute. `tests/run ocf-agent` has Pacemaker."""
+"""The resource agent with one real server, and a script in place of Pacemaker's crm_attribute."""
 import json
 import os
 import re

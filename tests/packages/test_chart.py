@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""What the chart renders for other people's clusters. tests/deployment/kubernetes runs it."""
+"""What the chart renders for other people's clusters. tests/deployment/test_kubernetes.py runs it."""
 import base64
 import os
 import re

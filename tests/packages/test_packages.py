@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""The RPM and the tar, and the upgrade of the last release's .deb. tests/deployment/package has the other tests of the .deb."""
+"""The RPM and the tar, and the upgrade of the last release's .deb. deployment/test_package.py has the other tests of the .deb."""
 import functools
 import os
 import re

@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""A Debian for arm64 in a directory of an amd64 machine, whose programs qemu runs. The caller has called `machines.isolate`."""
+"""A Debian for arm64 in a directory of an amd64 machine, whose programs qemu runs. The test has the mark `isolated`."""
 import os
 import subprocess
 from pathlib import Path

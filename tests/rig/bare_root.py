@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""A Debian that has nothing but what debootstrap installs, in a directory, with this machine's network. The caller has called `isolate`."""
+"""A Debian that has nothing but what debootstrap installs, in a directory, with this machine's network. The test is `isolated`."""
 import os
 import pty
 import select
@@ -21,21 +21,21 @@ TRUSTED = '/etc/ssl/certs/ca-certificates.crt'
 
 
 class BareRoot:
-    """Debian `release` in `place`/`name`. It is new, unless `again` asks for what the last one of that name has left."""
+    """A new Debian `release` in `place`/`name`. Its mounts stay until the process ends, so each root needs a name of its own."""
 
-    def __init__(self, place: str, name: str, release: int, again: bool = False) -> None:
+    def __init__(self, place: str, name: str, release: int) -> None:
         self.path, self.release = Path(place, name), release
         self.environment = {**ENVIRONMENT, **{name: os.environ[name] for name in PROXIES if name in os.environ}}
         self.is_root = True
         maven = Path(place, f'{name}.maven')
-        if not (again and self.path.exists()):
-            image = Image(place, 'bare', (), release=release)
-            image.make()
-            for old in (self.path, maven):
-                shutil.rmtree(old, ignore_errors=True)
-            run('cp', '-a', image.layer, str(self.path))
-            if os.path.isdir(OWN_AUTHORITIES):
-                shutil.copytree(OWN_AUTHORITIES, self.inside(OWN_AUTHORITIES), dirs_exist_ok=True)
+        require(not self.inside('/proc').is_mount(), f'{self.path} is in use')
+        image = Image(place, 'bare', (), release=release)
+        image.make()
+        for old in (self.path, maven):
+            shutil.rmtree(old, ignore_errors=True)
+        run('cp', '-a', image.layer, str(self.path))
+        if os.path.isdir(OWN_AUTHORITIES):
+            shutil.copytree(OWN_AUTHORITIES, self.inside(OWN_AUTHORITIES), dirs_exist_ok=True)
         run('mount', '--bind', str(self.path), str(self.path))  # unshare needs / to be a mount
         mount_system(str(self.path))
         # What Maven has downloaded on this machine need not come again. The root's own downloads stay in the root.
@@ -52,8 +52,6 @@ class BareRoot:
     def check_out(self, commit: str) -> None:
         """Puts that commit of this repository at CHECKOUT."""
         checkout = str(self.inside(CHECKOUT))
-        if os.path.exists(checkout):
-            run('chown', '-R', '0:0', checkout)  # git refuses the repository of another user
         run('git', 'init', '--quiet', checkout)
         run('git', '-C', checkout, 'fetch', '--quiet', ROOT, commit)
         run('git', '-C', checkout, 'checkout', '--quiet', '--force', commit)
@@ -69,8 +67,7 @@ class BareRoot:
     def become_user(self) -> None:
         """From now on scripts run as an ordinary user without sudo, who owns the checkout."""
         home = f'/srv/{USER}'
-        if not self.inside(home).exists():
-            self.do(f'useradd --create-home --home-dir {home} --uid {USER_ID} {USER} && if [ -d ~/.m2 ]; then cp -a ~/.m2 {home}; fi')
+        self.do(f'useradd --create-home --home-dir {home} --uid {USER_ID} {USER} && if [ -d ~/.m2 ]; then cp -a ~/.m2 {home}; fi')
         self.do(f'chown -R {USER}: {home} {CHECKOUT}')
         self.environment.update(HOME=home, PATH='/usr/local/bin:/usr/bin:/bin')
         self.is_root = False

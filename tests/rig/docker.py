@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""A Docker daemon of a test's own, at the socket that DOCKER_HOST names. The caller has called `machines.isolate`."""
+"""A Docker daemon of a test's own, at the socket that DOCKER_HOST names. The test has the mark `isolated`."""
 import os
 import subprocess
 from collections.abc import Iterator

@@ -21,10 +21,14 @@ from rig import HERE, ROOT, Failure, require
 
 HUB = 'hub'
 ISOLATED = 'CARILLON_ISOLATED'
+# The shell is the first process there. It collects orphans that have exited, which would look alive otherwise.
+ISOLATING = ('unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-c', '"$@"; exit', '-')
 BOOT_S = 60
 RELEASES = {12: 'bookworm', 13: 'trixie'}
+# DEBIAN=13 gives the machines of the tests of the .deb, the manual and the resource agent that release instead of this machine's.
+DEBIAN = int(os.environ['DEBIAN']) if 'DEBIAN' in os.environ else None
 SUITES = {**RELEASES, 'sid': 'sid'}
-CLONE_NEWNS = 0x20000
+CLONE_NEWNS, CLONE_NEWNET = 0x20000, 0x40000000
 # Packages that this machine has downloaded for itself need not come again.
 ARCHIVES = '/var/cache/apt/archives'
 # As long as it is there packages start nothing.
@@ -39,9 +43,7 @@ def isolate():
     if os.geteuid() != 0:
         sys.exit(f'{sys.argv[0]}: run it as root, for mounts and networks')
     if ISOLATED not in os.environ:
-        # The shell is the first process there. It collects orphans that have exited, which would look alive otherwise.
-        os.execvpe('unshare', ['unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-c', '"$@"; exit', '-',
-                               sys.executable, *sys.argv], {**os.environ, ISOLATED: '1'})
+        os.execvpe('unshare', [*ISOLATING, sys.executable, *sys.argv], {**os.environ, ISOLATED: '1'})
     own_network_names()
 
 
@@ -51,6 +53,19 @@ def isolate_mounts():
         raise Failure(f'machines need root, for mounts and networks: {os.strerror(ctypes.get_errno())}')
     run('mount', '--make-rprivate', '/')
     own_network_names()
+
+
+def isolate_network() -> None:
+    """From here on the calling thread, and what it starts, have only a loopback of their own."""
+    require(ctypes.CDLL(None).unshare(CLONE_NEWNET) == 0, 'this kernel makes no network namespace')
+    run('ip', 'link', 'set', 'lo', 'up')
+
+
+def enter_network(name: str) -> None:
+    """From here on the calling thread, and what it starts, use the card that `add_card` has made under that name."""
+    with open(f'/run/netns/{name}', 'rb') as namespace:
+        if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), CLONE_NEWNET) != 0:
+            raise Failure(f'the test cannot enter its network: {os.strerror(ctypes.get_errno())}')
 
 
 def own_network_names():

@@ -1,8 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """Three Debian machines for Pacemaker, each with a BMC, and clients that write through the address that Pacemaker moves among them."""
-import ctypes
-import os
 import shutil
 import subprocess
 import threading
@@ -13,7 +11,7 @@ from xml.etree import ElementTree
 
 import pymysql
 
-from rig import Failure, machines, mysql_packages, require, until
+from rig import machines, mysql_packages, require, until
 from rig.address_holders import AddressHolders
 from rig.bmc import Bmc, Power, make_certificate
 from rig.clients import HOT_ROWS, OK, Client, require_kept
@@ -25,16 +23,15 @@ BMC_ADDRESSES = ['10.0.0.11', '10.0.0.12', '10.0.0.13']
 PASSWORD = 'BMC_PASSWORD'
 PACKAGES = ('socat', 'openssl', 'procps', 'curl', 'pacemaker', 'pacemaker-cli-utils', 'corosync', 'pcs', 'resource-agents', 'fence-agents',
             'libxml2-utils')
-CLONE_NEWNET = 0x40000000
 PATIENCE_S = 600
 CLIENTS = 2
 CLIENT_PAUSE_S = 0.05
 
 
-def image(place: str, release: int | None, for_mysql: bool) -> Image:
+def image(place: str, for_mysql: bool) -> Image:
     if for_mysql:
-        return Image(place, 'pacemaker-mysql', PACKAGES, mysql_packages.MysqlImage(place, release))
-    return Image(place, 'pacemaker', PACKAGES, machines.server(place, release))
+        return Image(place, 'pacemaker-mysql', PACKAGES, mysql_packages.MysqlImage(place, machines.DEBIAN))
+    return Image(place, 'pacemaker', PACKAGES, machines.server(place, machines.DEBIAN))
 
 
 def join_network() -> None:
@@ -43,9 +40,7 @@ def join_network() -> None:
     machines.add_card('outside', '10.0.0.10')
     for address in BMC_ADDRESSES:
         run('ip', '-n', 'outside', 'address', 'add', f'{address}/24', 'dev', 'eth0')
-    with open('/run/netns/outside', 'rb') as namespace:
-        if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), CLONE_NEWNET) != 0:
-            raise Failure(f'the test cannot enter its network: {os.strerror(ctypes.get_errno())}')
+    machines.enter_network('outside')
 
 
 def address_of(name: str) -> str:

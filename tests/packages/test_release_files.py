@@ -1,12 +1,11 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""Checks that the files in CARILLON_RELEASE have their checksums, hold one build of this checkout's commit, and list what they ship."""
-import argparse
+"""The files that `build/release make` has left in the directory CARILLON_RELEASE."""
 import hashlib
 import json
-import tempfile
 from pathlib import Path
+
+import pytest
 
 from rig import ROOT, images, machines, release, require
 from rig.machines import run
@@ -25,7 +24,11 @@ def unpack_packages(work):
     return work / 'deb/usr/lib/carillon', work / 'rpm/usr/lib/carillon', work / 'tar'
 
 
-def check(files, work):
+@pytest.mark.release
+@pytest.mark.root
+def test_files_have_checksums_hold_one_build_of_this_commit_and_list_what_they_ship(place):
+    require(release.DIRECTORY, 'set CARILLON_RELEASE to the directory that build/release has filled')
+    files, work = Path(release.DIRECTORY), Path(place)
     checked = run('sha256sum', '--check', '--strict', 'SHA256SUMS', cwd=files)
     require(len(checked.splitlines()) == len(list(files.iterdir())) - 1, 'a file has no checksum')
     version = run(f'{ROOT}/build/version')
@@ -44,12 +47,3 @@ def check(files, work):
     require(f'  tag: {version}\n' in run('tar', '-xOf', str(release.chart()), 'carillon/values.yaml'), 'the chart names another image')
     site = run('tar', '-tf', str(release.only(files, '*-manual.tar.gz')))
     require(all(f'/{page.stem}' in site for page in Path(ROOT, 'docs').rglob('*.md')), "the manual's site lacks a page")
-
-
-if __name__ == '__main__':
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.parse_args()
-    if not release.DIRECTORY:
-        parser.error('set CARILLON_RELEASE to the directory that build/release has filled')
-    with tempfile.TemporaryDirectory(dir='/var/tmp') as scratch:
-        check(Path(release.DIRECTORY), Path(scratch))

@@ -1,26 +1,21 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""ocf-agent [-h] [--debian 13] [--rounds N] [NAME...]: Debian's Pacemaker runs three servers with the agent ocf:carillon:server.
+"""Debian's Pacemaker runs three servers with the agent ocf:carillon:server.
 
 The machines are made of namespaces, as root, and are set up by the commands of docs/pacemaker.md. For STONITH, Debian's fence_redfish
 talks to a BMC of the test, which takes a machine's link, processes and addresses away. Two clients write through the address all the time.
 After each fault the writer must be promoted and have the address, every server must have every acknowledged row, the address must never
 have had two holders, and STONITH must have hit exactly the machine that the fault calls for.
-
-The names are those of faults, of `manual` (the rest of the page's recipe), and of its other recipes, `mysql` and `galera`.
 """
-import argparse
 import os
-import subprocess
-import sys
 import time
+from contextlib import contextmanager
 from pathlib import Path
 
-import pymysql
+import pytest
 
 from deployment import manual
-from rig import ROOT, Failure, machines, pacemaker_cluster, require, until
+from rig import ROOT, machines, pacemaker_cluster, require, until
 from rig.clients import gaps
 from rig.machines import run
 from rig.pacemaker_cluster import NAMES, PATIENCE_S, PacemakerCluster, address_of
@@ -31,6 +26,8 @@ AGENT = '/usr/lib/ocf/resource.d/carillon/server'
 OPTIONS = '/etc/mysql/mariadb.conf.d/71-options.cnf'
 WAIT_PRIM_TIMEOUT_S = 30
 FAULTS = {}
+
+pytestmark = [pytest.mark.release, pytest.mark.alone, pytest.mark.root, pytest.mark.isolated]
 
 
 def fault(function):
@@ -381,37 +378,29 @@ def ocf_tester(cluster, writer):
     pcs(cluster, f'node unstandby {name}')
 
 
-class Report:
-    def __init__(self):
-        self.passed = self.failed = 0
-
-    def ok(self, text):
-        print(f'ok      {text}', flush=True)
-        self.passed += 1
-
-
 class Recipe(manual.Page):
     """Three machines, and the steps of the page from where it begins with them."""
 
     soon_s = PATIENCE_S
 
-    def __init__(self, steps, release, report):
-        super().__init__(PAGE, release)
-        self.steps, self.report = steps[1:], report
+    def __init__(self, steps):
+        super().__init__(PAGE, machines.DEBIAN)
+        self.steps, self.has_failed = steps[1:], False
         for_mysql = 'for MySQL' in steps[0].comment
-        self.cluster = PacemakerCluster(PLACE, pacemaker_cluster.image(PLACE, release, for_mysql), for_mysql)
+        self.cluster = PacemakerCluster(PLACE, pacemaker_cluster.image(PLACE, for_mysql), for_mysql)
         self.machines = self.cluster.machines
 
-    def __enter__(self):
-        return self
-
-    def __exit__(self, kind, *_):
+    @contextmanager
+    def unless_failed(self):
+        """The first failure saves the journals, and nothing more runs on these machines."""
+        require(not self.has_failed, 'an earlier test on these machines has failed')
         try:
-            if kind:
-                print(self.cluster.anybody_says('crm_mon -1 --show-node-attributes; carillon status || true'))
-                self.save_journals()
-        finally:
-            self.cluster.end()
+            yield
+        except Exception:
+            self.has_failed = True
+            print(self.cluster.anybody_says('crm_mon -1 --show-node-attributes; carillon status || true'))
+            self.save_journals()
+            raise
 
     def follow_through(self, section):
         """Takes the steps that are left, up to the end of that section."""
@@ -419,25 +408,23 @@ class Recipe(manual.Page):
         now, self.steps = self.steps[:last + 1], self.steps[last + 1:]
         self.follow(now, PAGE)
 
-    def start(self, name, section):
-        self.follow_through(section)
-        self.cluster.start_clients()
-        self.cluster.require_one_holder()
-        require(not self.cluster.power_cuts(0), f'STONITH has reset {self.cluster.power_cuts(0)}')
-        self.cluster.await_whole()
-        visited = [change.machine for change in self.cluster.holders.arrivals(0)]
-        # A writer that gives a snapshot to the third node yields to the second node, if that is synced by then.
-        require(len(visited) == 1 or len(visited) == 2 and self.snapshots_given_by(visited[0]) == 2, f'the address went to {visited}')
-        self.report.ok(f'{name}: {self.cluster.holder()} is the writer, is promoted and has the address')
+    def check_start(self):
+        with self.unless_failed():
+            self.cluster.require_one_holder()
+            require(not self.cluster.power_cuts(0), f'STONITH has reset {self.cluster.power_cuts(0)}')
+            self.cluster.await_whole()
+            visited = [change.machine for change in self.cluster.holders.arrivals(0)]
+            # A writer that gives a snapshot to the third node yields to the second node, if that is synced by then.
+            require(len(visited) == 1 or len(visited) == 2 and self.snapshots_given_by(visited[0]) == 2, f'the address went to {visited}')
 
     def snapshots_given_by(self, name):
         return self.machines[name].do('journalctl', '--no-pager').rpartition('Serving node')[2].count('SYNCED -> DONOR/DESYNCED')
 
-    def check(self, name, act):
+    def check(self, act):
         cluster = self.cluster
-        writer = cluster.await_whole()
-        began, began_monotonic = time.time(), time.monotonic()
-        try:
+        with self.unless_failed():
+            writer = cluster.await_whole()
+            began, began_monotonic = time.time(), time.monotonic()
             expected = act(cluster, writer) or []
             cluster.await_whole()
             cluster.await_commits()
@@ -445,13 +432,11 @@ class Recipe(manual.Page):
             cluster.require_one_holder()
             reset = [machine for machine, _ in cluster.power_cuts(began)]
             require(reset == expected, f'STONITH has reset {reset}, and should have reset {expected}')
-        except Failure as failure:
-            raise Failure(f'{name}: {failure}') from failure
-        pause = max(end - begin for client in cluster.clients
-                    for begin, end in gaps(cluster.commit_times(client), began_monotonic, time.monotonic()))
-        route = ' > '.join([writer, *(change.machine for change in cluster.holders.arrivals(began))])
-        self.report.ok(f'{name}: address {route}, longest pause {pause:.1f} s, {rows} rows, all there ({time.time() - began:.0f} s)')
-        cluster.machines['n1'].do('crm_resource', '--cleanup')
+            pause = max(end - begin for client in cluster.clients
+                        for begin, end in gaps(cluster.commit_times(client), began_monotonic, time.monotonic()))
+            route = ' > '.join([writer, *(change.machine for change in cluster.holders.arrivals(began))])
+            print(f'address {route}, longest pause {pause:.1f} s, {rows} rows, all there')
+            cluster.machines['n1'].do('crm_resource', '--cleanup')
 
 
 def recipes():
@@ -461,57 +446,69 @@ def recipes():
     return dict(zip(('mariadb', 'mysql', 'galera'), (steps[a:b] for a, b in zip(starts, [*starts[1:], None])), strict=True))
 
 
-def with_mariadb(recipe, options):
-    recipe.start('first start', 'Start the cluster')
-    recipe.follow_through('Start applications after the database')
-    if 'manual' in options.names:
-        recipe.check('manual', lambda *_: recipe.follow(recipe.steps, PAGE))
-    for name in [name for name in options.names if name in FAULTS] * options.rounds:
-        recipe.check(name, FAULTS[name])
-
-
-def with_mysql(recipe, _):
-    recipe.start('mysql, first start', 'Stock MySQL')
-    for name in ('server-killed', 'drain', 'standby', 'server-hangs', 'all-servers-killed', 'ocf-tester'):
-        recipe.check(f'mysql, {name}', FAULTS[name])
-
-
-def from_galera(recipe, _):
-    recipe.start('galera, moved to this agent', 'From ocf:heartbeat:galera')
-    recipe.check('galera, all-servers-killed', all_servers_killed)
-
-
-def main():
-    known = ['manual', *FAULTS, 'mysql', 'galera']
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('names', nargs='*', metavar='NAME', default=known, help=f'of: {", ".join(known)}')
-    parser.add_argument('--rounds', type=int, default=1, help='of each fault')
-    parser.add_argument('--debian', type=int, choices=machines.RELEASES, help="the machines' release; default: this machine's")
-    options = parser.parse_args()
-    if unknown := set(options.names) - set(known):
-        parser.error(f'there is no {", ".join(unknown)}')
-    if not_run := list(manual.unknown(PAGE)):
-        sys.exit('\n'.join(not_run))
-    machines.isolate()
+@pytest.fixture(name='network', scope='module')
+def network_of_the_machines():
+    machines.own_network_names()
     run(f'{ROOT}/build/install-packages', 'iptables')
-    wanted = {'mariadb': with_mariadb if set(options.names) - {'mysql', 'galera'} else None,
-              'mysql': with_mysql if 'mysql' in options.names else None, 'galera': from_galera if 'galera' in options.names else None}
-    for for_mysql in {name == 'mysql' for name, test in wanted.items() if test}:  # while this process still reaches Debian's packages
-        pacemaker_cluster.image(PLACE, options.debian, for_mysql).make()
+    for for_mysql in False, True:  # while this process still reaches Debian's packages
+        pacemaker_cluster.image(PLACE, for_mysql).make()
     pacemaker_cluster.join_network()
-    report = Report()
-    for name, steps in recipes().items():
-        if not wanted[name]:
-            continue
-        try:
-            with Recipe(steps, options.debian, report) as recipe:
-                wanted[name](recipe, options)
-        except (Failure, pymysql.MySQLError, subprocess.TimeoutExpired) as failure:
-            print(f'FAILED  {failure}\n        what was to follow on these machines has not run', flush=True)
-            report.failed += 1
-    print(f'{report.passed} passed, {report.failed} failed')
-    return 1 if report.failed else 0
 
 
-if __name__ == '__main__':
-    sys.exit(main())
+@pytest.fixture(name='recipe', scope='class')
+def started_recipe(request, network):
+    """The RECIPE of the test's class, followed through its SECTION, and with clients that write."""
+    recipe = Recipe(recipes()[request.cls.RECIPE])
+    try:
+        with recipe.unless_failed():
+            recipe.follow_through(request.cls.SECTION)
+            recipe.cluster.start_clients()
+        yield recipe
+    finally:
+        recipe.cluster.end()
+
+
+@pytest.fixture(name='with_application', scope='class')
+def recipe_with_application(recipe):
+    with recipe.unless_failed():
+        recipe.follow_through('Start applications after the database')
+    return recipe
+
+
+def test_each_command_of_the_page_says_where_it_runs():
+    assert not list(manual.unknown(PAGE))
+
+
+class TestMariadb:
+    RECIPE, SECTION = 'mariadb', 'Start the cluster'
+
+    def test_first_start(self, recipe):
+        recipe.check_start()
+
+    def test_rest_of_the_recipe(self, with_application):
+        with_application.check(lambda *_: with_application.follow(with_application.steps, PAGE))
+
+    @pytest.mark.parametrize('name', FAULTS)
+    def test_fault(self, with_application, name):
+        with_application.check(FAULTS[name])
+
+
+class TestMysql:
+    RECIPE, SECTION = 'mysql', 'Stock MySQL'
+
+    def test_first_start(self, recipe):
+        recipe.check_start()
+
+    @pytest.mark.parametrize('name', ['server-killed', 'drain', 'standby', 'server-hangs', 'all-servers-killed', 'ocf-tester'])
+    def test_fault(self, recipe, name):
+        recipe.check(FAULTS[name])
+
+
+class TestFromGalera:
+    RECIPE, SECTION = 'galera', 'From ocf:heartbeat:galera'
+
+    def test_move_to_this_agent(self, recipe):
+        recipe.check_start()
+
+    def test_all_servers_killed(self, recipe):
+        recipe.check(all_servers_killed)

@@ -1,46 +1,37 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""balancers [-h] [--running]: HAProxy and keepalived, set up by the samples in packaging/, send clients to servers that take them only.
+"""HAProxy and keepalived, set up by the samples in packaging/, send clients only to servers that take them.
 
-A server becomes read-only, rejects queries, is desynced, stands still, as does a sidecar. Alone, with three nodes in network namespaces of
-their own, also: a server is killed, a node is cut off from the others but not from its clients, one gets a snapshot; and keepalived moves
-the address. Prints how long each took. --running: on the nodes that `bench/cluster up` started, with HAProxy alone. Needs root.
+The three nodes have network namespaces of their own. The tests print how long each change took.
 """
-import argparse
 import contextlib
 import csv
-import ctypes
 import os
 import re
 import shutil
 import signal
 import socket
 import subprocess
-import sys
 import tempfile
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 
 import pymysql
+import pytest
 
-from rig import ROOT, Cluster, only_check, require, until
+from rig import ROOT, Cluster, machines, require, until
+from rig.clusters import running_cluster
 from rig.joiner import Joiner
+from rig.machines import run
 
 SAMPLES = os.path.join(ROOT, 'packaging')
-HUB = 'carillon-lb'
-NODE = 'carillon-lb%d'
+NODE = 'n%d'
 HOSTS = '10.118.0.%d'
 FLOATING = '10.118.0.100'
 CLIENTS = 12
 LONGEST_S = 60
-CLONE_NEWNET = 0x40000000
 
-
-def run(*command: str, check: bool = True) -> str:
-    done = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
-    require(done.returncode == 0 or not check, f'{" ".join(command)}: {done.stdout.strip()}')
-    return done.stdout
+pytestmark = [pytest.mark.long, pytest.mark.alone, pytest.mark.root, pytest.mark.isolated]
 
 
 def sample(name: str) -> str:
@@ -72,15 +63,13 @@ class Process:
 class HaProxy(Process):
     """By the sample, with the cluster's addresses in place of those there."""
 
-    def __init__(self, place: str, cluster: Cluster, alone: bool) -> None:
-        base, host = int(cluster.do('base')), HOSTS % 200 if alone else '127.0.0.1'
+    def __init__(self, place: str, cluster: Cluster) -> None:
+        base, host = cluster.base, HOSTS % 200
         self.address, self.control = (host, base + 92), f'{place}/haproxy.sock'
         text = sample('haproxy/haproxy.cfg').replace('/run/haproxy/admin.sock', self.control)
         text = text.replace('bind :3307', f'bind {host}:{base + 91}').replace('bind :3308', f'bind {host}:{base + 92}')
         for node in cluster.nodes:
-            address, port = cluster.http(node)
-            own = '' if alone else f' port {port}'
-            text, count = re.subn(rf'server n{node} 10\.0\.0\.{node}:3306', f'server n{node} {address}:{base + node}{own}', text)
+            text, count = re.subn(rf'server n{node} 10\.0\.0\.{node}:3306', f'server n{node} {HOSTS % node}:{base + node}', text)
             require(count == 2, f'the sample names n{node} {count} times')
         with open(f'{place}/haproxy.cfg', 'w', encoding='utf-8') as file:
             file.write(text)
@@ -124,29 +113,6 @@ class Watch:
         require(served <= {f'n{node}' for node in nodes}, f'{what}: clients are served by {served}')
         print(f'        {what}: {seconds:.1f} s', flush=True)
 
-    def setting(self, node: int, name: str, value: str, usual: str) -> None:
-        self.cluster.sql(node, f'set global {name} = {value}')
-        self.becomes(self.all - {node}, f'{name} = {value}')
-        self.cluster.sql(node, f'set global {name} = {usual}')
-        self.becomes(self.all, 'back')
-
-    def stopped(self, node: int, sidecar: bool) -> None:
-        self.cluster.signal(node, signal.SIGSTOP, sidecar)
-        try:
-            self.becomes(self.all - {node}, f'the {"sidecar" if sidecar else "server"} stands still')
-        finally:
-            self.cluster.signal(node, signal.SIGCONT, sidecar)
-        self.becomes(self.all, 'back')
-
-    def of_a_server(self) -> None:
-        self.becomes(self.all, 'all servers take clients')
-        until(lambda: len(self.balancer.up('one-writer') or ()) == 1, 'HAProxy sees exactly one writer', LONGEST_S)
-        self.setting(2, 'read_only', 'on', 'off')
-        self.setting(3, 'wsrep_reject_queries', "'all'", "'none'")
-        self.setting(1, 'wsrep_desync', 'on', 'off')
-        self.stopped(2, sidecar=False)
-        self.stopped(3, sidecar=True)
-
 
 def served_by(address: tuple[str, int]) -> str:
     """The node that a client of HAProxy reaches."""
@@ -157,36 +123,6 @@ def served_by(address: tuple[str, int]) -> str:
             return cursor.fetchone()[0]
     finally:
         connection.close()
-
-
-def remove_network() -> None:
-    for name in run('ip', 'netns', 'list').split():
-        if name.startswith(HUB):
-            run('ip', 'netns', 'delete', name)
-
-
-@contextlib.contextmanager
-def network(nodes: int) -> Iterator[None]:
-    """A namespace for each node, and one for the bridge between them, where this process goes on: it is the clients' side."""
-    remove_network()
-    try:
-        run('ip', 'netns', 'add', HUB)
-        run('ip', '-n', HUB, 'link', 'add', 'bridge0', 'type', 'bridge')
-        run('ip', '-n', HUB, 'address', 'add', f'{HOSTS % 200}/24', 'dev', 'bridge0')
-        for node in range(1, nodes + 1):
-            run('ip', 'netns', 'add', NODE % node)
-            run('ip', '-n', HUB, 'link', 'add', f'port{node}', 'type', 'veth', 'peer', 'name', 'eth0', 'netns', NODE % node)
-            run('ip', '-n', HUB, 'link', 'set', f'port{node}', 'master', 'bridge0', 'up')
-            run('ip', '-n', NODE % node, 'address', 'add', f'{HOSTS % node}/24', 'dev', 'eth0')
-            for link in ('eth0', 'lo'):
-                run('ip', '-n', NODE % node, 'link', 'set', link, 'up')
-        for link in ('bridge0', 'lo'):
-            run('ip', '-n', HUB, 'link', 'set', link, 'up')
-        with open(f'/run/netns/{HUB}', encoding='utf-8') as hub:
-            require(ctypes.CDLL(None).setns(hub.fileno(), CLONE_NEWNET) == 0, f'the namespace {HUB} cannot be entered')
-        yield
-    finally:
-        remove_network()
 
 
 def keepalived(place: str, node: int) -> Process:
@@ -229,20 +165,93 @@ class Floating:
         self.watch.becomes(self.watch.all, 'back')
 
 
-def of_a_node(cluster: Cluster, watch: Watch) -> None:
-    """What only nodes with a network of their own can go through."""
-    floating = Floating(cluster, watch)
-    floating.moves('read_only', lambda node: cluster.sql(node, 'set global read_only = on'),
-                   lambda node: cluster.sql(node, 'set global read_only = off'))
-    floating.moves('a server that stands still', lambda node: cluster.signal(node, signal.SIGSTOP),
-                   lambda node: cluster.signal(node, signal.SIGCONT))
-    floating.moves('a node that is cut off', lambda node: cut(cluster, node, '-A'), lambda node: cut(cluster, node, '-D'))
-    floating.moves('a killed server', lambda node: cluster.do('kill', node), lambda node: cluster.do('start', node))
-    joins(cluster, watch)
+@pytest.fixture(name='nodes', scope='module')
+def nodes_with_own_networks(machine_network, shared_place):
+    """This process goes on in a further namespace, which is the clients' side."""
+    run(f'{ROOT}/build/install-packages', 'haproxy', 'keepalived', 'iptables')
+    for node in 1, 2, 3:
+        machines.add_card(NODE % node, HOSTS % node)
+    machines.add_card('clients', HOSTS % 200)
+    machines.enter_network('clients')
+    with running_cluster(shared_place, HOSTS=HOSTS, NETNS=NODE, OPTS='carillon.http=0.0.0.0:9200') as cluster:
+        cluster.sql(1, "create or replace user balanced@'%'")
+        for node in cluster.nodes:
+            cluster.drained(node)
+        yield cluster
 
 
-def joins(cluster: Cluster, watch: Watch) -> None:
+@pytest.fixture(name='etc', scope='module')
+def directory_of_the_balancers():
+    with tempfile.TemporaryDirectory(dir='/run', prefix='carillon-balancers-') as place:
+        os.chmod(place, 0o755)
+        shutil.copy(f'{SAMPLES}/keepalived/check-carillon', place)
+        yield place
+
+
+@pytest.fixture(name='watch', scope='module')
+def watched_haproxy(nodes, etc):
+    with HaProxy(etc, nodes) as balancer:
+        yield Watch(nodes, balancer)
+
+
+@pytest.fixture(name='floating', scope='module')
+def floating_address(nodes, etc, watch):
+    with contextlib.ExitStack() as running:
+        for node in nodes.nodes:
+            running.enter_context(keepalived(etc, node))
+        yield Floating(nodes, watch)
+
+
+@pytest.fixture(autouse=True)
+def after_passed_tests(request):
+    require(not request.session.testsfailed, 'an earlier test has failed, and may have left a node in trouble')
+
+
+def test_all_servers_take_clients_and_one_is_the_writer(watch):
+    watch.becomes(watch.all, 'all servers take clients')
+    until(lambda: len(watch.balancer.up('one-writer') or ()) == 1, 'HAProxy sees exactly one writer', LONGEST_S)
+
+
+@pytest.mark.parametrize(('node', 'name', 'value', 'usual'), [
+    (2, 'read_only', 'on', 'off'), (3, 'wsrep_reject_queries', "'all'", "'none'"), (1, 'wsrep_desync', 'on', 'off')],
+    ids=['read_only', 'reject_queries', 'desync'])
+def test_setting(nodes, watch, node, name, value, usual):
+    nodes.sql(node, f'set global {name} = {value}')
+    watch.becomes(watch.all - {node}, f'{name} = {value}')
+    nodes.sql(node, f'set global {name} = {usual}')
+    watch.becomes(watch.all, 'back')
+
+
+@pytest.mark.parametrize(('node', 'sidecar'), [(2, False), (3, True)], ids=['server', 'sidecar'])
+def test_stopped(nodes, watch, node, sidecar):
+    nodes.signal(node, signal.SIGSTOP, sidecar)
+    try:
+        watch.becomes(watch.all - {node}, f'the {"sidecar" if sidecar else "server"} stands still')
+    finally:
+        nodes.signal(node, signal.SIGCONT, sidecar)
+    watch.becomes(watch.all, 'back')
+
+
+def test_address_leaves_a_read_only_server(nodes, floating):
+    floating.moves('read_only', lambda node: nodes.sql(node, 'set global read_only = on'),
+                   lambda node: nodes.sql(node, 'set global read_only = off'))
+
+
+def test_address_leaves_a_server_that_stands_still(nodes, floating):
+    floating.moves('a server that stands still', nodes.pause, nodes.resume)
+
+
+def test_address_leaves_a_node_that_is_cut_off(nodes, floating):
+    floating.moves('a node that is cut off', lambda node: cut(nodes, node, '-A'), lambda node: cut(nodes, node, '-D'))
+
+
+def test_address_leaves_a_killed_server(nodes, floating):
+    floating.moves('a killed server', nodes.kill, nodes.start)
+
+
+def test_joiner(watch):
     """A node that gets a snapshot is no target before it is in sync."""
+    cluster = watch.cluster
     node = max(cluster.nodes)
     joiner = Joiner(cluster, node)
     joiner.lose_everything()
@@ -259,41 +268,3 @@ def joins(cluster: Cluster, watch: Watch) -> None:
     finally:
         joiner.starting.wait()
     watch.becomes(watch.all, 'all again')
-
-
-def check(cluster: Cluster, alone: bool) -> None:
-    place = tempfile.mkdtemp(dir='/run', prefix='carillon-balancers-')
-    os.chmod(place, 0o755)
-    shutil.copy(f'{SAMPLES}/keepalived/check-carillon', place)
-    cluster.sql(1, "create or replace user balanced@'%'")
-    for node in cluster.nodes:
-        cluster.drained(node)
-    try:
-        with contextlib.ExitStack() as running:
-            balancer = running.enter_context(HaProxy(place, cluster, alone))
-            watch = Watch(cluster, balancer)
-            watch.of_a_server()
-            if alone:
-                for node in cluster.nodes:
-                    running.enter_context(keepalived(place, node))
-                of_a_node(cluster, watch)
-    finally:
-        shutil.rmtree(place)
-    print('ok      load balancers send clients to servers that take them, and to no others', flush=True)
-
-
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('--running', action='store_true', help='use the nodes that run')
-    running = parser.parse_args().running
-    run(f'{ROOT}/build/install-packages', 'haproxy', *(() if running else ('keepalived', 'iptables')))
-    if running:
-        cluster = Cluster('carillon')
-        return only_check(cluster, lambda: check(cluster, alone=False), running=True)
-    with network(3):
-        cluster = Cluster('carillon', label='balancers', HOSTS=HOSTS, NETNS=NODE, OPTS='carillon.http=0.0.0.0:9200')
-        return only_check(cluster, lambda: check(cluster, alone=True))
-
-
-if __name__ == '__main__':
-    sys.exit(main())

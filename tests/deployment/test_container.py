@@ -1,29 +1,22 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""container [-h] [PART...]: the image under a Docker daemon of its own, as docs/containers.md uses it. As root, with micromamba.
-With SERVER_KIND=mysql it is the image with MySQL.
+"""The image under a Docker daemon of its own, as docs/containers.md uses it. With SERVER_KIND=mysql it is the image with MySQL.
 
-    build       the page's two ways to build. The Dockerfile gets a base image that is made from Debian's packages
-    variables   one node with the variables and first-start scripts of the server's own image, also with mistakes
-    volumes     only with MySQL: a node on the volume of a plain MySQL 8.4, and another node on a physical backup of the first
-    compose     the page's cluster, with a client that writes while nodes restart, are killed, and lose their volume
+It needs micromamba. The logs stay in /var/tmp/carillon-bench/container.
 """
-import argparse
 import bz2
-import ctypes
 import gzip
 import json
 import os
 import shutil
 import subprocess
-import sys
 from contextlib import closing, contextmanager, nullcontext
 from pathlib import Path
 
 import pymysql
+import pytest
 
-from rig import ROOT, Failure, docker, ledger, machines, observers, pages, require, until
+from rig import ROOT, docker, ledger, machines, observers, pages, require, until
 from rig.ledger import Ledger
 from rig.machines import run
 from rig.server_kind import IS_MYSQL, KIND
@@ -36,11 +29,14 @@ BUILDS, CLUSTER = ('The image with MySQL', 'A cluster of MySQL') if IS_MYSQL els
 BACKUPS = 'A dump of MySQL' if IS_MYSQL else 'A dump of MariaDB'
 PATIENCE_S = 600
 IMAGE_USER = 999
-CLONE_NEWNET = 0x40000000
 ODD_PASSWORD, ODD_DATABASE = 'it\'s "$HOME" \\ `id` ; ä', 'shop_ä`1'
+
+pytestmark = [pytest.mark.release, pytest.mark.alone, pytest.mark.root, pytest.mark.isolated]
 
 
 def install():
+    PLACE.mkdir(parents=True, exist_ok=True)
+    os.makedirs('/run/containerd', exist_ok=True)
     observers.install('docker.io', 'mmdebstrap', 'mariadb-client')
     if not (PLACE / 'tools/bin/docker-compose').exists():
         run('micromamba', 'create', '-q', '-y', '-p', str(PLACE / 'tools'), '-c', 'conda-forge', 'docker-compose=5.5')
@@ -54,7 +50,10 @@ def install():
                       CARILLON_IMAGE=IMAGE, PATH=f'/usr/sbin:/usr/bin:{os.environ["PATH"]}')
 
 
-def build():
+@pytest.fixture(name='images', scope='module')
+def built_images():
+    """The page's two ways to build. The Dockerfile gets a base image that is made from Debian's packages."""
+    install()
     with docker.daemon(PLACE, *docker.WITHOUT_NETWORK):
         base = machines.Image(str(PLACE), 'base', (), release='sid' if IS_MYSQL else 13)
         base.make()
@@ -62,10 +61,21 @@ def build():
         # The first image keeps a name, so that the two can be compared. The daemon has no network of its own for the build.
         pages.run_blocks(pages.text_of('containers.md', BUILDS), ROOT, 'docker() { if [ "$1" = build ]; then '
                          'command docker "$@" --network=host -t from-dockerfile; else command docker "$@"; fi; }\n')
-        images = json.loads(run('docker', 'inspect', 'from-dockerfile', IMAGE))
-        for name in 'Env', 'User', 'Volumes', 'ExposedPorts', 'Healthcheck', 'Entrypoint', 'Cmd':
-            require(images[0]['Config'][name] == images[1]['Config'][name], f'the two images differ in {name}')
-        print(f'        the images have {images[0]["Size"] // 10 ** 6} and {images[1]["Size"] // 10 ** 6} MB', flush=True)
+        return json.loads(run('docker', 'inspect', 'from-dockerfile', IMAGE))
+
+
+@pytest.fixture(name='daemon')
+def daemon_with_the_images(images):
+    """Only their build needs the machine's network, for apt."""
+    machines.isolate_network()
+    with docker.daemon(PLACE):
+        yield
+
+
+def test_both_builds_give_the_same_settings(images):
+    for name in 'Env', 'User', 'Volumes', 'ExposedPorts', 'Healthcheck', 'Entrypoint', 'Cmd':
+        require(images[0]['Config'][name] == images[1]['Config'][name], f'the two images differ in {name}')
+    print(f'        the images have {images[0]["Size"] // 10 ** 6} and {images[1]["Size"] // 10 ** 6} MB', flush=True)
 
 
 def health(name):
@@ -83,7 +93,8 @@ def refused(words, *arguments, image='from-dockerfile'):
     require(done.returncode == 1 and words in done.stderr, f'{arguments} are not refused with "{words}": {done.stderr[-1000:]}')
 
 
-def variables():
+def test_variables(daemon):
+    """One node with the variables and first-start scripts of the server's own image, also with mistakes."""
     refused('cannot read /etc/carillon/tls/tls.crt', '--env=CARILLON_NODES=a,b,c')
     refused('set CARILLON_EXPECT', '--env=CARILLON_NODES=a', '--env=CARILLON_TLS_DIR=none')
     refused('mount a tmpfs', '--read-only')
@@ -162,7 +173,9 @@ def node_on(volume, *options):
         run('docker', 'rm', '--force', 'single')
 
 
-def volumes():
+@pytest.mark.needs_mysql
+def test_volumes(daemon):
+    """A node on the volume of a plain MySQL 8.4, and another node on a physical backup of the first."""
     place = PLACE / 'volumes'
     shutil.rmtree(place, ignore_errors=True)
     (place / 'backups').mkdir(parents=True)
@@ -244,7 +257,8 @@ def sessions_with_parsec():
         require_answer(changed, 'ERROR 1927', 'ERROR 2006', 'ERROR 2013')
 
 
-def compose():
+def test_compose(daemon):
+    """The page's cluster, with a client that writes while nodes restart, are killed, and lose their volume."""
     try:
         pages.run_blocks(pages.text_of('containers.md', CLUSTER) + pages.text_of('containers.md', BACKUPS), ROOT)
         require(b'CREATE TABLE `bells`' in gzip.decompress(Path('/tmp/app.sql.gz').read_bytes()), "the page's backup lacks its table")
@@ -279,36 +293,3 @@ def compose():
     finally:
         (PLACE / 'compose.log').write_text(docker_compose('logs'), encoding='utf-8')
         docker_compose('down', '--volumes', '--timeout=1')
-
-
-def main():
-    parts = {part.__name__: part for part in (build, variables, volumes, compose) if IS_MYSQL or part != volumes}
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('parts', nargs='*', metavar='PART', default=list(parts), help='the later parts use the images of the first')
-    options = parser.parse_args()
-    if unknown := set(options.parts) - set(parts):
-        parser.error(f'there is no part {", ".join(unknown)}')
-    machines.isolate()
-    PLACE.mkdir(parents=True, exist_ok=True)
-    os.makedirs('/run/containerd', exist_ok=True)
-    install()
-    failed = 0
-    for name in (name for name in parts if name in options.parts):
-        try:
-            if name == 'build':  # only this part needs the machine's network, for apt
-                build()
-            else:
-                require(ctypes.CDLL(None).unshare(CLONE_NEWNET) == 0, 'no network namespace can be made')
-                run('ip', 'link', 'set', 'lo', 'up')
-                with docker.daemon(PLACE):
-                    parts[name]()
-            print(f'ok      {name}', flush=True)
-        except (Failure, pymysql.MySQLError, subprocess.TimeoutExpired) as failure:
-            failed += 1
-            print(f'FAILED  {name}: {failure}; the logs are in {PLACE}', flush=True)
-    print(f'{len(options.parts) - failed} passed, {failed} failed')
-    return 1 if failed else 0
-
-
-if __name__ == '__main__':
-    sys.exit(main())

@@ -1,32 +1,30 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""development-container [-h] [--podman]: ./quickstart --container and ./verify --container, under an engine of the test's own. As root.
+"""./quickstart --container and ./verify --container, under a Docker of the test's own, or with CARILLON_CONTAINER_ENGINE=podman a Podman.
 
 The base image is made from Debian's packages. The containers have no way out of the test's network, so Maven gets what it has downloaded
-on this machine: run ./verify first. For --whole also run build/fetch-mysql, since the container gets its MySQL from Maven.
+on this machine: run ./verify first.
 """
-import argparse
-import ctypes
 import os
 import shutil
 import subprocess
-import sys
 import urllib.request
 from contextlib import closing, nullcontext
 from pathlib import Path
 
 import pymysql
+import pytest
 
-from rig import ROOT, Failure, docker, machines, observers, require
+from rig import ROOT, docker, machines, observers, require
 from rig.machines import run
 
 PLACE = Path(os.environ.get('RIG', '/var/tmp/carillon-bench/development-container'))
 BASE_IMAGE = 'docker.io/library/debian:13-slim'
 ENGINE = str(PLACE / 'engine')
-CLONE_NEWNET = 0x40000000
 ENDPOINT_PORT, PAGE_PORT = 23304, 23317
 ROWS_OF_A_START = 12
+
+pytestmark = [pytest.mark.release, pytest.mark.alone, pytest.mark.root, pytest.mark.isolated]
 
 
 def install_engine(is_podman):
@@ -58,6 +56,19 @@ def build_image():
     run(f'{ROOT}/build/in-container', 'image')
 
 
+@pytest.fixture(scope='module', autouse=True)
+def engine_with_the_image():
+    is_podman = os.environ.get('CARILLON_CONTAINER_ENGINE') == 'podman'
+    PLACE.mkdir(parents=True, exist_ok=True)
+    os.makedirs('/run/containerd', exist_ok=True)
+    install_engine(is_podman)
+    with nullcontext() if is_podman else docker.daemon(PLACE, *docker.WITHOUT_NETWORK):
+        build_image()
+    machines.isolate_network()
+    with nullcontext() if is_podman else docker.daemon(PLACE):
+        yield
+
+
 def add_maven_repository(volume):
     run(ENGINE, 'run', '--rm', '--pull=never', '--network=none', f'--volume={volume}:/mnt',
         f'--volume={Path.home()}/.m2/repository:/repository:ro', BASE_IMAGE,
@@ -78,7 +89,7 @@ def visits():
         return connection.cursor().execute('select id from quickstart.visits')
 
 
-def quickstart_serves_on_loopback_and_keeps_its_data():
+def test_quickstart_serves_on_loopback_and_keeps_its_data():
     quickstart('wipe')
     add_maven_repository('carillon-quickstart-0-home')
     try:
@@ -98,46 +109,13 @@ def quickstart_serves_on_loopback_and_keeps_its_data():
     require('quickstart' not in run(ENGINE, 'volume', 'ls') + run(ENGINE, 'ps', '--all'), 'wipe has left a volume or a container')
 
 
-def verify_passes_and_brings_its_logs(parts):
+def test_verify_passes_and_brings_its_logs():
     logs = PLACE / 'logs'
     shutil.rmtree(logs, ignore_errors=True)
     add_maven_repository('carillon-verify-0-home')
-    print(run('env', f'VERIFY_LOGS={logs}', f'{ROOT}/verify', '--container', *parts), flush=True)
+    print(run('env', f'VERIFY_LOGS={logs}', f'{ROOT}/verify', '--container', 'build/package'), flush=True)
     require(any(logs.rglob('*.log')), f'{logs} has no log')
     refused = subprocess.run([f'{ROOT}/verify', '--container', 'no-such-part'], capture_output=True, check=False,
                              env={**os.environ, 'VERIFY_LOGS': str(logs)})
     require(refused.returncode != 0, 'a failure in the container passes for a success')
     require('verify' not in run(ENGINE, 'ps', '--all'), 'the container was left behind')
-
-
-def main():
-    checks = {'quickstart': quickstart_serves_on_loopback_and_keeps_its_data,
-              'verify': lambda: verify_passes_and_brings_its_logs([] if options.whole else ['build/package'])}
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('--podman', action='store_true', help='instead of Docker')
-    parser.add_argument('--only', choices=checks, help='try this command only')
-    parser.add_argument('--whole', action='store_true', help='run the whole default tier in the container, and not only its build')
-    options = parser.parse_args()
-    machines.isolate()
-    PLACE.mkdir(parents=True, exist_ok=True)
-    os.makedirs('/run/containerd', exist_ok=True)
-    install_engine(options.podman)
-    with nullcontext() if options.podman else docker.daemon(PLACE, *docker.WITHOUT_NETWORK):
-        build_image()
-    require(ctypes.CDLL(None).unshare(CLONE_NEWNET) == 0, 'no network namespace can be made')
-    run('ip', 'link', 'set', 'lo', 'up')
-    names, failed = [options.only] if options.only else list(checks), 0
-    with nullcontext() if options.podman else docker.daemon(PLACE):
-        for name in names:
-            try:
-                checks[name]()
-                print(f'ok      ./{name} --container', flush=True)
-            except (Failure, OSError, pymysql.MySQLError) as failure:
-                failed += 1
-                print(f'FAILED  ./{name} --container: {failure}', flush=True)
-    print(f'{len(names) - failed} passed, {failed} failed')
-    return 1 if failed else 0
-
-
-if __name__ == '__main__':
-    sys.exit(main())

@@ -1,26 +1,25 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""kubernetes [-h] [--rounds N] [SCENARIO...]: does to the Helm chart what happens to databases, on a real Kubernetes with one node.
+"""Does to the Helm chart what happens to databases, on a real Kubernetes with one node.
 
 A client inserts rows through the service all the time. After each scenario all pods must be ready by themselves, and have every
-acknowledged row; there must never be two clusters. The namespace enforces the pod security level "restricted". As root, with micromamba.
+acknowledged row; there must never be two clusters. The namespace enforces the pod security level "restricted". It needs micromamba.
 With SERVER_KIND=mysql the chart runs the image with MySQL.
 """
-import argparse
 import json
 import re
 import secrets
 import shutil
 import ssl
 import subprocess
-import sys
 import threading
 import time
 from contextlib import closing, contextmanager, suppress
 from pathlib import Path
+from types import SimpleNamespace
 
 import pymysql
+import pytest
 
 from rig import HERE, ROOT, Failure, images, kubernetes, ledger, observers, pages, require, s3, until, versions
 from rig.kubernetes import await_pods, eventually, has_event, kill, pods, uids, upgrade
@@ -36,6 +35,8 @@ REDO_LOG = 'innodb_redo_log_capacity' if IS_MYSQL else 'innodb_log_file_size'
 # So that five nodes and Kubernetes fit on two processors.
 SMALL = (f'config=innodb_buffer_pool_size=32M\n{REDO_LOG}=16M', 'env[0].name=CARILLON_JAVA_OPTS',
          'env[0].value=-XX:TieredStopAtLevel=1', 'env[1].name=MARIADB_INITDB_SKIP_TZINFO', 'env[1].value=yes')
+
+pytestmark = [pytest.mark.release, pytest.mark.alone, pytest.mark.root, pytest.mark.isolated]
 
 
 def as_options(values):
@@ -499,7 +500,7 @@ def run_page():
 
 
 # Each with whether the client must get no error.
-REPEATED = {
+PLAYED = {
     'delete-pod': (lambda release: replace(writer(release), crash=False), True),
     'kill-all': (lambda _: replace(*NODES), False),
     'lose-volume': (lambda _: replace('db-2', lose_volumes=True), False),
@@ -508,95 +509,88 @@ REPEATED = {
     'restart': (restart, True),
     'certificates': (renew_certificates, True),
     'image': (change_image, False),
-}
-PLAYED_ONCE = {
     'rollout': (roll_out_while_a_pod_is_down, True),
     'repair': (repair, True),
     'one-empty-pod': (down_to_one_empty_pod, False),
     'lose-last-volume': (lose_last_volume, False),
-    **({} if IS_MYSQL else {'next-series': (change_image, False)}),  # Debian has only one series of MySQL
 }
 # These get a release that has rows and no client, and end it.
 ENDING = {'lose-last-voters': lose_last_voters, 'reinstall': reinstall_with_one_empty_pod, 'second-cluster': begin_second_cluster,
           'member-volume': begin_from_member_volume}
 WITH_OWN_RELEASE = {'plain-volume': begin_from_plain_volume, 'one-node': one_node, 'restore': lose_everything, 'page': run_page,
                     'rendered': apply_rendered, 'from-release': upgrade_from_release}
-ONCE = (*PLAYED_ONCE, *ENDING, *WITH_OWN_RELEASE)
 
 
-def play(options):
-    release, results = None, []
-
-    def step(name, label):
-        nonlocal release
-        began = time.monotonic()
-        try:
-            if name in WITH_OWN_RELEASE:
-                release, said = None, WITH_OWN_RELEASE[name]()
-            elif name in ENDING:
-                release = release or Release()
-                release.play(lambda _: None, False)
-                release, said = None, ENDING[name](release)
-            elif name == 'first-start':
-                release = Release()
-                release.judge()
-                said = f'first commit after {release.first_commit_s:.0f} s'
-            else:
-                release = Release('debian12') if name == 'next-series' else release or Release()
-                said = release.play(*(REPEATED | PLAYED_ONCE)[name])
-            print(f'ok      {label}: {time.monotonic() - began:.0f} s, {said}', flush=True)
-            results.append(True)
-        except (Failure, pymysql.MySQLError) as failure:
-            logs = Path.home() / f'{label.replace(" ", "-")}.log'
-            logs.write_text(subprocess.run('kubectl get pods -o wide; kubectl get events; kubectl logs --prefix --tail=2000 '
-                                           '-l app.kubernetes.io/name=carillon', shell=True, check=False, text=True,
-                                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout, encoding='utf-8')
-            print(f'FAILED  {label}: {failure}; see {logs}', flush=True)
-            results.append(False)
-            release = None
-    for number in range(1, options.rounds + 1):
-        for name in options.scenarios:
-            if name not in ONCE:
-                step(name, f'{name} {number}')
-    for name in options.scenarios:
-        if name in ONCE:
-            step(name, name)
-    print(f'{results.count(True)} passed, {results.count(False)} failed')
-    return 0 if all(results) else 1
-
-
-def main():
-    names = ['first-start', *REPEATED, *ONCE]
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('scenarios', nargs='*', metavar='SCENARIO', default=names, help=f'of: {", ".join(names)}')
-    parser.add_argument('--rounds', type=int, default=5, help=f'how often all but {", ".join(ONCE)} run (default: %(default)s)')
-    parser.add_argument('--inside', action='store_true', help='Kubernetes runs, and `kubernetes-node run` has started this command')
-    options = parser.parse_args()
-    if unknown := set(options.scenarios) - set(names):
-        parser.error(f'there is no scenario {", ".join(unknown)}')
-    if options.inside:
-        return play(options)
+@pytest.fixture(scope='module')
+def isolating(request):
+    """The tests run in the namespaces of Kubernetes. This fixture runs outside of them, and brings what the chosen tests need."""
+    chosen = {item.name for item in request.session.items if item.path == request.path}
     subprocess.run([NODE, 'install'], check=True)
-    if 'restore' in options.scenarios:
+    if 'test_with_own_release[restore]' in chosen:
         s3.program()  # Kubernetes has no link to the outside
     IMAGES.mkdir(exist_ok=True)
     image, name = images.of_server(KIND), 'carillon-mysql' if IS_MYSQL else 'carillon'
     archives = [images.pause(IMAGES / 'pause.tar'), image,
                 *(images.derived(image, IMAGES / f'{tag}.tar', f'{name}:{tag}') for tag in ('latest', 'next'))]
-    if 'from-release' in options.scenarios:
+    if 'test_with_own_release[from-release]' in chosen:
         archives.append(IMAGES / f'{name}-{versions.RELEASED}.tar')
         if not archives[-1].exists():
             run(f'{versions.released()}/packaging/container/build-image', f'--server={KIND}', f'--tag={name}:released',
                 f'--output={archives[-1]}')
-    if 'next-series' in options.scenarios:
+    if 'test_next_series' in chosen:
         archives.append(images.derived(images.built(IMAGES / 'debian12.tar', '--debian=12'), IMAGES / 'series.tar', 'carillon:debian12'))
     subprocess.run([NODE, 'up', *archives], check=True)
-    try:
-        return subprocess.run([NODE, 'run', 'env', f'SERVER_KIND={KIND}', f'CARILLON_RELEASE={RELEASE_DIRECTORY}', __file__, '--inside',
-                               *sys.argv[1:]], check=False).returncode
-    finally:
-        subprocess.run([NODE, 'down'], check=True)
+    yield NODE, 'run', 'env', f'SERVER_KIND={KIND}', f'CARILLON_RELEASE={RELEASE_DIRECTORY}'
+    subprocess.run([NODE, 'down'], check=True)
 
 
-if __name__ == '__main__':
-    sys.exit(main())
+@pytest.fixture(name='last', scope='module')
+def last_test():
+    """Its `release` is the one that the last test has left for the next, if any."""
+    return SimpleNamespace(release=None)
+
+
+@pytest.fixture(name='left', autouse=True)
+def release_of_the_last_test(request, last):
+    """A test leaves a release only as its last step, so no test gets that of one which has failed."""
+    left, last.release, failed_before = last.release, None, request.session.testsfailed
+    yield left
+    if request.session.testsfailed > failed_before:
+        logs = Path.home() / f'{request.node.name}.log'
+        logs.write_text(subprocess.run('kubectl get pods -o wide; kubectl get events; kubectl logs --prefix --tail=2000 '
+                                       '-l app.kubernetes.io/name=carillon', shell=True, check=False, text=True,
+                                       stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout, encoding='utf-8')
+        print(f'The events and logs are in {logs}')
+
+
+def test_first_start(last):
+    release = Release()
+    release.judge()
+    print(f'first commit after {release.first_commit_s:.0f} s')
+    last.release = release
+
+
+@pytest.mark.parametrize('name', PLAYED)
+def test_with_a_client(name, left, last):
+    release = left or Release()
+    print(release.play(*PLAYED[name]))
+    last.release = release
+
+
+@pytest.mark.mariadb  # Debian has only one series of MySQL
+def test_next_series(last):
+    release = Release('debian12')
+    print(release.play(change_image, False))
+    last.release = release
+
+
+@pytest.mark.parametrize('name', ENDING)
+def test_that_ends_the_release(name, left):
+    release = left or Release()
+    release.play(lambda _: None, False)
+    print(ENDING[name](release))
+
+
+@pytest.mark.parametrize('name', WITH_OWN_RELEASE)
+def test_with_own_release(name):
+    print(WITH_OWN_RELEASE[name]())
