@@ -35,11 +35,8 @@ nav:
       - Stock MySQL: mysql.md
       - Endpoints: endpoint.md
       - Security: security.md
-      - Log encryption: log-encryption.md
       - Schema changes: schema-changes.md
-      - Consistency check: check.md
-      - The scrub: scrub.md
-      - Repair: repair.md
+      - Check, scrub and repair: check.md
       - The guard for MariaDB: guard.md
       - By hand: by-hand.md
       - Systems and packages: platforms.md
@@ -47,7 +44,6 @@ nav:
       - Kubernetes: kubernetes.md
       - Pacemaker: pacemaker.md
       - OpenStack: openstack.md
-      - Kolla and OpenStack-Ansible: deployment-tools.md
       - From Galera: migrate.md
       - From a running MySQL: mysql-replica.md
       - Between MySQL and MariaDB: migrate-mysql.md
@@ -55,10 +51,8 @@ nav:
       - Commands: commands.md
       - Options: options.md
       - Files: files.md
-      - What the image takes: image-reference.md
       - Endpoint reference: endpoint-reference.md
       - MySQL reference: mysql-reference.md
-      - Versions of MySQL: mysql-versions.md
       - Protections: protections.md
       - Log messages: messages.md
       - Performance: performance.md

@@ -36,9 +36,9 @@ from rig.machines import Image, Machine
 
 PLACE = os.environ.get('RIG', host.shared_scratch('bench') + '/package')
 PAGES = ('install.md', 'operate.md', 'security.md', 'clients.md', 'endpoint.md', 'recover.md', 'migrate.md', 'troubleshooting.md',
-         'guarantees.md', 'comparison.md', 'glossary.md', 'mysql.md', 'log-encryption.md', 'check.md', 'monitoring.md',
+         'guarantees.md', 'comparison.md', 'glossary.md', 'mysql.md', 'check.md', 'monitoring.md',
          'tutorial.md', 'mysql-replica.md', 'backup.md', 'upgrade.md', 'files.md', 'messages.md', 'endpoint-reference.md',
-         'mysql-reference.md', 'scrub.md', 'repair.md', 'by-hand.md')
+         'mysql-reference.md', 'by-hand.md')
 OPTION_FILES = ('/etc/mysql/mariadb.conf.d/zz-carillon.cnf', '/etc/mysql/mariadb.conf.d/71-options.cnf')
 COMMENT = re.compile(r'<!-- (.*?) -->', re.DOTALL)
 WHERE = re.compile(r'(n\d(?: n\d)*)(?: (soon|fails|says|prints|options|file /\S+|from n\d|in /\S+))?:\s*(.*)', re.DOTALL)

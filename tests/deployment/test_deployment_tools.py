@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""The steps with which Kolla-Ansible and OpenStack-Ansible bootstrap and recover a cluster, with the settings of deployment-tools.md."""
+"""The steps with which Kolla-Ansible and OpenStack-Ansible bootstrap and recover a cluster, with the settings of openstack.md."""
 import re
 
 import pytest
@@ -35,7 +35,7 @@ wsrep_provider_options = "{options}"
 
 
 def blocks(section, language):
-    return ''.join(pages.fenced(pages.text_of('deployment-tools.md', section), language))
+    return ''.join(pages.fenced(pages.text_of('openstack.md', section), language))
 
 
 def await_status(node, name, value):

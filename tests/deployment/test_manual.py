@@ -61,7 +61,7 @@ def test_pages_and_sections_that_the_sources_name_exist():
 @pytest.mark.parametrize(('page', 'subject'), [
     ('install.md', '/etc/apparmor.d/local/mariadbd'), ('operate.md', 'carillon.conf'), ('operate.md', 'arbitrator.conf'),
     ('clients.md', 'address.conf'), ('endpoint.md', 'endpoint.conf'), ('monitoring.md', 'carillon.http.token_file'),
-    ('containers.md', 'CARILLON_NODES'), ('log-encryption.md', 'carillon.log.key_file'), ('migrate-mysql.md', 'carillon-copy'),
+    ('containers.md', 'CARILLON_NODES'), ('security.md', 'carillon.log.key_file'), ('migrate-mysql.md', 'carillon-copy'),
     ('protections.md', 'partial_rollbacks'), ('schema-changes.md', 'carillon alter')])
 def test_page_keeps_the_subject_for_which_messages_and_installed_files_name_it(page, subject):
     assert subject in sources()[DOCS / page]

@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""Each row of image-reference.md, on the real image. With SERVER_KIND=mysql it is the image with MySQL."""
+"""Each row of containers.md, "What the image takes", on the real image. With SERVER_KIND=mysql it is the image with MySQL."""
 import bz2
 import gzip
 import hashlib
@@ -50,7 +50,7 @@ def hash_of(password):
 
 
 def test_each_row_of_the_page_has_a_test():
-    subjects = re.findall(r'(?m)^\| ([^*|]+) \|', pages.text_of('image-reference.md'))
+    subjects = re.findall(r'(?m)^\| ([^*|]+) \|', pages.text_of('containers.md', 'What the image takes'))
     assert {subject.replace('`', '') for subject in subjects[1:]} == TESTED_ROWS
 
 

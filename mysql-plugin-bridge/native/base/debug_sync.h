@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// Places where a test lets threads wait, under the names of Galera's debug builds (docs/options.md): the option `dbug=d,NAME` switches
+// Places where tests let threads wait, under the names of Galera's debug builds (docs/internals/testing.md): option `dbug=d,NAME` switches
 // one on, `dbug=` all off, `signal=NAME` lets those that wait there go on, and wsrep_debug_sync_waiters names them. Whoever passes while
 // all are off reads one variable that nobody writes.
 //

@@ -34,7 +34,7 @@ bool log_is_encrypted(void) { return is_encrypted; }
 void log_encryption_needed(const struct provider *p) {
     if (!is_encrypted && !atomic_exchange(&has_warned, true)) {
         provider_log(p, WSREP_LOG_WARN, "This server can encrypt tables, but Carillon's log is not encrypted, so their rows lie there in "
-                     "clear. Set the provider option carillon.log.key_file, and restart the node: see log-encryption.md");
+                     "clear. Set the provider option carillon.log.key_file, and restart the node: see security.md");
     }
 }
 

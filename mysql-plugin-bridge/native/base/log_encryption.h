@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// The server's side of the encryption of the sidecar's log (docs/log-encryption.md). The state is the process's, as the server's keys are.
+// The server's side of the encryption of the sidecar's log (docs/security.md). The state is the process's, as the server's keys are.
 #ifndef CARILLON_LOG_ENCRYPTION_H
 #define CARILLON_LOG_ENCRYPTION_H
 

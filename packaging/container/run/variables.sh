@@ -51,7 +51,7 @@ name_other_variables() {
                 say "WARNING: $name has no effect: mysql@localhost always exists, with the full privileges that snapshots need"
                 ;;
             HEALTHCHECK_GRANTS) say "WARNING: $name has no effect: health checks need no account" ;;
-            *) say "WARNING: $name has no effect, unless a script of yours reads it. image-reference.md lists the variables" ;;
+            *) say "WARNING: $name has no effect, unless a script of yours reads it. containers.md lists the variables" ;;
         esac
     done
 }

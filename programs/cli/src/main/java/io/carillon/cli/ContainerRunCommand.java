@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     customSynopsis = {"carillon run [mariadbd] [OPTION...]", "       carillon run endpoint [OPTION...]", "       carillon run secrets DIR",
         "       carillon run passwords", "       carillon run ready | live", "       carillon run COMMAND..."},
     description = {"Runs a node as the command of a container: the image's MariaDB or MySQL with these options, its sidecar, and an "
-        + "endpoint. It takes the variables of MariaDB's and MySQL's images, which image-reference.md in the manual lists.",
+        + "endpoint. It takes the variables of MariaDB's and MySQL's images, which containers.md in the manual lists.",
         "'run endpoint' runs an endpoint without a server.",
         "'run secrets' makes certificates, passwords and a key for backups in DIR, unless they exist.",
         "'run passwords' gives root and the application's account the passwords of the container's variables, as after a restore.",

@@ -69,7 +69,7 @@ public final class SqlAccount {
             return connection;
         } catch (final SQLException failure) {
             throw !isRefusal(failure) ? failure : new SQLException("the server refuses the account " + user + "@localhost. Create it as "
-                + "scrub.md describes", failure.getSQLState(), failure);
+                + "check.md describes", failure.getSQLState(), failure);
         }
     }
 

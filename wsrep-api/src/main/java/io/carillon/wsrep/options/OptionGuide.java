@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 public final class OptionGuide {
     private static final String TEXT = "guide.txt";
     private static final int FIELDS = 4;
+    private static final String FOR_MEASUREMENTS = "carillon\\.(apply\\..*|gather|wake_once|ring\\.(token.*|.*window))";
 
     /** What becomes of an option that Galera has. */
     public enum Here {
@@ -90,8 +91,11 @@ public final class OptionGuide {
     /** As tables in Markdown, one for each kind of option. */
     public static String table() {
         final Map<Here, List<Entry>> kinds = all().stream().collect(Collectors.groupingBy(Entry::here));
+        final Map<Boolean, List<Entry>> ours = kinds.get(Here.OURS).stream()
+            .collect(Collectors.partitioningBy(entry -> entry.name.matches(FOR_MEASUREMENTS)));
         return String.join("\n",
-            effective("Carillon's own", kinds.get(Here.OURS)),
+            effective("Carillon's own", ours.get(false)),
+            effective("For measurements", ours.get(true)),
             effective("As with Galera", kinds.get(Here.SAME)),
             effective("Different from Galera", kinds.get(Here.DIFFERS)),
             idle(kinds.get(Here.IDLE)));

@@ -73,7 +73,7 @@ final class GaleraMoveCheck implements Examination {
         }
         if (server.variable("innodb_encrypt_tables").matches("ON|FORCE")) {
             advice.warning("Tables are encrypted, but Carillon's log would hold their rows in plain text.",
-                "Give the log a key, as the page log-encryption.md describes:", "carillon options carillon.log.key_file");
+                "Give the log a key, as the page security.md describes:", "carillon options carillon.log.key_file");
         }
         if (server.variable("innodb_snapshot_isolation").equals("OFF")) {
             advice.add(Level.NOTE, "innodb_snapshot_isolation is off, so updates can be lost, with either provider.",

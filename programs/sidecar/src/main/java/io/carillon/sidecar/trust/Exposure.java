@@ -23,7 +23,7 @@ public final class Exposure {
     public static final String CLEAR_SNAPSHOTS = "clear-snapshots";
     public static final String SECURE_ADVICE = "Encrypt the cluster, as security.md describes. With systemd, begin on the first node with:";
     public static final String SECURE_COMMAND = "carillon secure";
-    public static final String SNAPSHOT_ADVICE = "Encrypt snapshots on all nodes, as security.md describes.";
+    public static final String SNAPSHOT_ADVICE = "Encrypt snapshots on all nodes, as by-hand.md describes.";
     /** By series, the first release whose scripts fail instead of sending in clear what they cannot encrypt (MDEV-28233). */
     private static final Map<String, Integer> STRICT_SCRIPTS = Map.of("10.11", 19, "11.4", 13, "11.8", 9, "12.3", 3);
     private static final Pattern VERSION = Pattern.compile("(\\d+\\.\\d+)\\.(\\d+)");
