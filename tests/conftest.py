@@ -54,7 +54,7 @@ def directory(request):
 
 def patient_if_shared(request, settings, name):
     """The settings, whose provider options are under `name`. The tests that share nodes expect no view change but their own."""
-    if request.scope != 'module':
+    if request.scope != 'module' or request.node.get_closest_marker('default_timeouts'):
         return settings
     return {**settings, name: f'{PATIENT_RING};{settings.get(name, "")}'.rstrip(';')}
 

@@ -136,6 +136,7 @@ HOLDER_EVENTS = {'holder-kill-server': with_token(kill_server, 200), 'holder-kil
 
 def minority(cluster):
     """How long the victim, cut off from the others, takes to answer 1047: in ms."""
+    cluster.drained(VICTIM)  # it must have the table
     connection = cluster.connect(VICTIM)
     cluster.cut(VICTIM)
     begin = time.monotonic()

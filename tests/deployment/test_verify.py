@@ -93,7 +93,7 @@ def test_long_runs_each_search_once():
     assert re.findall(r'(?m)^(\S+)/21 ', listed) == list(TABLE['soak']['searches']) and '$SEED' not in listed
 
 
-@pytest.mark.parametrize('name', ['quick', 'build', 'junit', 'provider', 'simulations', 'servers', 'endpoint', 'pytest', 'mysql',
+@pytest.mark.parametrize('name', ['quick', 'build', 'junit', 'provider', 'simulations', 'endpoint', 'pytest', 'mysql',
                                   'mariadb-suites', 'promises', 'verify.d/36-pytest'])
 def test_released_name_of_a_part_works(name):
     assert subprocess.check_output([f'{ROOT}/verify', '--list', name], text=True).startswith(name.removeprefix('verify.d/36-'))

@@ -1,20 +1,17 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""lost-update [-h]: a client reads a row at one node, another one changes it at a second node, then the first one writes what it has read,
+"""A client reads a row at one node, another one changes it at a second node, then the first one writes what it has read,
 plus one. The second change comes to the first node as slowly as the test wants, and the client reads and writes at every moment in between.
 
 With innodb_snapshot_isolation=ON, as ./quickstart writes it, no update may be lost: the client fails instead. With OFF some are.
 """
-import argparse
 import itertools
-import os
-import sys
 import threading
 
 import pymysql
+import pytest
 
-from rig import Cluster, only_check, require, until
+from rig import require, until
 
 # Before the first node applies the change, and after that before it commits it.
 PLACES = ('apply_monitor_slave_enter_sync', 'commit_monitor_slave_enter_sync')
@@ -87,28 +84,12 @@ def is_lost(cluster, isolation, place, read_at, write_at):
     return value < 1 + writer.committed
 
 
-def check(cluster):
+@pytest.mark.full
+def test_snapshot_isolation_loses_no_update(cluster):
     cluster.sql(1, 'create or replace database lost', 'create table lost.t (id int primary key, v int)', 'insert into lost.t values (1, 0)')
     lost = {'ON': [], 'OFF': []}
     for isolation, place, moments in itertools.product(lost, PLACES, MOMENTS):
         if is_lost(cluster, isolation, place, *moments):
             lost[isolation].append(f'read {moments[0]}, written {moments[1]}, held at {place}')
-    print(f'innodb_snapshot_isolation=OFF: {len(lost["OFF"])} of {len(PLACES) * len(MOMENTS)} lose an update')
-    for case in lost['OFF']:
-        print(f'  {case}')
     require(not lost['ON'], f'innodb_snapshot_isolation=ON loses an update: {lost["ON"]}')
     require(lost['OFF'], 'nothing is lost with OFF: these interleavings test nothing')
-    print(f'innodb_snapshot_isolation=ON: none of {len(PLACES) * len(MOMENTS)} does')
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('--provider', default=os.environ.get('PROVIDER', 'carillon'))
-    parser.add_argument('--running', action='store_true', help='use the cluster that runs already, and leave it')
-    options = parser.parse_args()
-    cluster = Cluster(options.provider)
-    sys.exit(only_check(cluster, lambda: check(cluster), options.running))
-
-
-if __name__ == '__main__':
-    main()

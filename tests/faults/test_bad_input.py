@@ -1,11 +1,9 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""bad-input [-h] [CHECK...]: what is wrong is said in one clear message, and no other node is disturbed.
+"""What is wrong is said in one clear message, and no other node is disturbed.
 
 A fourth server is started wrongly beside three that run; strangers talk to ports and sockets; state directories are full.
 """
-import argparse
 import contextlib
 import json
 import os
@@ -13,21 +11,14 @@ import re
 import shutil
 import socket
 import subprocess
-import sys
-import time
 
-import pymysql
+import pytest
 
 from rig import Cluster, Failure, LogTail, live_heap, require, until
 from rig.strangers import Stranger
 
-CHECKS = []
+pytestmark = [pytest.mark.full, pytest.mark.default_timeouts]
 OUTSIDER = 4
-
-
-def check(function):
-    CHECKS.append(function)
-    return function
 
 
 class Outsider:
@@ -36,8 +27,7 @@ class Outsider:
     def __init__(self, cluster):
         self.rig = os.path.dirname(os.path.dirname(cluster.socket(1)))
         self.directory = os.path.join(self.rig, f'n{OUTSIDER}')
-        self.base = cluster.do('base')
-        self.settings = {'RIG': self.rig, 'BASE': self.base, 'WAIT': '30'}
+        self.settings = {'RIG': self.rig, 'BASE': str(cluster.base), 'WAIT': '30'}
 
     def cluster(self, **settings):
         return Cluster(settings.pop('PROVIDER', os.path.join(self.rig, 'dist/lib/libcarillon.so')), **(self.settings | settings))
@@ -58,100 +48,107 @@ class Outsider:
         """Starts it; it must end by itself, with one line that says why."""
         self.forget_log()
         cluster = self.cluster(**settings)
-        began = time.monotonic()
         try:
-            cluster.do('start', OUTSIDER, quiet=True)
+            cluster.start(OUTSIDER)
         except Failure:
             pass
         else:
-            cluster.do('stop', OUTSIDER)
+            cluster.stop(OUTSIDER)
             raise Failure('it started')
-        require(cluster.do('pid', OUTSIDER, check=False) == '', 'the server goes on')
+        require(not cluster.is_running(OUTSIDER), 'the server goes on')
         said = self.said()
         lines = [line for line in said.splitlines() if re.search(pattern, line)]
         require(len(lines) == 1, f'{len(lines)} lines say /{pattern}/:\n' + '\n'.join(said.splitlines()[-12:]))
-        return f'{time.monotonic() - began:.1f} s: {lines[0][:230]}'
 
 
-@check
-def unknown_option(_, outsider):
-    return outsider.refused(r"Unknown parameter 'gcs\.fc_limti'; did you mean 'gcs\.fc_limit'", OPTS='gcs.fc_limti=5')
+@pytest.fixture
+def cluster(shared_cluster, request):
+    """After the test the members take writes and are equal. Their view is the same, unless the test has to change it."""
+    shared_cluster.sql(1, 'create database if not exists bad',
+                       'create table if not exists bad.rows_ (id int primary key auto_increment, n int)')
+    for node in shared_cluster.nodes:
+        shared_cluster.drained(node)
+    before = views(shared_cluster)
+    yield shared_cluster
+    may_change_views = request.function in (test_state_full_under_load, test_garbage_on_the_ring_port, test_garbage_on_the_socket)
+    undisturbed(shared_cluster, views(shared_cluster) if may_change_views else before)
+    shared_cluster.require_equal('bad')
 
 
-@check
-def bad_value(_, outsider):
-    return outsider.refused(r"gcs\.fc_limit.*'many'|'many'.*gcs\.fc_limit", OPTS='gcs.fc_limit=many')
+@pytest.fixture
+def outsider(cluster):
+    return Outsider(cluster)
 
 
-@check
-def wrong_cluster_name(cluster, outsider):
+def test_unknown_option(outsider):
+    outsider.refused(r"Unknown parameter 'gcs\.fc_limti'; did you mean 'gcs\.fc_limit'", OPTS='gcs.fc_limti=5')
+
+
+def test_bad_value(outsider):
+    outsider.refused(r"gcs\.fc_limit.*'many'|'many'.*gcs\.fc_limit", OPTS='gcs.fc_limit=many')
+
+
+def test_wrong_cluster_name(cluster, outsider):
     log = LogTail(cluster, 1)
-    said = outsider.refused(r'no primary view within 6 s: .*belongs to a cluster of another name', OPTS='pc.wait_prim_timeout=PT6S',
-                            EXTRA='--wsrep-cluster-name=another')
+    outsider.refused(r'no primary view within 6 s: .*belongs to a cluster of another name', OPTS='pc.wait_prim_timeout=PT6S',
+                     EXTRA='--wsrep-cluster-name=another')
     require(log.lines('another'), 'the members do not say whom they refuse')
-    return said
 
 
-@check
-def nobody_answers(_, outsider):
-    return outsider.refused(r'no primary view within 6 s: no link to 127\.0\.0\.1:9, last try: Connection refused',
-                            OPTS='pc.wait_prim_timeout=6s', EXTRA='--wsrep-cluster-address=gcomm://127.0.0.1:9/')
+def test_nobody_answers(outsider):
+    outsider.refused(r'no primary view within 6 s: no link to 127\.0\.0\.1:9, last try: Connection refused',
+                     OPTS='pc.wait_prim_timeout=6s', EXTRA='--wsrep-cluster-address=gcomm://127.0.0.1:9/')
 
 
-@check
-def bad_address(_, outsider):
-    return outsider.refused(r"bad port in '127\.0\.0\.1:70000'", EXTRA='--wsrep-cluster-address=gcomm://127.0.0.1:70000')
+def test_bad_address(outsider):
+    outsider.refused(r"bad port in '127\.0\.0\.1:70000'", EXTRA='--wsrep-cluster-address=gcomm://127.0.0.1:70000')
 
 
-@check
-def port_taken(cluster, outsider):
+def test_port_taken(cluster, outsider):
     port = cluster.port(OUTSIDER)
     with socket.create_server(('127.0.0.1', port)):
-        return outsider.refused(rf'Failed to open channel .*cannot listen on \S+:{port}: .*Address already in use')
+        outsider.refused(rf'Failed to open channel .*cannot listen on \S+:{port}: .*Address already in use')
 
 
-@check
-def no_launcher(_, outsider):
+def test_no_launcher(outsider):
     library = os.path.join(outsider.rig, 'alone', 'lib', 'libcarillon.so')
     os.makedirs(os.path.dirname(library), exist_ok=True)
     shutil.copy(os.path.join(outsider.rig, 'dist/lib/libcarillon.so'), library)
-    return outsider.refused(r'the launcher .*/alone/.*cannot be executed', PROVIDER=library)
+    outsider.refused(r'the launcher .*/alone/.*cannot be executed', PROVIDER=library)
 
 
-@check
-def no_java(_, outsider):
-    return outsider.refused(r'CARILLON_JAVA_HOME=/nonexistent is no Java runtime of version 25', CARILLON_JAVA_HOME='/nonexistent')
+def test_no_java(outsider):
+    outsider.refused(r'CARILLON_JAVA_HOME=/nonexistent is no Java runtime of version 25', CARILLON_JAVA_HOME='/nonexistent')
 
 
-@check
-def state_read_only(_, outsider):
+def test_state_read_only(outsider):
     directory = os.path.join(outsider.rig, 'read-only')
     os.makedirs(directory, exist_ok=True)
     os.chmod(directory, 0o555)
-    return outsider.refused(r'state directory carillon\.dir=.*/read-only', OPTS=f'carillon.dir={directory}')
+    outsider.refused(r'state directory carillon\.dir=.*/read-only', OPTS=f'carillon.dir={directory}')
 
 
-@check
-def state_file_system_read_only(_, outsider):
+@pytest.mark.root
+def test_state_file_system_read_only(outsider):
     with file_system(outsider, 'ro', 'size=64m') as directory:
         subprocess.run(['mount', '-o', 'remount,ro', directory], check=True)
-        return outsider.refused(r'state directory carillon\.dir=.*/ro', OPTS=f'carillon.dir={directory}')
+        outsider.refused(r'state directory carillon\.dir=.*/ro', OPTS=f'carillon.dir={directory}')
 
 
-@check
-def state_full_at_start(_, outsider):
+@pytest.mark.root
+def test_state_full_at_start(outsider):
     with file_system(outsider, 'full', 'size=4k') as directory:
-        return outsider.refused(r'No space left on device', OPTS=f'carillon.dir={directory}')
+        outsider.refused(r'No space left on device', OPTS=f'carillon.dir={directory}')
 
 
-@check
-def state_full_under_load(cluster, outsider):
+@pytest.mark.root
+def test_state_full_under_load(cluster, outsider):
     """A member whose disk is full leaves with a message; with room again it comes back, and has everything."""
     with file_system(outsider, 'small', 'size=96m') as directory:
         outsider.forget_log()
         fourth = outsider.cluster(OPTS=f'carillon.dir={directory}', WAIT='120')  # it takes a snapshot
         try:
-            fourth.do('start', OUTSIDER)
+            fourth.start(OUTSIDER)
             require(fourth.status(OUTSIDER, 'wsrep_cluster_size') == '4', 'it is no member')
             cluster.sql(1, 'create table bad.big (id int primary key auto_increment, v longblob)')
             for _ in range(160):
@@ -164,40 +161,34 @@ def state_full_under_load(cluster, outsider):
             said = [line for line in outsider.said().splitlines() if 'No space left on device' in line]
             require(said, 'it does not say why it left:\n' + '\n'.join(outsider.said().splitlines()[-12:]))
             cluster.sql(1, "insert into bad.big (v) values ('after')")
-            fourth.do('stop', OUTSIDER)
+            fourth.stop(OUTSIDER)
             subprocess.run(['mount', '-o', 'remount,size=1g', directory], check=True)
-            fourth.do('start', OUTSIDER)
+            fourth.start(OUTSIDER)
             whole = Cluster(fourth.provider, **{**fourth.settings, 'NODES': '4'})
             whole.sockets = {**cluster.sockets, OUTSIDER: fourth.socket(OUTSIDER)}
             whole.require_equal('bad')
         finally:
-            fourth.do('stop', OUTSIDER, check=False)
+            fourth.stop(OUTSIDER)
     cluster.await_healthy(30)
-    return said[0][:200]
 
 
-@check
-def another_version(cluster, _):
+def test_another_version(cluster):
     log = LogTail(cluster, 1)
     reply = Stranger(cluster.port(1)).hello(version=99)
     require(b'it speaks 99' in reply, f'the answer is {reply}')
     until(lambda: log.lines('another protocol version'), 'the member says so, too')
-    return re.sub(r'[^ -~]+', ' ', reply.decode(errors='replace'))
 
 
-@check
-def garbage_on_the_ring_port(cluster, _):
-    return unchanged_memory(cluster, 1, lambda: Stranger(cluster.port(1)).garbage(100000))
+def test_garbage_on_the_ring_port(cluster):
+    unchanged_memory(cluster, 1, lambda: Stranger(cluster.port(1)).garbage(100000))
 
 
-@check
-def garbage_on_the_socket(cluster, outsider):
+def test_garbage_on_the_socket(cluster, outsider):
     path = os.path.join(outsider.rig, 'n1', 'data.carillon', 'sidecar.sock')
-    return unchanged_memory(cluster, 1, lambda: Stranger(path).garbage(100000))
+    unchanged_memory(cluster, 1, lambda: Stranger(path).garbage(100000))
 
 
-@check
-def garbage_in_sessions(cluster, outsider):
+def test_garbage_in_sessions(cluster, outsider):
     """A sidecar whose server sends garbage throws it out each time, and loses nothing but the session."""
     home = os.path.join(outsider.rig, 'alone')
     shutil.rmtree(home, ignore_errors=True)
@@ -218,13 +209,13 @@ def garbage_in_sessions(cluster, outsider):
               'the buffers are free again')
         after = memory_of(sidecar.pid, launcher, f'{home}/state')
         require(after['heap'] <= before['heap'] + (4 << 20), f'heap: {before} before, {after} after')
-        return f'{said}; {before} before, {after} after'
+        print(f'{said}; {before} before, {after} after')
     finally:
         sidecar.kill()
         sidecar.wait()
 
 
-# ---- what the checks use
+# ---- what the tests use
 
 
 @contextlib.contextmanager
@@ -254,12 +245,12 @@ def unchanged_memory(cluster, node, act):
     after = memory(cluster, node)
     cluster.await_healthy(steady=1)
     require(after['heap'] <= before['heap'] + (1 << 20), f'heap: {before} before, {after} after')
-    return f'{said}; {before} before, {after} after'
+    print(f'{said}; {before} before, {after} after')
 
 
 def memory(cluster, node):
     directory = os.path.dirname(cluster.socket(node))
-    return memory_of(cluster.do('sidecar', node), os.path.join(os.path.dirname(directory), 'dist/bin/carillon'),
+    return memory_of(cluster.sidecar(node), os.path.join(os.path.dirname(directory), 'dist/bin/carillon'),
                      os.path.join(directory, 'data.carillon'))
 
 
@@ -278,43 +269,3 @@ def undisturbed(cluster, before):
 
 def views(cluster):
     return [cluster.status(node, 'wsrep_cluster_conf_id') for node in cluster.nodes]
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('--running', action='store_true', help='use the cluster that runs already, and leave it')
-    parser.add_argument('checks', nargs='*', help=f'of: {", ".join(function.__name__ for function in CHECKS)}')
-    options = parser.parse_args()
-    cluster = Cluster('carillon')
-    passed = failed = 0
-    try:
-        if not options.running:
-            cluster.do('wipe')
-            cluster.up()
-        cluster.sql(1, 'drop database if exists bad', 'create database bad',
-                    'create table bad.rows_ (id int primary key auto_increment, n int)')
-        outsider = Outsider(cluster)
-        for function in CHECKS:
-            if options.checks and function.__name__ not in options.checks:
-                continue
-            began = time.monotonic()
-            try:
-                before = views(cluster)
-                said = function(cluster, outsider)
-                may_change_views = function in (state_full_under_load, garbage_on_the_ring_port, garbage_on_the_socket)
-                undisturbed(cluster, views(cluster) if may_change_views else before)
-                cluster.require_equal('bad')
-                print(f'ok      {function.__name__:<28} {time.monotonic() - began:5.1f} s  {said}', flush=True)
-                passed += 1
-            except (Failure, pymysql.MySQLError, OSError, subprocess.SubprocessError) as failure:
-                print(f'FAILED  {function.__name__:<28} {failure}', flush=True)
-                failed += 1
-    finally:
-        if not options.running:
-            cluster.do('down', check=False)
-    print(f'{passed} passed, {failed} failed')
-    sys.exit(1 if failed else 0)
-
-
-if __name__ == '__main__':
-    main()

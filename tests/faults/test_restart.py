@@ -1,28 +1,30 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""restart [-h] [CHECK...]: servers stop, die and come back; sidecars end with them, or run by themselves."""
-import argparse
+"""Servers stop, die and come back; sidecars end with them, or run by themselves."""
 import os
 import re
 import signal
 import socket
-import subprocess
-import sys
 import time
 
 import pymysql
+import pytest
 
-from rig import HERE, Cluster, Failure, require, until
+from rig import Cluster, Failure, require, until
 from rig.external import External
 
-CHECKS = []
+pytestmark = [pytest.mark.full, pytest.mark.default_timeouts]
 VICTIM = 3
 
 
-def check(function):
-    CHECKS.append(function)
-    return function
+@pytest.fixture
+def cluster(shared_cluster):
+    shared_cluster.sql(1, 'create database if not exists again',
+                       'create table if not exists again.t (id int primary key auto_increment, n int)')
+    for node in shared_cluster.nodes:
+        shared_cluster.drained(node)
+    yield shared_cluster
+    shared_cluster.require_equal('again')
 
 
 def answers(address):
@@ -61,83 +63,77 @@ def write(cluster, *nodes):
         cluster.sql(node, f'insert into again.t (n) values ({node})')
 
 
-@check
-def ordered_stop(cluster):
+def test_ordered_stop(cluster):
     """The position is in grastate.dat, nothing is left, and the start needs no snapshot."""
     write(cluster, 1, 2, VICTIM)
     cluster.drained(VICTIM)
     committed = int(cluster.status(VICTIM, 'wsrep_last_committed'))
     group = cluster.status(VICTIM, 'wsrep_cluster_state_uuid')
     require(grastate(cluster, VICTIM)['seqno'] == '-1', 'grastate.dat of a running server has a position')
-    sidecar = cluster.do('sidecar', VICTIM)
-    os.kill(int(sidecar), signal.SIGTERM)  # systemd tells all processes of a service to end, not only the server
-    cluster.do('stop', VICTIM)
+    sidecar = cluster.sidecar(VICTIM)
+    os.kill(sidecar, signal.SIGTERM)  # systemd tells all processes of a service to end, not only the server
+    cluster.stop(VICTIM)
     require_gone(cluster, VICTIM, sidecar, socket_file=False)
     state = grastate(cluster, VICTIM)
     require(state['uuid'] == group and int(state['seqno']) >= committed, f'{state} after {group}:{committed}')
     write(cluster, 1, 2)
     before = cluster.snapshots(VICTIM)
-    cluster.do('start', VICTIM)
+    cluster.start(VICTIM)
     cluster.await_healthy()
     require(cluster.snapshots(VICTIM) == before, 'it took a snapshot')
-    return f'stopped at {state["seqno"]}'
 
 
-@check
-def killed_and_started_with_its_position(cluster):
-    sidecar = cluster.do('sidecar', VICTIM)
+def test_killed_and_started_with_its_position(cluster):
+    sidecar = cluster.sidecar(VICTIM)
     write(cluster, 1, VICTIM)
-    cluster.do('kill', VICTIM)
+    cluster.kill(VICTIM)
     require_gone(cluster, VICTIM, sidecar, socket_file=True)
     write(cluster, 1, 2)
     before = cluster.snapshots(VICTIM)
-    cluster.do('start', VICTIM)
+    cluster.start(VICTIM)
     cluster.await_healthy()
     require(cluster.snapshots(VICTIM) == before, 'it took a snapshot')
 
 
-@check
-def killed_and_started_at_once(cluster):
+def test_killed_and_started_at_once(cluster):
     """100 ms after kill -9 no port is taken, and nothing of the old sidecar is in the way."""
     path = os.path.join(directory(cluster, VICTIM), 'err.log')
     at_once = Cluster(cluster.provider, **{**cluster.settings, 'RECOVER': 'no'})
-    for _ in range(cluster.rounds):
-        offset = os.path.getsize(path)
-        cluster.do('kill', VICTIM)
-        time.sleep(0.1)
-        at_once.do('start', VICTIM)
-        with open(path, errors='replace') as file:
-            file.seek(offset)
-            taken = re.findall(r'.*(?:in use|cannot listen|another process).*', file.read())
-        require(not taken, f'{taken}')
-        write(cluster, VICTIM)
+    offset = os.path.getsize(path)
+    cluster.kill(VICTIM)
+    time.sleep(0.1)
+    at_once.start(VICTIM)
+    with open(path, errors='replace') as file:
+        file.seek(offset)
+        taken = re.findall(r'.*(?:in use|cannot listen|another process).*', file.read())
+    require(not taken, f'{taken}')
+    write(cluster, VICTIM)
     cluster.await_healthy()
 
 
-@check
-def start_that_fails(cluster):
+def test_start_that_fails(cluster):
     """A server that ends while it starts leaves the group, and has what it missed after its next start."""
-    cluster.do('stop', VICTIM)
+    cluster.stop(VICTIM)
     write(cluster, 1, 2)
     failing = Cluster(cluster.provider, **{**cluster.settings, 'EXTRA': '--innodb-data-file-path=ibdata1:1G'})
     before, position = cluster.snapshots(VICTIM), cluster.log_position(VICTIM)
     for _ in range(2):
-        failing.do('start', VICTIM, check=False, quiet=True)
+        with pytest.raises(Failure):
+            failing.start(VICTIM)
         write(cluster, 1, 2)
     said = cluster.log_since(VICTIM, position)
     require(said.count('This node leaves the group, and keeps its data') == 2, 'nothing says that it gave up')
     require('did not leave its group in order' not in said, 'its server waited for the sidecar until that was given up')
-    cluster.do('start', VICTIM)
+    cluster.start(VICTIM)
     cluster.await_healthy()
     require(cluster.snapshots(VICTIM) == before, 'it took a snapshot')
 
 
-@check
-def nothing_is_shared(cluster):
+def test_nothing_is_shared(cluster):
     """Each sidecar has files, sockets and ports of its own, and sees nothing of its server's descriptors."""
     seen = {}
     for node in cluster.nodes:
-        pid = cluster.do('sidecar', node)
+        pid = cluster.sidecar(node)
         for descriptor in os.listdir(f'/proc/{pid}/fd'):
             try:
                 target = os.readlink(f'/proc/{pid}/fd/{descriptor}')
@@ -154,17 +150,13 @@ def nothing_is_shared(cluster):
             status = file.read()
         require(re.search(r'^SigBlk:\s*0+$', status, re.MULTILINE), 'signals are blocked in the sidecar')
         require(re.search(r'^Umask:\s*0077$', status, re.MULTILINE), 'the umask is not 077')
-    return f'{len(seen)} sockets and files'
 
 
-@check
-def sidecar_that_hangs(cluster):
+def test_sidecar_that_hangs(cluster):
     """Its server says within seconds that it is not ready, and gets another one by itself."""
-    sidecar = cluster.do('sidecar', VICTIM)
+    sidecar = cluster.sidecar(VICTIM)
     cluster.signal(VICTIM, signal.SIGSTOP, sidecar=True)
-    began = time.monotonic()
     until(lambda: cluster.status(VICTIM, 'wsrep_ready') == 'OFF', 'the server is not ready')
-    noticed = time.monotonic() - began
     try:
         write(cluster, VICTIM)
         require(False, 'it takes writes')
@@ -172,41 +164,39 @@ def sidecar_that_hangs(cluster):
         require(refused.args[0] == 1047, f'{refused}')
     write(cluster, 1, 2)
     cluster.await_healthy(90)
-    require(cluster.do('sidecar', VICTIM) != sidecar, 'the sidecar that hangs is still there')
+    require(cluster.sidecar(VICTIM) != sidecar, 'the sidecar that hangs is still there')
     write(cluster, VICTIM)
-    return f'noticed after {noticed:.1f} s'
 
 
-@check
-def donor_that_is_not_there(cluster):
+def test_donor_that_is_not_there(cluster):
     """A joiner that would wait for ever ends, and so does one that waits for a donor, when it is told to."""
-    cluster.do('stop', VICTIM)
+    cluster.stop(VICTIM)
     os.unlink(os.path.join(directory(cluster, VICTIM), 'data', 'grastate.dat'))
 
     def joiner(donor):
         return Cluster(cluster.provider, **{**cluster.settings, 'EXTRA': f'--wsrep-sst-donor={donor}'})
 
     position = cluster.log_position(VICTIM)
-    joiner('nobody').do('start', VICTIM, check=False, quiet=True)
+    with pytest.raises(Failure):
+        joiner('nobody').start(VICTIM)
     said = cluster.log_since(VICTIM, position)
     require('113 (No route to host)' in said and 'Will never receive state. Need to abort.' in said, 'it does not say that nobody is there')
     cluster.sql(1, 'set global wsrep_desync = on')
     position = cluster.log_position(VICTIM)
-    waiting = subprocess.Popen([os.path.join(HERE, 'cluster'), 'start', str(VICTIM)], stderr=subprocess.DEVNULL,
-                               env={**os.environ, **joiner('n1').settings})
+    joiner('n1').launch(VICTIM)
     try:
         until(lambda: 'No member can give a snapshot now' in cluster.log_since(VICTIM, position), 'it waits for its donor', seconds=90)
         with open(os.path.join(directory(cluster, VICTIM), 'starting')) as file:
-            os.kill(int(file.read()), signal.SIGTERM)
-        waiting.wait(15)
+            waiting = int(file.read())
+        os.kill(waiting, signal.SIGTERM)
+        until(lambda: not os.path.exists(f'/proc/{waiting}'), 'the end of the joiner', seconds=15)
     finally:
         cluster.sql(1, 'set global wsrep_desync = off')
-    joiner('nobody,').do('start', VICTIM)
+    joiner('nobody,').start(VICTIM)
     cluster.await_healthy()
 
 
-@check
-def address_that_is_refused(cluster):
+def test_address_that_is_refused(cluster):
     """The next one works, whatever was tried in between."""
     address = cluster.sql(VICTIM, 'select @@wsrep_cluster_address')[0][0]
     before = cluster.snapshots(VICTIM)
@@ -224,8 +214,7 @@ def address_that_is_refused(cluster):
     require(cluster.snapshots(VICTIM) == before, 'it took a snapshot')
 
 
-@check
-def external_sidecars(cluster):
+def test_external_sidecars(cluster):
     """A server that dies does not take its sidecar along: it stays a member, and the server comes back without a snapshot."""
     external = External(cluster, runs=True)
     outside = external.cluster
@@ -251,47 +240,9 @@ def external_sidecars(cluster):
         write(outside, 2, 1)
         outside.require_equal('again')
         require([outside.snapshots(node) for node in outside.nodes] == before, 'a snapshot was taken')
-        outside.do('down')
+        outside.down()
         for node in outside.nodes:
             require(external.sidecars[node].poll() is None, f'sidecar {node} ended with its server')
             external.end_sidecar(node)
     finally:
         external.close()
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('--running', action='store_true', help='use the cluster that runs already, and leave it')
-    parser.add_argument('checks', nargs='*', help=f'of: {", ".join(function.__name__ for function in CHECKS)}')
-    parser.add_argument('--rounds', type=int, default=1, help='of kill -9 and start at once')
-    options = parser.parse_args()
-    cluster = Cluster('carillon')
-    cluster.rounds = options.rounds
-    passed = failed = 0
-    try:
-        if not options.running:
-            cluster.do('wipe')
-            cluster.up()
-        cluster.sql(1, 'drop database if exists again', 'create database again',
-                    'create table again.t (id int primary key auto_increment, n int)')
-        for function in CHECKS:
-            if options.checks and function.__name__ not in options.checks:
-                continue
-            began = time.monotonic()
-            try:
-                said = function(cluster) or ''
-                cluster.require_equal('again')
-                print(f'ok      {function.__name__:<38} {time.monotonic() - began:5.1f} s  {said}', flush=True)
-                passed += 1
-            except (Failure, pymysql.MySQLError, OSError, subprocess.SubprocessError) as failure:
-                print(f'FAILED  {function.__name__:<38} {failure}', flush=True)
-                failed += 1
-    finally:
-        if not options.running:
-            cluster.do('down', check=False)
-    print(f'{passed} passed, {failed} failed')
-    sys.exit(1 if failed else 0)
-
-
-if __name__ == '__main__':
-    main()

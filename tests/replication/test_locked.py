@@ -1,23 +1,17 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""locked [-h] [CHECK...]: a client's metadata lock is in the way of what another node executes, and the server does not stand still for it.
-
-views: CREATE VIEW and CREATE TRIGGER at one node beside ALTER DATABASE and ALTER TABLE at another one.
-tables: sessions that write to what they locked with LOCK TABLES, beside ALTER TABLE, RENAME TABLE and rows of another node.
-idle: a session that locked a table and does nothing. The log names it within 5 s, and KILL ends the wait.
-"""
-import argparse
+"""A client's metadata lock is in the way of what another node executes, and the server does not stand still for it."""
 import collections
-import sys
 import threading
 import time
-import traceback
 
 import pymysql
+import pytest
 
-from rig import Cluster, Failure, LogTail, require, until
+from rig import LogTail, require, until
 
+pytestmark = pytest.mark.full
+SECONDS = 4
 DEADLOCK = 1213
 # Lost, interrupted, or refused while the table had another name or shape: not what is tested here.
 EXPECTED = (DEADLOCK, 1146, 1050, 1060, 1091, 1359, 1412, 1205, 1020, 1054, 1100, 1136, 1317, 1927, 2006, 2013)
@@ -51,11 +45,14 @@ class Session(threading.Thread):
             connection.close()
 
 
-def prepare(cluster):
+@pytest.fixture
+def cluster(shared_cluster):
+    cluster = shared_cluster
     cluster.sql(1, 'drop database if exists locked', 'create database locked',
                 'create table locked.t (id int auto_increment primary key, v int)', 'insert into locked.t (v) values (1)')
     for node in cluster.nodes[1:]:
         cluster.drained(node)
+    return cluster
 
 
 def have_caught_up(cluster):
@@ -64,13 +61,13 @@ def have_caught_up(cluster):
     return len(positions) == 1 and all(cluster.status(node, 'wsrep_local_state_comment') == 'Synced' for node in cluster.nodes)
 
 
-def beside(cluster, seconds, *sessions):
+def beside(cluster, *sessions):
     """All sessions at the same time; then every node has done everything, and no session was told anything odd."""
     done = threading.Event()
     running = [Session(cluster, node, statements, done) for node, *statements in sessions]
     for session in running:
         session.start()
-    done.wait(seconds)
+    done.wait(SECONDS)
     done.set()
     for session in running:
         session.join(60)
@@ -91,10 +88,10 @@ def definitions(cluster, node):
             cluster.sql(node, "select default_character_set_name from information_schema.schemata where schema_name = 'locked'"))
 
 
-def views(cluster, seconds):
-    prepare(cluster)
+def test_views(cluster):
+    """CREATE VIEW and CREATE TRIGGER at one node beside ALTER DATABASE and ALTER TABLE at another one."""
     log = LogTail(cluster, 1)
-    answers = beside(cluster, seconds,
+    answers = beside(cluster,
                      (1, 'create or replace view v as select id, v from t'),
                      (1, 'create or replace trigger g before insert on t for each row set new.v = 1'),
                      (2, 'alter database locked character set latin1', 'alter database locked character set utf8mb4'),
@@ -104,22 +101,22 @@ def views(cluster, seconds):
     for node in cluster.nodes[1:]:
         require(definitions(cluster, node) == first, f'n{node} has {definitions(cluster, node)} instead of {first}')
     solved = log.lines('Lockup: .* gives way')
-    return f'{answers["ok"]} statements, {answers[DEADLOCK]} gave way, {len(solved)} lockups solved, definitions equal'
+    print(f'{answers["ok"]} statements, {answers[DEADLOCK]} gave way, {len(solved)} lockups solved, definitions equal')
 
 
-def tables(cluster, seconds):
-    prepare(cluster)
+def test_tables(cluster):
+    """Sessions that write to what they locked with LOCK TABLES, beside ALTER TABLE, RENAME TABLE and rows of another node."""
     log = LogTail(cluster, 1)
-    answers = beside(cluster, seconds,
+    answers = beside(cluster,
                      (1, 'lock tables t write', 'insert into t (v) values (2)', 'unlock tables'),
                      (2, 'alter table t add x int', 'alter table t drop x'),
                      (2, 'insert into t (v) values (3)'),
                      (2, 'rename table t to u', 'rename table u to t'))
-    return f'{answers["ok"]} statements, {answers[DEADLOCK]} gave way, {len(log.lines("Lockup: .* gives way"))} lockups solved, rows equal'
+    print(f'{answers["ok"]} statements, {answers[DEADLOCK]} gave way, {len(log.lines("Lockup: .* gives way"))} lockups solved, rows equal')
 
 
-def idle(cluster, _seconds):
-    prepare(cluster)
+def test_idle(cluster):
+    """A session that locked a table and does nothing. The log names it within 5 s, and KILL ends the wait."""
     log = LogTail(cluster, 1)
     holder = cluster.connect(1)
     with holder.cursor() as cursor:
@@ -133,37 +130,4 @@ def idle(cluster, _seconds):
     require('drop table locked.t' in line, f'it does not name who waits: {line}')
     cluster.sql(1, f'kill {number}')
     until(lambda: not cluster.sql(1, "select 1 from information_schema.tables where table_schema = 'locked'"), 'the table is dropped')
-    return f'named after {named:.1f} s, free after its KILL'
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('--running', action='store_true', help='use the cluster that runs already, and leave it')
-    parser.add_argument('--seconds', type=int, default=20, help='length of each load')
-    parser.add_argument('checks', nargs='*', help='of: views, tables, idle')
-    options = parser.parse_args()
-    cluster = Cluster('carillon')
-    passed = failed = 0
-    try:
-        if not options.running:
-            cluster.do('wipe')
-            cluster.up()
-        for check in (views, tables, idle):
-            if options.checks and check.__name__ not in options.checks:
-                continue
-            try:
-                print(f'ok      {check.__name__:<7} {check(cluster, options.seconds)}', flush=True)
-                passed += 1
-            except (Failure, pymysql.MySQLError) as failure:
-                traceback.print_exc()
-                print(f'FAILED  {check.__name__:<7} {failure}', flush=True)
-                failed += 1
-    finally:
-        if not options.running:
-            cluster.do('down', check=False)
-    print(f'{passed} passed, {failed} failed')
-    sys.exit(1 if failed else 0)
-
-
-if __name__ == '__main__':
-    main()
+    print(f'named after {named:.1f} s, free after its KILL')

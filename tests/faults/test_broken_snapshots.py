@@ -1,26 +1,22 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""broken-snapshots [-h] [CHECK...]: a snapshot to node 4 fails on the way, while node 1 writes.
+"""A snapshot to node 4 fails on the way, while node 1 writes.
 
 A joiner that has no hope ends by itself, and not by a crash; the others go on; the donor is in sync again; the next start succeeds.
 A sidecar that is replaced meanwhile, of the joiner or of the donor, is nothing that the snapshot fails of.
 """
-import argparse
 import os
 import re
 import signal
 import stat
 import subprocess
-import sys
-import time
 
-import pymysql
+import pytest
 
-from rig import Cluster, Failure, LogTail, require, until
+from rig import Cluster, LogTail, require, until
 from rig.joiner import Joiner, Writer, prepare
 
-CHECKS = []
+pytestmark = [pytest.mark.long, pytest.mark.default_timeouts]
 JOINER = 4
 SLOW_DONOR = 2  # it rejects statements for a while, so it is not the node that writes
 # rsync whose donor waits while the file `hold` is there, and fails where a file says so.
@@ -37,11 +33,6 @@ case " $* " in
 esac
 exec wsrep_sst_rsync "$@"
 '''
-
-
-def check(function):
-    CHECKS.append(function)
-    return function
 
 
 class Held:
@@ -77,8 +68,8 @@ def donor_of(cluster, joiner):
 
 def kill(cluster, donor, held):
     """The donor's server; its script is let go when that is certain, and sees it."""
-    pid = cluster.do('pid', donor)
-    cluster.do('kill', donor)
+    pid = cluster.pid(donor)
+    cluster.kill(donor)
     until(lambda: not os.path.exists(f'/proc/{pid}'), f'the end of n{donor}')
     held.let_go()
     script = f'{held.rig}/scripts/wsrep_sst_held --role donor'
@@ -90,11 +81,43 @@ def come_back(cluster, joiner):
     whole = Cluster(cluster.provider, **{**cluster.settings, 'NODES': str(JOINER)})
     whole.await_healthy()
     whole.require_equal('snap')
-    cluster.do('stop', JOINER)
+    cluster.stop(JOINER)
 
 
-@check
-def donor_fails(cluster, joiner, held):
+@pytest.fixture(scope='module')
+def cluster(shared_cluster):
+    prepare(shared_cluster)
+    return shared_cluster
+
+
+@pytest.fixture(scope='module')
+def held(cluster):
+    return Held(cluster)
+
+
+@pytest.fixture
+def joiner(cluster, held):
+    """Node 4 without data, while node 1 writes. After the test all nodes are equal, and its next start succeeds."""
+    joiner = Joiner(cluster, JOINER)
+    before = cluster.status(1, 'wsrep_cluster_conf_id')
+    joiner.lose_everything()
+    try:
+        with Writer(cluster):
+            yield joiner
+            cluster.stop(JOINER)
+            cluster.await_healthy()
+    finally:
+        held.let_go()
+        joiner.put_down()
+    require(cluster.status(1, 'wsrep_cluster_conf_id') != before, 'nobody joined')
+    cluster.require_equal('snap')
+    try:
+        come_back(cluster, joiner)
+    finally:
+        joiner.put_down()
+
+
+def test_donor_fails(cluster, joiner, held):
     """Another one is asked, and the joiner's server does not notice."""
     held.tell('hold')
     joiner.begin('held')
@@ -104,54 +127,46 @@ def donor_fails(cluster, joiner, held):
     require(joiner.starting.wait(60) == 0, 'it did not start:\n' + joiner.tail())
     donors = joiner.donors()
     require(len(donors) == 2 and donors[1] != donors[0], f'{donors} were asked')
-    return f'{donors[0]} failed, {donors[1]} gave it'
 
 
-@check
-def all_donors_fail(cluster, joiner, held):
+def test_all_donors_fail(joiner, held):
     held.tell('fail-n1', 'fail-n2', 'fail-n3')
     joiner.begin('held')
     until(joiner.donors, 'a donor')
-    return f'ended after {joiner.await_end(20):.1f} s, {len(joiner.donors())} were asked'
+    joiner.await_end(20)
 
 
-@check
-def donor_killed(cluster, joiner, held):
+def test_donor_killed(cluster, joiner, held):
     """Another one is asked; the dead one comes back by a restart."""
     held.tell('hold')
     joiner.begin('held', 'n3,n2')
     donor = donor_of(cluster, joiner)
     kill(cluster, donor, held)
     require(joiner.starting.wait(60) == 0, 'it did not start:\n' + joiner.tail())
-    cluster.do('start', donor)
-    return f'n{donor} died, {joiner.donors()[-1]} gave it'
+    cluster.start(donor)
 
 
-@check
-def only_donor_asked_for_killed(cluster, joiner, held):
+def test_only_donor_asked_for_killed(cluster, joiner, held):
     """The joiner waits until that one is back."""
     held.tell('hold')
     joiner.begin('held', 'n2')
     donor = donor_of(cluster, joiner)
     require(donor == 2, f'n{donor} is donor')
     kill(cluster, donor, held)
-    cluster.do('start', donor)
+    cluster.start(donor)
     require(joiner.starting.wait(60) == 0, 'it did not start:\n' + joiner.tail())
     require(set(joiner.donors()) == {'n2'}, f'{joiner.donors()} were asked')
 
 
-@check
-def joiner_killed(cluster, joiner, held):
+def test_joiner_killed(cluster, joiner, held):
     held.tell('hold')
     joiner.begin('held')
     donor = donor_of(cluster, joiner)
     os.kill(joiner.pid(), signal.SIGKILL)
     joiner.starting.wait()
-    began = time.monotonic()
     until(lambda: cluster.status(1, 'wsrep_cluster_size') == '3', 'the joiner is no member any more')
     held.let_go()
     until(lambda: cluster.status(donor, 'wsrep_local_state_comment') == 'Synced', f'n{donor} is in sync', 60)
-    return f'donor n{donor} in sync again after {time.monotonic() - began:.1f} s'
 
 
 def kill_sidecar(server):
@@ -159,63 +174,56 @@ def kill_sidecar(server):
     found = subprocess.run(['pgrep', '-P', str(server), '-x', 'java'], stdout=subprocess.PIPE, text=True, check=False).stdout.split()
     require(len(found) == 1, f'{server} has the sidecars {found}')
     os.kill(int(found[0]), signal.SIGKILL)
-    return time.monotonic()
 
 
-def goes_on(joiner, held, donor, since, word):
+def goes_on(joiner, held, donor, word):
     """Once the joiner has heard `word` of the donor it gets its snapshot, and from nobody else."""
     until(lambda: f'WSREP: n{donor} {word}' in joiner.said(), f'the joiner hears that n{donor} {word}')
-    took = time.monotonic() - since
     held.let_go()
     require(joiner.starting.wait(60) == 0, 'it did not start:\n' + joiner.tail())
     require(joiner.donors() == [f'n{donor}'], f'{joiner.donors()} were asked')
-    return f'heard of n{donor} again after {took:.1f} s'
 
 
-@check
-def joiners_sidecar_killed(cluster, joiner, held):
+def test_joiners_sidecar_killed(cluster, joiner, held):
     """Its server waits for the same snapshot."""
     held.tell('hold')
     joiner.begin('held')
     donor = donor_of(cluster, joiner)
-    return goes_on(joiner, held, donor, kill_sidecar(joiner.pid()), 'still gives the snapshot')
+    kill_sidecar(joiner.pid())
+    goes_on(joiner, held, donor, 'still gives the snapshot')
 
 
-@check
-def donors_sidecar_killed(cluster, joiner, held):
+def test_donors_sidecar_killed(cluster, joiner, held):
     """Its server goes on sending."""
     held.tell('hold')
     joiner.begin('held')
     donor = donor_of(cluster, joiner)
-    said = goes_on(joiner, held, donor, kill_sidecar(cluster.do('pid', donor)), 'is back, and still gives the snapshot')
+    kill_sidecar(cluster.pid(donor))
+    goes_on(joiner, held, donor, 'is back, and still gives the snapshot')
     until(lambda: cluster.status(donor, 'wsrep_local_state_comment') == 'Synced', f'n{donor} is in sync')
-    return said
 
 
-@check
-def donors_sidecar_killed_and_its_script_fails(cluster, joiner, held):
+def test_donors_sidecar_killed_and_its_script_fails(cluster, joiner, held):
     """While it has none: another donor is asked."""
     held.tell('hold')
     joiner.begin('held')
     donor = donor_of(cluster, joiner)
     held.tell(f'fail-n{donor}')
     os.remove(os.path.join(held.rig, 'hold'))
-    kill_sidecar(cluster.do('pid', donor))
+    kill_sidecar(cluster.pid(donor))
     require(joiner.starting.wait(60) == 0, 'it did not start:\n' + joiner.tail())
     donors = joiner.donors()
     require(len(donors) == 2 and donors[1] != donors[0], f'{donors} were asked')
     until(lambda: cluster.status(donor, 'wsrep_local_state_comment') == 'Synced', f'n{donor} is in sync')
-    return f'{donors[0]} failed, {donors[1]} gave it'
 
 
-@check
-def donation_ends_before_the_welcome(cluster, joiner, held):
+def test_donation_ends_before_the_welcome(cluster, joiner, held):
     """The donor's new sidecar starts slowly. It is told that the server gives a snapshot, which is no longer so when it answers."""
     held.tell('hold')
     joiner.begin('held', f'n{SLOW_DONOR},')
     require(donor_of(cluster, joiner) == SLOW_DONOR, f'{joiner.donors()} were asked')
     log, listens = LogTail(cluster, SLOW_DONOR), r'\(process (\d+)\) waits for its server'
-    kill_sidecar(cluster.do('pid', SLOW_DONOR))
+    kill_sidecar(cluster.pid(SLOW_DONOR))
     until(lambda: log.lines(listens), 'the new sidecar listens', pause=0.001)
     sidecar = int(re.search(listens, log.lines(listens)[0])[1])
     os.kill(sidecar, signal.SIGSTOP)
@@ -227,24 +235,20 @@ def donation_ends_before_the_welcome(cluster, joiner, held):
         os.kill(sidecar, signal.SIGCONT)
     until(lambda: cluster.status(SLOW_DONOR, 'wsrep_local_state_comment') == 'Synced', 'the donor is in sync')
     require(joiner.starting.wait(60) == 0, 'it did not start:\n' + joiner.tail())
-    return f'{joiner.donors()[-1]} gave it'
 
 
-@check
-def joiner_has_no_such_method(cluster, joiner, _):
+def test_joiner_has_no_such_method(joiner):
     joiner.begin('nosuch')
-    return f'ended after {joiner.await_end(20):.1f} s'
+    joiner.await_end(20)
 
 
-@check
-def joiners_script_fails_at_once(cluster, joiner, held):
+def test_joiners_script_fails_at_once(joiner, held):
     held.tell('fail-joiner')
     joiner.begin('held')
-    return f'ended after {joiner.await_end(20):.1f} s'
+    joiner.await_end(20)
 
 
-@check
-def joiners_script_dies_on_the_way(cluster, joiner, held):
+def test_joiners_script_dies_on_the_way(cluster, joiner, held):
     held.tell('hold')
     joiner.begin('held')
     donor = donor_of(cluster, joiner)
@@ -255,57 +259,3 @@ def joiners_script_dies_on_the_way(cluster, joiner, held):
     held.let_go()
     require(joiner.starting.wait(60) == 0, 'it did not start:\n' + joiner.tail())
     until(lambda: cluster.status(donor, 'wsrep_local_state_comment') == 'Synced', f'n{donor} is in sync', 60)
-    return 'it has taken another snapshot'
-
-
-def run(function, cluster, joiner, held):
-    before = [cluster.status(node, 'wsrep_cluster_conf_id') for node in cluster.nodes]
-    joiner.lose_everything()
-    try:
-        with Writer(cluster) as writer:
-            said = function(cluster, joiner, held)
-            cluster.do('stop', JOINER)
-            cluster.await_healthy()
-    finally:
-        held.let_go()
-        joiner.put_down()
-    require(cluster.status(1, 'wsrep_cluster_conf_id') != before[0], 'nobody joined')
-    cluster.require_equal('snap')
-    try:
-        come_back(cluster, joiner)
-    finally:
-        joiner.put_down()
-    return f'{said}; {writer.written} rows meanwhile'
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('--provider', default='carillon', help='or galera, to see what it does')
-    parser.add_argument('--rounds', type=int, default=1)
-    parser.add_argument('checks', nargs='*', help=f'of: {", ".join(function.__name__ for function in CHECKS)}')
-    options = parser.parse_args()
-    cluster = Cluster(options.provider)
-    passed = failed = 0
-    try:
-        cluster.do('wipe')
-        held = Held(cluster)
-        cluster.up()
-        prepare(cluster)
-        joiner = Joiner(cluster, JOINER)
-        for function in [function for function in CHECKS if not options.checks or function.__name__ in options.checks] * options.rounds:
-            began = time.monotonic()
-            try:
-                said = run(function, cluster, joiner, held)
-                print(f'ok      {function.__name__:<31} {time.monotonic() - began:5.1f} s  {said}', flush=True)
-                passed += 1
-            except (Failure, pymysql.MySQLError, OSError, subprocess.SubprocessError) as failure:
-                print(f'FAILED  {function.__name__:<31} {failure}', flush=True)
-                failed += 1
-    finally:
-        cluster.do('down', check=False)
-    print(f'{passed} passed, {failed} failed')
-    sys.exit(1 if failed else 0)
-
-
-if __name__ == '__main__':
-    main()

@@ -1,19 +1,14 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""two-nodes [-h]: two servers and an arbitrator. Either server is killed, and the other one goes on; a backup is made by its word."""
-import argparse
-import os
-import sys
+"""Two servers and an arbitrator. Either server is killed, and the other one goes on; a backup is made by its word."""
 import time
 
 import pymysql
+import pytest
 
-from rig import Cluster, only_check, require
+from rig import require
 from rig.arbitrator import Arbitrator
-from rig.host import scratch, worker_port
 
-RIG = f'{scratch("bench")}/two-nodes'
 PATIENCE_S = 30
 
 
@@ -34,15 +29,16 @@ def until(cluster, node, size):
 
 def lose(cluster, victim, other):
     """The victim is killed; the other one and the arbitrator go on, and take it back."""
-    cluster.do('kill', victim)
+    cluster.kill(victim)
     until(cluster, other, 2)
     cluster.sql(other, f'insert into two.t (n) values ({victim})')
-    cluster.do('start', victim)
+    cluster.start(victim)
     until(cluster, victim, 3)
     cluster.require_equal('two')
 
 
-def run(cluster):
+@pytest.mark.servers(NODES='2')
+def test_either_server_may_die_and_the_arbitrator_asks_for_a_backup(cluster):
     cluster.sql(1, 'create database two', 'create table two.t (id int primary key auto_increment, n int)')
     arbitrator = Arbitrator(cluster, 'garb', 3)
     backup = None
@@ -51,24 +47,13 @@ def run(cluster):
         lose(cluster, 2, 1)
         lose(cluster, 1, 2)
         backup = Arbitrator(cluster, 'backup', 4, '--sst', 'backup', '--donor', 'n2')
-        require(backup.process.wait(PATIENCE_S) == 0, f'the backup failed, see {RIG}/backup/err.log')
-        require(os.path.exists(f'{RIG}/n2/data/backup_sst_complete'), 'n2 has made no backup')
+        require(backup.process.wait(PATIENCE_S) == 0, f'the backup failed, see {backup.place}/err.log')
+        require((cluster.directory(2) / 'data/backup_sst_complete').exists(), 'n2 has made no backup')
         until(cluster, 2, 3)
         arbitrator.stop(PATIENCE_S)
         until(cluster, 1, 2)
-        print('ok      two nodes and an arbitrator: either may die, a backup is made, and it leaves in order', flush=True)
     finally:
         for one in (arbitrator, backup):
             if one and one.process.poll() is None:
                 one.process.kill()
                 one.process.wait()
-
-
-def main():
-    argparse.ArgumentParser(description=__doc__).parse_args()
-    cluster = Cluster('carillon', NODES='2', RIG=RIG, BASE=str(worker_port(28100)))
-    sys.exit(only_check(cluster, lambda: run(cluster)))
-
-
-if __name__ == '__main__':
-    main()

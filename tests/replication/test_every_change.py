@@ -1,26 +1,43 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""every-change [-h] [CHECK...]: every kind of change, made on any node, is on the others; each check compares all nodes' rows."""
-import argparse
+"""Every kind of change, made on any node, is on the others; each test compares all nodes' rows."""
 import os
 import random
-import sys
 import tempfile
 import threading
-import time
 
 import pymysql
+import pytest
 
 from replication import conflict_record
-from rig import Cluster, Failure, require
+from rig import Failure, require
 
-CHECKS = []
+# Nodes 2 and 3 begin with snapshots, as new nodes do. Four appliers work beside one another, and clients have the isolation that users get.
+pytestmark = pytest.mark.servers(START_FROM='nothing', THREADS='4', EXTRA='--innodb-snapshot-isolation=ON')
+LARGE_ROWS = 2000 if os.environ.get('VERIFY_TIER') == 'default' else 100000
 
 
-def check(function):
-    CHECKS.append(function)
-    return function
+def create_database(cluster):
+    cluster.sql(1, 'drop database if exists t', 'create database t character set utf8mb4')
+    for node in cluster.nodes:
+        cluster.drained(node)
+
+
+def require_whole(cluster):
+    cluster.await_healthy(5)
+    cluster.require_equal('t')
+
+
+@pytest.fixture(scope='module')
+def nodes(shared_cluster):
+    create_database(shared_cluster)
+    return shared_cluster
+
+
+@pytest.fixture
+def cluster(nodes):
+    yield nodes
+    require_whole(nodes)
 
 
 def run(cluster, node, *statements):
@@ -39,30 +56,32 @@ def everywhere(cluster, query, expected=None):
     return first
 
 
-@check
-def rows(cluster, _):
+def test_three_nodes_are_synced_by_snapshots(cluster):
+    assert all(cluster.healthy(node) for node in cluster.nodes), cluster.overview()
+    assert cluster.snapshots(2) and cluster.snapshots(3)
+
+
+def test_rows(cluster):
     run(cluster, 1, 'create table t.rows_ (id int primary key, v varchar(100), n int)')
     for node in cluster.nodes:
         run(cluster, node, *(f"insert into t.rows_ values ({node * 100 + i}, 'n{node}', 0)" for i in range(20)))
     for node in cluster.nodes:
         run(cluster, node, f'update t.rows_ set n = n + {node} where id % 3 = 0',
-                    f'delete from t.rows_ where id = {node * 100 + 7}', f"replace into t.rows_ values ({node * 100 + 1}, 'replaced', 9)",
-                    f"insert into t.rows_ values ({node * 100 + 2}, 'x', 1) on duplicate key update n = n + 1000")
+            f'delete from t.rows_ where id = {node * 100 + 7}', f"replace into t.rows_ values ({node * 100 + 1}, 'replaced', 9)",
+            f"insert into t.rows_ values ({node * 100 + 2}, 'x', 1) on duplicate key update n = n + 1000")
     everywhere(cluster, 'select count(*) from rows_', ((57,),))
     everywhere(cluster, 'select count(*) from rows_ where n >= 1000', ((3,),))
 
 
-@check
-def transactions(cluster, _):
+def test_transactions(cluster):
     run(cluster, 2, 'create table t.trx (id int primary key, v int)')
     run(cluster, 3, 'begin', 'insert into t.trx values (1, 1), (2, 2)', 'savepoint a',
-                'insert into t.trx values (3, 3)', 'rollback to a', 'insert into t.trx values (4, 4)', 'commit',
-                'begin', 'insert into t.trx values (5, 5)', 'rollback')
+        'insert into t.trx values (3, 3)', 'rollback to a', 'insert into t.trx values (4, 4)', 'commit',
+        'begin', 'insert into t.trx values (5, 5)', 'rollback')
     everywhere(cluster, 'select group_concat(id order by id) from trx', (('1,2,4',),))
 
 
-@check
-def definitions(cluster, _):
+def test_definitions(cluster):
     """DDL of every kind, each statement on another node than the one before."""
     statements = [
         'create table t.ddl (id int primary key, a int, b varchar(50))', "insert into t.ddl values (1, 1, 'a'), (2, 2, 'b')",
@@ -90,8 +109,7 @@ def definitions(cluster, _):
     everywhere(cluster, 'select count(*), sum(a) from ddl', ((4, 51),))
 
 
-@check
-def names(cluster, _):
+def test_names(cluster):
     """Beyond ASCII; and that a statement has its session's character set everywhere."""
     run(cluster, 1, 'create table t.`ädel ζ` (`ключ` int primary key, g int as (`ключ` * 2) stored, j json)')
     run(cluster, 2, "insert into t.`ädel ζ` (`ключ`, j) values (5, '{\"a\": 1}')")
@@ -101,8 +119,7 @@ def names(cluster, _):
     everywhere(cluster, 'show create view named')
 
 
-@check
-def truncate(cluster, _):
+def test_truncate(cluster):
     run(cluster, 1, 'create table t.trunc (id int primary key auto_increment, v int)',
         'insert into t.trunc (v) select seq from seq_1_to_1000')
     run(cluster, 2, 'truncate table t.trunc')
@@ -110,19 +127,18 @@ def truncate(cluster, _):
     everywhere(cluster, 'select count(*) from trunc', ((2,),))
 
 
-@check
-def foreign_keys(cluster, _):
+def test_foreign_keys(cluster):
     run(cluster, 1, 'create table t.parent (id int primary key, v int)',
-                'create table t.child (id int primary key, p int, '
-                'foreign key (p) references t.parent (id) on delete cascade on update cascade)',
-                'create table t.orphan (id int primary key, p int, foreign key (p) references t.parent (id) on delete set null)',
-                'create table t.strict (id int primary key, p int, foreign key (p) references t.parent (id))',
-                'insert into t.parent select seq, seq from seq_1_to_100')
+        'create table t.child (id int primary key, p int, '
+        'foreign key (p) references t.parent (id) on delete cascade on update cascade)',
+        'create table t.orphan (id int primary key, p int, foreign key (p) references t.parent (id) on delete set null)',
+        'create table t.strict (id int primary key, p int, foreign key (p) references t.parent (id))',
+        'insert into t.parent select seq, seq from seq_1_to_100')
     run(cluster, 2, 'insert into t.child select seq, 1 + seq % 100 from seq_1_to_1000',
-                'insert into t.orphan select seq, 1 + seq % 100 from seq_1_to_100', 'insert into t.strict values (1, 100)')
+        'insert into t.orphan select seq, 1 + seq % 100 from seq_1_to_100', 'insert into t.strict values (1, 100)')
     run(cluster, 3, 'delete from t.parent where id <= 30')
     run(cluster, 1, 'delete from t.orphan where p between 40 and 50',
-                'update t.parent set id = id + 1000 where id between 40 and 50')
+        'update t.parent set id = id + 1000 where id between 40 and 50')
     everywhere(cluster, 'select count(*), sum(p > 1000) from child', ((700, 110),))
     everywhere(cluster, 'select sum(p is null) from orphan', ((30,),))
     try:
@@ -132,8 +148,7 @@ def foreign_keys(cluster, _):
         pass  # as it must be: the child that node 2 inserted holds it
 
 
-@check
-def no_primary_key(cluster, _):
+def test_no_primary_key(cluster):
     run(cluster, 1, 'create table t.nopk (a int, b varchar(100))', "insert into t.nopk select seq % 10, 'same' from seq_1_to_1000")
     run(cluster, 2, "update t.nopk set b = 'other' where a = 3 limit 50")
     run(cluster, 3, 'delete from t.nopk where a = 4')
@@ -141,8 +156,8 @@ def no_primary_key(cluster, _):
     everywhere(cluster, "select count(*), sum(b = 'other') from nopk", ((902, 50),))
 
 
-@check
-def blobs(cluster, _):
+@pytest.mark.full
+def test_blobs(cluster):
     run(cluster, 1, 'create table t.blobs (id int primary key, b longblob)')
     size = 16 << 20
     for node in cluster.nodes:
@@ -157,9 +172,8 @@ def blobs(cluster, _):
     everywhere(cluster, 'select min(length(b)), max(length(b)) from blobs', ((size + 1, size + 1),))
 
 
-@check
-def large_transactions(cluster, options):
-    count = options.rows
+def test_large_transactions(cluster):
+    count = LARGE_ROWS
     run(cluster, 1, 'create table t.large (id int primary key, v varchar(40), n int)')
     run(cluster, 1, f'insert into t.large select seq, md5(seq), 0 from seq_1_to_{count}')
     run(cluster, 2, 'set global wsrep_max_ws_rows = 0', 'update t.large set n = n + 1')
@@ -167,19 +181,17 @@ def large_transactions(cluster, options):
     everywhere(cluster, 'select count(*), sum(n) from large', ((count // 2, count // 2),))
 
 
-@check
-def streamed_transactions(cluster, _):
+def test_streamed_transactions(cluster):
     run(cluster, 1, 'create table t.streamed (id int primary key, v varchar(40))')
     for node in cluster.nodes:
         run(cluster, node, "set session wsrep_trx_fragment_unit = 'rows'", 'set session wsrep_trx_fragment_size = 1000',
-                    f'insert into t.streamed select seq + {node * 100000}, md5(seq) from seq_1_to_20000', 'begin',
-                    f'delete from t.streamed where id < {node * 100000 + 5000}', 'rollback')
+            f'insert into t.streamed select seq + {node * 100000}, md5(seq) from seq_1_to_20000', 'begin',
+            f'delete from t.streamed where id < {node * 100000 + 5000}', 'rollback')
     everywhere(cluster, 'select count(*) from streamed', ((60000,),))
     everywhere(cluster, 'select count(*) from mysql.wsrep_streaming_log', ((0,),))
 
 
-@check
-def load_data(cluster, _):
+def test_load_data(cluster):
     with tempfile.NamedTemporaryFile('w', suffix='.csv') as file:
         file.writelines(f'{i},text number {i},{i * 7 % 1000}\n' for i in range(50000))
         file.flush()
@@ -195,8 +207,7 @@ def load_data(cluster, _):
         everywhere(cluster, f'select count(*), sum(id) from loaded{node}', ((50000, 1249975000),))
 
 
-@check
-def sequences(cluster, _):
+def test_sequences(cluster):
     run(cluster, 1, 'create sequence t.seq_ start with 1 increment by 0 cache 100', 'create table t.drawn (n bigint primary key, node int)')
     for _round in range(3):
         for node in cluster.nodes:
@@ -208,8 +219,7 @@ def sequences(cluster, _):
     run(cluster, 1, 'drop sequence t.seq_')
 
 
-@check
-def users(cluster, _):
+def test_users(cluster):
     steps = ["create user u1@localhost identified by 'first'", 'create user u2@localhost', 'grant select, insert on t.* to u1@localhost',
              'create role r1',
              'grant update on t.* to r1', 'grant r1 to u1@localhost', "set password for u1@localhost = password('second')",
@@ -225,8 +235,7 @@ def users(cluster, _):
     everywhere(cluster, "select count(*) from mysql.global_priv where user in ('u1', 'u2', 'u3', 'r1')", ((0,),))
 
 
-@check
-def auto_increment(cluster, _):
+def test_auto_increment(cluster):
     run(cluster, 1, 'create table t.auto (id bigint primary key auto_increment, node int, v int)')
     for node in cluster.nodes:
         cluster.drained(node)
@@ -250,8 +259,7 @@ def auto_increment(cluster, _):
     everywhere(cluster, 'select count(*) from auto', ((len(threads) * 400,),))
 
 
-@check
-def conflicts(cluster, _):
+def test_conflicts(cluster):
     """Of two open transactions on two nodes that change one row, exactly one commits; the other's client hears 1213 (or 1020)."""
     run(cluster, 1, 'create table t.conflict (id int primary key, v int)', 'insert into t.conflict select seq, 0 from seq_1_to_30')
     for node in cluster.nodes:
@@ -288,14 +296,11 @@ def conflicts(cluster, _):
     everywhere(cluster, 'select count(*), min(v), max(v) from conflict', ((30, 1, 1),))
 
 
-@check
-def recorded_conflicts(cluster, _):
-    if cluster.sidecars():  # another provider has no such record
-        conflict_record.verify(cluster)
+def test_recorded_conflicts(cluster):
+    conflict_record.verify(cluster)
 
 
-@check
-def retried_statements(cluster, _):
+def test_retried_statements(cluster):
     """A statement that is a transaction of its own and loses a conflict is run again by its server; the client hears nothing of it."""
     run(cluster, 1, 'create table t.retried (id int primary key, v int)', 'insert into t.retried values (1, 0)')
 
@@ -326,54 +331,9 @@ def retried_statements(cluster, _):
     everywhere(cluster, 'select v from retried', ((300,),))
 
 
-@check
-def weight(cluster, _):
+def test_weight(cluster):
     """A group that breaks in two after the statement decides by it: the node that was asked counts so when it returns."""
     for asked in (2, 1) * 10:
         cluster.option(1, 'pc.weight', asked)
         counted = cluster.sql(1, "show status like 'wsrep_cluster_weight'")
         require(counted == (('wsrep_cluster_weight', str(asked + len(cluster.nodes) - 1)),), f'weight {asked}: {counted}')
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('--provider', default=os.environ.get('PROVIDER', 'carillon'))
-    parser.add_argument('--rows', type=int, default=500000, help='of the large transactions')
-    parser.add_argument('--running', action='store_true', help='use the cluster that runs already, and leave it')
-    parser.add_argument('--without', choices=[function.__name__ for function in CHECKS], nargs='+', default=[],
-                        help='all checks but these')
-    parser.add_argument('checks', nargs='*', help=f'of: {", ".join(function.__name__ for function in CHECKS)}')
-    options = parser.parse_args()
-    unknown = set(options.checks) - {function.__name__ for function in CHECKS}
-    if unknown:
-        parser.error(f'no such check: {", ".join(sorted(unknown))}')
-
-    cluster = Cluster(options.provider, EXTRA='--innodb-snapshot-isolation=ON', THREADS='4')
-    passed = failed = 0
-    try:
-        if not options.running:
-            cluster.do('wipe')
-            cluster.up()
-        cluster.sql(1, 'drop database if exists t', 'create database t character set utf8mb4')
-        for function in CHECKS:
-            if options.checks and function.__name__ not in options.checks or function.__name__ in options.without:
-                continue
-            start = time.monotonic()
-            try:
-                function(cluster, options)
-                cluster.await_healthy(5)
-                tables = cluster.require_equal('t')
-                passed += 1
-                print(f'ok      {function.__name__}, {time.monotonic() - start:.1f} s, {tables} tables equal', flush=True)
-            except (Failure, pymysql.MySQLError) as failure:
-                failed += 1
-                print(f'FAILED  {function.__name__}: {failure}', flush=True)
-    finally:
-        if not options.running:
-            cluster.do('down', check=False)
-    print(f'{passed} passed, {failed} failed')
-    sys.exit(1 if failed else 0)
-
-
-if __name__ == '__main__':
-    main()

@@ -1,23 +1,23 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""answers [-h]: what clients are told while nodes are cut off, paused and killed, and what is found in the tables afterwards.
+"""What clients are told while nodes are cut off, paused and killed, and what is found in the tables afterwards.
 
 Clients on all three nodes insert rows of their own, alone or together with an update of a row that many want. What was answered with OK
 must be there at the end, what was answered with a definite error (deadlock, not ready, lock wait, changed since read) must not; a broken
-connection and "error during commit" leave it open. As root, for iptables.
+connection and "error during commit" leave it open.
 """
-import argparse
 import collections
-import os
 import random
 import signal
-import sys
 import threading
 import time
 
-from rig import Cluster, only_check, require
+import pytest
+
+from rig import require
 from rig.clients import OK, create_tables, require_kept, start_clients
+
+SECONDS, CLIENTS_OF_A_NODE, SEED = 120, 4, 1
 
 
 def cut(cluster, node, seconds):
@@ -40,7 +40,7 @@ def kill_sidecar(cluster, node):
 
 def kill_server(cluster, node):
     cluster.signal(node, signal.SIGKILL)
-    cluster.do('start', node)
+    cluster.start(node)
 
 
 def trouble(cluster, rng):
@@ -51,23 +51,26 @@ def trouble(cluster, rng):
     if kind == 'cut':
         cut(cluster, node, seconds)
     elif kind == 'pause':
-        pause(cluster, node, seconds, bool(cluster.sidecars()) and rng.random() < 0.7)
-    elif kind == 'kill-sidecar' and cluster.sidecars():
+        pause(cluster, node, seconds, rng.random() < 0.7)
+    elif kind == 'kill-sidecar':
         kill_sidecar(cluster, node)
     else:
-        kind = 'kill-server'
         kill_server(cluster, node)
     return kind
 
 
-def run(cluster, options):
-    rng = random.Random(options.seed)
+@pytest.mark.long
+@pytest.mark.root
+# Only a node with an address of its own can be cut off, and only snapshot isolation answers "changed since read".
+@pytest.mark.servers(ADDRESSES='own', EXTRA='--innodb-snapshot-isolation=ON')
+def test_no_answer_is_wrong(cluster):
+    rng = random.Random(SEED)
     create_tables(cluster)
     done = threading.Event()
     kinds = collections.Counter()
-    clients = start_clients(cluster, options.clients, done)
+    clients = start_clients(cluster, CLIENTS_OF_A_NODE, done)
     try:
-        end = time.monotonic() + options.seconds
+        end = time.monotonic() + SECONDS
         while time.monotonic() < end:
             kinds[trouble(cluster, rng)] += 1
             cluster.await_healthy(120)
@@ -81,19 +84,4 @@ def run(cluster, options):
     cluster.require_equal('an')
     counts = require_kept(cluster, clients)
     require(counts[OK] > 0 and counts[1047] > 0, f'too little happened to say anything: {dict(counts)}')
-    print(f'ok      {cluster.label}: {dict(kinds)}; answers {dict(counts)}; none of them was wrong', flush=True)
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('--provider', default=os.environ.get('PROVIDER', 'carillon'))
-    parser.add_argument('--seconds', type=int, default=120, help='of trouble')
-    parser.add_argument('--clients', type=int, default=4, help='at each node')
-    parser.add_argument('--seed', type=int, default=1, help='of what happens when')
-    options = parser.parse_args()
-    cluster = Cluster(options.provider, ADDRESSES='own', EXTRA='--innodb-snapshot-isolation=ON')
-    sys.exit(only_check(cluster, lambda: run(cluster, options)))
-
-
-if __name__ == '__main__':
-    main()
+    print(f'{dict(kinds)}; answers {dict(counts)}')

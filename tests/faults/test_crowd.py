@@ -1,24 +1,29 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""crowd [-h] [EVENT...]: 400 clients commit large transactions on node 1 while node 3 stands still for 10 s.
+"""400 clients commit large transactions on node 1 while node 3 stands still for 10 s.
 
 Back pressure and flow control make them wait; nobody may get an error but that of a conflict, every sidecar stays within 256 MB of
 anonymous memory, and afterwards all nodes are equal and hold what was acknowledged.
 """
-import argparse
 import collections
 import os
 import signal
-import sys
 import threading
 import time
 
 import pymysql
+import pytest
 
-from rig import Cluster, Failure, require
+from rig import require
 
+CLIENTS = 400
+ROWS = 100  # of a transaction, a kilobyte each
+# Each client needs a connection, and a small redo log would slow them down. Appliers and isolation are those that users get.
+pytestmark = [pytest.mark.long, pytest.mark.alone, pytest.mark.root, pytest.mark.default_timeouts,
+              pytest.mark.servers(THREADS='4', REDO='256M', EXTRA=f'--max-connections={CLIENTS + 100} --innodb-snapshot-isolation=ON')]
+PRIORITY = -15  # of sidecars, as LimitNICE in the unit of the server lets them have it
 VICTIM = 3
+LOAD_SECONDS = 5  # before node 3 stands, and after
 FREEZE_SECONDS = 10
 MEMORY_MB = 256
 SHARED_ROWS = 50
@@ -121,14 +126,22 @@ def nothing(*_):
 EVENTS = {'nothing': nothing, 'stop-server': stop_server, 'stop-sidecar': stop_sidecar, 'stop-both': stop_both}
 
 
-def measure(cluster, name, options):
+@pytest.fixture(scope='module')
+def cluster(shared_cluster):
+    for sidecar in shared_cluster.sidecars():  # each is a process group of its own
+        os.setpriority(os.PRIO_PGRP, sidecar, PRIORITY)
+    return shared_cluster
+
+
+@pytest.mark.parametrize('name', EVENTS)
+def test_clients_wait_and_lose_nothing(cluster, name):
     cluster.sql(1, 'drop database if exists crowd', 'create database crowd', 'use crowd',
                 'create table own (id int primary key, commits int, v varchar(1000))',
                 # One row more a client, which nobody changes: the lock behind the range that a client changes is no other client's.
-                f"insert into own select seq, 0, 'x' from seq_0_to_{options.clients * (options.rows + 1) - 1}",
+                f"insert into own select seq, 0, 'x' from seq_0_to_{CLIENTS * (ROWS + 1) - 1}",
                 'create table shared (id int primary key, n int)', f'insert into shared select seq, 0 from seq_0_to_{SHARED_ROWS - 1}')
-    with Crowd(cluster, options.clients, options.rows) as crowd:
-        time.sleep(options.seconds)
+    with Crowd(cluster, CLIENTS, ROWS) as crowd:
+        time.sleep(LOAD_SECONDS)
         EVENTS[name](cluster, signal.SIGSTOP)
         before = crowd.commits()
         try:
@@ -136,7 +149,7 @@ def measure(cluster, name, options):
         finally:
             meanwhile = crowd.commits() - before
             EVENTS[name](cluster, signal.SIGCONT)
-        time.sleep(options.seconds)
+        time.sleep(LOAD_SECONDS)
     cluster.await_healthy(90, steady=2)
     errors = [client.error for client in crowd.all if client.error]
     require(not errors, f'{len(errors)} clients got errors: {collections.Counter(errors).most_common(3)}')
@@ -144,44 +157,11 @@ def measure(cluster, name, options):
     require(most <= MEMORY_MB, f'a sidecar had {most:.0f} MB of anonymous memory')
     for node in cluster.nodes:
         cluster.drained(node)
-        last = dict(cluster.sql(node, f'select id div {options.rows + 1}, min(commits) from crowd.own '
-                                      f'where id % {options.rows + 1} < {options.rows} group by 1'))
+        last = dict(cluster.sql(node, f'select id div {ROWS + 1}, min(commits) from crowd.own '
+                                      f'where id % {ROWS + 1} < {ROWS} group by 1'))
         lost = [client.number for client in crowd.all if last[client.number] != client.commits]
         require(not lost, f'n{node} lacks the last commit of clients {lost[:5]}')
     cluster.require_equal('crowd')
     conflicts = sum(client.conflicts for client in crowd.all)
-    return (f'{crowd.commits()} commits of {options.rows} rows of 1 KB, {meanwhile} while it stood, {conflicts} conflicts, '
-            f'longest transaction {max(c.longest for c in crowd.all):.1f} s, sidecars at most {most:.0f} MB')
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('--clients', type=int, default=400)
-    parser.add_argument('--priority', type=int, default=-15, help='of sidecars, as LimitNICE in the unit of the server lets them have it')
-    parser.add_argument('--rows', type=int, default=100, help='of a transaction, a kilobyte each')
-    parser.add_argument('--seconds', type=int, default=5, help='before node 3 stands, and after')
-    parser.add_argument('events', nargs='*', help=f'of: {", ".join(EVENTS)}')
-    options = parser.parse_args()
-    cluster = Cluster('carillon', THREADS='4', EXTRA=f'--max-connections={options.clients + 100} --innodb-snapshot-isolation=ON')
-    passed = failed = 0
-    try:
-        cluster.do('wipe')
-        cluster.up()
-        for sidecar in cluster.sidecars():  # each is a process group of its own
-            os.setpriority(os.PRIO_PGRP, sidecar, options.priority)
-        for name in options.events or EVENTS:
-            try:
-                said = measure(cluster, name, options)
-                print(f'ok      {name:<13} {said}', flush=True)
-                passed += 1
-            except (Failure, pymysql.MySQLError) as failure:
-                print(f'FAILED  {name:<13} {failure}', flush=True)
-                failed += 1
-    finally:
-        cluster.do('down', check=False)
-    print(f'{passed} passed, {failed} failed')
-    sys.exit(1 if failed else 0)
-
-
-if __name__ == '__main__':
-    main()
+    print(f'{crowd.commits()} commits of {ROWS} rows of 1 KB, {meanwhile} while it stood, {conflicts} conflicts, '
+          f'longest transaction {max(c.longest for c in crowd.all):.1f} s, sidecars at most {most:.0f} MB')

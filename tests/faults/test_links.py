@@ -1,25 +1,22 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""links [-h] [VARIANT...]: three servers with two links to each peer; while nodes 1 and 3 commit one row after another, the first network
-of node 3 is cut by iptables for 7 s.
+"""Three servers with two links to each peer; while nodes 1 and 3 commit one row after another, the first network of node 3 is cut by
+iptables for 7 s.
 
 Nobody may leave, no view may change, no commit may fail, and no gap between two commits of either node may be longer than the control
-gap of the same run and 400 ms. Then, without a cut, how many rows four clients insert in 5 s. Variants: tcp-passive, tcp-active,
-udp-passive, udp-active, udp-multicast (one network: only the rows).
+gap of the same run and 400 ms. Then, without a cut, four clients insert rows for 5 s. Multicast has one network, and gets only the rows.
 """
-import argparse
 import base64
 import os
-import sys
 import time
 
-import pymysql
+import pytest
 
-from rig import Cluster, Failure, require
+from rig import Cluster, require
 from rig.clients import Committer, gaps
-from rig.host import give_to_server
+from rig.host import give_to_server, worker_port
 
+pytestmark = [pytest.mark.long, pytest.mark.alone, pytest.mark.root]
 VICTIM = 3
 CONTROL_SECONDS, CUT_SECONDS, AFTER_SECONDS = 3, 7, 4
 GAP_MS = 400
@@ -34,12 +31,11 @@ def views(cluster):
     return [cluster.status(node, 'wsrep_cluster_conf_id') for node in cluster.nodes]
 
 
-def options_of(variant, rig):
+def options_of(variant, place):
     transport, mode = variant.split('-')
     options = f'carillon.ring.transport={transport}'
     if transport == 'udp':
-        os.makedirs(rig, mode=0o755, exist_ok=True)
-        key = os.path.join(rig, 'ring.key')
+        key = os.path.join(place, 'ring.key')
         with open(os.open(key, os.O_CREAT | os.O_WRONLY | os.O_TRUNC, 0o600), 'w', encoding='ascii') as file:
             file.write(base64.b64encode(os.urandom(32)).decode())
         give_to_server(key)
@@ -82,43 +78,22 @@ def rows(cluster):
     return cluster.sysbench('oltp_insert', 4, 5, [1])['tps']
 
 
-def run(variant):
-    rig = f'/var/tmp/carillon-bench/links-{variant}'
+@pytest.mark.parametrize('variant', VARIANTS)
+def test_nodes_go_on_over_their_other_link(place, variant):
     multicast = variant.endswith('multicast')
-    cluster = Cluster('carillon', label=variant, ADDRESSES='own', RIG=rig)
-    cluster.do('down', check=False)
-    cluster.do('wipe')
-    cluster.settings['OPTS'] = options_of(variant, rig)
+    # Only a node with an address of its own can be cut off.
+    cluster = Cluster('carillon', RIG=f'{place}/rig', BASE=str(worker_port(20500)), ADDRESSES='own', OPTS=options_of(variant, place))
     if not multicast:
         cluster.settings.update({f'OPTS{node}': f'carillon.ring.links=127.0.1.{node}:{cluster.port(node)}' for node in cluster.nodes})
     try:
         cluster.up()
         cluster.await_healthy(steady=3)
         cluster.sql(1, 'create database li', *(f'create table li.t{n} (id int primary key auto_increment, v int)' for n in (1, VICTIM)))
-        text = '' if multicast else f'longest gaps {cut(cluster)}, no view changed; '
+        cluster.drained(VICTIM)
+        if not multicast:
+            print(f'longest gaps {cut(cluster)}')
         cluster.require_equal('li')
-        print(f'ok      {variant:<14} {text}{rows(cluster):.0f} rows/s', flush=True)
-        return True
-    except (Failure, pymysql.MySQLError) as failure:
-        print(f'FAILED  {variant:<14} {failure}', flush=True)
-        return False
+        print(f'{rows(cluster):.0f} rows/s')
     finally:
         cluster.mend()
-        cluster.do('down', check=False)
-        cluster.do('wipe', check=False)
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('variants', nargs='*', metavar='VARIANT', help=f'of: {", ".join(VARIANTS)}')
-    wanted = parser.parse_args().variants or VARIANTS
-    unknown = [name for name in wanted if name not in VARIANTS]
-    if unknown:
-        parser.error(f'there is no variant {unknown[0]}')
-    results = [run(variant) for variant in wanted]
-    print(f'{sum(results)} passed, {len(results) - sum(results)} failed')
-    sys.exit(0 if all(results) else 1)
-
-
-if __name__ == '__main__':
-    main()
+        cluster.end()

@@ -1,35 +1,28 @@
-#!/usr/bin/python3
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""full-disk [-h] [CHECK...]: while clients write on all three nodes, a file system of node 3 becomes full, or read-only.
+"""While clients write on all three nodes, a file system of node 3 becomes full, or read-only.
 
 Limits of ours: the others go on within 1 s and refuse nobody; node 3 says why in one line; whatever was acknowledged on any node is on all
 three once there is room again, and they are equal.
 """
-import argparse
 import contextlib
-import subprocess
-import sys
 import threading
 import time
 
 import pymysql
+import pytest
 
-from rig import Cluster, Failure, LogTail, require
+from rig import Cluster, LogTail, require
 from rig.clients import gaps
 from rig.disk import Disk
+from rig.host import worker_port
 
-CHECKS = []
+pytestmark = [pytest.mark.long, pytest.mark.alone, pytest.mark.root]
 VICTIM = 3
 CLIENTS = 4
 CONTROL_SECONDS = 3
 FAULT_SECONDS = 10
 OUTGROWS_SECONDS = 300
-
-
-def check(function):
-    CHECKS.append(function)
-    return function
 
 
 class Client(threading.Thread):
@@ -98,6 +91,12 @@ class Clients:
         return len(acknowledged)
 
 
+@pytest.fixture
+def cluster(place):
+    """Three nodes that have not started yet. With a small redo log their checkpoints would make gaps between commits."""
+    return Cluster('carillon', RIG=place, BASE=str(worker_port(20500)), REDO='256M')
+
+
 @contextlib.contextmanager
 def running(cluster, disk):
     """With that disk; what node 3 says from then on."""
@@ -106,12 +105,11 @@ def running(cluster, disk):
         cluster.sql(1, 'create database fd', 'create table fd.t (id bigint primary key, v text)')
         yield LogTail(cluster, VICTIM)
     finally:
-        cluster.do('down', check=False)
+        cluster.down()
         disk.close()
 
 
-@check
-def log_outgrows_disk(cluster):
+def test_log_outgrows_disk(cluster):
     """More is written than the disk of the log holds, which keeps less then; nobody notices."""
     megabytes, length = 400, 5000
     with running(cluster, Disk(cluster, VICTIM, megabytes, 'data.carillon')) as log:
@@ -126,65 +124,60 @@ def log_outgrows_disk(cluster):
         require(not left, f'node {VICTIM} left: {left}')
         kept = clients.require_kept()
         cluster.require_equal('fd')
-        return f'{kept} commits of {length} bytes, on a disk of {megabytes} MB for the log'
+        print(f'{kept} commits of {length} bytes, on a disk of {megabytes} MB for the log')
 
 
-@check
-def state_full(cluster):
+def test_state_full(cluster):
     """The directory of the sidecar alone. With room again, the node comes back by itself."""
-    return suffer(cluster, Disk(cluster, VICTIM, 200, 'data.carillon'), Disk.fill, room_made)
+    suffer(cluster, Disk(cluster, VICTIM, 200, 'data.carillon'), Disk.fill, room_made)
 
 
-@check
-def state_read_only(cluster):
-    return suffer(cluster, Disk(cluster, VICTIM, 200, 'data.carillon'), Disk.become_read_only, repaired)
+def test_state_read_only(cluster):
+    suffer(cluster, Disk(cluster, VICTIM, 200, 'data.carillon'), Disk.become_read_only, repaired)
 
 
-@check
-def data_full(cluster):
+def test_data_full(cluster):
     """Of the server and of its sidecar."""
-    return suffer(cluster, Disk(cluster, VICTIM, 800, 'data', 'data.carillon'), Disk.fill, room_made)
+    suffer(cluster, Disk(cluster, VICTIM, 800, 'data', 'data.carillon'), Disk.fill, room_made)
 
 
-@check
-def data_full_restarted(cluster):
+def test_data_full_restarted(cluster):
     """The same, but the server is stopped before it hears from the group whether its data is still the others'."""
-    return suffer(cluster, Disk(cluster, VICTIM, 800, 'data', 'data.carillon'), Disk.fill, room_made_while_it_is_down)
+    suffer(cluster, Disk(cluster, VICTIM, 800, 'data', 'data.carillon'), Disk.fill, room_made_while_it_is_down)
 
 
-@check
-def data_read_only(cluster):
-    return suffer(cluster, Disk(cluster, VICTIM, 800, 'data', 'data.carillon'), Disk.become_read_only, repaired)
+def test_data_read_only(cluster):
+    suffer(cluster, Disk(cluster, VICTIM, 800, 'data', 'data.carillon'), Disk.become_read_only, repaired)
 
 
 def room_made(cluster, disk, log):
     disk.make_room()
     began = time.monotonic()
     while not all(cluster.healthy(node) for node in cluster.nodes):
-        require(time.monotonic() - began < 60, f'not all nodes synced after 60 s:\n{cluster.do("status")}')
+        require(time.monotonic() - began < 60, f'not all nodes synced after 60 s:\n{cluster.overview()}')
         if log.lines('needs a state transfer from another node: restart its server'):
-            cluster.do('stop', VICTIM)
-            cluster.do('start', VICTIM)
+            cluster.stop(VICTIM)
+            cluster.start(VICTIM)
             return 'back with a snapshot'
         time.sleep(0.05)
     return f'back by itself after {time.monotonic() - began:.1f} s'
 
 
 def room_made_while_it_is_down(cluster, disk, _):
-    cluster.do('stop', VICTIM)
+    cluster.stop(VICTIM)
     disk.make_room()
     return started(cluster)
 
 
 def repaired(cluster, disk, _):
-    cluster.do('stop', VICTIM)
+    cluster.stop(VICTIM)
     disk.repair()
     return started(cluster)
 
 
 def started(cluster):
     before = cluster.snapshots(VICTIM)
-    cluster.do('start', VICTIM)
+    cluster.start(VICTIM)
     return 'back after a restart, ' + ('from the log' if cluster.snapshots(VICTIM) == before else 'with a snapshot')
 
 
@@ -198,7 +191,7 @@ def suffer(cluster, disk, event, mend):
             time.sleep(FAULT_SECONDS)
             end = time.monotonic()
             said = log.lines(r'\[ERROR\] WSREP: This node cannot go on')
-            alive = cluster.do('pid', VICTIM, check=False) != ''
+            alive = cluster.is_running(VICTIM)
             back = mend(cluster, disk, log)
             cluster.await_healthy(60, steady=1)
         gap, control = clients.longest_gap(at, end), clients.longest_gap(begin, at)
@@ -210,30 +203,4 @@ def suffer(cluster, disk, event, mend):
         require(all(disk.node in line for line in said), f'it does not say where: {said}')
         kept = clients.require_kept()
         cluster.require_equal('fd')
-        return f'gap {gap:.0f} ms (control {control:.0f}), {back}, {kept} commits kept\n        {(said or ["the server ended"])[0][22:]}'
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('checks', nargs='*', help=f'of: {", ".join(function.__name__ for function in CHECKS)}')
-    options = parser.parse_args()
-    cluster = Cluster('carillon')
-    passed = failed = 0
-    for function in CHECKS:
-        if options.checks and function.__name__ not in options.checks:
-            continue
-        began = time.monotonic()
-        cluster.do('wipe')
-        try:
-            said = function(cluster)
-            print(f'ok      {function.__name__:<19} {time.monotonic() - began:5.1f} s  {said}', flush=True)
-            passed += 1
-        except (Failure, pymysql.MySQLError, OSError, subprocess.SubprocessError) as failure:
-            print(f'FAILED  {function.__name__:<19} {failure}', flush=True)
-            failed += 1
-    print(f'{passed} passed, {failed} failed')
-    sys.exit(1 if failed else 0)
-
-
-if __name__ == '__main__':
-    main()
+        print(f'gap {gap:.0f} ms (control {control:.0f}), {back}, {kept} commits kept: {said or "the server ended"}')
