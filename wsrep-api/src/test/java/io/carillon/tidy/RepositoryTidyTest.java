@@ -126,6 +126,17 @@ class RepositoryTidyTest {
         assertEquals(Map.of(), needs);
     }
 
+    /** They share a module, so the compiler lets each use all others. */
+    @Test
+    void partsOfTheCommandLineUseOnlyThoseBeforeThem() {
+        final List<String> parts = List.of("sql", "check", "doctor", "backup", "cli");
+        final String sources = "programs/cli/src/main/java/io/carillon/";
+        assertNone("later part", java().stream().filter(file -> file.path().startsWith(sources)).toList(), file -> {
+            final int own = parts.indexOf(file.path().substring(sources.length()).split("/", 2)[0]);
+            return OWN_PACKAGE.matcher(file.text()).results().map(found -> found.group(1)).filter(part -> parts.indexOf(part) > own);
+        });
+    }
+
     @Test
     void noClassNameTwice() {
         final Map<String, String> paths = new TreeMap<>();
