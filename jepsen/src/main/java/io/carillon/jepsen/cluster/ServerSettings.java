@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 final class ServerSettings {
     /** The system user as whom the servers run. */
     static final String USER = ShellCommands.isRoot() ? "mysql" : System.getProperty("user.name");
-    /** What decides about consistency and durability; a test compares it with the recipe of the module setup. */
+    /** What decides about consistency and durability; a test compares it with the recipe of the module common. */
     static final Map<String, String> DEFAULTS = Map.of(
         "binlog_format", "ROW",
         "default_storage_engine", "InnoDB",
