@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// Durations as people write them: Galera's periods of ISO 8601, seconds, or a number with a unit. The sidecar reads the same ones
+// Durations as people write them: Galera's periods of ISO 8601, seconds, or numbers with units. The sidecar reads the same ones
 // (DurationText); test/durations.h holds both to it.
 #include "options.h"
 
@@ -15,91 +15,113 @@
 // 31 years: whoever wants more wants for ever, and a time after it must still be a number.
 #define LONGEST (1000000000LL * SECOND)
 
+#define DAY_MS 86400000
+#define BLANKS " \t\n\v\f\r"
+
+struct number {
+    int64_t whole;
+    int64_t billionths;
+};
+
 static bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
-// Takes a number of seconds, in nanoseconds; false where there is none.
-static bool take_number(const char **at, int64_t *ns) {
+// Takes a number; false where there is none.
+static bool take_number(const char **at, struct number *number) {
     const char *p = *at;
     bool any = false;
-    int64_t whole = 0;
+    *number = (struct number){0, 0};
     for (; is_digit(*p); p++, any = true) {
-        whole = whole * 10 + (*p - '0');
-        whole = whole > LONGEST / SECOND ? LONGEST / SECOND : whole;
+        number->whole = number->whole > LONGEST / 10 ? LONGEST : number->whole * 10 + (*p - '0');
     }
-    int64_t part = 0;
     if (*p == '.' || *p == ',') {
         int64_t place = SECOND / 10;
         for (p++; is_digit(*p); p++, any = true) {
-            part += (*p - '0') * place;
+            number->billionths += (*p - '0') * place;
             place /= 10;
         }
     }
-    *ns = whole * SECOND + part;
-    *at = p;
+    *at = any ? p : *at;
     return any;
 }
 
-static int64_t times(int64_t ns, int64_t factor) { return ns > LONGEST / factor ? LONGEST : ns * factor; }
+// Takes the "a" of "a day" as the number 1.
+static bool take_article(const char **at, struct number *number) {
+    const size_t length = strncasecmp(*at, "a ", 2) == 0 ? 1 : strncasecmp(*at, "an ", 3) == 0 ? 2 : 0;
+    *number = (struct number){1, 0};
+    *at += length;
+    return length > 0;
+}
 
-static int64_t with_unit(const char *text) {
+static int64_t at_most_longest(int64_t ns) { return ns > LONGEST ? LONGEST : ns; }
+
+static int64_t times(struct number number, int64_t unit_ms) {
+    const int64_t unit = unit_ms * (SECOND / 1000);
+    return number.whole > LONGEST / unit ? LONGEST : at_most_longest(number.whole * unit + number.billionths * unit_ms / 1000);
+}
+
+// The milliseconds of a unit, or 0 if the word is none.
+static int64_t unit_named(const char *word, size_t length) {
     static const struct {
-        const char *name;
-        int seconds;
-    } units[] = {{"", 1}, {"s", 1}, {"sec", 1}, {"m", 60}, {"min", 60}, {"h", 3600}, {"d", 86400}};
-    int64_t ns;
+        int64_t ms;
+        const char *names[6];
+    } units[] = {{1, {"ms"}},
+                 {1000, {"s", "sec", "secs", "second", "seconds"}},
+                 {60000, {"m", "min", "mins", "minute", "minutes"}},
+                 {3600000, {"h", "hr", "hrs", "hour", "hours"}},
+                 {DAY_MS, {"d", "day", "days"}},
+                 {7 * DAY_MS, {"w", "ws", "week", "weeks"}}};
+    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
+        for (const char *const *name = units[i].names; *name; name++) {
+            if (strlen(*name) == length && strncasecmp(word, *name, length) == 0) {
+                return units[i].ms;
+            }
+        }
+    }
+    return 0;
+}
+
+static bool begins_time(const char *at) { return (*at == 'T' || *at == 't') && is_digit(at[1]); }
+
+// Adds up numbers with their units. In a period, H, M and S stand behind the T, since P1M is a month.
+static int64_t sum(const char *at, bool is_period) {
+    int64_t total = 0;
+    bool is_time = false;
+    do {
+        if (is_period && !is_time && begins_time(at)) {
+            is_time = true;
+            at++;
+        }
+        struct number number;
+        if (!take_number(&at, &number) && !take_article(&at, &number)) {
+            return -1;
+        }
+        at += strspn(at, BLANKS);
+        size_t length = 0;
+        while (isalpha((unsigned char)at[length]) && !begins_time(at + length)) {
+            length++;
+        }
+        const int64_t unit_ms = unit_named(at, length);
+        if (!unit_ms || (is_period && length == 1 && (unit_ms < DAY_MS) != is_time)) {
+            return -1;
+        }
+        total = at_most_longest(total + times(number, unit_ms));
+        at += length + (at[length] == ',');
+        at += strspn(at, BLANKS);
+        at += strncasecmp(at, "and ", 4) == 0 ? 4 : 0;
+    } while (*at);
+    return total;
+}
+
+int64_t options_duration(const char *text) {
+    struct number number;
     const char *at = text;
-    if (!take_number(&at, &ns)) {
-        return -1;
+    if (!take_number(&at, &number)) {
+        return *text == 'P' || *text == 'p' ? sum(text + 1, true) : sum(text, false);
     }
     if ((*at == 'e' || *at == 'E') && (is_digit(at[1]) || ((at[1] == '-' || at[1] == '+') && is_digit(at[2])))) {
         char *end;
         const double seconds = strtod(text, &end); // as a server prints what it has as a double
         return *end ? -1 : seconds > LONGEST / SECOND ? LONGEST : (int64_t)(seconds * SECOND + 0.5);
     }
-    at += strspn(at, " \t");
-    if (strcasecmp(at, "ms") == 0) {
-        return ns / 1000;
-    }
-    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
-        if (strcasecmp(at, units[i].name) == 0) {
-            return times(ns, units[i].seconds);
-        }
-    }
-    return -1;
+    return at[strspn(at, BLANKS)] ? sum(text, false) : times(number, 1000);
 }
-
-// P1DT2H3M4.5S: each part at most once, in this order, and only seconds have a fraction.
-static int64_t period(const char *at) {
-    static const char units[] = "DHMS";
-    static const int seconds[] = {86400, 3600, 60, 1};
-    int64_t total = -1;
-    int next = 0;
-    bool time = false;
-    while (*at) {
-        if (!time && toupper((unsigned char)*at) == 'T') {
-            time = true;
-            next = 1;
-            at++;
-            if (!*at) {
-                return -1;
-            }
-        }
-        const char *from = at;
-        int64_t ns;
-        if (!is_digit(*at) || !take_number(&at, &ns) || !*at) {
-            return -1;
-        }
-        const char *unit = strchr(units + next, toupper((unsigned char)*at));
-        const int nth = unit ? (int)(unit - units) : 0;
-        if (!unit || (nth > 0) != time || (nth < 3 && strspn(from, "0123456789") != (size_t)(at - from))) {
-            return -1;
-        }
-        total = (total < 0 ? 0 : total) + times(ns, seconds[nth]);
-        total = total > LONGEST ? LONGEST : total;
-        next = nth + 1;
-        at++;
-    }
-    return total;
-}
-
-int64_t options_duration(const char *text) { return text[0] == 'P' || text[0] == 'p' ? period(text + 1) : with_unit(text); }

@@ -16,7 +16,8 @@ public final class BackupOptionText {
     private static final Pattern BUCKET = Pattern.compile("(?i)s3://([a-z0-9][a-z0-9._-]*(?:/[^?#\\p{Cntrl}]*)?)");
     private static final Pattern TIME = Pattern.compile(
         "(?i)(\\d{1,2})(?::([0-5]\\d)(?::00)?)?\\s*(am|pm)?\\s*(?:Z|UTC|GMT)?\\s*(?:([+-])(0?\\d|1[0-4])(?::?([0-5]\\d))?)?");
-    private static final Pattern WORDS = Pattern.compile("P?(\\d{1,4})\\s*(W|WEEK|DAY|HOUR|MINUTE|SECOND)S?");
+    /** An m may mean months, unless it follows hours or the T of a period. */
+    private static final Pattern UNCLEAR_M = Pattern.compile("(?i)[^HT]*[^A-Z]M(?![A-Z])");
     private static final int DAY_MINUTES = 24 * 60;
 
     private BackupOptionText() {
@@ -65,26 +66,16 @@ public final class BackupOptionText {
     /** A period in milliseconds. "7" and "6m" are refused: whoever means days or months would lose backups after seconds or minutes. */
     public static long periodMs(final String text) {
         final String expected = "at least one second, with a clear unit, such as 30min, 12h, 7d, 2 weeks or P7D";
-        final String upper = text.toUpperCase(Locale.ROOT);
         final long ms;
         try {
-            ms = TimeUnit.NANOSECONDS.toMillis(DurationText.nanoseconds(withShortUnit(upper)));
+            ms = TimeUnit.NANOSECONDS.toMillis(DurationText.nanoseconds(text));
         } catch (final IllegalArgumentException e) {
             throw new IllegalArgumentException(expected, e);
         }
-        if (ms < 1000 || upper.matches("[-+\\d.,E\\s]+M?")) {
+        if (ms < 1000 || DurationText.lacksUnit(text) || UNCLEAR_M.matcher(text).lookingAt()) {
             throw new IllegalArgumentException(expected);
         }
         return ms;
-    }
-
-    private static String withShortUnit(final String upper) {
-        final Matcher words = WORDS.matcher(upper);
-        if (!words.matches()) {
-            return upper;
-        }
-        final char unit = words.group(2).charAt(0);
-        return unit == 'W' ? 7 * number(words.group(1)) + "D" : words.group(1) + unit;
     }
 
     private static boolean isNothing(final String text) {

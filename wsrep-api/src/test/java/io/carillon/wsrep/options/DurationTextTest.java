@@ -42,9 +42,12 @@ final class DurationTextTest {
         options.initialise("repl.causal_read_timeout=5m; carillon.fate_timeout=1d; pc.wait_prim_timeout=90 s; pc.announce_timeout=4");
         assertEquals(List.of("PT5M", "P1D", "PT1M30S", "4"), List.of(options.text("repl.causal_read_timeout"),
             options.text("carillon.fate_timeout"), options.text("pc.wait_prim_timeout"), options.text("pc.announce_timeout")));
-        assertEquals("Setting 'evs.suspect_timeout' to '5 weeks' failed: expected a duration such as PT1M30S, 90 (seconds),"
-            + " or a number with one of ms, s, sec, m, min, h, d",
-            assertThrows(OptionException.class, () -> options.change("evs.suspect_timeout=5 weeks")).getMessage());
+        assertEquals("Setting 'evs.suspect_timeout' to '5 months' failed: expected a duration such as PT1M30S, 90 (seconds),"
+            + " 500ms, 1h30m or 2 weeks",
+            assertThrows(OptionException.class, () -> options.change("evs.suspect_timeout=5 months")).getMessage());
         assertEquals("PT1M30S", options.change("pc.wait_prim_timeout=90s").get("pc.wait_prim_timeout"), "the same again");
+        options.change("carillon.scrub.period=2 weeks; carillon.log.retention=1h30m; carillon.outage_wait=P1W");
+        assertEquals(List.of("P14D", "PT1H30M", "P7D"), List.of(options.text("carillon.scrub.period"),
+            options.text("carillon.log.retention"), options.text("carillon.outage_wait")));
     }
 }

@@ -3,6 +3,7 @@
 
 package io.carillon.backup.time;
 
+import io.carillon.wsrep.options.DurationText;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +33,6 @@ public final class TimeText {
     private static final Pattern CALENDAR = Pattern.compile(
         "(?i)(\\d{4}-\\d\\d-\\d\\d)(?:[T ](\\d\\d?)(:\\d\\d(?::\\d\\d(?:[.,]\\d{1,9})?)?) ?([a-z+-]\\S*)?)?");
     private static final Pattern OFFSET = Pattern.compile("(?i)(?:Z|UTC|GMT)|(?:UTC|GMT)?([+-])(\\d\\d?)(?::?(\\d\\d))?");
-    private static final Pattern AMOUNT = Pattern.compile("\\G(\\d{1,9}|an?(?= )) ?([a-z]+),? ?(?:and )?");
     private static final DateTimeFormatter SHOWN = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
         .withZone(ZoneOffset.UTC);
 
@@ -75,30 +75,16 @@ public final class TimeText {
         return text.replaceAll("[\\s\\h]+", " ").strip();
     }
 
+    /** A number without a unit is refused, because it may be a seqno, or be meant as minutes. */
     private static Optional<Duration> amounts(final String text) {
-        final String lower = text.toLowerCase(Locale.ROOT);
-        // Before the T of an ISO duration, M would mean months.
-        final String words = lower.matches("p(\\d+[wd])*(t(\\d+[hms])+)?") ? lower.replaceAll("[pt]", "") : lower;
-        final Matcher amount = AMOUNT.matcher(words);
-        Duration sum = Duration.ZERO;
-        int end = -1;
-        while (amount.find()) {
-            final long count = amount.group(1).startsWith("a") ? 1 : Long.parseLong(amount.group(1));
-            final Duration unit = switch (amount.group(2)) {
-                case "s", "sec", "secs", "second", "seconds" -> Duration.ofSeconds(1);
-                case "m", "min", "mins", "minute", "minutes" -> Duration.ofMinutes(1);
-                case "h", "hr", "hrs", "hour", "hours" -> Duration.ofHours(1);
-                case "d", "day", "days" -> Duration.ofDays(1);
-                case "w", "week", "weeks" -> Duration.ofDays(7);
-                default -> null;
-            };
-            if (unit == null) {
-                return Optional.empty();
-            }
-            sum = sum.plus(unit.multipliedBy(count));
-            end = amount.end();
+        if (text.equalsIgnoreCase("now") || text.equals("0")) {
+            return Optional.of(Duration.ZERO);
         }
-        return end == words.length() || words.equals("now") || words.equals("0") ? Optional.of(sum) : Optional.empty();
+        try {
+            return DurationText.lacksUnit(text) ? Optional.empty() : Optional.of(Duration.ofNanos(DurationText.nanoseconds(text)));
+        } catch (final IllegalArgumentException noDuration) {
+            return Optional.empty();
+        }
     }
 
     private static Instant inZone(final String text, final LocalDateTime local, final @Nullable String zone) {

@@ -19,10 +19,11 @@ class TimeTextTest {
     void readsTimesAsPeopleTypeThem() {
         for (final String text : List.of("2027-01-14T09:26:00Z", "2027-01-14 9:26 utc", " 2027-01-14  10:26:00.000 +0100",
             "2027-01-14 10:26:00+01", "2027-01-14T05:56-03:30", "2027-01-14 11:26 UTC+2", "2027-01-14 10:26 europe/berlin",
-            "2027-01-14 10:26 CET", "90 minutes ago", "1h30m", "an hour and 30 minutes ago", "PT1H30M",
+            "2027-01-14 10:26 CET", "90 minutes ago", "1h30m", "an hour and 30 minutes ago", "PT1H30M", "1.5h ago",
             TimeText.show(MEANT.toEpochMilli()))) {
             assertEquals(MEANT, TimeText.parse(text, NOW), text);
         }
+        assertEquals(NOW, TimeText.parse("now", NOW));
         assertEquals(Instant.parse("2027-07-01T10:00:00Z"), TimeText.parse("2027-07-01 12:00 CEST", NOW));
     }
 
@@ -38,7 +39,7 @@ class TimeTextTest {
 
     @Test
     void refusesWhatIsNoTime() {
-        for (final String text : List.of("", "5012", "03/04/2027 09:26 UTC", "2027-02-30 09:26Z", "2027-01-14 25:00Z", "1.5h", "-1h", "P1M",
+        for (final String text : List.of("", "5012", "03/04/2027 09:26 UTC", "2027-02-30 09:26Z", "2027-01-14 25:00Z", "1.5", "-1h", "P1M",
             "1 month ago", "2027-01-14 09:26+25", "2027-01-14 09:26 Mars/Base", "2027-01-14 09:26 PM", "1h later")) {
             refuses(text, "is no time");
         }
