@@ -3,22 +3,16 @@
 
 package io.carillon.wsrep.tls;
 
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Locale;
 import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.PBEKeySpec;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Private keys as OpenSSL writes them: PKCS#8, and the older forms of RSA (PKCS#1) and elliptic curves (SEC 1), in the clear or under a
@@ -45,13 +39,13 @@ final class PrivateKeyFile {
     private static byte[] pkcs8(final String name, final PemFile.Block block, final byte[] curve, final String password)
         throws TlsException {
         final boolean oldEncryption = block.headers().getOrDefault("Proc-Type", "").contains("ENCRYPTED");
-        final byte[] bytes = oldEncryption ? decryptOld(name, block, password) : block.bytes();
+        final byte[] bytes = block.bytes();
         try {
             return switch (block.label()) {
                 case "PRIVATE KEY" -> bytes;
                 case "ENCRYPTED PRIVATE KEY" -> decrypt(name, bytes, password);
-                case "RSA PRIVATE KEY" -> TraditionalKeys.rsaAsPkcs8(bytes);
-                case "EC PRIVATE KEY" -> TraditionalKeys.ecAsPkcs8(bytes, curve);
+                case "RSA PRIVATE KEY" -> oldEncryption ? decryptOld(name, block, password) : TraditionalKeys.rsaAsPkcs8(bytes);
+                case "EC PRIVATE KEY" -> oldEncryption ? decryptOld(name, block, password) : TraditionalKeys.ecAsPkcs8(bytes, curve);
                 default -> throw new TlsException(name + ": a key of the kind '" + block.label()
                     + "' cannot be used; make one of RSA or of an elliptic curve (openssl genpkey -algorithm EC"
                     + " -pkeyopt ec_paramgen_curve:P-256)");
@@ -95,42 +89,17 @@ final class PrivateKeyFile {
         }
     }
 
-    /** As {@code openssl rsa -aes256} did it before PKCS#8: the key is MD5 of password and salt, as often as is needed. */
-    private static byte[] decryptOld(final String name, final PemFile.Block block, final String password) throws TlsException {
+    /** As {@code openssl rsa -aes256} did it before PKCS#8. */
+    private static byte[] decryptOld(final String name, final PemFile.Block block, final String password)
+        throws TlsException, java.io.IOException {
         needPassword(name, password);
-        final String[] info = block.headers().getOrDefault("DEK-Info", "").split(",");
-        final String kind = info[0].strip().toUpperCase(Locale.ROOT);
-        final int length = switch (kind) {
-            case "AES-128-CBC" -> 16;
-            case "AES-192-CBC", "DES-EDE3-CBC" -> 24;
-            case "AES-256-CBC" -> 32;
-            default -> throw new TlsException(name + " is encrypted with '" + kind + "', which cannot be read; convert it with 'openssl"
+        final String info = block.headers().getOrDefault("DEK-Info", "").replace(" ", "").toUpperCase(Locale.ROOT);
+        final String kind = info.replaceFirst(",.*", "");
+        if (!kind.matches("(AES-(128|192|256)|DES-EDE3)-CBC")) {
+            throw new TlsException(name + " is encrypted with '" + kind + "', which cannot be read; convert it with 'openssl"
                 + " pkcs8 -topk8 -v2 aes-256-cbc'");
-        };
-        try {
-            final byte[] iv = HexFormat.of().parseHex(info[info.length - 1].strip());
-            final String algorithm = kind.startsWith("AES") ? "AES" : "DESede";
-            final Cipher cipher = Cipher.getInstance(algorithm + "/CBC/PKCS5Padding");
-            cipher.init(Cipher.DECRYPT_MODE, new SecretKeySpec(stretched(password, iv, length), algorithm), new IvParameterSpec(iv));
-            return cipher.doFinal(block.bytes());
-        } catch (final GeneralSecurityException | IllegalArgumentException e) {
-            throw damaged(name, true);
         }
-    }
-
-    private static byte[] stretched(final String password, final byte[] iv, final int length) throws GeneralSecurityException {
-        final MessageDigest md5 = MessageDigest.getInstance("MD5");
-        byte[] out = new byte[0];
-        byte[] last = new byte[0];
-        while (out.length < length) {
-            md5.update(last);
-            md5.update(password.getBytes(StandardCharsets.UTF_8));
-            md5.update(iv, 0, Math.min(8, iv.length));
-            last = md5.digest();
-            out = Arrays.copyOf(out, out.length + last.length);
-            System.arraycopy(last, 0, out, out.length - last.length, last.length);
-        }
-        return Arrays.copyOf(out, length);
+        return TraditionalKeys.Encrypted.asPkcs8(block, info, password);
     }
 
     private static void needPassword(final String name, final String password) throws TlsException {

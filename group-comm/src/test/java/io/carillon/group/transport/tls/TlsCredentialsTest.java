@@ -56,6 +56,19 @@ class TlsCredentialsTest {
     }
 
     @Test
+    void aTraditionalKeyTakesAnyPasswordAndNamesAnUnknownCipher() throws Exception {
+        final Path password = Files.writeString(directory.resolve("password"), "pferd für €\n");
+        final TlsSettings settings = resources("ec.sec1-aes192-umlaut", password.toString());
+        assertEquals(TlsCredentials.read(resources("ec.sec1", "")).key(), TlsCredentials.read(settings).key());
+        final Path key = Path.of(settings.key());
+        final String text = Files.readString(key);
+        Files.writeString(key, text.replace("AES-192", "CAMELLIA-192"));
+        assertSays(refusal(settings), "is encrypted with 'CAMELLIA-192-CBC', which cannot be read");
+        Files.writeString(key, text.replaceFirst("CBC,.*", "CBC"));
+        assertSays(refusal(settings), "or the file is damaged");
+    }
+
+    @Test
     void messagesNameFileAndRemedyAndHoldNoSecret() throws Exception {
         final TlsSettings good = new TestAuthority(directory, "ca").node("n");
         assertSays(refusal(with(good, "/nowhere/c", null, null)), "socket.ssl_cert = '/nowhere/c': there is no such file");
