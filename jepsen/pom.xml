@@ -17,7 +17,7 @@
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId></dependency>
     <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId></dependency>
-    <dependency><groupId>io.carillon</groupId><artifactId>carillon-common</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.carillon</groupId><artifactId>carillon-common</artifactId></dependency>
   </dependencies>
 
   <build>

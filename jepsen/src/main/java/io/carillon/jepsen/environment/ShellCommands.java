@@ -3,8 +3,8 @@
 
 package io.carillon.jepsen.environment;
 
+import io.carillon.service.process.Programs;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Runs programs of the system that must work for a test to mean anything. */
@@ -20,19 +20,14 @@ public final class ShellCommands {
     /** What the command wrote; throws with it if the command failed. */
     public static String run(final List<String> command) {
         try {
-            final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-            process.getOutputStream().close();
-            final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            final int code = process.waitFor();
-            if (code != 0) {
-                throw new IllegalStateException(String.join(" ", command) + " ended with " + code + ": " + output.strip());
+            final Programs.Result result = Programs.run(new ProcessBuilder(command).redirectErrorStream(true), Programs.NO_DEADLINE);
+            if (result.status() != 0) {
+                throw new IllegalStateException(String.join(" ", command) + " ended with " + result.status() + ": "
+                    + result.output().strip());
             }
-            return output;
+            return result.output();
         } catch (final IOException e) {
             throw new IllegalStateException(String.join(" ", command) + " cannot run: " + e.getMessage(), e);
-        } catch (final InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(String.join(" ", command) + " was interrupted", e);
         }
     }
 

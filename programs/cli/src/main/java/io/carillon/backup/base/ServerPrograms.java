@@ -4,14 +4,12 @@
 package io.carillon.backup.base;
 
 import io.carillon.backup.repository.BaseFacts;
-import io.carillon.doctor.program.Programs;
 import io.carillon.doctor.program.ServerProgram;
+import io.carillon.service.process.Programs;
 import io.carillon.sidecar.admin.AdminSocket;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -70,12 +68,14 @@ public record ServerPrograms(ServerProgram server, ServerUser user) {
 
     /** The tool reads the redo log, whose format differs between series. */
     static void requireSeries(final Path tool, final String serverVersion) throws IOException {
-        try (ToolProcess process = ToolProcess.start(ServerUser.own(), List.of(tool.toString(), "--no-defaults", "--version"))) {
-            final String said = new String(process.output().readAllBytes(), StandardCharsets.UTF_8) + process.awaitSuccess();
-            if (!said.contains(" " + series(serverVersion) + ".")) {
-                throw new IOException("the server is MariaDB " + series(serverVersion) + ", but its backup tool is " + said.strip()
-                    + ". Install the package mariadb-backup of the server's version");
-            }
+        final Programs.Result result = Programs.run(
+            new ProcessBuilder(tool.toString(), "--no-defaults", "--version").redirectErrorStream(true), Programs.SHORT_DEADLINE);
+        if (result.status() != 0) {
+            throw new IOException(tool.getFileName() + " has failed with status " + result.status() + ": " + result.output().strip());
+        }
+        if (!result.output().contains(" " + series(serverVersion) + ".")) {
+            throw new IOException("the server is MariaDB " + series(serverVersion) + ", but its backup tool is " + result.output().strip()
+                + ". Install the package mariadb-backup of the server's version");
         }
     }
 

@@ -3,7 +3,7 @@
 
 package io.carillon.backup.base;
 
-import io.carillon.doctor.program.Programs;
+import io.carillon.service.process.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -74,13 +74,12 @@ final class ToolProcess implements AutoCloseable {
         return process.onExit().join().exitValue();
     }
 
-    /** The same, but throws unless the status is 0. Returns a summary of the tool's messages. */
-    String awaitSuccess() throws IOException {
+    /** The same, but throws unless the status is 0. */
+    void awaitSuccess() throws IOException {
         final int status = awaitExit();
         if (status != 0) {
             throw new IOException(name + " has failed with status " + status + ": " + messages.join());
         }
-        return messages.join();
     }
 
     /** Kills the tool if it still runs. Any thread may call this. */

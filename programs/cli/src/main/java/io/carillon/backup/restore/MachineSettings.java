@@ -5,8 +5,8 @@ package io.carillon.backup.restore;
 
 import io.carillon.backup.base.ServerUser;
 import io.carillon.backup.repository.BaseFacts;
-import io.carillon.doctor.program.Programs;
 import io.carillon.doctor.setup.NodeConfiguration;
+import io.carillon.service.process.Programs;
 import io.carillon.service.process.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,11 +4,11 @@
 package io.carillon.cli.setup;
 
 import com.google.protobuf.ByteString;
-import io.carillon.doctor.program.Programs;
 import io.carillon.doctor.program.ServerProgram;
 import io.carillon.doctor.setup.NodeConfiguration;
 import io.carillon.doctor.setup.ServerSession;
 import io.carillon.endpoint.process.EndpointSettings;
+import io.carillon.service.process.Programs;
 import io.carillon.service.process.ServerOptions;
 import io.carillon.setup.certificate.Encodings;
 import io.carillon.setup.recipe.Product;

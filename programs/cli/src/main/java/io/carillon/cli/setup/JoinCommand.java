@@ -3,8 +3,8 @@
 
 package io.carillon.cli.setup;
 
-import io.carillon.doctor.program.Programs;
 import io.carillon.endpoint.process.EndpointSettings;
+import io.carillon.service.process.Programs;
 import io.carillon.service.process.ServerOptions;
 import io.carillon.setup.roster.JoinToken;
 import io.carillon.setup.roster.RosterMember;

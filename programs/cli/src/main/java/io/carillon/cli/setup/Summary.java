@@ -5,11 +5,11 @@ package io.carillon.cli.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.carillon.cli.roster.RunningMember;
-import io.carillon.doctor.program.Programs;
 import io.carillon.endpoint.process.EndpointSettings;
 import io.carillon.replicator.members.MemberInfo;
 import io.carillon.service.cli.Terminal;
 import io.carillon.service.process.ListenAddress;
+import io.carillon.service.process.Programs;
 import io.carillon.setup.roster.RosterMember;
 import io.carillon.setup.roster.RosterMessages.RosterEntry;
 import io.carillon.setup.roster.Rosters;

@@ -4,10 +4,9 @@
 package io.carillon.cli.setup;
 
 import io.carillon.cli.roster.Transcript;
-import io.carillon.doctor.program.Programs;
+import io.carillon.service.process.Programs;
 import io.carillon.wsrep.text.Supervisor;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -82,11 +81,10 @@ record Unit(String name) {
     /** It has no time limit, because a large server takes minutes to stop. */
     private String systemctl(final String... arguments) throws IOException {
         final List<String> command = Stream.of(List.of("systemctl"), List.of(arguments), List.of(name)).flatMap(List::stream).toList();
-        final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        if (process.onExit().join().exitValue() != 0) {
-            throw new IOException("'" + String.join(" ", command) + "' has failed: " + output);
+        final Programs.Result result = Programs.run(new ProcessBuilder(command).redirectErrorStream(true), Programs.NO_DEADLINE);
+        if (result.status() != 0) {
+            throw new IOException("'" + String.join(" ", command) + "' has failed: " + result.output().strip());
         }
-        return output;
+        return result.output().strip();
     }
 }

@@ -3,8 +3,8 @@
 
 package io.carillon.doctor.checks;
 
-import io.carillon.doctor.program.Programs;
 import io.carillon.doctor.setup.ExaminedMachine;
+import io.carillon.service.process.Programs;
 import io.carillon.sidecar.monitor.Level;
 import io.carillon.wsrep.text.Platform;
 import java.nio.file.Files;

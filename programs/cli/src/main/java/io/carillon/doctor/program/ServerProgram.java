@@ -3,6 +3,7 @@
 
 package io.carillon.doctor.program;
 
+import io.carillon.service.process.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ public record ServerProgram(Path path, String version) {
 
     /** Throws {@link IOException} if {@code path} does not run on this machine, or is no database server. */
     public static ServerProgram at(final Path path) throws IOException {
-        final Programs.Result result = Programs.run(path.toAbsolutePath(), List.of("--no-defaults", "--version"));
+        final Programs.Result result = run(path, List.of("--no-defaults"), "--version");
         final Matcher version = VERSION.matcher(result.output());
         if (!version.find()) {
             throw new IOException(path + " does not print a server's version"
@@ -81,9 +82,9 @@ public record ServerProgram(Path path, String version) {
             if (!isMySql()) {
                 options.addAll(List.of("--loose-wsrep-provider=none", "--loose-aria-log-dir-path=" + scratch));
             }
-            final Programs.Result help = run(options, "--help", "--verbose");
+            final Programs.Result help = run(path, options, "--help", "--verbose");
             // MySQL's help overlooks unknown options.
-            final Programs.Result verdict = isMySql() ? run(options, "--validate-config") : help;
+            final Programs.Result verdict = isMySql() ? run(path, options, "--validate-config") : help;
             return OptionReading.parse(help.output(), verdict.status() == 0 ? "" : verdict.errors());
         } finally {
             try (Stream<Path> files = Files.walk(scratch)) {
@@ -94,7 +95,8 @@ public record ServerProgram(Path path, String version) {
         }
     }
 
-    private Programs.Result run(final List<String> options, final String... mode) throws IOException {
-        return Programs.run(path, Stream.concat(options.stream(), Stream.of(mode)).toList());
+    private static Programs.Result run(final Path path, final List<String> options, final String... mode) throws IOException {
+        final Stream<List<String>> words = Stream.of(List.of(path.toAbsolutePath().toString()), options, List.of(mode));
+        return Programs.run(new ProcessBuilder(words.flatMap(List::stream).toList()), Programs.SHORT_DEADLINE);
     }
 }

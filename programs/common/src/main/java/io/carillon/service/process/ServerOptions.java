@@ -6,7 +6,6 @@ package io.carillon.service.process;
 import io.carillon.wsrep.text.ConfigurationFile;
 import io.carillon.wsrep.text.Platform;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -96,14 +95,11 @@ public record ServerOptions(Map<String, List<String>> values) {
     }
 
     private static String output(final List<String> command, final boolean mustSucceed) throws IOException {
-        final Process process = new ProcessBuilder(command).start();
-        process.getOutputStream().close();
-        final String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        final String complaint = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.onExit().join().exitValue() != 0 && mustSucceed) {
-            throw new IOException(complaint.lines().findFirst().orElse(PROGRAM + " has exited with status " + process.exitValue()));
+        final Programs.Result result = Programs.run(new ProcessBuilder(command), Programs.SHORT_DEADLINE);
+        if (result.status() != 0 && mustSucceed) {
+            throw new IOException(result.errors().lines().findFirst().orElse(PROGRAM + " has exited with status " + result.status()));
         }
-        return printed;
+        return result.output();
     }
 
     public boolean has(final String name) {

@@ -3,17 +3,15 @@
 
 package io.carillon.sidecar.address;
 
+import io.carillon.service.process.Programs;
 import io.netty.util.NetUtil;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.math.BigInteger;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -120,14 +118,8 @@ final class DeviceAddress {
     }
 
     private static Result run(final List<String> command) throws IOException {
-        final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        try (InputStream output = process.getInputStream()) {
-            final String said = new String(output.readAllBytes(), StandardCharsets.UTF_8).strip();
-            return new Result(process.waitFor() != 0, said);
-        } catch (final InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException(command.getFirst() + " was interrupted");
-        }
+        final Programs.Result result = Programs.run(new ProcessBuilder(command).redirectErrorStream(true), Programs.SHORT_DEADLINE);
+        return new Result(result.status() != 0, result.output().strip());
     }
 
     @Override

@@ -3,8 +3,8 @@
 
 package io.carillon.sidecar.backup;
 
+import io.carillon.service.process.Programs;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,16 +45,15 @@ public final class CloneSweeper {
         }
     }
 
-    private boolean sweep() throws InterruptedException {
+    private boolean sweep() {
         try {
             if (BaseLock.hasLeftover(dataDirectory)) {
                 final ProcessBuilder builder = new ProcessBuilder(System.getProperty("carillon.launcher", "carillon"), "backup", "now",
                     OPTION, "--dir=" + stateDirectory.toAbsolutePath()).redirectErrorStream(true);
                 builder.environment().remove("CARILLON_JAVA_OPTS"); // they are the sidecar's, and may name its heap or a port
-                final Process process = builder.start();
-                final String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-                if (process.waitFor() != 0) {
-                    throw new IOException(said.strip());
+                final Programs.Result result = Programs.run(builder, Programs.NO_DEADLINE);
+                if (result.status() != 0) {
+                    throw new IOException(result.output().strip());
                 }
             }
             return true;
