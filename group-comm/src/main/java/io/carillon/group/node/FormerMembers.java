@@ -6,10 +6,11 @@ package io.carillon.group.node;
 import io.carillon.group.RingView;
 import io.carillon.group.transport.LinkStatus;
 import io.carillon.group.transport.PeerAddress;
+import io.carillon.wsrep.file.WholeFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -61,10 +62,8 @@ final class FormerMembers {
         if (file == null || lines.isEmpty() || lines.equals(written)) {
             return;
         }
-        final Path next = file.resolveSibling(NAME + ".tmp");
         try {
-            Files.write(next, lines);
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            WholeFile.plain(file).replace((String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8), false);
             written = lines;
         } catch (final IOException e) {
             LOG.info("Cannot save the members' addresses in {}: {}", file, e.getMessage());

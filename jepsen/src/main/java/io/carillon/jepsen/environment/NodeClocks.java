@@ -3,11 +3,12 @@
 
 package io.carillon.jepsen.environment;
 
+import io.carillon.wsrep.file.WholeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -71,10 +72,9 @@ public final class NodeClocks implements AutoCloseable {
 
     /** Within a second the node's clock is off by so much. */
     public void set(final Place place, final int offsetSeconds) {
-        final Path next = root.resolve(place.name() + ".next");
         try {
-            Files.writeString(next, String.format("%+d%n", offsetSeconds));
-            Files.move(next, root.resolve(place.name()), StandardCopyOption.ATOMIC_MOVE);
+            WholeFile.plain(root.resolve(place.name()))
+                .replace(String.format("%+d%n", offsetSeconds).getBytes(StandardCharsets.UTF_8), false);
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -5,6 +5,7 @@ package io.carillon.wsrep.grastate;
 
 import io.carillon.wsrep.PositionStore;
 import io.carillon.wsrep.SavedPosition;
+import io.carillon.wsrep.file.WholeFile;
 import io.carillon.wsrep.text.Remedy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,7 +14,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.EnumSet;
@@ -37,7 +37,7 @@ public final class GrastateFile implements PositionStore {
 
     /** In {@code dataDir}. */
     public GrastateFile(final Path dataDir) {
-        this(dataDir, GrastateFile::force);
+        this(dataDir, WholeFile::force);
     }
 
     public GrastateFile(final Path dataDir, final Disk disk) {
@@ -70,21 +70,17 @@ public final class GrastateFile implements PositionStore {
      */
     @Override
     public void write(final SavedPosition position) {
-        final Path next = file.resolveSibling(NAME + ".tmp");
         try {
-            Files.writeString(next, GrastateText.of(position));
-            Files.setPosixFilePermissions(next, permissions());
+            // The forcing is left to the disk, whose failure must not be taken for a lack of room.
+            new WholeFile(file, file.resolveSibling(NAME + ".tmp"), WholeFile.PRIVATE, next -> {
+                Files.setPosixFilePermissions(next, permissions());
+                force(next);
+            }).replace(GrastateText.of(position).getBytes(StandardCharsets.US_ASCII), false);
         } catch (final IOException noRoom) {
             writeInPlace(position, true);
             return;
         }
-        try {
-            disk.force(next);
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            disk.force(file.toAbsolutePath().getParent());
-        } catch (final IOException e) {
-            throw cannotWrite(e);
-        }
+        force(file.toAbsolutePath().getParent());
     }
 
     /** As the server's own files the group may read it, whom monitoring runs as; and whoever might before. */
@@ -119,9 +115,11 @@ public final class GrastateFile implements PositionStore {
         return new UncheckedIOException("cannot write " + file + ": " + Remedy.of(e), e);
     }
 
-    private static void force(final Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
+    private void force(final Path path) {
+        try {
+            disk.force(path);
+        } catch (final IOException e) {
+            throw cannotWrite(e);
         }
     }
 

@@ -6,9 +6,9 @@ package io.carillon.backup.base;
 import io.carillon.backup.repository.BaseFacts;
 import io.carillon.backup.repository.BaseManifest;
 import io.carillon.backup.repository.Repository;
+import io.carillon.wsrep.file.WholeFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,9 +145,7 @@ public final class BaseUnpacker {
         FileTrees.walk(data, (path, isDirectory, size) -> {
             // Closing one of the restore's own files would release its lock on that file.
             if ((isDirectory || size > 0) && !data.relativize(path).toString().startsWith("carillon.restore")) {
-                try (FileChannel file = FileChannel.open(path)) {
-                    file.force(true);
-                }
+                WholeFile.force(path);
             }
         });
     }

@@ -3,11 +3,10 @@
 
 package io.carillon.backup.place;
 
+import io.carillon.wsrep.file.WholeFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
@@ -15,8 +14,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -25,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -52,15 +48,10 @@ final class DirectoryPlace implements ObjectStore {
         try (Closeable _ = () -> Files.deleteIfExists(draft)) {
             makeFolder(root.resolve(DRAFTS));
             removeOldDrafts();
-            try (FileChannel channel = FileChannel.open(draft, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")))) {
-                Channels.newOutputStream(channel).write(content);
-                channel.force(true);
-            }
-            giveToOwner(draft);
-            makeFolder(parent(file));
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-            force(parent(file));
+            new WholeFile(file, draft, "rw-r-----", written -> {
+                giveToOwner(written);
+                makeFolder(parent(file));
+            }).replace(content, true);
         } catch (final IOException e) {
             throw explained("written", e);
         }
@@ -83,7 +74,7 @@ final class DirectoryPlace implements ObjectStore {
             makeFolder(parent(folder));
             Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-x---")));
             giveToOwner(folder);
-            force(parent(folder));
+            WholeFile.force(parent(folder));
         }
     }
 
@@ -96,12 +87,6 @@ final class DirectoryPlace implements ObjectStore {
                 file.setGroup(model.group());
                 file.setOwner(model.owner());
             }
-        }
-    }
-
-    private static void force(final Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder)) {
-            channel.force(true);
         }
     }
 

@@ -15,11 +15,11 @@ import io.carillon.backup.base.ServerUser;
 import io.carillon.backup.base.StepProgress;
 import io.carillon.backup.repository.BaseManifest;
 import io.carillon.backup.repository.Repository;
+import io.carillon.wsrep.file.WholeFile;
 import io.carillon.wsrep.text.Remedy;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,7 +27,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -123,7 +122,7 @@ final class RestoreDirectory implements Closeable {
         owner.give(path.toRealPath());
         owner.give(path.resolve(MARKER));
         Files.deleteIfExists(path.resolve(FINISH));
-        force();
+        WholeFile.force(path);
         return true;
     }
 
@@ -146,17 +145,9 @@ final class RestoreDirectory implements Closeable {
     }
 
     private void replace(final String name, final byte[] content) throws IOException {
-        final Path next = path.resolve(MARKER + ".next-" + name);
         try {
-            Files.deleteIfExists(next);
-            try (FileChannel file = FileChannel.open(next, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-                Channels.newOutputStream(file).write(content);
-                owner.give(next);
-                file.force(true);
-            }
-            Files.move(next, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-            force();
+            new WholeFile(path.resolve(name), path.resolve(MARKER + ".next-" + name), WholeFile.PRIVATE, owner::give)
+                .replace(content, true);
         } catch (final IOException failure) {
             throw new IOException("cannot write " + path.resolve(name) + ": " + Remedy.of(failure), failure);
         }
@@ -212,13 +203,7 @@ final class RestoreDirectory implements Closeable {
         for (final String name : names().stream().filter(chosen).toList()) {
             FileTrees.delete(path.resolve(name));
         }
-        force();
-    }
-
-    private void force() throws IOException {
-        try (FileChannel directory = FileChannel.open(path)) {
-            directory.force(true);
-        }
+        WholeFile.force(path);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.carillon.check.rows.RowLiterals;
 import io.carillon.check.rows.TableName;
 import io.carillon.sql.Server;
 import io.carillon.sql.StepFailure;
+import io.carillon.wsrep.file.WholeFile;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,9 +49,7 @@ final class SavedRows implements AutoCloseable {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             out = new BufferedWriter(Channels.newWriter(file, StandardCharsets.UTF_8));
             write(HEADER);
-            try (FileChannel directory = FileChannel.open(path.toAbsolutePath().resolveSibling(""))) {
-                directory.force(true);
-            }
+            WholeFile.force(path.toAbsolutePath().resolveSibling(""));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

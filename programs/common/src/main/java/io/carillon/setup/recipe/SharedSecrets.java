@@ -5,8 +5,8 @@ package io.carillon.setup.recipe;
 
 import io.carillon.setup.certificate.Encodings;
 import io.carillon.setup.certificate.Issuer;
-import io.carillon.setup.certificate.WholeFile;
 import io.carillon.setup.trust.X509Signatures;
+import io.carillon.wsrep.file.WholeFile;
 import io.carillon.wsrep.tls.CertifiedKey;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,7 +5,6 @@ package io.carillon.setup.trust;
 
 import com.google.protobuf.ByteString;
 import io.carillon.setup.certificate.Encodings;
-import io.carillon.setup.certificate.WholeFile;
 import io.carillon.setup.roster.MemberStore;
 import io.carillon.setup.roster.RosterMember;
 import io.carillon.setup.roster.RosterMessages.KeyRecord;
@@ -13,6 +12,7 @@ import io.carillon.setup.roster.RosterMessages.MemberRecord;
 import io.carillon.setup.roster.RosterMessages.Roster;
 import io.carillon.setup.roster.RosterMessages.RosterEntry;
 import io.carillon.setup.roster.Rosters;
+import io.carillon.wsrep.file.WholeFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;

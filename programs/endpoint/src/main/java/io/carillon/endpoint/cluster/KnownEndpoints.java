@@ -9,10 +9,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
+import io.carillon.wsrep.file.WholeFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -97,10 +98,8 @@ final class KnownEndpoints {
         final ObjectNode saved = MAPPER.createObjectNode().put("node", latest.node);
         final ArrayNode endpoints = saved.putArray("endpoints");
         latest.addresses.forEach(endpoints::add);
-        final Path written = file.resolveSibling(FILE + ".new");
         try {
-            Files.writeString(written, saved + "\n");
-            Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
+            WholeFile.plain(file).replace((saved + "\n").getBytes(StandardCharsets.UTF_8), false);
         } catch (final IOException e) {
             LOG.info("An endpoint that starts while this node is down will not find the others: {}", e.toString());
         }

@@ -3,10 +3,11 @@
 
 package io.carillon.sidecar.backup;
 
+import io.carillon.wsrep.file.WholeFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,8 +35,7 @@ record BackupMemory(String place, String history, long sinceMs, long markIndex, 
 
     void write(final Path stateDirectory) {
         try {
-            Files.move(Files.writeString(stateDirectory.resolve(FILE + ".new"), BackupJson.write(this) + "\n"),
-                stateDirectory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+            WholeFile.plain(stateDirectory.resolve(FILE)).replace((BackupJson.write(this) + "\n").getBytes(StandardCharsets.UTF_8), false);
         } catch (final IOException e) {
             LOG.debug("after a restart this node learns the archive's end from the archiver", e);
         }

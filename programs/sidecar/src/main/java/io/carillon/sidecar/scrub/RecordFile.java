@@ -3,10 +3,11 @@
 
 package io.carillon.sidecar.scrub;
 
+import io.carillon.wsrep.file.WholeFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,8 +38,7 @@ final class RecordFile {
 
     void write(final ScrubRecord record) {
         try {
-            Files.move(Files.writeString(file.resolveSibling("scrub.json.new"), ScrubJson.write(record) + "\n"), file,
-                StandardCopyOption.ATOMIC_MOVE);
+            WholeFile.plain(file).replace((ScrubJson.write(record) + "\n").getBytes(StandardCharsets.UTF_8), false);
         } catch (final IOException e) {
             LOG.info("{} cannot be written, so only the other nodes keep the scrub's results: {}", file, e.toString());
         }

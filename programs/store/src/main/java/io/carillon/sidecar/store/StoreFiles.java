@@ -3,14 +3,13 @@
 
 package io.carillon.sidecar.store;
 
+import io.carillon.wsrep.file.WholeFile;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -63,15 +62,9 @@ final class StoreFiles {
             if (Files.size(file) != length) {
                 throw new IOException(name + " ended after " + Files.size(file) + " of " + length + " bytes");
             }
-            sync(file);
+            WholeFile.force(file);
         }
-        sync(directory);
-    }
-
-    private static void sync(final Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        WholeFile.force(directory);
     }
 
     /** The next bytes of a stream as a stream of its own. */
