@@ -29,15 +29,18 @@ final class ArgumentFiles {
 
     /** As picocli does it: blanks separate arguments, quotes hold them together, and {@code #} begins a comment. */
     private static List<String> read(final Path file) throws IOException {
-        final StreamTokenizer words = new StreamTokenizer(new StringReader(SavedText.read(file).text()));
+        final StreamTokenizer words = new StreamTokenizer(new StringReader(SavedText.read(file)));
         words.resetSyntax();
-        words.wordChars(' ', 0xFF);
-        words.whitespaceChars(0, ' ');
+        words.wordChars(0, 0xFF);
+        words.whitespaceChars(1, ' ');
         words.quoteChar('"');
         words.quoteChar('\'');
         words.commentChar('#');
         final List<String> arguments = new ArrayList<>();
         while (words.nextToken() != StreamTokenizer.TT_EOF) {
+            if (!SavedText.isText(words.sval)) {
+                throw new IOException(file + ", line " + words.lineno() + ": " + SavedText.NO_TEXT);
+            }
             arguments.add(words.sval);
         }
         return arguments;

@@ -37,7 +37,7 @@ final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        final List<Operation> history = HistoryReader.read(new StringReader(SavedText.read(file).text()), registers);
+        final List<Operation> history = HistoryReader.read(new StringReader(SavedText.read(file)), registers);
         if (history.stream().noneMatch(operation -> operation.function().equals(Transaction.FUNCTION))) {
             throw new HistoryFileException(file + " has no transactions: operations with :f :" + Transaction.FUNCTION);
         }

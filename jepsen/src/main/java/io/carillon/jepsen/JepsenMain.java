@@ -29,7 +29,15 @@ public final class JepsenMain {
     }
 
     /** Ends with 0 if all promises were kept, 1 if one was not, 2 if that could not be found out. */
-    public static void main(final String[] arguments) throws IOException {
+    public static void main(final String[] arguments) {
+        final String[] expanded;
+        try {
+            expanded = ArgumentFiles.expanded(arguments);
+        } catch (final IOException e) {
+            System.err.println("carillon-jepsen: " + e.getMessage());
+            System.exit(2);
+            return;
+        }
         System.exit(new CommandLine(new JepsenMain()).setCaseInsensitiveEnumValuesAllowed(true)
             .setExecutionExceptionHandler((exception, commandLine, parsed) -> {
                 if (isInterruption(exception)) {
@@ -44,7 +52,7 @@ public final class JepsenMain {
                     exception.printStackTrace(commandLine.getErr());
                 }
                 return 2;
-            }).execute(ArgumentFiles.expanded(arguments)));
+            }).execute(expanded));
     }
 
     /** Somebody ended the run: where it was then is of no interest. */

@@ -197,7 +197,7 @@ final class RunCommand implements Callable<Integer> {
         if (nodes < 1) {
             throw new IllegalStateException("a cluster of " + nodes + " nodes has nothing to test");
         }
-        final Schedule given = schedule != null ? Schedule.parse(SavedText.read(schedule).text())
+        final Schedule given = schedule != null ? Schedule.parse(SavedText.read(schedule))
             : Schedule.compose(new Random(seed), kinds(), nodes, TimeUnit.SECONDS.toMillis(seconds), together);
         final Schedule events = minority ? given.onMinority(new Random(seed), nodes) : given;
         requirePossibleLoad();

@@ -58,7 +58,7 @@ public record LogKeys(List<LogKey> all, boolean encrypts) {
             if (Files.size(file) > FILE_LENGTH_MAX || !Files.isRegularFile(file)) {
                 throw new IOException("the key file " + file + " is no regular file of at most 1 MiB");
             }
-            return SavedText.read(file).text().lines().toList();
+            return SavedText.read(file).lines().toList();
         } catch (final NoSuchFileException e) {
             throw new IOException("the key file " + file + " does not exist. Restore it, or make one with 'openssl rand -hex 32'", e);
         } catch (final AccessDeniedException e) {

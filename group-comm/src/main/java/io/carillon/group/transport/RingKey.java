@@ -44,7 +44,7 @@ public final class RingKey {
             if (Files.size(file) > FILE_LENGTH_MAX) {
                 throw new IllegalArgumentException("key file " + file + ": it has " + Files.size(file) + " bytes; a key has about 45");
             }
-            final byte[] bytes = decoded(file, SavedText.read(file).text());
+            final byte[] bytes = decoded(file, SavedText.read(file));
             if (bytes.length < BYTES_MIN) {
                 throw new IllegalArgumentException("key file " + file + ": it holds " + bytes.length + " bytes, " + BYTES_MIN
                     + " are the minimum; make one with: openssl rand -base64 32");

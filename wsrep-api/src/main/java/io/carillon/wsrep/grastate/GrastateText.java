@@ -7,7 +7,6 @@ import io.carillon.wsrep.Gtid;
 import io.carillon.wsrep.SavedPosition;
 import io.carillon.wsrep.text.SavedText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -20,6 +19,8 @@ final class GrastateText {
     private static final String NOBODY_STAYED = "# nobody stayed";
 
     private static final Pattern LINE = Pattern.compile("(\\w+)[:=](.*)");
+    /** Other lines may hold any bytes: a file that a crash has filled with zeros names no position. */
+    private static final Pattern NAME = Pattern.compile("(uuid|seqno|safe_to_bootstrap)[:=]");
 
     private GrastateText() {
     }
@@ -31,7 +32,12 @@ final class GrastateText {
         boolean safeToBootstrap = false;
         boolean isOwn = false;
         boolean othersStayed = false;
-        for (final String typed : SavedText.decode(Files.readAllBytes(file)).text().lines().map(SavedText::strip).toList()) {
+        int number = 0;
+        for (final String typed : SavedText.read(file).lines().map(SavedText::strip).toList()) {
+            number++;
+            if (!SavedText.isText(typed) && NAME.matcher(typed.replaceAll("[^!-~]", "")).lookingAt()) {
+                throw new IllegalArgumentException(file + ", line " + number + ": " + SavedText.NO_TEXT);
+            }
             othersStayed |= typed.equals(OTHERS_STAYED);
             isOwn |= othersStayed || typed.equals(NOBODY_STAYED);
             final Matcher line = LINE.matcher(typed.replaceFirst("\\s*([:=])\\s*", "$1"));

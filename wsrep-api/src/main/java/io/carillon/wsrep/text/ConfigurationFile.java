@@ -25,6 +25,8 @@ import org.slf4j.LoggerFactory;
 public final class ConfigurationFile {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationFile.class);
     private static final int LENGTH_MAX = 1 << 20;
+    private static final String FORM_OF_SECRETS = "write each setting once, as name = value. Put a value with special characters into "
+        + "single quotes";
 
     /**
      * One line's meaning.
@@ -65,8 +67,7 @@ public final class ConfigurationFile {
 
     private static ConfigurationFile read(final Path path, final Names names, final boolean hasSecrets) {
         final ConfigurationFile file = new ConfigurationFile(path);
-        final SavedText saved = file.saved();
-        final List<String> lines = saved.text().lines().toList();
+        final List<String> lines = file.saved().lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             final int number = i + 1;
             final StringBuilder whole = new StringBuilder(lines.get(i));
@@ -75,21 +76,23 @@ public final class ConfigurationFile {
                 whole.setLength(whole.length() - 1);
                 whole.append(SavedText.strip(lines.get(i)));
             }
+            final ConfigurationLine line;
             try {
-                final ConfigurationLine line = ConfigurationLine.parse(whole.toString(), names.lists());
-                if (line != null) {
-                    checkCertain(line, saved.isCertain());
-                    file.add(new Setting(names.others().getOrDefault(line.name(), line.name()), line.value(), number), hasSecrets);
-                }
+                line = ConfigurationLine.parse(whole.toString(), names.lists());
             } catch (final IllegalArgumentException e) {
-                throw hasSecrets ? file.bad(number, "write each setting once, as name = value. Put a value with special characters into "
-                    + "single quotes", null) : file.bad(number, e.getMessage(), e);
+                throw hasSecrets ? file.bad(number, FORM_OF_SECRETS, null) : file.bad(number, e.getMessage(), e);
+            }
+            if (line != null) {
+                if (!SavedText.isText(line.name() + line.value())) {
+                    throw file.bad(number, SavedText.NO_TEXT, null);
+                }
+                file.add(new Setting(names.others().getOrDefault(line.name(), line.name()), line.value(), number), hasSecrets);
             }
         }
         return file;
     }
 
-    private SavedText saved() {
+    private String saved() {
         try {
             if (Files.isRegularFile(path) && Files.size(path) > LENGTH_MAX) {
                 throw new IllegalArgumentException("the configuration file " + path + " has " + Files.size(path)
@@ -106,18 +109,11 @@ public final class ConfigurationFile {
         }
     }
 
-    /** In a comment another character does no harm, in the name of a directory it does. */
-    private static void checkCertain(final ConfigurationLine line, final boolean isCertain) {
-        if (!isCertain && (line.name() + line.value()).chars().anyMatch(c -> c > 0x7F)) {
-            throw new IllegalArgumentException("'" + line.value() + "' is in an unknown code page; save the file as UTF-8");
-        }
-    }
-
     private void add(final Setting setting, final boolean hasSecrets) {
         final Setting before = settings.put(setting.name(), setting);
         if (before != null && !before.value().equals(setting.value())) {
             if (hasSecrets) {
-                throw new IllegalArgumentException("a name stands twice");
+                throw bad(setting, FORM_OF_SECRETS, null);
             }
             LOG.warn("{}, line {}: {} = {} replaces {} of line {}", path, setting.line(), setting.name(), setting.value(), before.value(),
                 before.line());

@@ -5,38 +5,38 @@ package io.carillon.wsrep.text;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A text file as editors save it: in UTF-8 or UTF-16, with a byte-order mark or without, or in a code page with one byte a character.
- *
- * @param text without the mark.
- * @param isCertain false where it is in some code page: characters beyond ASCII may be others than these.
+ * A text file as editors save it: in UTF-8, or in UTF-16 with a byte-order mark. Other bytes do no harm in a comment, so each reader
+ * asks {@link #isText} about its values.
  */
-public record SavedText(String text, boolean isCertain) {
+public final class SavedText {
+    /** Why a line is refused. It shows nothing of the line, which may be a secret. */
+    public static final String NO_TEXT = "it has bytes that are no text; save the file as UTF-8";
+
     private static final char MARK = '\uFEFF';
-    private static final int SAMPLE = 1024;
+
+    private SavedText() {
+    }
 
     /** Reads a file of at most 2 GB. */
-    public static SavedText read(final Path file) throws IOException {
+    public static String read(final Path file) throws IOException {
         return decode(Files.readAllBytes(file));
     }
 
-    /** Never fails: every byte is a character of a code page. */
-    public static SavedText decode(final byte[] bytes) {
-        final Charset wide = wide(bytes);
-        if (wide != null) {
-            return new SavedText(withoutMark(new String(bytes, 0, bytes.length & ~1, wide)), true);
-        }
-        try {
-            return new SavedText(withoutMark(StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString()), true);
-        } catch (final CharacterCodingException e) {
-            return new SavedText(withoutMark(new String(bytes, StandardCharsets.ISO_8859_1)), false);
-        }
+    /** The text without its mark. Never fails: bytes that are no text become U+FFFD. */
+    public static String decode(final byte[] bytes) {
+        final char first = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+        final boolean isWide = first == MARK || first == Character.reverseBytes(MARK);
+        return withoutMark(new String(bytes, isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8));
+    }
+
+    /** Tells whether a part of a file was decoded in full. Zero bytes are no text: UTF-16 without a mark has them. */
+    public static boolean isText(final String part) {
+        return part.indexOf('\uFFFD') < 0 && part.indexOf(0) < 0;
     }
 
     /** Tells whether {@code character} is nothing to see: a space of any width, or a mark that came along with copied text. */
@@ -59,23 +59,5 @@ public record SavedText(String text, boolean isCertain) {
 
     private static String withoutMark(final String text) {
         return !text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text;
-    }
-
-    /** UTF-16, by its mark, or since every other byte is zero; else null. */
-    private static Charset wide(final byte[] bytes) {
-        if (bytes.length >= 2 && (bytes[0] == (byte) 0xFF && bytes[1] == (byte) 0xFE)) {
-            return StandardCharsets.UTF_16LE;
-        }
-        if (bytes.length >= 2 && (bytes[0] == (byte) 0xFE && bytes[1] == (byte) 0xFF)) {
-            return StandardCharsets.UTF_16BE;
-        }
-        final int pairs = Math.min(bytes.length, SAMPLE) / 2;
-        int low = 0;
-        int high = 0;
-        for (int i = 0; i < pairs; i++) {
-            high += bytes[2 * i] == 0 ? 1 : 0;
-            low += bytes[2 * i + 1] == 0 ? 1 : 0;
-        }
-        return low * 2 > pairs && high == 0 ? StandardCharsets.UTF_16LE : high * 2 > pairs && low == 0 ? StandardCharsets.UTF_16BE : null;
     }
 }

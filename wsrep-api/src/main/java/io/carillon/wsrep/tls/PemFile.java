@@ -48,7 +48,7 @@ public record PemFile(String name, List<Block> blocks) {
     /** Reads what {@code option} names. */
     public static PemFile read(final String option, final String path) throws TlsException {
         final String name = option + " = '" + path + "'";
-        return new PemFile(name, blocks(name, SavedText.decode(bytes(option, path)).text()));
+        return new PemFile(name, blocks(name, SavedText.decode(bytes(option, path))));
     }
 
     /** All certificates in the file, at least one. */
@@ -72,7 +72,11 @@ public record PemFile(String name, List<Block> blocks) {
 
     /** The first line of the file that {@code option} names, as a password or a token stands there. */
     public static String firstLine(final String option, final String path) throws TlsException {
-        return SavedText.decode(bytes(option, path)).text().lines().findFirst().orElse("");
+        final String line = SavedText.decode(bytes(option, path)).lines().findFirst().orElse("");
+        if (!SavedText.isText(line)) {
+            throw new TlsException(option + " = '" + path + "', line 1: " + SavedText.NO_TEXT);
+        }
+        return line;
     }
 
     /** All of a file that {@code option} names. */

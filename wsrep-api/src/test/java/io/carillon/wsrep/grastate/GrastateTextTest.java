@@ -70,6 +70,14 @@ final class GrastateTextTest {
         }
     }
 
+    /** To pass over these lines would cost the node its position. */
+    @Test
+    void aValueThatIsNoTextIsNamedWithItsLine() throws IOException {
+        assertEquals(directory.resolve("grastate.dat") + ", line 3: it has bytes that are no text; save the file as UTF-8",
+            assertThrows(IllegalArgumentException.class, () -> read(TEXT, StandardCharsets.UTF_16LE)).getMessage());
+        assertEquals(read(""), read("\0".repeat(TEXT.length())), "as a crash may leave it");
+    }
+
     /** What this program writes is known as its own when it is edited, but for that line. */
     @Test
     void whatItWroteIsKnownAgain() throws IOException {

@@ -18,19 +18,19 @@ final class SavedTextTest {
     @Test
     void theSameTextHoweverItIsSaved() {
         for (final Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-            assertEquals(new SavedText(TEXT, true), SavedText.decode(TEXT.getBytes(charset)), charset.name());
-            assertEquals(new SavedText(TEXT, true), SavedText.decode(("\uFEFF" + TEXT).getBytes(charset)), charset.name() + " with a mark");
+            assertEquals(TEXT, SavedText.decode(("\uFEFF" + TEXT).getBytes(charset)), charset.name() + " with a mark");
         }
-        assertEquals(new SavedText("", true), SavedText.decode(new byte[0]));
-        assertEquals(new SavedText("a", true), SavedText.decode(new byte[] {'a'}));
+        assertEquals(TEXT, SavedText.decode(TEXT.getBytes(StandardCharsets.UTF_8)));
+        assertEquals("", SavedText.decode(new byte[0]));
+        assertEquals("a", SavedText.decode(new byte[] {'a'}));
+        assertTrue(SavedText.isText(TEXT));
     }
 
-    /** Which one nobody can tell. */
     @Test
-    void aCodePageIsReadAndNotTrusted() {
-        final SavedText text = SavedText.decode(TEXT.getBytes(StandardCharsets.ISO_8859_1));
-        assertEquals(TEXT, text.text());
-        assertFalse(text.isCertain());
+    void noEncodingIsGuessed() {
+        for (final Charset charset : List.of(StandardCharsets.ISO_8859_1, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+            assertFalse(SavedText.isText(SavedText.decode(TEXT.getBytes(charset))), charset.name());
+        }
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.carillon.wsrep.tls.TlsException;
 import io.netty.handler.ssl.OpenSsl;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,6 +67,12 @@ class TlsCredentialsTest {
         assertSays(refusal(settings), "is encrypted with 'CAMELLIA-192-CBC', which cannot be read");
         Files.writeString(key, text.replaceFirst("CBC,.*", "CBC"));
         assertSays(refusal(settings), "or the file is damaged");
+    }
+
+    @Test
+    void aPasswordThatIsNoTextIsNamedWithItsLine() throws Exception {
+        final Path password = Files.writeString(directory.resolve("password"), "horse für\n", StandardCharsets.ISO_8859_1);
+        assertSays(refusal(resources("ec.sec1-aes128", password.toString())), password + "', line 1: it has bytes that are no text");
     }
 
     @Test

@@ -82,7 +82,7 @@ final class Enrolment {
     /** A node of one cluster must not get the keys of another, whose snapshot could replace its data. */
     void requireSameHistory(final NodeConfiguration node) throws IOException {
         final Path file = node.dataDirectory().resolve("grastate.dat");
-        final String saved = Files.exists(file) ? SavedText.read(file).text() : "";
+        final String saved = Files.exists(file) ? SavedText.read(file) : "";
         if (isNeeded() && !saved.contains(reply.getWelcome().getGroup())
             && !DataDirectoryContents.databases(node.dataDirectory()).isEmpty()) {
             throw new IOException("this node has databases, and " + file + " does not say that they are those of the token's cluster."

@@ -130,7 +130,7 @@ record ThisMachine(SetupOptions options, Transcript transcript, TrustDirectory t
         final Map<String, String> missing = new TreeMap<>(settings);
         final List<String> lines = new ArrayList<>();
         if (Files.exists(path)) {
-            lines.addAll(SavedText.read(path).text().lines().toList());
+            lines.addAll(SavedText.read(path).lines().toList());
             for (final ConfigurationFile.Setting present : ArbitratorConfig.readFile(path).settings()) {
                 if (!missing.remove(present.name(), present.value()) && missing.containsKey(present.name())) {
                     commentOut(lines, present.line() - 1);

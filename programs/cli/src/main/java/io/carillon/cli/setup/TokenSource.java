@@ -43,6 +43,6 @@ final class TokenSource {
     }
 
     private static String textOf(final InputStream in) throws IOException {
-        return SavedText.decode(in.readNBytes(4 * JoinToken.TEXT_LENGTH_MAX)).text();
+        return SavedText.decode(in.readNBytes(4 * JoinToken.TEXT_LENGTH_MAX));
     }
 }

@@ -48,6 +48,6 @@ final class AppArmorCheck implements Examination {
 
     /** Without comments; {@code #include} is none. */
     private static String rules(final Path file) throws IOException {
-        return !Files.exists(file) ? "" : SavedText.read(file).text().replaceAll("(?m)#(?!include).*$", "");
+        return !Files.exists(file) ? "" : SavedText.read(file).replaceAll("(?m)#(?!include).*$", "");
     }
 }

@@ -74,12 +74,17 @@ final class SavedConfigurationTest {
     void theEncodingDoesNotMatter() throws IOException {
         for (final Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
             assertEquals(RIGHT, SidecarConfig.read(saved("\uFEFF" + SIDECAR, charset)), charset.name());
-            assertEquals(RIGHT, SidecarConfig.read(saved(SIDECAR, charset)), charset.name());
         }
-        assertEquals(RIGHT, SidecarConfig.read(saved("# für Köln\n" + SIDECAR, StandardCharsets.ISO_8859_1)));
-        final Path accented = saved("dir = /état\n", StandardCharsets.ISO_8859_1);
-        assertEquals(accented + ", line 1: '/état' is in an unknown code page; save the file as UTF-8",
-            assertThrows(IllegalArgumentException.class, () -> SidecarConfig.read(accented)).getMessage());
+        assertEquals(RIGHT, SidecarConfig.read(saved("# für Köln\n" + SIDECAR.replace("100", "100 # ä"), StandardCharsets.ISO_8859_1)));
+    }
+
+    @Test
+    void aValueThatIsNoTextIsNamedWithItsLine() throws IOException {
+        for (final Charset charset : List.of(StandardCharsets.ISO_8859_1, StandardCharsets.UTF_16LE)) {
+            final Path file = saved("# für Köln\ndir = /état\n", charset);
+            assertEquals(file + ", line 2: it has bytes that are no text; save the file as UTF-8",
+                assertThrows(IllegalArgumentException.class, () -> SidecarConfig.read(file)).getMessage());
+        }
     }
 
     /** A line, and a part of what is said. */
