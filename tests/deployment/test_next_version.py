@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""bench/upgrade builds its next version with a patch. It runs seldom, so this test tells when a change has outdated that patch."""
+"""test_upgrade.py builds its next version with a patch. It runs seldom, so this test tells when a change has outdated that patch."""
 import subprocess
 
 from rig import ROOT, versions

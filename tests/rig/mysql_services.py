@@ -49,15 +49,16 @@ class MysqlServices(External):
 
     def __init__(self, place: Path, count: int, base: int, settings: Settings) -> None:
         data = saved_data()
-        self.installed = str(mysql.PLACE / 'dist')
         self.group = self.cluster = ServedGroup(place, count, base, settings)
-        self.group.provider = f'{self.installed}/lib/libcarillon_mysql.so'
+        self.group.provider = f'{mysql.PLACE}/dist/lib/libcarillon_mysql.so'
         self.sidecars: dict[int, subprocess.Popen[bytes]] = {}
         shutil.rmtree(place, ignore_errors=True)
         for node in self.group.nodes:
             self.group.directory(node).mkdir(parents=True)
             give_to_server(self.group.directory(node))
             subprocess.run(['cp', '-a', data, self.group.directory(node) / 'data'], check=True)
+        self.installed = str(place / 'installed')
+        self.install(str(mysql.PLACE / 'dist'))
 
     def up(self) -> None:
         for node in self.group.nodes:

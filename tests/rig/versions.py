@@ -9,8 +9,6 @@ import subprocess
 from rig import ROOT, Failure, require
 from rig.host import shared_scratch
 
-# Members say since then which versions of the protocol they speak.
-VERSIONS_CAME_WITH = 'group-comm/src/main/java/io/carillon/group/ProtocolRange.java'
 with open(os.path.join(ROOT, 'build/last-release'), encoding='ascii') as last_release:
     RELEASED_VERSION, RELEASED = last_release.read().split()
 NEXT = os.path.join(ROOT, 'tests/deployment/next-version.patch')
@@ -23,13 +21,6 @@ def git(*arguments):
                          check=False)
     require(run.returncode == 0, f'git {" ".join(arguments)}: {run.stderr.decode().strip()}')
     return run.stdout
-
-
-def before_versions():
-    """The last commit whose members say nothing of the protocol that they speak."""
-    commit = git('log', '--diff-filter=A', '--format=%H', '-1', '--', VERSIONS_CAME_WITH).decode().strip()
-    require(commit, 'the history of this checkout is too short to build an older version: git fetch --unshallow, or name one by --old')
-    return git('rev-parse', f'{commit}^').decode().strip()
 
 
 def build(home, commit, *changes):
@@ -53,7 +44,7 @@ def build(home, commit, *changes):
                                stderr=subprocess.STDOUT, check=False)
     if built.returncode != 0:
         raise Failure(f'{commit} cannot be built, see {log}')
-    subprocess.run([os.path.join(tree, 'bench/stage-dist'), target], check=True)
+    os.rename(os.path.join(tree, 'dist'), os.path.join(target, 'dist'))
     shutil.rmtree(tree)
     return os.path.join(target, 'dist')
 

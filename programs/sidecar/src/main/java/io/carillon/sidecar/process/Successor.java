@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The process that takes the place of a sidecar which runs by itself, from what is installed now. It is started beside the old one, makes a
  * file when it is ready, and begins when its standard input ends, at the latest with the old one. So the server is without a sidecar for as
- * long as it takes to open the log and to join, not while a JVM starts, which is the longer part ({@code bench/upgrade sidecars}).
+ * long as it takes to open the log and to join, not while a JVM starts, which is the longer part.
  *
  * <p><b>Threading:</b> any thread.
  */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With shell scripts in the place of the new process; {@code bench/upgrade} and {@code test_restart.py} have real ones. */
+/** With shell scripts in the place of the new process; {@code test_upgrade.py} and {@code test_restart.py} have real ones. */
 @Timeout(120)
 final class SuccessorTest {
     @TempDir
