@@ -10,7 +10,7 @@ import uuid
 import pymysql
 import pytest
 
-from rig import ROOT, mysql, until, versions
+from rig import ROOT, until
 from rig.clusters import PATIENT_RING
 from rig.mysql_clients import REFUSED, error_of, run
 from rig.mysql_source import PASSWORD, Load, change_source, contents, gtids, replica_errors, replica_status, running_move
@@ -41,21 +41,6 @@ def next_gtid(move):
     source = move.source.value(1, 'select @@server_uuid')
     last = next(part for part in gtids(move.source, 1).split(',') if part.startswith(source)).split(':')[1].split('-')[-1]
     return f'{source}:{int(last) + 1}'
-
-
-def earlier_plugins():
-    """A plugin_dir with the last plugin that could not follow a source, beside this build's sidecar."""
-    native, place = 'mysql-plugin-bridge/native', mysql.PLACE / 'earlier'
-    added = versions.git('log', '--diff-filter=A', '--format=%H', '-1', '--', f'{native}/mysql/replica/role.c').decode().strip()
-    shutil.rmtree(place, ignore_errors=True)
-    for name in ('dist', 'plugins'):
-        shutil.copytree(mysql.PLACE / name, place / name, symlinks=True)
-    subprocess.run(['tar', '-x', '-C', place], input=versions.git('archive', f'{added}^', native), check=True)
-    subprocess.run(['make', '-s', '-j2', '-C', place / native, 'build/libcarillon_mysql.so'], check=True)
-    shutil.copy(place / native / 'build/libcarillon_mysql.so', place / 'dist/lib')
-    (place / 'plugins/libcarillon_mysql.so').unlink()
-    (place / 'plugins/libcarillon_mysql.so').symlink_to(place / 'dist/lib/libcarillon_mysql.so')
-    return place / 'plugins'
 
 
 def test_one_node_replicates_and_all_have_the_sources_gtids(move):
@@ -298,30 +283,6 @@ def test_node_that_has_replicated_outside_of_the_cluster_takes_a_snapshot(move):
     move.group.start(node)
     assert move.group.snapshots(node) == before + 1
     move.require_equal('outside')
-
-
-@pytest.mark.long
-def test_channels_wait_while_a_node_has_the_earlier_plugin(move):
-    node = move.replicating() % 3 + 1
-    other = node % 3 + 1
-    plugins = earlier_plugins()
-    move.await_source()
-    move.group.sql(node, 'stop replica', 'reset replica all')
-    until(lambda: 'version: 1' in (move.group.directory(node) / 'data/carillon.state').read_text(), 'the node has its usual file')
-    snapshots = move.group.snapshots(node)
-    move.group.stop(node)
-    move.group.start(node, f'--plugin-dir={plugins}')
-    until(lambda: all(replica_status(move.group, each)['Replica_IO_Running'] == 'No' for each in {1, 2, 3} - {node}), 'no channel runs')
-    move.source.sql(1, 'create database earlier', 'create table earlier.t (id int)', 'insert into earlier.t values (1)')
-    number, message = error_of(lambda: move.group.sql(other, 'start replica'))
-    assert (number, 'earlier release' in message) == (REFUSED, True)
-    assert error_of(lambda: skip(move, other, next_gtid(move)))[0] == REFUSED
-    move.group.stop(node)
-    move.await_source()
-    move.group.start(node)
-    move.follow([node])
-    move.require_equal('earlier')
-    assert move.group.snapshots(node) == snapshots
 
 
 def test_old_server_follows_any_node_without_its_own_transactions(move):

@@ -10,9 +10,7 @@ import pytest
 
 from replication.alter_scenarios import (ADD, AlterScenarios, blocked, create_child, create_shop, indexed_nodes, inserting, is_altering,
                                          require_clean)
-from rig import Cluster, alter, disk, until, versions
-
-RELEASED = '591c0ef1'
+from rig import Cluster, alter, disk, until
 
 pytestmark = pytest.mark.servers(EXTRA='--log-bin=binlog --log-slave-updates')
 
@@ -167,20 +165,6 @@ class TestAlter(AlterScenarios):
             assert 'n3 is Donor/Desynced, not Synced' in alter.run(nodes, '--timeout=2', ADD, status=alter.STOPPED)
         finally:
             nodes.sql(3, 'set global wsrep_desync = off')
-        assert indexed_nodes(nodes) == []
-
-    @pytest.mark.long
-    def test_a_member_of_the_released_version_is_named(self, nodes):
-        released = versions.build(os.environ.get('RIG', '/var/tmp/carillon-bench/upgrade'), RELEASED)
-        nodes.stop(3)
-        provider = f'{released}/lib/libcarillon.so'
-        Cluster(provider, **{**nodes.settings, 'PROVIDER': provider, 'OPTS': ''}).start(3)  # it does not know the newer options
-        try:
-            nodes.await_healthy()
-            assert 'n3 runs a version of Carillon that cannot' in alter.run(nodes, ADD, status=alter.REFUSED)
-        finally:
-            nodes.stop(3)
-            nodes.start(3)
         assert indexed_nodes(nodes) == []
 
 

@@ -37,7 +37,7 @@ class Stranger:
         connection.connect(address)
         return connection
 
-    def ring_hello(self, version=1, cluster='somebody else'):
+    def ring_hello(self, version=6, cluster='somebody else'):
         body = struct.pack('<4sHHB', MAGIC, version, version, 0) + self.random.randbytes(16) + self.random.randbytes(16)
         body += text(cluster) + text('stranger') + text('127.0.0.1:1') + struct.pack('<H', 0)
         return struct.pack('<I', len(body) | HELLO << 24) + body
@@ -60,11 +60,11 @@ class Stranger:
 
     @staticmethod
     def connect_frame():
-        """Founds a group."""
+        """Describes the server, and founds a group."""
         body = b''
         for value in (b'strangers', b'gcomm://', b''):
             body += struct.pack('<I', len(value)) + value
-        return struct.pack('<IHHQ', 17 + len(body), 3, 0, 1) + body + b'\1'
+        return struct.pack('<IHHQBIB', 22, 15, 3, 0, 4, 0, 0) + struct.pack('<IHHQ', 17 + len(body), 3, 0, 1) + body + b'\1'
 
     def frame(self):
         """Half are greetings with some bits changed, half are random behind a plausible header."""

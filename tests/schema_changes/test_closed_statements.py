@@ -1,17 +1,14 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """Clusters in which no write set may pass a DDL statement."""
-import os
-
 import pytest
 
-from rig import Cluster, LogTail, until, versions
+from rig import LogTail, until
 from schema_changes import shop
 from schema_changes.shop import BEGINS, Client, Sales
 
 pytestmark = pytest.mark.long
 
-RELEASE = '591c0ef1'
 GTIDS = '--log-bin=binlog --log-slave-updates --wsrep-gtid-mode=ON --wsrep-gtid-domain-id=7 --gtid-strict-mode=ON --server-id=1'
 
 
@@ -76,27 +73,3 @@ def test_binary_logs_have_the_statement_at_one_place_unless_passing_is_chosen(cl
         cluster.option(node, 'carillon.ddl.pass_with_binlog', 'yes')
     with Sales(cluster) as sales, shop.open_ddl(cluster, shop.INDEX):
         sales.go_on()
-
-
-def test_member_of_the_release_keeps_statements_closed_until_it_is_upgraded(cluster):
-    release = versions.build(os.environ.get('VERSIONS', '/var/tmp/carillon-tests/versions'), RELEASE)
-    with_release = Cluster(f'{release}/lib/libcarillon.so', **{**cluster.settings, 'PROVIDER': f'{release}/lib/libcarillon.so'})
-    shop.create(cluster)
-    with Sales(cluster, may_fail=True) as sales:
-        cluster.stop(3)
-        for node in (1, 2):
-            shop.stop_at(cluster, node, BEGINS)
-        ddl = Client(cluster, 1, shop.INDEX)
-        until(lambda: shop.is_open(cluster, 1) and shop.is_open(cluster, 2), 'the statement is open')
-        shop.go_on(cluster, 1)
-        with_release.start(3)
-        assert ddl.result() == 0
-        shop.go_on(cluster, 2)
-        cluster.drained(2)
-
-        run_closed(cluster, shop.COLUMN, r'the cluster has members of an earlier release \(n3\)', (1, 2))
-        sales.go_on()
-        cluster.stop(3)
-        cluster.start(3)
-        with shop.open_ddl(cluster, 'optimize table item'):
-            sales.go_on()

@@ -48,9 +48,6 @@ static void end_wait(struct provider *p, const struct success_wait *wait) {
 }
 
 bool success_vote(struct provider *p, int64_t seqno, bool (*gives_up)(void)) {
-    if (!p->session->takes_success_votes) {
-        return true;
-    }
     struct success_wait wait = {.seqno = seqno};
     begin_wait(p, &wait);
     for (int64_t repeat_at = now_ns(); !wait.is_agreed && !p->inconsistent && !gives_up();) {

@@ -207,7 +207,10 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     }
     free(message);
     const uint16_t takes = get_u16(s->buffer + 6);
-    const bool takes_health = takes & FRAME_WELCOME_TAKES_HEALTH;
+    if ((takes & FRAME_WELCOME_REQUIRED) != FRAME_WELCOME_REQUIRED) {
+        snprintf(reason, reason_size, "the sidecar at %s is from before Carillon 1.0.0: upgrade it to 1.0.0 first", s->socket_path);
+        return GREET_REFUSED;
+    }
     log_encryption_set(takes & FRAME_WELCOME_ENCRYPTS_LOG);
     options_keep(&p->options, options, options_length);
     char sidecar[64];
@@ -224,17 +227,9 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     pthread_mutex_lock(&s->write_lock);
     s->released_sent = released;
     s->consumed_sent = 0;
-    s->takes_health = takes_health;
-    s->takes_notices = takes & FRAME_WELCOME_TAKES_NOTICES;
     s->takes_stalls = takes & FRAME_WELCOME_TAKES_STALLS;
-    s->takes_suspects = takes & FRAME_WELCOME_TAKES_SUSPECTS;
-    s->takes_facts = takes & FRAME_WELCOME_TAKES_FACTS;
-    s->takes_product = takes & FRAME_WELCOME_TAKES_PRODUCT;
-    s->takes_server = takes & FRAME_WELCOME_TAKES_SERVER;
-    s->takes_success_votes = takes & FRAME_WELCOME_TAKES_SUCCESS_VOTES;
-    s->takes_ddl_notes = takes & FRAME_WELCOME_TAKES_DDL_NOTES;
     s->takes_outcomes = takes & FRAME_WELCOME_TAKES_OUTCOMES;
-    s->takes_ddl = takes & FRAME_WELCOME_TAKES_DDL && !has_plugin();
+    s->takes_ddl = !has_plugin();
     const bool again = describe_server(p, fd) && ddl_report_greet(p, fd) && (!s->ever_up || send_connect_again(p, fd));
     const bool ok = again && repeat_calls(p, fd);
     if (ok) {
@@ -254,10 +249,8 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     s->lost_reported = false;
     s->child_served = !s->external;
     session_set_state(s, SESSION_UP, NULL);
-    if (takes_health) {
-        health_begin(p);
-        channel_watch_begin(p);
-    }
+    health_begin(p);
+    channel_watch_begin(p);
     return GREET_OK;
 }
 

@@ -68,10 +68,6 @@ void ddl_report_phase(struct provider *p, const struct ddl_run *run, enum ddl_ph
 }
 
 bool ddl_report_open(struct provider *p, const struct ddl_run *run, char obstacle[OBSTACLE_MAX]) {
-    if (!p->session->takes_ddl) {
-        snprintf(obstacle, OBSTACLE_MAX, "the sidecar is of an earlier release");
-        return false;
-    }
     struct ddl_report *report = lock(p);
     enter(report, run, DDL_OPEN, "");
     if (run->is_own) {

@@ -122,7 +122,7 @@ static void tell(struct provider *p) {
     put_u32(frame + FRAME_HEADER_LENGTH + 4, set);
     pthread_mutex_lock(&s->write_lock);
     const int fd = atomic_load_explicit(&s->fd, memory_order_relaxed);
-    if (fd >= 0 && s->takes_health) {
+    if (fd >= 0) {
         // A full socket takes nothing of it: the next one is soon. One that broke is the reader's.
         (void)!send(fd, frame, sizeof frame, MSG_DONTWAIT | MSG_NOSIGNAL);
     }

@@ -59,7 +59,7 @@ void notices_send(struct provider *p, const struct notices *notices) {
         put_stall(&out, &notices->stall);
     }
     const int fd = atomic_load_explicit(&s->fd, memory_order_relaxed);
-    if (fd >= 0 && s->takes_notices && !table.failed && !protections.failed && frame_end(&out)) {
+    if (fd >= 0 && !table.failed && !protections.failed && frame_end(&out)) {
         (void)!send(fd, out.bytes, out.length, MSG_DONTWAIT | MSG_NOSIGNAL); // a Unix socket takes a few kilobytes whole or not at all
     }
     pthread_mutex_unlock(&s->write_lock);
@@ -78,8 +78,7 @@ void notices_send_suspects(struct provider *p) {
     struct session *s = p->session;
     pthread_mutex_lock(&s->write_lock);
     const int fd = atomic_load_explicit(&s->fd, memory_order_relaxed);
-    const bool is_sent = fd >= 0 && s->takes_suspects && frame_end(&out) &&
-                         send(fd, out.bytes, out.length, MSG_DONTWAIT | MSG_NOSIGNAL) > 0;
+    const bool is_sent = fd >= 0 && frame_end(&out) && send(fd, out.bytes, out.length, MSG_DONTWAIT | MSG_NOSIGNAL) > 0;
     pthread_mutex_unlock(&s->write_lock);
     suspects_remove(is_sent ? length : 0);
     frame_out_free(&out);
@@ -95,7 +94,7 @@ void notices_send_facts(struct provider *p) {
     struct session *s = p->session;
     pthread_mutex_lock(&s->write_lock);
     const int fd = atomic_load_explicit(&s->fd, memory_order_relaxed);
-    if (fd >= 0 && s->takes_facts && facts.length > 0 && !facts.failed && frame_end(&out)) {
+    if (fd >= 0 && facts.length > 0 && !facts.failed && frame_end(&out)) {
         (void)!send(fd, out.bytes, out.length, MSG_DONTWAIT | MSG_NOSIGNAL); // as above
     }
     pthread_mutex_unlock(&s->write_lock);

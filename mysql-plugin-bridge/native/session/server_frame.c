@@ -28,16 +28,16 @@ static size_t put_product(uint8_t *at) {
 bool describe_server(struct provider *p, int fd) {
     uint8_t frame[FRAME_HEADER_LENGTH + SERVER_BODY + 4 + PRODUCT_MAX];
     size_t length = FRAME_HEADER_LENGTH + SERVER_BODY;
-    length += p->session->takes_product ? put_product(frame + length) : 0;
+    length += put_product(frame + length);
     frame_header(frame, (uint32_t)length, FRAME_SERVER, 0);
-    put_u16(frame + 6, FRAME_SERVER_TAKES_WANTED | FRAME_SERVER_TAKES_OPTIONS | FRAME_SERVER_REPORTS_OUTCOMES | FRAME_SERVER_TAKES_ROOM |
+    put_u16(frame + 6, FRAME_SERVER_REQUIRED | FRAME_SERVER_REPORTS_OUTCOMES | FRAME_SERVER_TAKES_ROOM |
                            (has_plugin() ? FRAME_SERVER_TAKES_VERSIONS : FRAME_SERVER_TAKES_DDL));
     uint8_t *body = frame + FRAME_HEADER_LENGTH;
     body[0] = (uint8_t)(p->args.proto_ver > 0 && p->args.proto_ver < 255 ? p->args.proto_ver : 4);
     put_u32(body + 1, gtid_domain());
     body[5] = gtid_domain_is_certain();
     struct iovec iov = {.iov_base = frame, .iov_len = length};
-    return !p->session->takes_server || session_write(p->session, fd, &iov, 1);
+    return session_write(p->session, fd, &iov, 1);
 }
 
 void describe_again(struct provider *p) {

@@ -62,17 +62,9 @@ struct session {
     int64_t released_sent;    // under write_lock
     uint64_t consumed_sent;   // under write_lock
     _Atomic int64_t wanted;   // somebody beside the sidecar waits until this is released; -1: nobody
-    bool takes_health;        // under write_lock: the sidecar knows HEALTH
-    bool takes_notices;       // under write_lock: the sidecar knows NOTICES
-    bool takes_stalls;        // likewise: at the end of that frame
-    bool takes_suspects;      // under write_lock: the sidecar knows SUSPECTS
-    bool takes_facts;         // under write_lock: the sidecar knows FACTS
-    bool takes_product;       // under write_lock: SERVER may end with the server's kind and version
-    bool takes_server;        // under write_lock: the sidecar knows SERVER
-    _Atomic bool takes_success_votes;
-    _Atomic bool takes_ddl_notes;
+    bool takes_stalls;        // under write_lock: NOTICES may end with a stall
     _Atomic bool takes_outcomes;
-    _Atomic bool takes_ddl;        // the sidecar knows LONG_DDL
+    _Atomic bool takes_ddl;   // the sidecar is told of long DDL, which stock MySQL has not
     struct posts posts;
     struct gathered gathered;
     int64_t progress_at;      // under write_lock: when PROGRESS was sent

@@ -96,7 +96,7 @@ static void on_hello(struct fake *f, struct frame_in *in) {
     frame_get_uuid(in, &state);
     f->hello_state = (int64_t)frame_get_u64(in);
     f->hello_received = (int64_t)frame_get_u64(in);
-    f->released = (int64_t)frame_get_u64(in);
+    f->released = f->hello_released = (int64_t)frame_get_u64(in);
     f->open_count = (int)frame_get_u32(in);
     CHECK(f->open_count <= HELD_MAX);
     for (int i = 0; i < f->open_count; i++) {
@@ -106,14 +106,13 @@ static void on_hello(struct fake *f, struct frame_in *in) {
     f->fed = 0;
     f->consumed = 0;
     f->sessions++;
-    f->took_health = f->takes_health;
     struct frame_out out;
     frame_begin(&out, FRAME_WELCOME, 0);
     frame_put_u32(&out, WSREP_OK);
     frame_put_text(&out, "");
     frame_put_text(&out, OPTIONS);
     frame_put_text(&out, "0.1");
-    fake_send_frame(f, &out, (f->took_health ? FRAME_WELCOME_TAKES_HEALTH : 0) | (f->takes_server ? FRAME_WELCOME_TAKES_SERVER : 0));
+    fake_send_frame(f, &out, (uint16_t)(FRAME_WELCOME_REQUIRED & ~f->lacks));
 }
 
 static void on_connect(struct fake *f, uint64_t id) {
@@ -216,11 +215,9 @@ void fake_on_frame(struct fake *f, const uint8_t *frame, size_t length) {
         f->peer_admitted = frame_get_u8(&in) != 0;
         break;
     case FRAME_SERVER:
-        CHECK(f->takes_server);
         memcpy(f->server, frame_get(&in, sizeof f->server), sizeof f->server);
         break;
     case FRAME_HEALTH:
-        CHECK(f->took_health); // it would end the session of another one
         f->health_known = frame_get_u32(&in);
         f->health_set = frame_get_u32(&in);
         break;

@@ -40,15 +40,14 @@ struct fake {
     int held_count;
     uint64_t open_calls[HELD_MAX];
     int open_count;
-    bool takes_health; // says so in the next WELCOME
-    bool takes_server; // as well
+    uint16_t lacks;    // flags that the next WELCOME leaves out
     uint8_t server[6]; // what it was told last
-    bool took_health;  // said so in the latest
     uint32_t health_known; // of the latest HEALTH
     uint32_t health_set;
     int hello_flags;
     char *hello_options;
     int64_t hello_received;
+    int64_t hello_released;
     int64_t hello_state;
     int counts[128]; // frames by type
     uint64_t peer_id; // of the latest PEER_ANSWER

@@ -246,4 +246,5 @@ void fuzz_welcome(struct fuzz *f) {
     frame_put_text(&f->out, "base_port = 4567; repl.causal_read_timeout = PT1S; repl.max_ws_size = 99999999T; ");
     frame_put_text(&f->out, "0.1");
     CHECK(frame_end(&f->out));
+    put_u16(f->out.bytes + 6, FRAME_WELCOME_REQUIRED);
 }

@@ -51,14 +51,28 @@ static void write_launcher(char *path, size_t size) {
     CHECK(fd >= 0 && write(fd, script, sizeof script - 1) == (ssize_t)sizeof script - 1 && close(fd) == 0);
 }
 
-static wsrep_status_t start(const char *data_dir) {
+static wsrep_status_t start_with(const char *data_dir, const char *options) {
     wsrep_t w = {0};
     CHECK(wsrep_loader(&w) == 0);
     const wsrep_gtid_t none = {.seqno = WSREP_SEQNO_UNDEFINED};
-    const struct wsrep_init_args args = {.data_dir = data_dir, .options = "", .state_id = &none, .logger_cb = keep_log};
+    const struct wsrep_init_args args = {.data_dir = data_dir, .options = options, .state_id = &none, .logger_cb = keep_log};
     const wsrep_status_t status = w.init(&w, &args);
     w.free(&w);
     return status;
+}
+
+static wsrep_status_t start(const char *data_dir) { return start_with(data_dir, ""); }
+
+static void a_sidecar_from_before_the_first_release_is_refused(const char *data_dir) {
+    struct fake *f = calloc(1, sizeof *f);
+    fake_start(f);
+    pthread_mutex_lock(&f->lock);
+    f->lacks = 4096; // the last flag that came before 1.0.0
+    pthread_mutex_unlock(&f->lock);
+    snprintf(f->options, sizeof f->options, "carillon.sidecar=unix:%s", f->path);
+    CHECK(start_with(data_dir, f->options) == WSREP_NODE_FAIL && strstr(said, "upgrade it to 1.0.0 first"));
+    fake_stop(f);
+    free(f);
 }
 
 static void read_report(const char *data_dir, char *report, size_t size) {
@@ -192,6 +206,7 @@ int main(void) {
     char data_dir[64];
     snprintf(data_dir, sizeof data_dir, "%s/data", base);
     CHECK(mkdir(data_dir, 0700) == 0);
+    a_sidecar_from_before_the_first_release_is_refused(data_dir);
 
     // A server blocks and ignores signals, and has files that the child must not inherit.
     umask(022);

@@ -29,7 +29,6 @@ static bool told(struct fake *f, uint32_t domain, uint8_t is_sure) {
 static void the_group_decides(void) {
     struct node *n = calloc(1, sizeof *n);
     fake_start(&n->f);
-    n->f.takes_server = true;
     wsrep_gtid_server.domain_id = 0;
     wsrep_gtid_domain_id = 200;
     server_start(&n->s, &n->f, "");

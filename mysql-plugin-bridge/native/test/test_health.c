@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// What the provider reads in its server, and tells a sidecar that takes it. This program exports what a server does, each variable with the
+// What the provider reads in its server, and tells its sidecar. This program exports what a server does, each variable with the
 // width of some series.
 #include "base/frames.h"
 #include "mock_server.h"
@@ -67,39 +67,19 @@ static int health_frames(struct fake *f) {
     return count;
 }
 
-static void take_health(struct fake *f, bool takes) {
-    pthread_mutex_lock(&f->lock);
-    f->takes_health = takes;
-    pthread_mutex_unlock(&f->lock);
-}
-
-// Sidecars of both kinds, as one replaces the other. The fake one fails where it is told what it does not know.
-static void tells_only_who_takes_it(void) {
+static void tells_its_sidecar(void) {
     struct node *n = node_begin("", 1);
-    server_await_synced(&n->s, 1);
-    CHECK(health_frames(&n->f) == 0);
-    take_health(&n->f, true);
-    fake_drop(&n->f, true);
     await_health(&n->f, SERVES);
     atomic_store(&opt_readonly, true);
     await_health(&n->f, SERVES | FRAME_HEALTH_READ_ONLY);
     atomic_store(&opt_readonly, false);
     fake_await_count(&n->f, FRAME_HEALTH, health_frames(&n->f) + 2); // also where nothing changes
-    fake_drop(&n->f, false);
-    take_health(&n->f, false);
-    const int sessions = n->f.sessions;
-    fake_accept(&n->f);
-    fake_await_sessions(&n->f, sessions + 1);
-    const int before = health_frames(&n->f);
-    fake_write_set(&n->f, -1, WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END, true, 5, "x", 1);
-    server_await_applied(&n->s, 1);
-    CHECK(health_frames(&n->f) == before);
     node_end(n);
 }
 
 int main(void) {
     reads_the_servers_variables();
-    tells_only_who_takes_it();
+    tells_its_sidecar();
     puts("health: ok");
     return 0;
 }

@@ -102,7 +102,7 @@ static void a_new_sidecar_is_told_no_position_beyond_open_ddl(void) {
     }
     fake_drop(&n->f, true);
     fake_await_sessions(&n->f, 2);
-    CHECK(told_released(&n->f) == 101);
+    CHECK(n->f.hello_released == 101);
     passing_end(p->passing);
     node_end(n);
 }

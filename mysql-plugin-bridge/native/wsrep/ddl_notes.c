@@ -40,7 +40,7 @@ static void find_symbols(void) {
 // Sends and frees the frame. Returns whether the note is ordered.
 static bool order(struct provider *p, struct frame_out *note) {
     struct call call = {0};
-    const bool is_ordered = p->session->takes_ddl_notes && session_call(p, note, &call, now_ns() + NOTE_TIMEOUT) == WSREP_OK;
+    const bool is_ordered = session_call(p, note, &call, now_ns() + NOTE_TIMEOUT) == WSREP_OK;
     call_clear(&call);
     frame_out_free(note);
     return is_ordered;
@@ -98,7 +98,7 @@ void ddl_note_applier_failure(struct provider *p, const struct event *event) {
         return;
     }
     struct frame_out note = note_of_failure(event->seqno, error);
-    if (!p->session->takes_ddl_notes || !session_post_frame(p, &note)) {
+    if (!session_post_frame(p, &note)) {
         say_unrecorded(p, event->seqno, error);
     }
     frame_out_free(&note);

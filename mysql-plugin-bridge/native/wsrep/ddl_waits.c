@@ -162,10 +162,9 @@ bool ddl_await_for_read(struct provider *p, int64_t seqno, int64_t deadline) {
 
 void ddl_await_end(struct provider *p) { await_until(p, DDL_WAIT_FOR_END, WSREP_SEQNO_UNDEFINED, PARK_FOREVER); }
 
-// A sidecar of an earlier release has made a view that counts as the release.
 static bool await_release(struct provider *p, struct ddl_waiter *waiter, const struct waiting_client *client) {
     int64_t primary_at = now_ns();
-    while (passing_must_wait(p->passing, waiter) && (p->session->takes_ddl || !p->primary)) {
+    while (passing_must_wait(p->passing, waiter)) {
         const int64_t now = now_ns();
         primary_at = p->primary ? now : primary_at;
         const int64_t patience = p->options.fate_timeout;

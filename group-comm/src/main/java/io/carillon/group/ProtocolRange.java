@@ -11,10 +11,12 @@ package io.carillon.group;
  * @param newest not below {@code oldest}.
  */
 public record ProtocolRange(int oldest, int newest) {
-    /** What members speak that say nothing of it: they are from before that could differ. */
+    /** What a stored view means where it names no versions. */
     public static final ProtocolRange FIRST = new ProtocolRange(1, 1);
     /** What this program speaks. */
-    public static final ProtocolRange OWN = new ProtocolRange(1, 7);
+    public static final ProtocolRange OWN = new ProtocolRange(6, 7);
+    /** The newest version of release 1.0.0, which also speaks all before it. */
+    private static final int FIRST_RELEASE = 6;
 
     public ProtocolRange {
         Check.that(oldest >= 1 && oldest <= newest, "versions of a protocol ascend from 1", oldest, newest);
@@ -28,6 +30,11 @@ public record ProtocolRange(int oldest, int newest) {
     /** Tells whether two nodes can talk. Where every two of several can, all of them have a version in common. */
     public boolean overlaps(final ProtocolRange other) {
         return oldest <= other.newest && other.oldest <= newest;
+    }
+
+    /** What an operator must do if a node of this range has no version in common with {@code other}. */
+    public String remedy(final ProtocolRange other) {
+        return "upgrade the older one" + (Math.min(newest, other.newest) < FIRST_RELEASE ? " to 1.0.0 first" : "");
     }
 
     @Override

@@ -57,7 +57,7 @@ final class AutoEviction {
     /** A primary view is stable, and the group's state has it. */
     void view(final RingView view) {
         // A member that leaves in order does so within the epoch.
-        if (limit > 0 && view.epoch() != epoch && view.contains(node.self()) && node.state.protocol() >= Control.Evict.SINCE) {
+        if (limit > 0 && view.epoch() != epoch && view.contains(node.self())) {
             present.values().stream().filter(member -> !view.contains(member.stay.member)).toList().forEach(this::lost);
         }
         epoch = view.epoch();

@@ -43,7 +43,7 @@ final class Ballot {
 
     /** Tells whether the view has a member of release 1.0.0. */
     boolean isInUse() {
-        return node.state.protocol() >= Control.RoundVote.SINCE && node.state.protocol() < Control.Outcome.SINCE;
+        return node.state.protocol() < Control.Outcome.SINCE;
     }
 
     /** The application's result for {@code seqno}: success, or the hash of an error. */

@@ -38,7 +38,7 @@ final class DdlNotes {
         } else if ((note.database() + note.statement()).getBytes(StandardCharsets.UTF_8).length > Control.Altered.LENGTH_MAX) {
             node.answer(call, WsrepStatus.SIZE_EXCEEDED, "the statement has more than " + Control.Altered.LENGTH_MAX + " bytes");
         } else {
-            send(note, call);
+            node.send(note, call);
         }
     }
 
@@ -52,20 +52,12 @@ final class DdlNotes {
     void sendWaiting() {
         for (int left = waiting.size(); left > 0 && node.isActive(); left--) { // A note may be rejected at once, and then waits again.
             final SubmissionQueue.Tag.Message next = waiting.remove();
-            send(next.control(), next.call());
+            node.send(next.control(), next.call());
         }
     }
 
     /** Another history uses the seqnos for other statements. */
     void forgetHistory() {
         waiting.clear();
-    }
-
-    private void send(final Control note, final long call) {
-        if (note.since() <= node.state.protocol()) {
-            node.send(note, call);
-        } else {
-            node.answer(call, WsrepStatus.NOT_ALLOWED, "members of an earlier version know no notes on DDL");
-        }
     }
 }

@@ -40,9 +40,6 @@ final class Drains {
     void ask(final MemberState member, final boolean on, final Consumer<@Nullable String> answer) {
         if (!node.isActive()) {
             answer.accept("this node is in no primary view, and only members of one can drain a server");
-        } else if (node.state.protocol() < Control.Drain.SINCE) {
-            answer.accept("members with an earlier version know nothing of drained servers: upgrade "
-                + String.join(", ", node.state.view().protocolHeldBy()) + " first");
         } else if (!member.hasServer()) {
             answer.accept(member.name() + " is an arbitrator, without a server");
         } else {

@@ -44,8 +44,6 @@ final class Eviction {
         final long life = node.group.life(member);
         if (!node.isActive()) {
             answer.accept("this node is in no primary view, and only members of one can evict others");
-        } else if (node.state.protocol() < Control.Evict.SINCE) {
-            answer.accept("a member has an earlier version of the protocol, without evictions: upgrade it first");
         } else if (life == 0) {
             answer.accept("this node has no link to it, so the view will change without an eviction; repeat the command if it returns");
         } else {

@@ -27,8 +27,7 @@ import org.agrona.collections.LongHashSet;
  * Connections of this node's server that endpoints have given up. A statement of one may still wait in a socket, for a lock, or in a
  * server that stands still. It must not commit, since its client has done it again elsewhere.
  *
- * <p>Only the origin enforces that. Certification must not: a member of protocol 2 skips fences when it reads the log, at whatever later
- * time, and would come to other verdicts.
+ * <p>Only the origin enforces that. Certification must not: a member of release 1.0.0 does not, and would come to other verdicts.
  */
 final class Fences {
     private static final int CONNECTIONS_MAX = 1 << 16;

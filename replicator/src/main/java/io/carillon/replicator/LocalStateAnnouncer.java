@@ -228,14 +228,14 @@ final class LocalStateAnnouncer {
             say(new Control.StateIs(node.local.state(), node.local.desyncCount()));
         } else if (self.state() == NodeState.JOINED && isCaughtUp) {
             say(new Control.Synced());
-        } else if (self.isSlow != node.local.isSlow && node.state.protocol() >= Control.Behind.SINCE) {
+        } else if (self.isSlow != node.local.isSlow) {
             say(new Control.Slow(node.local.isSlow));
         }
     }
 
     /** The same for what endpoints need to know. A view may have been made before this node heard that it is drained. */
     private void announceServing(final MemberState self) {
-        if (servesUnderWay || node.state.protocol() < Control.Drain.SINCE) {
+        if (servesUnderWay) {
             return;
         }
         final boolean isOther = !node.local.reach.endpoint().equals(self.endpoint()) || node.local.reach.isLost() != self.isLost();
@@ -247,10 +247,10 @@ final class LocalStateAnnouncer {
             servesUnderWay = true;
             servesSaidNs = node.now();
             node.send(node.local.serves(), SubmissionQueue.NOBODY);
-        } else if (self.isReadOnly() != node.local.reach.isReadOnly() && node.state.protocol() >= Control.Term.SINCE) {
+        } else if (self.isReadOnly() != node.local.reach.isReadOnly()) {
             servesUnderWay = true;
             node.send(new Control.ReadOnly(node.local.reach.isReadOnly()), SubmissionQueue.NOBODY);
-        } else if (!self.addresses().equals(node.addresses.plan()) && node.state.protocol() >= Control.Term.SINCE) {
+        } else if (!self.addresses().equals(node.addresses.plan())) {
             servesUnderWay = true;
             node.send(new Control.Addresses(node.addresses.plan().code()), SubmissionQueue.NOBODY);
         }

@@ -71,28 +71,17 @@ final class LongDdls {
         node.application.onDdlInGroup(inGroup);
     }
 
-    /** The application says {@code ddl}. With a {@code call} it asks whether it may open the statement. */
+    /** The application says {@code ddl}. With a {@code call} it waits until this node knows the statement as open. */
     void reported(final long call, final LongDdl ddl) {
-        final String refusal = call == SubmissionQueue.NOBODY ? "" : whyNothingOpens();
-        if (refusal.isEmpty()) {
-            keep(ddl);
-        }
+        keep(ddl);
         if (call != SubmissionQueue.NOBODY) {
-            node.application.onResult(call, refusal.isEmpty() ? WsrepStatus.OK : WsrepStatus.NOT_ALLOWED, 0, refusal);
+            node.application.onResult(call, WsrepStatus.OK, 0, "");
         }
     }
 
     private void keep(final LongDdl ddl) {
         own = new Report(ddl, node.now());
         node.progress.openDdl = ddl.openSeqno();
-    }
-
-    private String whyNothingOpens() {
-        if (node.state.protocol() >= Control.Ddl.SINCE) {
-            return "";
-        }
-        final List<String> older = node.state.view().protocolHeldBy();
-        return "the cluster has members of an earlier release" + (older.isEmpty() ? "" : " (" + String.join(", ", older) + ")");
     }
 
     /** The node enters a group with the view at {@code seqno}. */
@@ -114,7 +103,7 @@ final class LongDdls {
         isReportUnderWay = false;
         isReleaseUnderWay = false;
         if (view.protocol() < Control.Ddl.SINCE) {
-            releases.release(view.seqno()); // nobody can order a release any more, so the view is one
+            releases.release(view.seqno()); // A log of 1.0.0 can hold such a view, which counts as a release there.
             tellApplication();
         }
     }
@@ -164,13 +153,6 @@ final class LongDdls {
     /** A pass of the engine ends. */
     void announce() {
         if (node.application == null || !node.isActive()) {
-            return;
-        }
-        if (node.state.protocol() < Control.Ddl.SINCE) {
-            if (own.ddl.promised() > inGroup.released()) {
-                releases.release(own.ddl.promised()); // no other member has heard of that promise
-                tellApplication();
-            }
             return;
         }
         if (!isReportUnderWay && isReportDue()) {

@@ -7,7 +7,6 @@ import io.carillon.group.MemberId;
 import io.carillon.replicator.members.AddressLease;
 import io.carillon.replicator.members.AddressPlan;
 import io.carillon.replicator.members.AddressRule;
-import io.carillon.replicator.message.Control;
 import io.carillon.wsrep.NodePhase;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -78,8 +77,6 @@ final class MovingAddresses {
             answer.assigned(List.of());
         } else if (!node.isActive()) {
             answer.refused(NOT_PRIMARY);
-        } else if (node.state.protocol() < Control.Term.SINCE) {
-            answer.refused("moving addresses need protocol " + Control.Term.SINCE + " on all nodes: upgrade them");
         } else if (!seen.isEmpty() && !seen.getFirst().plan().equals(plan)) {
             answer.refused("the writer is configured with other addresses than this node: make them the same on all nodes");
         } else if (sinceNs.isEmpty()) {

@@ -111,10 +111,6 @@ final class OutcomeInquiries {
             if (node.now() - inquiry.deadlineNs >= 0) {
                 all.remove();
                 inquiry.answer.unknown(node.isActive() ? "this node is too far behind the group" : "this node is in no primary view");
-            } else if (node.isActive() && node.state.protocol() < inquiry.fence.since()) {
-                all.remove();
-                inquiry.answer.unknown("members with an earlier version cannot keep it from committing later: upgrade "
-                    + String.join(", ", node.state.view().protocolHeldBy()));
             } else if (inquiry.isReading || isSettled(inquiry)) {
                 read(inquiry);
                 if (inquiry.cursor == inquiry.end) {

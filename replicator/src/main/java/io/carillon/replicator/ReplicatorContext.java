@@ -8,6 +8,7 @@ import io.carillon.group.EntryKind;
 import io.carillon.group.Group;
 import io.carillon.group.LogEntry;
 import io.carillon.group.MemberId;
+import io.carillon.group.ProtocolRange;
 import io.carillon.group.RingLog;
 import io.carillon.group.RingView;
 import io.carillon.replicator.archive.ArchiveDuty;
@@ -148,8 +149,9 @@ public final class ReplicatorContext {
 
     /** Has a control message ordered; {@code call} waits for it, or {@link SubmissionQueue#NOBODY}. */
     void send(final Control control, final long call) {
-        Check.that(control.since() <= state.protocol(), "a message is said only where all members know it",
-            control.since(), state.protocol());
+        // A node that catches up may be reading an older view. Its message is ordered in a view that has the node itself.
+        Check.that(control.since() <= Math.max(state.protocol(), ProtocolRange.OWN.oldest()),
+            "a message is said only where all members know it", control.since(), state.protocol());
         final FlatWriter encoded = codec.encode(control);
         offers.offer(new SubmissionQueue.Tag.Message(control, call), EntryKind.CONTROL, encoded.buffer(), 0, encoded.length(), false);
     }

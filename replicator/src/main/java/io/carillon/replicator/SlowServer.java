@@ -141,13 +141,9 @@ final class SlowServer {
         releasedBefore = node.progress.released;
     }
 
-    /** In sync no more; where a member does not know that word, the others wait longer instead. */
+    /** In sync no more. */
     private void giveUp() {
-        if (node.state.protocol() >= Control.Behind.SINCE) {
-            node.send(new Control.Behind(), SubmissionQueue.NOBODY);
-        } else {
-            stays();
-        }
+        node.send(new Control.Behind(), SubmissionQueue.NOBODY);
     }
 
     /** It must stay in sync, since too few others are. */

@@ -225,9 +225,7 @@ final class StableCursor {
         final boolean counted = node.state.behind(from);
         if (counted) {
             LOG.info("{} is too slow: excluded from flow control until it has caught up", node.state.member(from).name());
-            if (node.state.protocol() >= Control.Behind.SINCE) {
-                ballot.fewerVote(); // earlier versions decide with the next vote, and all members must decide alike
-            }
+            ballot.fewerVote();
         }
         return counted;
     }

@@ -58,16 +58,4 @@ class DdlNotesTest {
         assertEquals(List.of(new Control.DdlFailed(3, 1060)), orderedNotes());
         assertEquals("TRX_FAIL not in a primary view", b.results.get(CALL + 1));
     }
-
-    @Test
-    void besideAnEarlierVersionTheClientGetsItsAnswerAtOnce() {
-        final ToyServer old = cluster.server("old");
-        old.group.speaks = new ProtocolRange(1, Control.Archived.SINCE - 1);
-        old.attach(null).connect("gcomm://a");
-        cluster.settle();
-        b.replicator.ddlFailed(CALL, 3, 1060);
-        assertTrue(String.valueOf(b.results.get(CALL)).startsWith("NOT_ALLOWED"));
-        cluster.settle();
-        assertEquals(List.of(), orderedNotes());
-    }
 }

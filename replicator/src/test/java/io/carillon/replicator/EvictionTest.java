@@ -6,7 +6,6 @@ package io.carillon.replicator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.carillon.group.ProtocolRange;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -130,15 +129,5 @@ final class EvictionTest {
         cluster.outage();
         cluster.settle();
         assertAnswer("lost the primary view");
-    }
-
-    @Test
-    void besideAMemberThatKnowsNothingOfItItIsRefused() {
-        final ToyServer old = cluster.server("old");
-        old.group.speaks = ProtocolRange.FIRST;
-        old.attach(null).connect("gcomm://a");
-        cluster.settle();
-        evict(a, b);
-        assertAnswer("earlier version");
     }
 }

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.carillon.group.ProtocolRange;
 import io.carillon.replicator.members.OwnTerm;
 import io.carillon.wsrep.ClusterView;
 import io.carillon.wsrep.TermGate;
@@ -152,21 +151,5 @@ final class HandoverTest {
     void aServerThatRejectsQueriesIsNoWriter() {
         a.replicator.refuses(false, true);
         assertTerm(Phase.OPEN, b);
-    }
-
-    /** The older member would name another writer than the others. */
-    @Test
-    void besideProtocol3ThereAreNoTermsAndReadOnlyDoesNotCount() {
-        final WriterTerm before = view().term();
-        final ToyServer old = cluster.server("old");
-        old.group.speaks = new ProtocolRange(1, 3);
-        old.attach(null).connect("gcomm://a");
-        cluster.settle();
-        a.replicator.refuses(true, false);
-        assertEquals(WriterTerm.UNSUPPORTED, view().term());
-        assertEquals(a.group.id.toString(), view().writer());
-        a.replicator.refuses(false, false);
-        cluster.crash(old.group);
-        assertEquals(before, view().term());
     }
 }

@@ -183,15 +183,6 @@ final class LongDdlTest {
     }
 
     @Test
-    void memberOfProtocol3KeepsDdlClosed() {
-        joinOlderMember();
-        alterTable();
-        assertEquals("NOT_ALLOWED the cluster has members of an earlier release (old)", open(a));
-        assertEquals(-1, b.ddl.held());
-        assertTrue(a.replicator.longDdls().isEmpty());
-    }
-
-    @Test
     void viewWithAMemberOfProtocol3IsARelease() {
         openEverywhere();
         joinOlderMember();

@@ -57,10 +57,10 @@ final class OutcomeInquiriesTest {
         }
     }
 
-    /** A member of protocol 2 returns with the data of {@code away} and reads the log, in which fences mean nothing to it. */
+    /** A member of release 1.0.0 returns with the data of {@code away} and reads the log, without enforcing its fences. */
     private void assertEarlierVersionAgrees(final ToyServer away) {
         final ToyServer old = cluster.restarted(away);
-        old.group.speaks = new ProtocolRange(1, 2);
+        old.group.speaks = new ProtocolRange(1, 6);
         old.attach(null).connect("gcomm://a");
         cluster.settle();
         assertEquals(a.position, old.position);
@@ -282,18 +282,6 @@ final class OutcomeInquiriesTest {
         final long fragment = b.position.seqno();
         ask(a, b, fragment);
         assertEquals("commit", result(b, b.rollBack("x", fragment)));
-    }
-
-    @Test
-    void besideAnEarlierVersionFencesHoldButNoneIsAdded() {
-        ask(a, b, b.position.seqno());
-        final ToyServer old = cluster.server("old");
-        old.group.speaks = new ProtocolRange(1, 2);
-        old.attach(null).connect("gcomm://a");
-        cluster.settle();
-        assertEquals("FENCED", result(b, b.write("x", "1")));
-        ask(a, b, b.position.seqno());
-        assertTrue(unknown.getFirst().endsWith("upgrade old"), unknown.toString());
     }
 
     @Test

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.carillon.group.ProtocolRange;
 import io.carillon.replicator.members.MemberState;
 import io.carillon.wsrep.NodeState;
 import java.util.List;
@@ -176,16 +175,5 @@ final class TooFarBehindTest {
 
     private static boolean isInconsistent(final ToyServer server) {
         return server.events.stream().anyMatch(event -> event.startsWith("inconsistent"));
-    }
-
-    /** A member of before would not understand it, and count otherwise than the rest. */
-    @Test
-    void besideAnOlderMemberItStaysInSyncAndTheOthersWaitLonger() {
-        final ToyServer old = cluster.server("old");
-        old.group.speaks = ProtocolRange.FIRST;
-        old.attach(null).connect("gcomm://a");
-        cluster.settle();
-        fallsBehind(c);
-        assertEquals(NodeState.SYNCED, c.state);
     }
 }

@@ -6,7 +6,6 @@ package io.carillon.replicator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.carillon.group.ProtocolRange;
 import io.carillon.replicator.members.Votes;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +27,7 @@ class VoteOrderTest {
         private final List<ToyServer> all = new ArrayList<>(List.of(cluster.seed()));
         private final long first;
 
-        Servers(final int count, final int writeSets, final int protocol, final int policy) {
-            all.getFirst().group.speaks = new ProtocolRange(1, protocol);
+        Servers(final int count, final int writeSets, final int policy) {
             while (all.size() < count) {
                 all.add(cluster.joined(Character.toString('a' + all.size())));
             }
@@ -72,11 +70,11 @@ class VoteOrderTest {
 
     @ParameterizedTest
     @CsvSource({
-        "5, 0, .. xz yz, a", "6, 0, .. xz yz, a", "5, 0, ... x.z .yz, a", "5, 0, .x xy xz, b", "5, 0, xz yy zx, a", "5, 0, .x x., a",
-        "5, 0, xyz xyz xyz, abc", "5, 0, .. .. .z xz yz, ab", "5, 1, .x x. x., a", "5, 2, .. .x x. x. x., a"})
-    void theLosersOfOneRoundDoNotCountInTheNext(final int protocol, final int policy, final String results, final String survivors) {
+        "0, .. xz yz, a", "0, ... x.z .yz, a", "0, .x xy xz, b", "0, xz yy zx, a", "0, .x x., a", "0, xyz xyz xyz, abc",
+        "0, .. .. .z xz yz, ab", "1, .x x. x., a", "2, .. .x x. x. x., a"})
+    void theLosersOfOneRoundDoNotCountInTheNext(final int policy, final String results, final String survivors) {
         final String[] each = results.split(" ", -1);
-        assertEquals(survivors, new Servers(each.length, each[0].length(), protocol, policy).survivorsOf(each));
+        assertEquals(survivors, new Servers(each.length, each[0].length(), policy).survivorsOf(each));
     }
 
     @ParameterizedTest
@@ -86,7 +84,7 @@ class VoteOrderTest {
         final List<String> words = List.of("..", ".x", ".y", "x.", "xx", "xy", "y.", "yx", "yy");
         for (int number = 0; number < 9 * 9 * 9; number++) {
             final String[] results = {words.get(number % 9), words.get(number / 9 % 9), words.get(number / 81)};
-            final String survivors = new Servers(3, 2, 5, policy).survivorsOf(results);
+            final String survivors = new Servers(3, 2, policy).survivorsOf(results);
             assertFalse(survivors.isEmpty(), String.join(" ", results));
             for (int server = 0; server < results.length; server++) {
                 assertEquals(results[server].equals(results[survivors.charAt(0) - 'a']), survivors.indexOf('a' + server) >= 0,
@@ -97,7 +95,7 @@ class VoteOrderTest {
 
     @Test
     void roundsContinueAfterAView() {
-        final Servers servers = new Servers(3, 2, 5, 0);
+        final Servers servers = new Servers(3, 2, 0);
         servers.report(1, "xz");
         servers.report(2, "yz");
         servers.cluster.settle();
@@ -108,7 +106,7 @@ class VoteOrderTest {
 
     @Test
     void aNewSidecarReportsNoSuccessBeforeItsServerHasRepeatedItsErrors() {
-        final Servers servers = new Servers(3, 1, 5, 1);
+        final Servers servers = new Servers(3, 1, 1);
         servers.report(0, "x");
         servers.cluster.killSidecar(servers.all.get(1));
         servers.cluster.replaceSidecar(servers.all.get(1));
@@ -116,10 +114,9 @@ class VoteOrderTest {
         assertEquals("abc", servers.survivorsOf("x", "x", "x"));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {5, 6})
-    void serversThatLeaveAnywayOutvoteNobody(final int protocol) {
-        final Servers servers = new Servers(3, 2, protocol, 0);
+    @Test
+    void serversThatLeaveAnywayOutvoteNobody() {
+        final Servers servers = new Servers(3, 2, 0);
         for (final ToyServer server : servers.all.subList(1, 3)) {
             server.replicator.vote(servers.first, Votes.ABSTAINS, "applying has failed");
         }
@@ -128,7 +125,7 @@ class VoteOrderTest {
 
     @Test
     void warningsBeforeAnErrorDoNotCount() {
-        final Servers servers = new Servers(4, 1, 5, 0);
+        final Servers servers = new Servers(4, 1, 0);
         servers.fail(0, 0, DUPLICATE);
         servers.fail(1, 0, WARNING + DUPLICATE + "\0");
         servers.fail(2, 0, DUPLICATE + WARNING + DUPLICATE);

@@ -205,23 +205,28 @@ final class WriterTest {
         return a.replicator.members().stream().filter(one -> one.name().equals("b")).findFirst().orElseThrow().clients();
     }
 
-    /** As in an upgrade from node to node. */
+    /** Members of 1.0.0 have admitted an older build meanwhile. The node does not know that it was away, and acts while it reads. */
     @Test
-    void besideAnEarlierVersionThereIsAWriterButNoDrain() {
+    void whoWasAwayReadsViewsOfProtocol2AndAgreesWithTheOthers() {
+        final Runnable thaw = cluster.freeze(c.group);
         final ToyServer old = cluster.server("old");
         old.group.speaks = new ProtocolRange(1, 2);
         old.attach(null).connect("gcomm://a");
         cluster.settle();
-        b.replicator.serves("b:4567", 0);
+        old.write("x", "1");
         cluster.settle();
-        assertWriter(a, a, b, c);
-        drain(b, a, true);
-        assertTrue(answers.getFirst().contains("upgrade old first"), answers.toString());
-        assertEquals("", member(a, b).endpoint(), "it is said in the next view");
-        cluster.crash(a.group);
+        cluster.crash(old.group);
         cluster.settle();
-        assertWriter(b, b, c);
-        assertEquals("b:4567", member(c, b).endpoint());
+        thaw.run();
+        c.group.isSlow = true;
+        while (c.replicator.members().stream().noneMatch(one -> one.name().equals("old"))) {
+            assertTrue(c.group.catchUp());
+        }
+        drain(c, a, true);
+        assertEquals(List.of(DONE), answers);
+        assertEquals(a.position, c.position);
+        assertEquals(old.rows, c.rows);
+        assertWriter(b, a, b, c);
     }
 
     @Test

@@ -12,7 +12,7 @@ package io.carillon.wsrep;
 public record WriterTerm(Phase phase, long number, String holder) {
     /** The former writer has finished, or a view has just begun, and no member has said yet that it writes. */
     public static final WriterTerm VACANT = new WriterTerm(Phase.VACANT, 0, "");
-    /** A member of the group speaks a protocol without terms. */
+    /** No view has come yet, or a sidecar of 1.0.0 is in a group with a build that has no terms. */
     public static final WriterTerm UNSUPPORTED = new WriterTerm(Phase.UNSUPPORTED, 0, "");
 
     /** What endpoints may send. */

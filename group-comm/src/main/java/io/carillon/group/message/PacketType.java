@@ -24,7 +24,7 @@ public final class PacketType {
     public static final byte STATE = 18;
     public static final byte INSTALL = 19;
 
-    /** Of the layer above, outside of the order. The ring never sees it; members before protocol 4 would count it as damaged. */
+    /** Of the layer above, outside of the order. The ring never sees it. */
     public static final byte DIAGNOSTIC = 32;
 
     private PacketType() {

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class DiagnosticChannel {
     /** Longer payloads are neither sent nor taken. */
     public static final int LENGTH_MAX = 256 << 10;
-    private static final int SINCE = 4;
 
     private final Supplier<@Nullable RingDriver> membership;
     private BiConsumer<MemberId, byte[]> listener = (from, payload) -> { };
@@ -38,11 +37,11 @@ public final class DiagnosticChannel {
         listener = newListener;
     }
 
-    /** Sends to each linked member of {@code view} that knows such packets, and returns those. */
+    /** Sends to each linked member of {@code view}, and returns those. */
     public List<MemberId> broadcast(final @Nullable RingView view, final byte[] payload) {
         final List<MemberId> reached = new ArrayList<>();
         for (final RingMember member : view == null ? List.<RingMember>of() : view.members()) {
-            if (member.speaks().newest() >= SINCE && send(member.id(), payload)) {
+            if (send(member.id(), payload)) {
                 reached.add(member.id());
             }
         }

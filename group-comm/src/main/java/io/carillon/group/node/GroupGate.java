@@ -73,8 +73,6 @@ public final class GroupGate implements LinkGate {
     private static final class Contact {
         String node = "";
         @Nullable GroupClaim claim;
-        /** What a peer of protocol 3, which claims nothing, has shown by leading this node into a group that it must not join. */
-        @Nullable GroupClaim impliedClaim;
         boolean isListed;
         boolean listsThis;
         /** It was primary in another group while this node was primary. */
@@ -166,19 +164,22 @@ public final class GroupGate implements LinkGate {
 
     @Override
     public @Nullable LinkRefusal judge(final long nowNs, final Caller caller, final boolean hasTriedAll) {
+        final GroupClaim claim = caller.claim();
+        if (claim == null) {
+            return LinkRefusal.GARBAGE;
+        }
         final Situation own = situation.get();
         review(nowNs, own);
-        final Contact peer = note(nowNs, caller);
-        final GroupClaim claim = peer.claim;
-        if (claim != null && !peer.claims(claimed(own)) && !peer.claims(NONE)) {
+        final Contact peer = note(nowNs, caller, claim);
+        if (!peer.claims(claimed(own)) && !peer.claims(NONE)) {
             peer.isRival |= own.isPrimary() && own.data() != null && claim.isPrimary();
             consider(nowNs, own, caller.id(), peer, claim.group(), hasLooked(nowNs, hasTriedAll));
         }
-        if (claim == null || peer.claims(claimed(own))) {
+        if (peer.claims(claimed(own))) {
             peer.isRefused = false;
             peer.allowedAt = choices;
             // The logs of two such nodes could be a majority of their former group, and stop the ring that takes them in.
-            return claim != null && claim.isChanging() && isChanging(own) ? LinkRefusal.UNDECIDED : null;
+            return claim.isChanging() && isChanging(own) ? LinkRefusal.UNDECIDED : null;
         }
         peer.refusedSinceNs = peer.isRefused ? peer.refusedSinceNs : nowNs;
         peer.isRefused = true;
@@ -194,17 +195,15 @@ public final class GroupGate implements LinkGate {
         return hasTriedAll || nowNs - startNs > PATIENCE_NS;
     }
 
-    private Contact note(final long nowNs, final Caller caller) {
+    private Contact note(final long nowNs, final Caller caller, final GroupClaim claim) {
         if (contacts.size() >= PEERS_MAX) {
             contacts.values().removeIf(peer -> !peer.isLinked);
         }
         final Contact peer = contacts.computeIfAbsent(caller.id(), id -> new Contact());
         // A node with several addresses may be recognised only by the side that calls, so both directions count.
         final boolean isRecent = isPresent(nowNs, peer);
-        peer.impliedClaim = isRecent ? peer.impliedClaim : null;
-        final GroupClaim claim = caller.claim() != null ? caller.claim() : peer.impliedClaim;
         peer.isListed = isRecent && peer.isListed || listsAnybody && caller.isListed();
-        peer.listsThis = isRecent && peer.listsThis || claim != null && claim.listing() == GroupClaim.Listing.RECEIVER;
+        peer.listsThis = isRecent && peer.listsThis || claim.listing() == GroupClaim.Listing.RECEIVER;
         peer.isRefused &= isRecent;
         peer.node = caller.node();
         peer.claim = claim;
@@ -230,17 +229,15 @@ public final class GroupGate implements LinkGate {
             }
             return;
         }
-        // A linked node of protocol 3 claims no group, so its fellow members can be recognised only by calling or being called.
-        final boolean trustsAll = contacts.values().stream().anyMatch(other -> other.isLinked && other.claim == null);
-        final boolean isMeant = trustsAll || peer.isListed || !listsAnybody && home.equals(NONE);
+        final boolean isMeant = peer.isListed || !listsAnybody && home.equals(NONE);
         if (!isMeant || own.isPrimary() && own.data() != null || !guard.mayJoin(group) || !isBest(nowNs, group, home)) {
             return;
         }
         if (home.equals(NONE)) {
-            if (hasLooked || trustsAll || peer.isPrimary() && peer.listsThis) {
+            if (hasLooked || peer.isPrimary() && peer.listsThis) {
                 choose(nowNs, group);
             }
-        } else if (hasLooked && peer.isPrimary() && (trustsAll || isSuccessor(own, id, peer, group))) {
+        } else if (hasLooked && peer.isPrimary() && isSuccessor(own, id, peer, group)) {
             leaveHome(nowNs, own, group);
         }
     }
@@ -309,19 +306,12 @@ public final class GroupGate implements LinkGate {
             return List.of();
         }
         mayHaveOutdatedLinks = false;
-        return contacts.entrySet().stream().filter(each -> each.getValue().isLinked && each.getValue().claim != null
-            && each.getValue().allowedAt != choices).map(Map.Entry::getKey).toList();
+        return contacts.entrySet().stream().filter(each -> each.getValue().isLinked && each.getValue().allowedAt != choices)
+            .map(Map.Entry::getKey).toList();
     }
 
-    /** The linked peers have made a ring of {@code group}, which this node must not join: all links are closed, and judged anew. */
-    void onForbiddenRing(final long nowNs, final UUID group) {
-        for (final Contact peer : contacts.values()) {
-            if (peer.isLinked && peer.claim == null) {
-                peer.impliedClaim = new GroupClaim(group, true, false, GroupClaim.Listing.RECEIVER);
-                peer.claim = peer.impliedClaim;
-                peer.lastNs = nowNs;
-            }
-        }
+    /** The linked peers have made a ring of a group that this node must not join: all links are closed, and judged anew. */
+    void onForbiddenRing(final long nowNs) {
         choose(nowNs, null);
     }
 

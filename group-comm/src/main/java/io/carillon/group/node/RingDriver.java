@@ -256,7 +256,7 @@ final class RingDriver implements RingEffects, MeshListener {
         return touched;
     }
 
-    /** Tells whether a linked member turned out to be in another group that goes on. Only members of protocol 3 get that far. */
+    /** Tells whether a linked member turned out to be in another group that goes on, which it has begun or joined since the handshake. */
     boolean isApart() {
         return isApart;
     }
@@ -475,7 +475,7 @@ final class RingDriver implements RingEffects, MeshListener {
     public boolean mayJoin(final UUID group) {
         final boolean mayJoin = guard.mayJoin(group);
         if (!mayJoin) {
-            gate.onForbiddenRing(loop.nowNs(), group);
+            gate.onForbiddenRing(loop.nowNs());
             loop.again();
         }
         return mayJoin;

@@ -221,7 +221,7 @@ final class Committer {
         }
     }
 
-    /** A link that was made while neither side had a group, or to a peer of protocol 3, can lead into any group. */
+    /** A link that was made while neither side had a group can lead into any group. */
     private boolean isForbidden(final ControlMessage.Install install) {
         final Configuration latest = machine.tail.configurations().latest();
         final UUID group = install.view().group();

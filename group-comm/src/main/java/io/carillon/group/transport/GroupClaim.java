@@ -8,7 +8,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node says of its group when a link is made. Nodes of protocol 3 and older say nothing.
+ * What a node says of its group when a link is made.
  *
  * @param group the group that the node belongs to, or has chosen to join; all zero for none.
  * @param isPrimary the node is in a primary view.
@@ -26,7 +26,7 @@ public record GroupClaim(UUID group, boolean isPrimary, boolean isChanging, List
     private static final int CHANGING = 2;
     private static final int LISTING_SHIFT = 2;
 
-    /** Older nodes refuse a HELLO that is longer than they expect, but they skip a known member at port 0. So the claim has that form. */
+    /** A HELLO has the claim in the form of a known member at port 0. */
     LinkHello.Known asKnown() {
         final int flags = (isPrimary ? PRIMARY : 0) | (isChanging ? CHANGING : 0) | listing.ordinal() << LISTING_SHIFT;
         return new LinkHello.Known(new MemberId(group.getMostSignificantBits(), group.getLeastSignificantBits()),

@@ -19,7 +19,7 @@ public interface LinkGate {
     /**
      * A node on the other side of a handshake.
      *
-     * @param claim null: it speaks protocol 3 or older.
+     * @param claim null: its mesh has no group.
      * @param isListed this node's own list of addresses has it.
      */
     record Caller(MemberId id, String node, @Nullable GroupClaim claim, boolean isListed) {

@@ -90,7 +90,7 @@ public final class LinkJudge {
         return present == null ? identity.node() : present.hello.node();
     }
 
-    /** Tells whether a refusal of the sender of {@code hello} is followed by this node's own HELLO, which older nodes could not read. */
+    /** Tells whether a refusal of the sender of {@code hello} is followed by this node's own HELLO, as the answer to its claim. */
     public static boolean explains(final LinkRefusal refusal, final @Nullable LinkHello hello) {
         return hello != null && hello.claim() != null
             && (refusal == LinkRefusal.CLONE || refusal == LinkRefusal.UNDECIDED || refusal == LinkRefusal.OTHER_GROUP);

@@ -6,6 +6,7 @@ package io.carillon.group.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.carillon.group.transport.GroupClaim;
 import io.carillon.group.transport.PeerAddress;
 import io.carillon.group.transport.TransportConfig;
 import io.carillon.group.transport.tcp.TlsClient;
@@ -27,6 +28,7 @@ final class FuzzedGroup {
     private final TlsSettings settings;
     private final TlsClient tls;
     private long epoch;
+    private GroupClaim claim;
 
     /** What somebody does, so many times. */
     interface Attack {
@@ -48,6 +50,11 @@ final class FuzzedGroup {
         return epoch;
     }
 
+    /** What a member of that ring says of its group. */
+    GroupClaim claim() {
+        return claim;
+    }
+
     /** A connection as a member makes it, after TLS's handshake where the group encrypts. */
     Socket connect(final int port) throws IOException {
         return tls != null ? tls.connect(port) : new Socket(InetAddress.getLoopbackAddress(), port);
@@ -66,6 +73,7 @@ final class FuzzedGroup {
             a.awaitVoters(2);
             b.awaitVoters(2);
             epoch = b.on(() -> b.node.view().epoch());
+            claim = new GroupClaim(b.on(() -> b.node.view().group()), false, false, GroupClaim.Listing.RECEIVER);
             attack.on(a.port(), count / 10);
             final long view = b.on(() -> b.node.view().index());
             final long heap = heap();

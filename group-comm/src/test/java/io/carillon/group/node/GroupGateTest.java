@@ -11,6 +11,7 @@ import io.carillon.group.MemberId;
 import io.carillon.group.RingMember;
 import io.carillon.group.message.Configuration;
 import io.carillon.group.transport.LinkGate;
+import io.carillon.group.transport.LinkRefusal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -221,12 +222,8 @@ final class GroupGateTest {
     }
 
     @Test
-    void aJoinerBesideANodeOfProtocol3LinksWithMembersThatItDoesNotList() {
-        final Node joiner = new Node(3, 1);
-        assertEquals(null, joiner.gate.judge(nowNs, new LinkGate.Caller(id(1), "n1", null, true), true));
-        joiner.gate.onLinked(id(1));
-        assertTrue(link(joiner, new Node(2, 1).of(HOME, 1, 2).primary()));
-        assertEquals(List.of(), joiner.gate.outdatedLinks());
+    void aPeerWithoutAClaimIsRefused() {
+        assertEquals(LinkRefusal.GARBAGE, new Node(3, 1).gate.judge(nowNs, new LinkGate.Caller(id(1), "n1", null, true), true));
     }
 
     private GroupGate.Outcome refusedAsClone(final Node second, final Node member, final String twin) {

@@ -60,7 +60,8 @@ class RingFuzzTest {
     private void fuzz(final int port, final int packets) throws IOException {
         for (int sent = 0; sent < packets; sent += PACKETS_A_LINK) {
             final MemberId self = new MemberId(random.nextInt(3), 1000 + ++intruder);
-            try (AdmittedPeer peer = new AdmittedPeer(group.connect(port), group.connect(port), self, "group", random.nextLong())) {
+            try (AdmittedPeer peer = new AdmittedPeer(group.connect(port), group.connect(port), self, "group", random.nextLong(),
+                group.claim())) {
                 for (int i = 0; i < PACKETS_A_LINK; i++) {
                     AdmittedPeer.send(random.nextBoolean() ? peer.control : peer.bulk, packet());
                 }

@@ -140,7 +140,7 @@ class SocketFuzzTest {
         final ByteBuf body = Unpooled.buffer();
         final TrafficClass trafficClass = random.nextInt(4) == 0 ? TrafficClass.BULK : TrafficClass.CONTROL;
         new LinkHello(ProtocolRange.OWN, trafficClass, 0, new MemberId(0, 70 + random.nextInt(10)), 77, random.nextLong(),
-            random.nextInt(4) == 0 ? "other" : "group", "bad", new PeerAddress("127.0.0.1", 0), List.of()).encode(body);
+            random.nextInt(4) == 0 ? "other" : "group", "bad", new PeerAddress("127.0.0.1", 0), List.of(), group.claim()).encode(body);
         batch.writeIntLE(LinkFrames.header(LinkFrames.HELLO, body.readableBytes())).writeBytes(body);
     }
 }

@@ -9,7 +9,7 @@ import io.carillon.group.ProtocolRange;
  * Programs of different versions: each time that a node starts its member may be a newer or an older one than before, as in an upgrade
  * from node to node, or the way back.
  *
- * @param newest version that any of them speaks, 0 where all are the same program; all of them speak the first.
+ * @param newest version that any of them speaks, 0 where all are the same program; all of them speak the oldest of this one.
  * @param seed decides who speaks what.
  */
 record Upgrades(int newest, long seed) {
@@ -19,7 +19,7 @@ record Upgrades(int newest, long seed) {
     /** Those of the run {@code seed}. */
     static Upgrades draw(final long seed) {
         final Xoshiro256 random = Xoshiro256.stream(seed, "upgrades");
-        return random.chance(0.4) ? new Upgrades(2 + random.below(2), seed) : NONE;
+        return random.chance(0.4) ? new Upgrades(ProtocolRange.OWN.oldest() + 1 + random.below(2), seed) : NONE;
     }
 
     /** What the present member of {@code node} speaks. */
@@ -29,7 +29,8 @@ record Upgrades(int newest, long seed) {
 
     /** What the member speaks as which {@code node} starts for the {@code nth} time. */
     ProtocolRange speaks(final int node, final long nth) {
+        final int oldest = ProtocolRange.OWN.oldest();
         return newest == 0 ? ProtocolRange.OWN
-            : new ProtocolRange(1, 1 + Xoshiro256.stream(seed, "version " + node + " " + nth).below(newest));
+            : new ProtocolRange(oldest, oldest + Xoshiro256.stream(seed, "version " + node + " " + nth).below(newest - oldest + 1));
     }
 }

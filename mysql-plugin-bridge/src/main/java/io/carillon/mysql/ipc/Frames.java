@@ -95,34 +95,16 @@ public final class Frames {
     public static final int HELLO_GIVES_SNAPSHOT = 2;
     /** From here on HELLO's flags have the mark of the request for that snapshot, 0 for unknown. */
     public static final int HELLO_MARK_SHIFT = 2;
-    /** WELCOME flag: the sidecar knows HEALTH. */
-    public static final int WELCOME_TAKES_HEALTH = 1;
-    /** WELCOME flag: the sidecar knows SERVER. */
-    public static final int WELCOME_TAKES_SERVER = 2;
-    /** WELCOME flag: SERVER may end with the server's kind and version. */
-    public static final int WELCOME_TAKES_PRODUCT = 4;
-    /** WELCOME flag: the sidecar knows LONG_DDL. */
-    public static final int WELCOME_TAKES_DDL = 16;
-    /** WELCOME flag: the sidecar knows NOTICES. */
-    public static final int WELCOME_TAKES_NOTICES = 128;
+    /** WELCOME flags that every sidecar since 1.0.0 has. A provider of 1.0.0 sends some frames only to a sidecar with these. */
+    public static final int WELCOME_REQUIRED = 0x1e97;
     /** WELCOME flag: the node encrypts its log. */
     public static final int WELCOME_ENCRYPTS_LOG = 256;
-    /** WELCOME flag: the sidecar answers a VOTE for success. */
-    public static final int WELCOME_TAKES_SUCCESS_VOTES = 512;
-    /** WELCOME flag: the sidecar knows SUSPECTS. */
-    public static final int WELCOME_TAKES_SUSPECTS = 1024;
-    /** WELCOME flag: the sidecar knows FACTS. */
-    public static final int WELCOME_TAKES_FACTS = 2048;
-    /** WELCOME flag: the sidecar knows DDL_FAILED and ALTERED. */
-    public static final int WELCOME_TAKES_DDL_NOTES = 4096;
     /** WELCOME flag: the sidecar knows OUTCOME and OUTCOME_WANTED, and skips no write set. */
     public static final int WELCOME_TAKES_OUTCOMES = 8192;
     /** WELCOME flag: the sidecar takes a stall at the end of NOTICES. */
     public static final int WELCOME_TAKES_STALLS = 16384;
-    /** SERVER flag: the provider knows RELEASED_WANTED. */
-    public static final int SERVER_TAKES_WANTED = 1;
-    /** SERVER flag: the provider knows OPTIONS_CHANGED. */
-    public static final int SERVER_TAKES_OPTIONS = 2;
+    /** SERVER flags that every provider since 1.0.0 has: it knows RELEASED_WANTED and OPTIONS_CHANGED. */
+    public static final int SERVER_REQUIRED = 3;
     /** SERVER flag: the provider knows DDL_IN_GROUP, and names in WRITE_SET. */
     public static final int SERVER_TAKES_DDL = 4;
     /** SERVER flag: the provider knows versions at the end of VIEW. */

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> the engine's thread.
  */
 final class NodeCalls {
-    /** What a provider from before says when its server stands still, or goes on. It means nothing here: the feed goes on. */
-    static final int PAUSE = 66;
     private static final int LOST_KEYS_LENGTH_MAX = 1 << 20;
 
     private final SessionHost.Attachment attachment;
@@ -59,7 +57,6 @@ final class NodeCalls {
             case Frames.ALTERED -> onAltered(frame);
             case Frames.OUTCOME -> onOutcome(frame);
             case Frames.OUTCOME_WANTED -> onOutcomeWanted(frame);
-            case PAUSE -> onPause(frame);
             case Frames.PEER_ANSWER -> onPeerAnswer(frame);
             case Frames.LOST -> onLost(frame);
             case Frames.HEALTH -> onHealth(frame);
@@ -93,7 +90,7 @@ final class NodeCalls {
         final String url = frame.str();
         final String donor = frame.str();
         final boolean bootstrap = frame.u8() != 0;
-        if (frame.remaining() > 0) { // a provider from before does not say it
+        if (frame.remaining() > 0) { // A CONNECT after a lost connection keeps HELLO's session.
             final UUID session = frame.uuid();
             engine.identify(session);
             identified.accept(session);
@@ -254,11 +251,6 @@ final class NodeCalls {
         final int set = frame.i32();
         frame.end();
         attachment.health(new ServerHealth(known, set));
-    }
-
-    private static void onPause(final FrameReader frame) throws FrameFormatException {
-        frame.u8();
-        frame.end();
     }
 
     private void onPeerAnswer(final FrameReader frame) throws FrameFormatException {

@@ -32,7 +32,6 @@ final class ProviderFeed implements ReplicatedApplication {
     private long fed;
     private long consumed;
     private long unfinished;
-    private boolean takesGtidDomain;
     private boolean takesDdl;
     private boolean takesVersions;
     private boolean takesRoom;
@@ -122,7 +121,7 @@ final class ProviderFeed implements ReplicatedApplication {
         return length < 0 ? out : out.i32(length).raw(names, 0, length);
     }
 
-    /** The provider knows DDL_IN_GROUP, and names in WRITE_SET. */
+    /** The provider wants DDL_IN_GROUP, and names in WRITE_SET. Stock MySQL's does not. */
     void takeDdl() {
         takesDdl = true;
         onDdlInGroup(ddl);
@@ -178,16 +177,9 @@ final class ProviderFeed implements ReplicatedApplication {
         fed += out.begin(Frames.SKIP, 0, 0).i64(seqno).end();
     }
 
-    /** The provider knows GTID_DOMAIN. */
-    void takeGtidDomain() {
-        takesGtidDomain = true;
-    }
-
     @Override
     public void onGtidDomain(final int domain) {
-        if (takesGtidDomain) {
-            out.begin(Frames.GTID_DOMAIN, 0, 0).i32(domain).end();
-        }
+        out.begin(Frames.GTID_DOMAIN, 0, 0).i32(domain).end();
     }
 
     void takeRoom() {

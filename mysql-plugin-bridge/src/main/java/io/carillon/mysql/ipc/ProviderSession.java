@@ -37,8 +37,8 @@ public final class ProviderSession {
     private long released;
     private int queueLength;
     private boolean ended;
-    private boolean takesWanted;
-    private boolean takesOptions;
+    /** SERVER has come, with the flags that every provider since 1.0.0 has. */
+    private boolean isDescribed;
 
     ProviderSession(final Channel channel, final ProviderServer server, final UnaryOperator<Runnable> atPassEnd) {
         this.channel = channel;
@@ -57,16 +57,11 @@ public final class ProviderSession {
         return released;
     }
 
-    /** Has the provider say at once when everything up to {@code seqno} is committed; an earlier one says it within some time. */
+    /** Has the provider say at once when everything up to {@code seqno} is committed. */
     public void wantReleased(final long seqno) {
-        if (takesWanted && !ended && released < seqno) {
+        if (!ended && released < seqno) {
             out.begin(Frames.RELEASED_WANTED, 0, 0).i64(seqno).end();
         }
-    }
-
-    /** Tells whether the provider can be told of options that its server did not set; earlier versions cannot. */
-    public boolean takesOptions() {
-        return takesOptions;
     }
 
     /**
@@ -126,6 +121,12 @@ public final class ProviderSession {
             throw new FrameFormatException(type == Frames.HELLO ? "a second HELLO in one session"
                 : "frame of type " + type + " before HELLO");
         }
+        if (type == Frames.SERVER) {
+            isDescribed = (frame.flags() & Frames.SERVER_REQUIRED) == Frames.SERVER_REQUIRED;
+        }
+        if (!isDescribed && (type == Frames.SERVER || type == Frames.CONNECT)) {
+            throw new FrameFormatException("the server has loaded a provider from before Carillon 1.0.0: upgrade it to 1.0.0 first");
+        }
         if (attachment != null) {
             attachment.spoke();
         }
@@ -173,10 +174,7 @@ public final class ProviderSession {
         final FrameWriter first = new FrameWriter(channel, flush -> () -> { });
         final int encrypts = status == WsrepStatus.OK && attachment.encryptsLog() ? Frames.WELCOME_ENCRYPTS_LOG : 0;
         final int compares = status == WsrepStatus.OK && engine.takesOutcomes() ? Frames.WELCOME_TAKES_OUTCOMES : 0;
-        final int takes = Frames.WELCOME_TAKES_HEALTH | Frames.WELCOME_TAKES_SERVER | Frames.WELCOME_TAKES_PRODUCT
-            | Frames.WELCOME_TAKES_DDL | Frames.WELCOME_TAKES_NOTICES
-            | Frames.WELCOME_TAKES_SUCCESS_VOTES | Frames.WELCOME_TAKES_SUSPECTS | Frames.WELCOME_TAKES_FACTS
-            | Frames.WELCOME_TAKES_DDL_NOTES | Frames.WELCOME_TAKES_STALLS;
+        final int takes = Frames.WELCOME_REQUIRED | Frames.WELCOME_TAKES_STALLS;
         first.begin(Frames.WELCOME, takes | encrypts | compares, 0).i32(status.code()).str(message).str(options).str(version).end();
         first.flush();
     }
@@ -249,9 +247,6 @@ public final class ProviderSession {
         final boolean isSure = frame.u8() != 0;
         final String product = frame.remaining() > 0 ? frame.str() : "";
         frame.end();
-        feed.takeGtidDomain();
-        takesWanted = (frame.flags() & Frames.SERVER_TAKES_WANTED) != 0;
-        takesOptions = (frame.flags() & Frames.SERVER_TAKES_OPTIONS) != 0;
         if ((frame.flags() & Frames.SERVER_TAKES_DDL) != 0) {
             feed.takeDdl();
         }

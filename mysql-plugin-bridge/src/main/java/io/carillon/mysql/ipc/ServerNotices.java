@@ -16,7 +16,6 @@ import java.util.TreeMap;
  */
 public record ServerNotices(String interruptedAlter, Map<String, String> protectionsOff, Replica replica, Lock lock, long lockHolder,
     Stall stall) {
-    /** Also stands for a provider of an earlier release, which sends no such frame. */
     public static final ServerNotices NONE = new ServerNotices("", Map.of(), Replica.NONE, Lock.NONE, 0, Stall.NONE);
 
     /** The state of the server's replication channels. The order is the frame's. */

@@ -33,7 +33,7 @@ final class DdlFramesTest extends SessionFixture {
 
     private FakeProvider provider(final int flags) throws Exception {
         final FakeProvider provider = greet(0, A, "a", Gtid.UNDEFINED, -1);
-        provider.send(new FrameBuilder(Frames.SERVER, 0).flags(flags).u8(4).i32(0).u8(0));
+        provider.send(FrameBuilder.server(flags));
         return provider;
     }
 
@@ -135,7 +135,7 @@ final class DdlFramesTest extends SessionFixture {
     void groupsStateFromBeforeServerIsKept() throws Exception {
         try (FakeProvider a = greet(0, A, "a", Gtid.UNDEFINED, -1)) {
             feed(to -> to.onDdlInGroup(new DdlInGroup(12, 9, 11)));
-            a.send(new FrameBuilder(Frames.SERVER, 0).flags(Frames.SERVER_TAKES_DDL).u8(4).i32(0).u8(0));
+            a.send(FrameBuilder.server(Frames.SERVER_TAKES_DDL));
             assertEquals(new DdlInGroup(12, 9, 11), inGroup(a));
         }
     }

@@ -22,6 +22,10 @@ final class FrameBuilder {
         this.id = id;
     }
 
+    static FrameBuilder server(final int flags) {
+        return new FrameBuilder(Frames.SERVER, 0).flags(Frames.SERVER_REQUIRED | flags).u8(4).i32(0).u8(0);
+    }
+
     static FrameBuilder hello(final UUID session, final String name, final String options, final UUID state, final long seqno,
         final long received, final long... openCalls) {
         final FrameBuilder frame = new FrameBuilder(Frames.HELLO, 0).i32(Frames.PROTOCOL).uuid(session)

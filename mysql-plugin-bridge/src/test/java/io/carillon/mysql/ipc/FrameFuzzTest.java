@@ -154,7 +154,7 @@ final class FrameFuzzTest {
         frames.add(new FrameBuilder(Frames.SST_SENT, 9).uuid(group).i64(12).i32(-32).build());
         frames.add(new FrameBuilder(Frames.DESYNC, 10).u8(1).build());
         frames.add(new FrameBuilder(Frames.VOTE, 0).i64(3).i64(4).str("error").build());
-        frames.add(new FrameBuilder(NodeCalls.PAUSE, 0).u8(1).build());
+        frames.add(FrameBuilder.server(0).build());
         frames.add(new FrameBuilder(Frames.PEER_ANSWER, 11).u8(1).build());
         return frames;
     }

@@ -221,7 +221,6 @@ final class ProviderSessionTest extends SessionFixture {
             assertResult(a, 22, WsrepStatus.OK, 0);
             a.send(new FrameBuilder(Frames.OPTION_SET, 23).str("unknown = 1"));
             assertResult(a, 23, WsrepStatus.WARNING, 0);
-            a.send(new FrameBuilder(NodeCalls.PAUSE, 0).u8(1));
             a.send(new FrameBuilder(Frames.VOTE, 0).i64(1).i64(99).str("duplicate key"));
             a.send(new FrameBuilder(Frames.WITHDRAW, 8));
             cluster.onLoop(() -> {

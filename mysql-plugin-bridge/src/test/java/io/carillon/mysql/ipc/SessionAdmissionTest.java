@@ -16,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who gets a session on the socket, and who does not. */
 final class SessionAdmissionTest extends SessionFixture {
@@ -63,6 +65,7 @@ final class SessionAdmissionTest extends SessionFixture {
     @Test
     void aServerIsKnownByWhatItIsNow() throws Exception {
         try (FakeProvider old = greet(0, A, "n0", Gtid.UNDEFINED, -1)) {
+            old.send(FrameBuilder.server(0));
             old.send(new FrameBuilder(Frames.CONNECT, 1).str("test").str("gcomm://").str("").u8(1).uuid(B));
             while (old.next(Frames.RESULT).id() != 1) {
                 continue;
@@ -71,6 +74,19 @@ final class SessionAdmissionTest extends SessionFixture {
                 back.send(new FrameBuilder(Frames.STATUS, 2));
                 assertEquals(2, back.next(Frames.STATUS_REPLY).id());
             }
+        }
+    }
+
+    /** The oldest providers send no SERVER, and later ones lack a flag of it. */
+    @ParameterizedTest
+    @ValueSource(ints = {Frames.CONNECT, Frames.SERVER})
+    void aProviderFromBeforeTheFirstReleaseIsToldToUpgradeToThat(final int firstFrame) throws Exception {
+        try (FakeProvider old = greet(0, A, "n0", Gtid.UNDEFINED, -1)) {
+            old.send(new FrameBuilder(firstFrame, 1).flags(1));
+            final FrameReader line = old.next(Frames.LOG);
+            assertEquals(ServerLogLevel.ERROR.code(), line.i32());
+            assertTrue(line.str().endsWith("a provider from before Carillon 1.0.0: upgrade it to 1.0.0 first"));
+            assertThrows(EOFException.class, old::next);
         }
     }
 

@@ -37,6 +37,7 @@ abstract class SessionFixture {
 
     FakeProvider connect(final int node, final UUID session) throws Exception {
         final FakeProvider provider = greet(node, session, "n" + node, Gtid.UNDEFINED, -1);
+        provider.send(FrameBuilder.server(0));
         provider.send(new FrameBuilder(Frames.CONNECT, 1).str("test").str("gcomm://").str("").u8(1));
         return provider;
     }

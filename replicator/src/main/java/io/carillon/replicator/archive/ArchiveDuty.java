@@ -205,7 +205,7 @@ public final class ArchiveDuty {
         if (self != null && place != 0) {
             lag.sample(node.stableSeqno(), marks.stored(), nowNs);
         }
-        if (self == null || group.protocol() < Control.Archived.SINCE) {
+        if (self == null) {
             turn = null;
             return;
         }

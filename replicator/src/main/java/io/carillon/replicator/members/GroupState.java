@@ -60,6 +60,7 @@ public final class GroupState implements TransferMembers {
         final List<MemberState> next = new ArrayList<>(newView.members().size());
         for (final RingMember member : newView.members()) {
             next.add(new MemberState(member, index));
+            // A log of 1.0.0 can hold views of older protocols, and every node must read them as that release does.
             next.getLast().isLost &= newView.protocol() >= Control.Drain.SINCE; // else it could not say that it is back
             if (newView.protocol() < Control.Term.SINCE) { // all members must name the same writer
                 next.getLast().isReadOnly = false;
@@ -92,7 +93,7 @@ public final class GroupState implements TransferMembers {
         view = newView;
         members = List.copyOf(next);
         writer = keepsStates ? writer : WriterRule.lastKnown(members);
-        terms.view(index, newView.protocol(),
+        terms.view(index,
             members.stream().filter(member -> continuesRing ? terms.isClaimedBy(member.id) : member.info.routing().claimsTerm())
                 .map(MemberState::id).collect(Collectors.toSet()));
         changed();

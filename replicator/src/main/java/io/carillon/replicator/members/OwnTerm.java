@@ -77,15 +77,15 @@ public final class OwnTerm {
      */
     public Control.@Nullable Term next(final Terms terms, final MemberId self, final MemberId writer, final Server server,
         final long stableSeqno, final long released, final long nowNs) {
-        handOver(terms, !writer.equals(self) && !writer.equals(MemberId.NONE), server, nowNs);
-        if (state != State.NONE || !writer.equals(self) || !terms.isUnclaimed() || !terms.isSupported()) {
+        handOver(!writer.equals(self) && !writer.equals(MemberId.NONE), server, nowNs);
+        if (state != State.NONE || !writer.equals(self) || !terms.isUnclaimed()) {
             vacancy = -1;
             awaited = -1;
         } else if (vacancy != terms.since()) {
             vacancy = terms.since();
             awaited = stableSeqno;
         }
-        if (isUnderWay || !terms.isSupported()) {
+        if (isUnderWay) {
             return null;
         }
         final Step step = step(terms, self, released, nowNs);
@@ -93,17 +93,16 @@ public final class OwnTerm {
         return step == null ? null : new Control.Term(step, number, terms.since());
     }
 
-    private void handOver(final Terms terms, final boolean hasSuccessor, final Server server, final long nowNs) {
+    private void handOver(final boolean hasSuccessor, final Server server, final long nowNs) {
         if (state == State.OPEN && hasSuccessor) {
             enter(State.PREPARING, nowNs);
         } else if (state == State.PREPARING && !hasSuccessor) {
             enter(State.OPEN, nowNs);
         }
-        if (state == State.PREPARING && (server != Server.DRAINED || nowNs - stateSinceNs >= PREPARE_NS || !terms.isSupported())) {
+        if (state == State.PREPARING && (server != Server.DRAINED || nowNs - stateSinceNs >= PREPARE_NS)) {
             enter(State.CLOSING, nowNs);
         }
-        if (state == State.CLOSING
-            && (server == Server.UNUSABLE || nowNs - stateSinceNs >= CLOSE_NS || !terms.isSupported() || !gate.isInUse())) {
+        if (state == State.CLOSING && (server == Server.UNUSABLE || nowNs - stateSinceNs >= CLOSE_NS || !gate.isInUse())) {
             end();
         }
     }

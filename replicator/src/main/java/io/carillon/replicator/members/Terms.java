@@ -18,16 +18,14 @@ import java.util.Set;
  */
 public final class Terms {
     private final Set<MemberId> claims = new HashSet<>();
-    private boolean isSupported;
     /** Index of the last view, or of the last end of a term. */
     private long since;
     private MemberId holder = MemberId.NONE;
     private long number;
     private boolean isClosing;
 
-    /** The view at {@code index} speaks {@code protocol}, and these of its members claim a term. */
-    public void view(final long index, final int protocol, final Set<MemberId> claimants) {
-        isSupported = protocol >= Control.Term.SINCE;
+    /** These members of the view at {@code index} claim a term. */
+    public void view(final long index, final Set<MemberId> claimants) {
         claims.clear();
         claims.addAll(claimants);
         since = index;
@@ -56,11 +54,6 @@ public final class Terms {
         return counts;
     }
 
-    /** Tells whether all members know terms. */
-    public boolean isSupported() {
-        return isSupported;
-    }
-
     /** What the next message must name as {@link Control.Term#asOf}; also the number of a term that begins now. */
     long since() {
         return since;
@@ -81,7 +74,7 @@ public final class Terms {
 
     /** As endpoints are told. */
     public WriterTerm shown() {
-        return !isSupported ? WriterTerm.UNSUPPORTED : holder.equals(MemberId.NONE) ? WriterTerm.VACANT
+        return holder.equals(MemberId.NONE) ? WriterTerm.VACANT
             : new WriterTerm(isClosing ? WriterTerm.Phase.CLOSING : WriterTerm.Phase.OPEN, number, holder.toString());
     }
 }

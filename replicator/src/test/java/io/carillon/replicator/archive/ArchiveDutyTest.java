@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.group.MemberId;
-import io.carillon.group.ProtocolRange;
 import io.carillon.group.RingMember;
 import io.carillon.group.RingView;
 import io.carillon.replicator.members.GroupState;
@@ -50,7 +49,6 @@ class ArchiveDutyTest {
         final MemberId id;
         ArchiveDuty duty = new ArchiveDuty(this, group);
         String place = "/backup";
-        ProtocolRange speaks = ProtocolRange.OWN;
         long first = 1;
         long deliveredMax = Long.MAX_VALUE;
         long aheadMs;
@@ -79,7 +77,7 @@ class ArchiveDutyTest {
 
         RingMember inView() {
             return new RingMember(id, toString(), 1,
-                new MemberInfo(new UUID(8, id.lsb()), toString(), "", NodeState.SYNCED, 0, 0, seqno, 0, index).encode(), speaks);
+                new MemberInfo(new UUID(8, id.lsb()), toString(), "", NodeState.SYNCED, 0, 0, seqno, 0, index).encode());
         }
 
         @Override
@@ -280,17 +278,6 @@ class ArchiveDutyTest {
         run(1);
         assertEquals(List.of(a, c), archivers());
         assertEquals(Long.MAX_VALUE, b.duty.neededFrom());
-    }
-
-    @Test
-    void anOlderMemberPausesTheArchiveWithoutAGap() {
-        startThree();
-        c.speaks = new ProtocolRange(1, Control.Archived.SINCE - 1);
-        view(a, b, c);
-        assertEquals(Set.of(), run(100));
-        assertTrue(a.duty.neededFrom() <= storeEnd);
-        view(a, b);
-        assertEquals(Set.of(b), run(1));
     }
 
     @Test

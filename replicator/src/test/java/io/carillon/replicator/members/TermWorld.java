@@ -97,7 +97,7 @@ final class TermWorld {
         void read() {
             switch (log.get(cursor++)) {
                 case View view -> {
-                    terms.view(cursor, Control.Term.SINCE, view.claimants);
+                    terms.view(cursor, view.claimants);
                     own.view();
                     seesItselfIn = view.members.contains(id);
                 }
@@ -261,7 +261,7 @@ final class TermWorld {
     private void append(final Entry entry) {
         log.add(entry);
         switch (entry) {
-            case View view -> truth.view(log.size(), Control.Term.SINCE, view.claimants);
+            case View view -> truth.view(log.size(), view.claimants);
             case Said said -> {
                 if (truth.ordered(log.size(), said.from, said.term) && said.term.step() != Control.Term.Step.END) {
                     judge(said);

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.group.simulator.SimulationFailure;
-import io.carillon.group.simulator.Trouble;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -19,12 +18,12 @@ import org.junit.jupiter.api.Test;
 class ArchiveSeedsTest {
     private static final long USUAL = 20;
 
-    /** Runs leave out older versions, with which nobody archives. Returns how often a log was purged. */
+    /** Returns how often a log was purged. */
     private static int run(final long seed, final boolean overstates) {
         final SimulatedNodes nodes = new SimulatedNodes(seed, NodeBug.NONE, Set.of(NodeTrouble.LARGE_WRITE_SETS));
         final SimulatedArchive archive = new SimulatedArchive(seed, nodes.config(0).certifier().window(), overstates);
         nodes.archiveTo(archive);
-        NodeRuns.run(seed, NodeRuns.EVENTS, nodes, Set.of(Trouble.UPGRADES.name()));
+        NodeRuns.run(seed, NodeRuns.EVENTS, nodes, Set.of());
         return archive.purges();
     }
 

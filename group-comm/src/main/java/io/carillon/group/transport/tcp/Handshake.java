@@ -74,7 +74,8 @@ final class Handshake {
 
     private void refuseHello(final Connection c, final LinkHello hello, final LinkRefusal refusal) {
         final String detail = switch (refusal) {
-            case VERSION -> "it speaks " + hello.speaks() + ", this node " + mesh.identity().speaks() + ": upgrade the older one";
+            case VERSION -> "it speaks " + hello.speaks() + ", this node " + mesh.identity().speaks() + ": "
+                + mesh.identity().speaks().remedy(hello.speaks());
             case CLUSTER_NAME -> "'" + LinkHello.printable(hello.cluster()) + "', this node's is '" + mesh.identity().cluster() + "'";
             case CLONE -> mesh.judge().nameOfTwin(hello.member());
             case NETWORK -> "its number " + hello.network() + ", number " + mesh.identity().network() + " here";

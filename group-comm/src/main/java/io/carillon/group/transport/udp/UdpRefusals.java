@@ -3,6 +3,7 @@
 
 package io.carillon.group.transport.udp;
 
+import io.carillon.group.ProtocolRange;
 import io.carillon.group.transport.LimitedLog;
 import io.carillon.group.transport.LinkHello;
 import io.carillon.group.transport.LinkRefusal;
@@ -34,8 +35,9 @@ final class UdpRefusals {
         counts[refusal.code()]++;
         if (!refusal.isOrdinary()) {
             final String ip = from.getAddress().getHostAddress();
-            final String who = hello == null ? "" : refusal == LinkRefusal.VERSION ? " (" + hello.speaks() + "): upgrade the older one"
-                 : " ('" + LinkHello.printable(hello.node()) + "' of cluster '"
+            final String who = hello == null ? "" : refusal == LinkRefusal.VERSION
+                ? " (" + hello.speaks() + "): " + ProtocolRange.OWN.remedy(hello.speaks())
+                : " ('" + LinkHello.printable(hello.node()) + "' of cluster '"
                 + LinkHello.printable(hello.cluster()) + "', network " + hello.network() + ")";
             log.say(clock.getAsLong(), refusal.isOperatorsMistake(), ip + refusal, () -> "refused a link with " + ip + ": it "
                 + refusal.text() + who);

@@ -7,6 +7,7 @@ import io.carillon.group.MemberId;
 import io.carillon.group.ProtocolRange;
 import io.carillon.group.ring.TrafficClass;
 import io.carillon.group.transport.LinkFrames;
+import io.carillon.group.transport.GroupClaim;
 import io.carillon.group.transport.LinkHello;
 import io.carillon.group.transport.LoopProbe;
 import io.carillon.group.transport.PeerAddress;
@@ -26,8 +27,8 @@ public final class AdmittedPeer implements AutoCloseable {
     private final long link;
 
     /** Over two connected sockets, which are closed with this one. */
-    public AdmittedPeer(final Socket control, final Socket bulk, final MemberId self, final String cluster, final long link)
-        throws IOException {
+    public AdmittedPeer(final Socket control, final Socket bulk, final MemberId self, final String cluster, final long link,
+        final GroupClaim claim) throws IOException {
         this.control = control;
         this.bulk = bulk;
         this.self = self;
@@ -35,11 +36,11 @@ public final class AdmittedPeer implements AutoCloseable {
         for (final Socket socket : List.of(control, bulk)) {
             socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(LoopProbe.HANG_S));
         }
-        send(control, hello(TrafficClass.CONTROL, cluster));
+        send(control, hello(TrafficClass.CONTROL, cluster, claim));
         skip(control, LinkFrames.HELLO);
         send(control, Unpooled.buffer().writeIntLE(LinkFrames.header(LinkFrames.CONFIRM, 8)).writeLongLE(1));
         skip(control, LinkFrames.ESTABLISHED);
-        send(bulk, hello(TrafficClass.BULK, cluster));
+        send(bulk, hello(TrafficClass.BULK, cluster, null));
         skip(bulk, LinkFrames.ESTABLISHED);
     }
 
@@ -65,10 +66,10 @@ public final class AdmittedPeer implements AutoCloseable {
         } while (LinkFrames.kind(header) != kind);
     }
 
-    private ByteBuf hello(final TrafficClass trafficClass, final String cluster) {
+    private ByteBuf hello(final TrafficClass trafficClass, final String cluster, final GroupClaim claim) {
         final ByteBuf body = Unpooled.buffer();
         new LinkHello(ProtocolRange.OWN, trafficClass, 0, self, self.lsb(), link, cluster, "intruder",
-            new PeerAddress("127.0.0.1", 0), List.of())
+            new PeerAddress("127.0.0.1", 0), List.of(), claim)
             .encode(body);
         return Unpooled.buffer().writeIntLE(LinkFrames.header(LinkFrames.HELLO, body.readableBytes())).writeBytes(body);
     }

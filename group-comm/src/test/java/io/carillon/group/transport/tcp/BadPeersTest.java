@@ -89,6 +89,16 @@ class BadPeersTest extends BesideALink {
     }
 
     @Test
+    void aBuildBeforeTheFirstReleaseIsToldToUpgradeToThat() throws Exception {
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write(hello(1, 5, "c", TrafficClass.CONTROL, 1));
+            final String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertTrue(answer.contains("it speaks 1 to 5, this node " + ProtocolRange.OWN + ": upgrade the older one to 1.0.0 first"),
+                answer);
+        }
+    }
+
+    @Test
     void aPacketBeforeTheHandshakeIsGarbage() throws Exception {
         try (Socket socket = connect()) {
             socket.getOutputStream().write(new byte[] {3, 0, 0, 0, 1, 2, 3});
@@ -99,7 +109,7 @@ class BadPeersTest extends BesideALink {
     @Test
     void aLinkWithoutItsBulkConnectionIsGivenUp() throws Exception {
         try (Socket socket = connect()) {
-            socket.getOutputStream().write(hello(1, 1, "c", TrafficClass.CONTROL, 99));
+            socket.getOutputStream().write(hello(1, 6, "c", TrafficClass.CONTROL, 99));
             socket.getOutputStream().write(new byte[] {8, 0, 0, LinkFrames.CONFIRM, 1, 0, 0, 0, 0, 0, 0, 0});
             assertClosedByPeer(socket);
         }
@@ -109,7 +119,7 @@ class BadPeersTest extends BesideALink {
     @Test
     void aBulkConnectionWithoutLinkIsRefused() throws Exception {
         try (Socket socket = connect()) {
-            socket.getOutputStream().write(hello(1, 1, "c", TrafficClass.BULK, 99));
+            socket.getOutputStream().write(hello(1, 6, "c", TrafficClass.BULK, 99));
             assertClosedByPeer(socket);
         }
         assertTrue(a.on(a.mesh::describe).toString().contains("a link that is gone"));
@@ -118,10 +128,10 @@ class BadPeersTest extends BesideALink {
     @Test
     void aPeerThatReadsNothingCostsBoundedMemory() throws Exception {
         try (Socket control = connect(); Socket bulk = connect()) {
-            control.getOutputStream().write(hello(1, 1, "c", TrafficClass.CONTROL, 99));
+            control.getOutputStream().write(hello(1, 6, "c", TrafficClass.CONTROL, 99));
             control.getOutputStream().write(new byte[] {8, 0, 0, LinkFrames.CONFIRM, 1, 0, 0, 0, 0, 0, 0, 0});
             a.until(() -> a.mesh.describe().stream().anyMatch(line -> line.contains("being made")));
-            bulk.getOutputStream().write(hello(1, 1, "c", TrafficClass.BULK, 99));
+            bulk.getOutputStream().write(hello(1, 6, "c", TrafficClass.BULK, 99));
             a.await("up 77");
             final UnsafeBuffer packet = new UnsafeBuffer(new byte[64 << 10]);
             for (int i = 0; i < 4000; i++) {

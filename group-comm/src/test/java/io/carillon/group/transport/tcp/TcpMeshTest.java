@@ -138,7 +138,7 @@ class TcpMeshTest {
     @Test
     void aPeerThatResetsItsConnectionIsNamedAsOneThatClosed() throws Exception {
         try (MeshNode a = new MeshNode(1, "c", MeshNode.loopback()).start();
-            AdmittedPeer peer = new AdmittedPeer(connect(a), connect(a), new MemberId(0, 2), "c", 7)) {
+            AdmittedPeer peer = new AdmittedPeer(connect(a), connect(a), new MemberId(0, 2), "c", 7, null)) {
             a.await("up 2");
             peer.control.setSoLinger(true, 0);
             peer.control.close();

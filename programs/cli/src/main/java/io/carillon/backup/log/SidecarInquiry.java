@@ -20,9 +20,6 @@ record SidecarInquiry(Path socket) implements NodeLog.Inquiry {
     public LogReach ask() throws IOException {
         final JsonNode answer = MAPPER.readTree(AdminClient.ask(socket, AdminRequests.LOG_REACH));
         final String error = answer.path("error").asText();
-        if (error.startsWith("unknown request")) {
-            throw new IOException("the sidecar at " + socket + " is of an earlier version, whose log cannot be read. Restart the server");
-        }
         if (!error.isEmpty()) {
             throw new IOException(error);
         }

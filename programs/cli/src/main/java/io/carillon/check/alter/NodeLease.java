@@ -69,7 +69,7 @@ final class NodeLease {
 
     private Refused outdated(final String detail) {
         return new Refused(session.name() + " runs a version of Carillon that cannot keep other DDL from the table" + detail
-            + ". Upgrade all nodes and restart their servers, or run the statement as an ordinary one");
+            + ". Upgrade all nodes to 1.0.0 first and restart their servers, or run the statement as an ordinary one");
     }
 
     synchronized boolean has(final int flag) {

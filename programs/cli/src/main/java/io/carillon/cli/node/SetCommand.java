@@ -43,10 +43,6 @@ public final class SetCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         final String request = request();
         final AdminAnswer answer = AdminAnswer.of(AdminClient.ask(node.socket(StateDirectories.PACKAGED), request, AdminClient.SLOW_S));
-        final String refusal = answer.refusal();
-        if (refusal != null && refusal.startsWith("unknown request")) {
-            throw new IOException("the running sidecar is of an earlier version, without this command. Restart it, or use SET GLOBAL");
-        }
         for (final JsonNode warning : answer.granted().path("warnings")) {
             spec.commandLine().getErr().println("carillon: " + warning.asText());
         }

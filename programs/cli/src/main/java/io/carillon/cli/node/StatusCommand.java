@@ -98,9 +98,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     private int show() throws IOException {
         final Path socket = node.socket(usual);
-        final AdminAnswer overview = AdminAnswer.of(AdminClient.ask(socket, Monitor.REQUEST));
-        final boolean isEarlierVersion = String.valueOf(overview.refusal()).startsWith("unknown request");
-        final AdminAnswer answer = isEarlierVersion ? AdminAnswer.of(AdminClient.ask(socket, "status")) : overview;
+        final AdminAnswer answer = AdminAnswer.of(AdminClient.ask(socket, Monitor.REQUEST));
         clear();
         answer.print(out, json, status -> StatusText.of(status, colour == null ? Terminal.detect() : new Terminal(colour)));
         return answer.document().path("primary").asBoolean() ? 0 : NOT_PRIMARY;

@@ -32,10 +32,7 @@ public record ExaminedMachine(NodeConfiguration configuration, JsonNode status, 
     boolean movesFromGalera, Optional<ServerProgram> program, OptionReading reading) {
     /** What the sidecar with {@code stateDirectory} says. */
     public static JsonNode askSidecar(final Path stateDirectory) throws IOException {
-        final Path socket = AdminSocket.of(stateDirectory);
-        final JsonNode answer = new ObjectMapper().readTree(AdminClient.ask(socket, Monitor.REQUEST));
-        return answer.path("error").asText().startsWith("unknown request") ? new ObjectMapper().readTree(AdminClient.ask(socket, "status"))
-            : answer;
+        return new ObjectMapper().readTree(AdminClient.ask(AdminSocket.of(stateDirectory), Monitor.REQUEST));
     }
 
     /** The value that the server's program takes for an option. If the program has not said it, the option files' text counts. */

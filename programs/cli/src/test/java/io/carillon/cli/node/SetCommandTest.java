@@ -58,10 +58,4 @@ final class SetCommandTest {
         assertEquals(2, run("{}", "dbug=" + "x".repeat(AdminServer.REQUEST_LENGTH_MAX)));
         assertEquals(List.of(), requests);
     }
-
-    @Test
-    void anEarlierSidecarIsNamedAsTheCause() throws IOException {
-        assertEquals(1, run("{\"error\":\"unknown request 'set debug=yes'\"}", "debug=yes"));
-        assertTrue(errors.toString().contains("of an earlier version"), errors.toString());
-    }
 }

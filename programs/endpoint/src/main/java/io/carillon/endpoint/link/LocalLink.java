@@ -184,13 +184,6 @@ final class LocalLink implements ServerLink {
         }
     }
 
-    /** Joins whichever term is open, for an endpoint that knows no terms. */
-    void joinOpenTerm() {
-        if (channel.isOpen() && !seat.joinOpenTerm()) {
-            cut();
-        }
-    }
-
     @Override
     public void leaveTerm() {
         if (!cutIfFenced()) {

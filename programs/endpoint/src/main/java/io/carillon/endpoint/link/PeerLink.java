@@ -115,7 +115,7 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
     }
 
     @Override
-    void onGreeted(final boolean says) {
+    void onGreeted() {
         hasGreeted = true;
     }
 
@@ -140,7 +140,7 @@ final class PeerLink extends PeerStream implements ServerLink, PeerFeeds.Stream 
             channel().close();
         } else if (kind == OPENED && serverUser != null && !serverUser.equals(text)) {
             // A client that gave the name of that endpoint's user would be let in without a password.
-            refuse(text.isEmpty() ? "it is of an earlier version, and takes no endpoints without a server: upgrade it"
+            refuse(text.isEmpty() ? "it takes no endpoints without a server: upgrade it to 1.0.0 first"
                 : "it runs as user " + text + ", and server_user is " + serverUser + " here: set server_user = " + text);
             channel().close();
         } else if (kind == OPENED && !opened.isSuccess()) {

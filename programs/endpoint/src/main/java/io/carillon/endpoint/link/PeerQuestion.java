@@ -29,7 +29,7 @@ final class PeerQuestion extends PeerStream {
     }
 
     @Override
-    void onGreeted(final boolean says) {
+    void onGreeted() {
         notice(LINE, question);
     }
 

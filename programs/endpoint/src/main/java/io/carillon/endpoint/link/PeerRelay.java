@@ -43,8 +43,6 @@ final class PeerRelay extends PeerStream {
     private @Nullable LocalLink link;
     private boolean isAsked;
     private boolean awaitsQuestion;
-    /** An endpoint of an earlier version may write on any connection to the server, and does not say when. */
-    private boolean joinsForPeer;
 
     /** {@code greeted} runs when the peer turned out to be one, {@code refused} gets the reason if it is closed. */
     PeerRelay(final LocalServer server, final Function<String, List<String>> sessions, final Limits limits, final Runnable greeted,
@@ -57,11 +55,8 @@ final class PeerRelay extends PeerStream {
     }
 
     @Override
-    void onGreeted(final boolean says) {
+    void onGreeted() {
         greeted.run();
-        if (!says) {
-            connect(Purpose.SERVER);
-        }
     }
 
     private void connect(final Purpose purpose) {
@@ -70,7 +65,6 @@ final class PeerRelay extends PeerStream {
             return;
         }
         isAsked = true;
-        joinsForPeer = purpose == Purpose.SERVER && !peerKnowsTerms();
         if (purpose == Purpose.SESSIONS) {
             awaitsQuestion = true;
             return;
@@ -116,9 +110,6 @@ final class PeerRelay extends PeerStream {
 
     @Override
     void onData(final ByteBuf bytes) {
-        if (joinsForPeer) {
-            link().joinOpenTerm();
-        }
         link().write(bytes);
     }
 

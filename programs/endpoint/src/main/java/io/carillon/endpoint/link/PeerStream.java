@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * are little endian.
  *
  * <p>Both sides begin with a greeting of 16 bytes: {@code CARILLON}, the newest version of this protocol that the sender speaks (i32), and
- * the oldest (i32). Both then speak the newest that both know. In version 1 there is nothing but the server. Since version 2, whoever
- * connects says behind his greeting what he {@link #WANTS}, and who wants something else than the server speaks no older version.
+ * the oldest (i32). Both then speak the newest that both know. Whoever connects says behind his greeting what he {@link #WANTS}.
  *
  * <p>Frames follow: length (i32), seqno (i64) and so many bytes. From the server,
  * the seqno was certified there when the bytes were read. To the server, it is what is to be committed there before the server gets these
@@ -65,21 +64,15 @@ abstract class PeerStream extends ByteToMessageDecoder {
     /** What a connection is for. */
     enum Purpose {
         /** The member's server. */
-        SERVER(1),
+        SERVER,
         /** The same, with {@link Vouching#BY_ENDPOINT}. */
-        VOUCHED_LOGIN(2),
+        VOUCHED_LOGIN,
         /** Nothing yet: another {@link #WANTS} follows when it is needed. */
-        RESERVE(2),
+        RESERVE,
         /** What the member's sidecar tells endpoints. */
-        FEED(2),
+        FEED,
         /** One question about the sessions of the endpoint itself. */
-        SESSIONS(2);
-
-        private final int version;
-
-        Purpose(final int version) {
-            this.version = version;
-        }
+        SESSIONS;
 
         static boolean leadsToServer(final @Nullable Purpose purpose) {
             return purpose == SERVER || purpose == VOUCHED_LOGIN;
@@ -87,10 +80,8 @@ abstract class PeerStream extends ByteToMessageDecoder {
     }
 
     private static final int VERSION = 3;
-    /** The first in which {@link #JOINS} is said. */
-    private static final int VERSION_TERMS = 3;
-    /** The first in which {@link #WANTS} is said. */
-    private static final int VERSION_WANTS = 2;
+    /** That of release 1.0.0. */
+    private static final int OLDEST = 3;
     private static final byte[] MAGIC = "CARILLON".getBytes(StandardCharsets.US_ASCII);
     private static final int GREETING_LENGTH = 16;
     private static final int TLS_ALERT = 0x15;
@@ -111,11 +102,9 @@ abstract class PeerStream extends ByteToMessageDecoder {
 
     private final Limits limits;
     private final @Nullable Purpose wanted;
-    private final int oldest;
     private @Nullable ChannelHandlerContext context;
     private @Nullable Future<?> timer;
     private boolean isGreeted;
-    private boolean knowsTerms;
     private boolean isHeld;
     private boolean isEnded;
     private boolean reads = true;
@@ -128,11 +117,10 @@ abstract class PeerStream extends ByteToMessageDecoder {
     PeerStream(final Limits limits, final @Nullable Purpose wanted) {
         this.limits = limits;
         this.wanted = wanted;
-        oldest = wanted == null ? Purpose.SERVER.version : wanted.version;
     }
 
-    /** The peer speaks this protocol; {@code says}: and tells next what it {@link #WANTS}, if it has connected. */
-    abstract void onGreeted(boolean says);
+    /** The peer speaks this protocol, and tells next what it {@link #WANTS}, if it has connected. */
+    abstract void onGreeted();
 
     /** Begins a frame of the stream. */
     abstract void onSeqno(long seqno);
@@ -144,11 +132,6 @@ abstract class PeerStream extends ByteToMessageDecoder {
 
     /** The connection cannot go on, and is being closed; comes once, and not if the peer closed it. */
     abstract void onFailure(String reason);
-
-    /** Tells whether the peer says when a connection {@link #JOINS} a term. */
-    final boolean peerKnowsTerms() {
-        return knowsTerms;
-    }
 
     /** The connection, once there is one. */
     public final Channel channel() {
@@ -212,7 +195,7 @@ abstract class PeerStream extends ByteToMessageDecoder {
     @Override
     public void channelActive(final ChannelHandlerContext active) {
         context = active;
-        active.write(active.alloc().buffer(GREETING_LENGTH).writeBytes(MAGIC).writeIntLE(VERSION).writeIntLE(oldest),
+        active.write(active.alloc().buffer(GREETING_LENGTH).writeBytes(MAGIC).writeIntLE(VERSION).writeIntLE(OLDEST),
             active.voidPromise());
         if (wanted == null) {
             active.flush();
@@ -276,17 +259,16 @@ abstract class PeerStream extends ByteToMessageDecoder {
             in.skipBytes(MAGIC.length);
             final int newest = in.readIntLE();
             final int itsOldest = in.readIntLE();
-            if (newest < oldest || itsOldest > VERSION) {
+            if (newest < OLDEST || itsOldest > VERSION) {
                 fail("it speaks versions " + itsOldest + " to " + newest + " of the protocol between endpoints, and this one speaks "
-                    + oldest + " to " + VERSION + "; upgrade the older of the two");
+                    + OLDEST + " to " + VERSION + (newest < OLDEST ? "; upgrade it to 1.0.0 first" : "; upgrade the older of the two"));
                 return;
             }
             isGreeted = true;
-            knowsTerms = newest >= VERSION_TERMS;
             stopTimer();
             final long tickMs = Math.max(1, limits.silentMs / TICKS);
             timer = context().executor().scheduleWithFixedDelay(this::tick, tickMs, tickMs, TimeUnit.MILLISECONDS);
-            onGreeted(newest >= VERSION_WANTS);
+            onGreeted();
         }
     }
 

@@ -67,13 +67,6 @@ final class TermSeat {
         return true;
     }
 
-    /** Joins the open term, if there is one and the connection is in none. False: it was refused. */
-    boolean joinOpenTerm() {
-        final TermSeats all = term == 0 ? cluster.seats() : null;
-        final long open = all == null ? 0 : all.openTerm();
-        return open == 0 || join(open);
-    }
-
     /** Tells whether the term has ended with the connection in it: the sidecar has fenced it, and another server may be the writer. */
     boolean isFenced() {
         return seats != null && seats.openTerm() != term;

@@ -151,14 +151,15 @@ class PeerServerTest {
             refusal(bed.certificates("here", own, own), peers));
     }
 
-    /** Another program, half a greeting, a version that is too new, and silence. */
+    /** Another program, half a greeting, a version that is too new or too old, and silence. */
     @Test
     void strangersGetTheGreetingOnly() throws Exception {
         final PeerServer peers = new PeerServer(LinkBed.loopback(), bed.server, null, bed.loops, IMPATIENT);
-        final byte[] greeting = greeting(3, 1);
+        final byte[] greeting = greeting(3, 3);
         assertArrayEquals(greeting, answer(peers, "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII)));
         assertArrayEquals(greeting, answer(peers, Arrays.copyOf(greeting, 10)));
         assertArrayEquals(greeting, answer(peers, greeting(9, 8)));
+        assertArrayEquals(greeting, answer(peers, greeting(2, 1)));
         assertArrayEquals(greeting, answer(peers, new byte[0]));
     }
 
@@ -172,17 +173,6 @@ class PeerServerTest {
             final ByteBuffer answer = ByteBuffer.wrap(socket.getInputStream().readAllBytes()).order(ByteOrder.LITTLE_ENDIAN);
             assertEquals(System.getProperty("user.name").length(), answer.getInt(16));
             assertEquals(PeerStream.OPENED, answer.getLong(20));
-        }
-    }
-
-    /** In which there was nothing but the server. */
-    @Test
-    void theFirstVersionIsServed() throws Exception {
-        final PeerServer peers = new PeerServer(LinkBed.loopback(), bed.server, null, bed.loops, LIMITS);
-        try (Socket socket = new Socket(peers.address().getAddress(), peers.address().getPort())) {
-            socket.getOutputStream().write(greeting(1, 1));
-            bed.accept().close();
-            assertEquals(PeerStream.OPENED, notice(socket).getLong(20));
         }
     }
 
@@ -274,18 +264,17 @@ class PeerServerTest {
         }
     }
 
-    /** The endpoint there has no feed to lend, and would take the connection for one to its server. */
     @Test
-    void theFirstVersionIsNotAskedForAFeed() throws Exception {
+    void anEndpointFromBeforeTheFirstReleaseIsToBeUpgradedToThat() throws Exception {
         try (ServerSocket old = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             final var opened = new MemberLinks(bed.server).open("127.0.0.1:" + old.getLocalPort(), bed.loops.next(),
                 new ReceivingHandler());
             try (Socket socket = old.accept()) {
-                socket.getOutputStream().write(greeting(1, 1));
+                socket.getOutputStream().write(greeting(2, 1));
                 final byte[] said = socket.getInputStream().readNBytes(16);
-                assertArrayEquals(greeting(3, 2), said, "the old one refuses that, too");
+                assertArrayEquals(greeting(3, 3), said, "the old one refuses that, too");
                 final String refusal = assertThrows(ExecutionException.class, opened::get).getCause().getMessage();
-                assertTrue(refusal.contains("speaks versions 1 to 1") && refusal.endsWith("upgrade the older of the two"), refusal);
+                assertTrue(refusal.contains("speaks versions 1 to 2") && refusal.endsWith("upgrade it to 1.0.0 first"), refusal);
             }
         }
     }
@@ -298,7 +287,7 @@ class PeerServerTest {
             final CompletableFuture<Socket> accepted = CompletableFuture.supplyAsync(() -> {
                 try {
                     final Socket socket = silent.accept();
-                    socket.getOutputStream().write(ByteBuffer.allocate(28).order(ByteOrder.LITTLE_ENDIAN).put(greeting(1, 1)).putInt(0)
+                    socket.getOutputStream().write(ByteBuffer.allocate(28).order(ByteOrder.LITTLE_ENDIAN).put(greeting(3, 1)).putInt(0)
                         .putLong(PeerStream.OPENED).array());
                     return socket;
                 } catch (final IOException e) {

@@ -30,7 +30,7 @@ final class PeerStreamFuzzTest {
         }
 
         @Override
-        void onGreeted(final boolean says) {
+        void onGreeted() {
             text.append("greeted");
         }
 
@@ -74,7 +74,7 @@ final class PeerStreamFuzzTest {
 
     @Test
     void damagedStreams() {
-        final byte[] right = ByteBufUtil.getBytes(Unpooled.buffer().writeBytes("CARILLON".getBytes(StandardCharsets.US_ASCII)).writeIntLE(2)
+        final byte[] right = ByteBufUtil.getBytes(Unpooled.buffer().writeBytes("CARILLON".getBytes(StandardCharsets.US_ASCII)).writeIntLE(3)
             .writeIntLE(1).writeIntLE(1).writeLongLE(PeerStream.WANTS).writeByte('S').writeIntLE(2).writeLongLE(7).writeShort(0x0102)
             .writeIntLE(1).writeLongLE(PeerStream.AT_ONCE).writeByte(3));
         assertEquals("greeted notice -6 S seqno 7 0102 seqno -1 03", heard(List.of(right)));

@@ -12,11 +12,7 @@ import io.carillon.endpoint.link.LinkBed.Opened;
 import io.carillon.endpoint.link.LinkBed.Way;
 import io.carillon.wsrep.TermGate;
 import java.io.IOException;
-import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -104,25 +100,6 @@ final class TermSeatTest {
             opened.write("x");
             assertEquals("", LinkBed.read(server, 1));
         }
-    }
-
-    @Test
-    void aConnectionOfAnEarlierVersionGetsASeatWithoutAsking() throws Exception {
-        final PeerServer peers = new PeerServer(LinkBed.loopback(), bed.server, null, bed.loops, LIMITS);
-        try (Socket peer = new Socket(peers.address().getAddress(), peers.address().getPort())) {
-            peer.getOutputStream().write(bytes(16).put("CARILLON".getBytes(StandardCharsets.US_ASCII)).putInt(1).putInt(1).array());
-            try (SocketChannel server = bed.accept()) {
-                LinkBed.write(server, GREETING);
-                peer.getInputStream().readNBytes(16 + 12 + 12 + GREETING.length()); // its greeting, OPENED, and the frame
-                peer.getOutputStream().write(bytes(13).putInt(1).putLong(PeerStream.AT_ONCE).put((byte) 'x').array());
-                assertEquals("x", LinkBed.read(server, 1));
-                assertEquals(List.of(CONNECTION), gate.shut());
-            }
-        }
-    }
-
-    private static ByteBuffer bytes(final int length) {
-        return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     @Test

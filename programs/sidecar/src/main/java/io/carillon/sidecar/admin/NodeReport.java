@@ -118,10 +118,6 @@ public final class NodeReport extends Report {
 
     @Override
     protected void set(final String text, final Consumer<OptionChange> done) throws RequestRefusedException {
-        if (session != null && !session.takesOptions()) {
-            throw new RequestRefusedException("the server has loaded an earlier version of the provider, which would not hear of the"
-                + " change. Restart the server, or use SET GLOBAL");
-        }
         final ProviderOptions options = node.settings().options();
         try {
             final List<String> warnings = options.withoutEffect(options.changes(text));

@@ -3,8 +3,6 @@
 
 package io.carillon.sidecar.monitor;
 
-import io.carillon.replicator.message.Control;
-import io.carillon.sidecar.admin.NodeStatus;
 import io.carillon.sidecar.backup.ArchiveNews;
 import io.carillon.sidecar.backup.BackupState;
 import io.carillon.wsrep.NodeState;
@@ -48,14 +46,13 @@ final class BackupDiagnosis {
     private final long timeMs;
     private final List<Overview.Problem> problems = new ArrayList<>();
 
-    /** {@code obstacle} says why no member can archive, or is empty. */
-    BackupDiagnosis(final List<Server> servers, final String obstacle, final long timeMs) {
+    BackupDiagnosis(final List<Server> servers, final long timeMs) {
         this.servers = servers;
         this.timeMs = timeMs;
         servers.stream().sorted(Comparator.comparingInt(one -> one.isSelf ? 0 : one.state != null && one.state.isArchiver() ? 1 : 2))
             .forEach(one -> Optional.ofNullable(one.state).ifPresent(state -> placed.add(new Placed(one.name, state))));
         if (!placed.isEmpty()) {
-            archive(placed.getFirst().state, obstacle);
+            archive(placed.getFirst().state);
             bases(placed.getFirst().state);
             settings();
         }
@@ -66,9 +63,7 @@ final class BackupDiagnosis {
         final List<Server> servers = facts.members().stream()
             .filter(member -> facts.backups().containsKey(member.ring().id()) || (member.is(NodeState.SYNCED) && !member.isSilent()))
             .map(member -> new Server(member.name(), member.ring().self(), facts.backups().get(member.ring().id()))).toList();
-        final NodeStatus status = facts.sample().status();
-        return new BackupDiagnosis(servers, !facts.sample().isPrimary() || status.protocol() >= Control.Archived.SINCE ? ""
-            : "these members must be upgraded first: " + String.join(", ", status.protocolHeldBy()), facts.timeMs());
+        return new BackupDiagnosis(servers, facts.timeMs());
     }
 
     List<Overview.Problem> problems() {
@@ -101,13 +96,13 @@ final class BackupDiagnosis {
             .findFirst().orElse("");
     }
 
-    private void archive(final BackupState state, final String obstacle) {
+    private void archive(final BackupState state) {
         final ArchiveNews news = state.news();
         final String place = state.settings().place();
         final String kept = "Commits continue, and the nodes keep them in their logs until their disks are almost full.";
         final long markMs = Math.max(news.archivedMs(), state.sinceMs());
-        if (!obstacle.isEmpty() || !news.error().isEmpty()) {
-            add(Level.ERROR, "backup-failing", "Archiving to " + place + " fails: " + (obstacle.isEmpty() ? news.error() : obstacle),
+        if (!news.error().isEmpty()) {
+            add(Level.ERROR, "backup-failing", "Archiving to " + place + " fails: " + news.error(),
                 "Remove the cause; the nodes try again by themselves. " + kept, "");
         } else if (state.lagMs() >= LAG_MAX_MS || timeMs - markMs >= MARK_AGE_MAX_MS) {
             add(Level.ERROR, "backup-behind", "The archive in " + place + " lacks the last "

@@ -11,8 +11,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.carillon.mysql.ipc.Stall;
 import io.carillon.sidecar.admin.NodeNotices;
-import io.carillon.sidecar.scrub.ScrubState;
-import io.carillon.sidecar.trust.SecurityReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -38,20 +36,11 @@ final class MonitorJson {
         if (!(MAPPER.readTree(bytes, offset, bytes.length - offset) instanceof ObjectNode report)) {
             throw new IOException("no report");
         }
-        if (!report.has("notices")) { // an earlier release has none
-            report.set("notices", MAPPER.valueToTree(NodeNotices.NONE));
-        }
-        if (report.get("notices") instanceof ObjectNode notices && !notices.has("stall")) {
+        if (report.get("notices") instanceof ObjectNode notices && !notices.has("stall")) { // 1.0.0 has none
             notices.set("stall", MAPPER.valueToTree(Stall.NONE));
         }
         if (report.get("notices") instanceof ObjectNode notices && !notices.has("shortage")) { // nor has 1.0.0 these two
             notices.put("shortage", NodeNotices.NONE.shortage().name()).put("retried", "");
-        }
-        if (!report.has("scrub")) {
-            report.set("scrub", MAPPER.valueToTree(ScrubState.NONE));
-        }
-        if (!report.has("security")) {
-            report.set("security", MAPPER.valueToTree(SecurityReport.NONE));
         }
         return MAPPER.treeToValue(report, MemberReport.class);
     }

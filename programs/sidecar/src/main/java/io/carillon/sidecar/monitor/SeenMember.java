@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A member of the ring's view, from all that is known of it.
  *
  * @param ordered what the order says of it; null without a majority.
- * @param answer what it says of itself; a member of an earlier version is not asked.
+ * @param answer what it says of itself.
  * @param announcedLag by the position that it has last announced; -1 if there is none.
  * @param wasLocked whether its last pulse has said that its server is locked.
  */

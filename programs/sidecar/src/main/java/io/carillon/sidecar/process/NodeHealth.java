@@ -29,7 +29,7 @@ final class NodeHealth {
     static final long LOOK_NS = 100_000_000L;
     /** A server says how it is every 250 ms. Long against a pause of an overloaded machine, as a false alarm moves all writers. */
     static final long SILENCE_NS = 2_000_000_000L;
-    /** A provider that has said nothing until then is one from before, which never does. */
+    /** A provider that has said nothing until then has no thread for it, so only the node's state counts. */
     static final long FIRST_WORD_NS = 1_000_000_000L;
     static final String WHEN_DONOR = "carillon.available_when_donor";
     static final String WHEN_READ_ONLY = "carillon.available_when_readonly";

@@ -25,6 +25,7 @@ import java.util.function.Consumer;
 public final class SelfTestServer implements AutoCloseable {
     private static final int MAGIC = 0x31535743;
     private static final int POSITION_LENGTH = 3 * Long.BYTES;
+    private static final byte SERVER_PROTOCOL = 4;
     private static final int MEMBERS_OFFSET = 48;
     private static final int SEVERAL = 4;
     private static final int ROWS = 100;
@@ -82,6 +83,7 @@ public final class SelfTestServer implements AutoCloseable {
         if (welcome.getInt(0) != 0) {
             throw new IOException("the sidecar refused: " + text(welcome, 4));
         }
+        send(Frames.SERVER, Frames.SERVER_REQUIRED, 0, body().put(SERVER_PROTOCOL).putInt(0).put((byte) 0));
     }
 
     /** Founds a group; throws with the reason when that fails. */
@@ -174,10 +176,14 @@ public final class SelfTestServer implements AutoCloseable {
     }
 
     private void send(final int type, final long id, final ByteBuffer body) throws IOException {
+        send(type, 0, id, body);
+    }
+
+    private void send(final int type, final int flags, final long id, final ByteBuffer body) throws IOException {
         body.flip();
         final int length = Frames.HEADER_LENGTH + body.remaining();
         final ByteBuffer frame = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN).putInt(length)
-            .putShort((short) type).putShort((short) 0)
+            .putShort((short) type).putShort((short) flags)
             .putLong(id).put(body).flip();
         try {
             while (frame.hasRemaining()) {

@@ -20,10 +20,10 @@ final class MemberTable {
     private MemberTable() {
     }
 
-    /** {@code members} are those of the overview, or those of the status of an earlier version. */
-    static String of(final JsonNode members, final String writer, final Terminal terminal) {
+    /** {@code members} are those of the overview. */
+    static String of(final JsonNode members, final Terminal terminal) {
         final List<List<String>> rows = new ArrayList<>(List.of(HEADER));
-        members.forEach(member -> rows.add(cells(member, writer).stream().map(Terminal::printable).toList()));
+        members.forEach(member -> rows.add(cells(member).stream().map(Terminal::printable).toList()));
         final StringBuilder out = new StringBuilder();
         for (int row = 0; row < rows.size(); row++) {
             final StringBuilder line = new StringBuilder();
@@ -42,11 +42,11 @@ final class MemberTable {
         return rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0);
     }
 
-    private static List<String> cells(final JsonNode member, final String writer) {
+    private static List<String> cells(final JsonNode member) {
         final String name = member.path("name").asText();
         final int clients = member.path("clients").asInt(-1);
         final StringJoiner role = new StringJoiner(", ");
-        if (member.path("writer").asBoolean(name.equals(writer))) {
+        if (member.path("writer").asBoolean()) {
             role.add("writer");
         }
         if (member.path("draining").asBoolean()) {
@@ -57,7 +57,7 @@ final class MemberTable {
         }
         return List.of((member.path("self").asBoolean() ? "* " : "  ") + name, member.path("state").asText(),
             member.path("missing").asBoolean() ? "-" : "weight " + member.path("weight").asInt(), lag(member),
-            clients < 0 ? "-" : Units.count(clients), orDash(member.path("address").asText(member.path("incoming").asText())),
+            clients < 0 ? "-" : Units.count(clients), orDash(member.path("address").asText()),
             orDash(member.path("server").asText()), role.toString());
     }
 

@@ -32,11 +32,7 @@ public final class StatusText {
 
     public static String of(final JsonNode status, final Terminal terminal) {
         final StatusText text = new StatusText(status, terminal);
-        if (text.overview.isMissingNode()) {
-            text.withoutOverview();
-        } else {
-            text.cluster();
-        }
+        text.cluster();
         status.path("ddl").forEach(ddl -> text.out.append(DdlText.of(ddl)).append('\n'));
         text.node();
         return text.out.toString();
@@ -45,21 +41,8 @@ public final class StatusText {
     private void cluster() {
         out.append(terminal.paint(text(overview, "level"), terminal.bold(text(overview, "sentence")))).append("\n\n");
         overview.path("problems").forEach(this::problem);
-        out.append(MemberTable.of(overview.path("members"), "", terminal)).append('\n');
+        out.append(MemberTable.of(overview.path("members"), terminal)).append('\n');
         overview.path("transfers").forEach(this::transfer);
-    }
-
-    /** A sidecar keeps running while its package is upgraded. */
-    private void withoutOverview() {
-        out.append("This sidecar is of an earlier version, and shows less until it is restarted.\n\n");
-        if (!status.path("missing").isEmpty()) {
-            line("waits", "for voting members (not connected): " + joined(status.path("missing"), JsonNode::asText));
-        }
-        if (!text(status, "obstacle").isEmpty()) {
-            line("blocked", text(status, "obstacle"));
-        }
-        status.path("losses").forEach(loss -> line("LOSS", text(loss, "time") + " " + text(loss, "text")));
-        out.append(MemberTable.of(status.path("members"), text(status, "writer"), terminal)).append('\n');
     }
 
     private void problem(final JsonNode problem) {

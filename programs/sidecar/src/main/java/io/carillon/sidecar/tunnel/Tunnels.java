@@ -185,7 +185,7 @@ public final class Tunnels implements AutoCloseable {
             if (tunnel.end().isOver()) {
                 each.remove();
                 if (!tunnel.end().hasHeard()) {
-                    tunnel.offer(refusal("its sidecar does not answer, or has an earlier version of Carillon"));
+                    tunnel.offer(refusal("its sidecar does not answer"));
                 }
                 tunnel.close();
             }

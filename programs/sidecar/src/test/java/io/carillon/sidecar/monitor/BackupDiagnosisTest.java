@@ -29,7 +29,7 @@ class BackupDiagnosisTest {
     }
 
     private static BackupDiagnosis of(final BackupDiagnosis.Server... servers) {
-        return new BackupDiagnosis(List.of(servers), "", NOW);
+        return new BackupDiagnosis(List.of(servers), NOW);
     }
 
     private static List<String> codes(final BackupDiagnosis diagnosis) {
@@ -60,7 +60,6 @@ class BackupDiagnosisTest {
         assertEquals(List.of("backup-behind"), codes(of(archiver(news(NOW - 300_000, NOW - DAY, ""), 0))));
         assertEquals(List.of("backup-base-overdue"), codes(of(archiver(news(NOW, NOW - 3 * DAY, ""), 0))));
         assertEquals(List.of("backup-no-base"), codes(of(archiver(news(NOW, 0, ""), 0))));
-        assertEquals(List.of("backup-failing"), codes(new BackupDiagnosis(List.of(archiver(GOOD, 0)), "n3 is too old", NOW)));
     }
 
     @Test

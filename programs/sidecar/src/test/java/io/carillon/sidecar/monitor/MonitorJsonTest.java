@@ -7,29 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.carillon.sidecar.admin.NodeNotices;
 import io.carillon.sidecar.scrub.ScrubState;
+import io.carillon.sidecar.trust.SecurityReport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 final class MonitorJsonTest {
     @Test
-    void reportOfAReleaseWithoutNoticesIsRead() throws IOException {
-        final MemberReport report = MonitorJson.readReport("""
-            {"version": "0.1.0", "server": "RUNNING", "stoppedBecause": "", "lag": 7, "disks": {"logDirectory": "", "dataDirectory": ""},
-             "losses": [], "otherGroupsNode": "", "links": [], "transfer": {}, "sessions": [], "conflicts": [], "settings": {}, "curve": []}
-            """.getBytes(StandardCharsets.UTF_8), 0);
-        assertEquals(7, report.lag());
-        assertEquals(NodeNotices.NONE, report.notices());
-        assertEquals(ScrubState.NONE, report.scrub());
-    }
-
-    @Test
     void noticesOfAReleaseWithoutStallsAreRead() throws IOException {
         final MemberReport report = MonitorJson.readReport("""
             {"version": "1.0.0", "server": "RUNNING", "stoppedBecause": "", "lag": 7, "disks": {"logDirectory": "", "dataDirectory": ""},
              "losses": [], "otherGroupsNode": "", "links": [], "transfer": {}, "sessions": [], "conflicts": [], "settings": {}, "curve": [],
-             "notices": {"lock": "NONE", "lockHolder": 0, "replica": "NONE", "interruptedAlter": "", "protectionsOff": {}}}
-            """.getBytes(StandardCharsets.UTF_8), 0);
+             "notices": {"lock": "NONE", "lockHolder": 0, "replica": "NONE", "interruptedAlter": "", "protectionsOff": {}},
+             "scrub": %s, "security": %s}
+            """.formatted(MonitorJson.write(ScrubState.NONE), MonitorJson.write(SecurityReport.NONE)).getBytes(StandardCharsets.UTF_8), 0);
         assertEquals(NodeNotices.NONE, report.notices());
     }
 }

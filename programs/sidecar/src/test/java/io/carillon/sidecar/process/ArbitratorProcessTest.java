@@ -102,8 +102,6 @@ final class ArbitratorProcessTest {
         assertEquals("self-test", alone.path("missing").get(0).asText());
         final String text = StatusText.of(until("arbitrator", Monitor.REQUEST, answer -> true), new Terminal(false));
         assertTrue(text.contains("waits for voting members that are not connected: self-test"), text);
-        assertTrue(StatusText.of(alone, new Terminal(false)).contains("voting members (not connected): self-test"),
-            "the status of an earlier version has no overview");
         assertTrue(until("arbitrator", "bootstrap", answer -> true).path("error").asText()
             .contains("voting members self-test are not connected"));
         assertTrue(until("arbitrator", "bootstrap force", answer -> true).path("said").asText().contains("without self-test"));
