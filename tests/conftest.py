@@ -16,7 +16,7 @@ import pytest
 
 import rig.endpoints
 import rig.machines
-from rig.clusters import PATIENT_RING, cluster_of_services, running_cluster
+from rig.clusters import PATIENT_RING, running_cluster, services
 from rig.host import scratch, worker_port
 from rig.mysql_groups import running_group
 from rig.mysql_services import mysql_services
@@ -77,8 +77,8 @@ def new_endpoints(request):
     with directory(request) as path:
         needed, wanted = rig.endpoints.options_of_servers(path), marked(request, 'servers')
         settings = {'BASE': str(BASES[request.scope]), **needed, **wanted, 'EXTRA': f'{needed["EXTRA"]} {wanted.get("EXTRA", "")}'}
-        with cluster_of_services(path, **settings) as nodes:
-            with rig.endpoints.endpoints(nodes, **marked(request, 'endpoint_options')) as running:
+        with services(path, marked(request, 'mysql_settings'), **settings) as nodes:
+            with rig.endpoints.endpoints(nodes.cluster, **marked(request, 'endpoint_options')) as running:
                 rig.endpoints.writer(running)
                 yield running
 

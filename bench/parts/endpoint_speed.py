@@ -14,6 +14,7 @@ from typing import NamedTuple
 import pymysql
 
 from rig import Cluster, Failure, cpu_seconds, live_heap, require
+from rig.clusters import MEASURED
 from rig.endpoints import HOST, Endpoint, options_of_servers, warm_up
 from rig.plain_server import PlainServer
 from rig.relay import Relay
@@ -153,7 +154,7 @@ def others_commits(cluster: Cluster, endpoint: Endpoint, server: int, options: a
     processors = os.sched_getaffinity(0)
     own, others = {min(processors)}, processors - {min(processors)}
     require(others, 'two processors are needed to measure commits of other nodes')
-    first = [cluster.pid(1), cluster.sidecar(1), endpoint.pid()]
+    first = [cluster.pid(1), *cluster.children(1), endpoint.pid()]
     pin(first, own)
     pin((pid for pid in cluster.processes() if pid not in first), others)
 
@@ -200,7 +201,7 @@ def without_endpoint(place: str, options: argparse.Namespace) -> list[dict]:
 
 
 def with_endpoint(place: str, options: argparse.Namespace) -> tuple[list[dict], list[str]]:
-    cluster = Cluster('carillon', 'speed', RIG=f'{place}/speed', **options_of_servers(place))
+    cluster = Cluster('carillon', 'speed', RIG=f'{place}/speed', **options_of_servers(place), **MEASURED)
     cluster.wipe()
     try:
         cluster.up()

@@ -11,7 +11,7 @@ from typing import Any
 import pymysql
 
 from rig import require, until
-from rig.mysql import BASE, Group, Servers
+from rig.mysql import BASE, RELAXED, Group, Servers
 from rig.mysql_clients import run
 from rig.mysql_source import PASSWORD, Move, Source, change_source, contents, create_account, gtids
 from rig.relay import Relay
@@ -115,12 +115,12 @@ def add_move_options(parser: argparse.ArgumentParser) -> None:
 
 
 def move_under_load(options: argparse.Namespace) -> bool:
-    source, group = Source('old', BASE + 50, plugin_load_add='mysql_clone.so'), Group('moved')
+    source, group = Source('old', BASE + 50, plugin_load_add='mysql_clone.so', **RELAXED), Group('moved', **RELAXED)
     group.common['replica_preserve_commit_order'] = 'OFF' if options.unordered else 'ON'
     move = Move(source, group)
     with ExitStack() as running:
         running.enter_context(source.running())
-        running.callback(lambda: group.kill(*group.started))
+        running.callback(group.end)
         create_account(source)
         source.sql(1, 'create database shop', 'use shop', 'create table journal (number bigint)', 'create user app',
                    'grant all on shop.* to app', 'create table counters (id int primary key, n int)',

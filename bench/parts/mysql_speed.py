@@ -12,7 +12,7 @@ from functools import partial
 from typing import Any
 
 from rig import RETRIED, until
-from rig.mysql import BASE, Group, Servers, Settings
+from rig.mysql import BASE, RELAXED, Group, Servers, Settings
 from rig.mysql_clients import run
 
 WORKLOADS = ('oltp_update_index', 'oltp_write_only')
@@ -22,7 +22,7 @@ LEAST_MULTIPLE, READ_COST, PAUSE_SHARE = 1.2, 0.03, 0.1
 COMPILING_SECONDS = 25
 # A sidecar warms its certifier up ten seconds after its start, with collections that would be taken for the pause.
 WARM_UP_SECONDS = 12
-DURABLE: Settings = {'sync_binlog': 1, 'innodb_flush_log_at_trx_commit': 1}
+DURABLE: Settings = {**RELAXED, 'sync_binlog': 1, 'innodb_flush_log_at_trx_commit': 1}
 
 
 class GroupReplication(Servers):
@@ -136,7 +136,7 @@ def judge(holds: bool, line: str) -> bool:
 
 
 def speed(options: argparse.Namespace) -> bool:
-    settings = DURABLE if options.durable else {}
+    settings = DURABLE if options.durable else RELAXED
     wanted, verdicts = options.only or ('writes', 'reads', 'pause'), []
     with ExitStack() as running:
         def prepared(side: Servers) -> Servers:

@@ -16,7 +16,7 @@ from rig.endpoints import HOST, Endpoint, warm_up
 from rig.mysql_services import ROOT_BY_ADDRESS, mysql_services
 
 CARILLON, ENDPOINT, GROUP, ROUTER = 'carillon', 'endpoint', 'group', 'router'
-SETTINGS = {'max_connections': 1000, 'max_prepared_stmt_count': 100000}
+SETTINGS = {**mysql.RELAXED, 'max_connections': 1000, 'max_prepared_stmt_count': 100000}
 
 
 @contextmanager
@@ -59,7 +59,7 @@ def beside_router(place: str, options: argparse.Namespace) -> None:
             f'{mysql.HOME} has no MySQL Router. Run build/install-mysql DIRECTORY 9.7, and set MYSQL_BASEDIR to that directory')
     print(f'MySQL {mysql.version()}, {os.cpu_count()} processors, {options.rounds} rounds of {options.seconds} s, medians')
     with (mysql_services(place, SETTINGS) as nodes, GroupReplication('router', 3, mysql.BASE + 400, **SETTINGS).running() as group):
-        ours = nodes.group
+        ours = nodes.cluster
         group.sql(1, *ROOT_BY_ADDRESS)
         for cluster in (ours, group):
             cluster.sysbench_prepare(TABLES, ROWS)

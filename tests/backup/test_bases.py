@@ -14,7 +14,7 @@ from rig.backups import (PATIENCE_S, Command, descendants, new_place, plain_serv
                          write_key)
 from rig.contents import rows
 from rig.host import give_to_server
-from rig.mysql_groups import is_running
+from rig.processes import is_running
 from rig.server_kind import IS_MYSQL
 
 pytestmark = pytest.mark.full

@@ -14,8 +14,6 @@ from rig.backups import NO_PLACE, PATIENCE_S, Site, running_site
 from rig.contents import require_same, rows
 from rig.copies import OBJECTS, RELOAD, ToolTrap, use_last_release
 from rig.host import give_to_server
-from rig.mysql_groups import CopiedGroup, is_running
-from rig.server_kind import IS_MYSQL
 from schema_changes import shop
 
 pytestmark = pytest.mark.full
@@ -24,8 +22,7 @@ EQUAL = 'The snapshot equals the catalog of its donor'
 
 @pytest.fixture(name='pair')
 def donor_and_lost_joiner(place: str) -> Iterator[Site]:
-    method = {} if IS_MYSQL else {'wsrep_sst_method': 'mariabackup'}
-    with running_site(place, NO_PLACE, 2, **method) as site:  # type: ignore[arg-type]
+    with running_site(place, NO_PLACE, 2) as site:
         site.sql(1, *OBJECTS, *RELOAD)
         lose_joiner(site)
         yield site
@@ -105,9 +102,8 @@ def test_joiner_gives_up_if_each_snapshot_lacks_a_table_and_another_method_then_
     with open(pair.home(1) / 'my.cnf', 'a', encoding='ascii') as options:
         options.write('[mariabackup]\ntables-exclude=catalog.item\n')
     pair.launch(2)
-    joiner = int((pair.home(2) / 'starting').read_text())
     until(lambda: 'differs from its donor again' in said(pair, 2), 'the joiner gives up', PATIENCE_S, 0.5)
-    until(lambda: not is_running(joiner), 'the joiner has exited', PATIENCE_S)
+    until(lambda: not pair.cluster.is_running(2), 'the joiner has exited', PATIENCE_S)
     pair.cluster.settings['EXTRA2'] = '--wsrep-sst-method=rsync'
     pair.start(2)
     require_equal_joiner(pair)
@@ -116,7 +112,6 @@ def test_joiner_gives_up_if_each_snapshot_lacks_a_table_and_another_method_then_
 
 @pytest.mark.needs_mysql
 def test_clone_that_lacks_a_table_is_taken_again(pair: Site) -> None:
-    assert isinstance(pair.cluster, CopiedGroup)
     damage = pair.directory / 'damage.sql'
     damage.write_text('set sql_log_bin = 0;\ndrop table if exists catalog.item;\n', encoding='ascii')
     pair.cluster.launch(2, f'--init-file={damage}')

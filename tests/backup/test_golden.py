@@ -17,7 +17,7 @@ from rig import check, observers, until
 from rig.backups import BASE, NO_PLACE, PATIENCE_S, offers, plain_server, restored_contents, running_site
 from rig.contents import rows
 from rig.disk import Disk
-from rig.mysql_groups import is_running
+from rig.processes import is_running
 from rig.s3 import Fault
 
 from backup.bank import banking, deposits, require_restores, take_note

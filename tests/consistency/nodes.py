@@ -89,7 +89,7 @@ class Connection:
 @contextmanager
 def mariadb_nodes(provider: str, count: int, options: str, of_last_node: Settings) -> Iterator[Cluster]:
     place = PLACE / provider
-    cluster = Cluster(provider, RIG=str(place), BASE=str(BASE), NODES=str(count), POOL='64M', THREADS='4', OPTS=options,
+    cluster = Cluster(provider, RIG=str(place), BASE=str(BASE), NODES=str(count), POOL='64M', OPTS=options,
                       EXTRA=f'{MARIADB_OPTIONS} --secure-file-priv={place}/n1/tmp', START_FROM='copies')
     # The first node has no binary log, since the server then takes other paths. The judge compares the logs of the others.
     cluster.settings |= {f'EXTRA{node}': LOGGING for node in cluster.nodes[1:]}

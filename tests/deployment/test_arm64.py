@@ -109,7 +109,7 @@ class Group:
         self.amd64, self.arm64, self.is_whole = amd64, arm64, False
         self.debians = {AMD64: amd64, ARM64: arm64, OTHER_AMD64: amd64}
         settings = options_of_servers(NODES)
-        settings['EXTRA'] += ' --innodb-use-native-aio=0 --wsrep-sst-auth=mysql:'  # qemu has no asynchronous I/O
+        settings['EXTRA'] += ' --innodb-use-native-aio=0'  # qemu has no asynchronous I/O
         # With RECOVER=no the provider itself asks the engines for their position.
         self.cluster = Cluster(f'{HOME}/libcarillon.so', RIG=NODES, OPTS=OPTIONS, WAIT=str(PATIENCE_S), RECOVER='no', POOL='128M',
                                **settings, **{f'SERVER{node}': str(debian.server) for node, debian in self.debians.items()})

@@ -266,5 +266,5 @@ def test_joiner(watch):
         require(cluster.snapshots(node) > 0, 'it got no snapshot')
         print(f'        a joiner: gets clients after {time.monotonic() - began:.1f} s', flush=True)
     finally:
-        joiner.starting.wait()
+        joiner.await_up()
     watch.becomes(watch.all, 'all again')

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from rig import ROOT, until
-from rig.mysql_groups import is_running
+from rig.processes import is_running
 
 TABLE = tomllib.loads(Path(ROOT, 'build/verify/jobs.toml').read_text(encoding='utf-8'))
 PASS = 'echo 1 passed, 0 failed'

@@ -11,7 +11,7 @@ from contextlib import contextmanager
 import pymysql
 
 from rig import Cluster, require, until
-from rig.clusters import cluster_of_services
+from rig.clusters import MEASURED, cluster_of_services
 from rig.endpoints import Endpoint, drain, endpoints, options_of_servers, warm_up, writer
 from rig.server_kind import numbers
 
@@ -137,9 +137,9 @@ class Clients:
 
 
 @contextmanager
-def services(place: str) -> Iterator[tuple[Cluster, list[Endpoint]]]:
+def services(place: str, **settings: str) -> Iterator[tuple[Cluster, list[Endpoint]]]:
     """Three nodes whose sidecars outlive their servers, as with systemd, with the tables of the clients, and their endpoints."""
-    with cluster_of_services(place, **options_of_servers(place)) as cluster:
+    with cluster_of_services(place, **options_of_servers(place), **settings) as cluster:
         create_tables(cluster)
         with endpoints(cluster) as running:
             yield cluster, running
@@ -147,7 +147,7 @@ def services(place: str) -> Iterator[tuple[Cluster, list[Endpoint]]]:
 
 def unnoticed(place: str, share: float, what: str, most_ms: float, happens: Callable[[Cluster, int], None]) -> None:
     """Something happens to the writer, while clients transfer money: none gets an error, or waits for long."""
-    with services(place) as (cluster, running):
+    with services(place, **MEASURED) as (cluster, running):
         name = writer(running)
         node = int(name.removeprefix('n'))
         with Clients(running, transfer) as clients:

@@ -11,8 +11,7 @@ import pytest
 from rig import until
 from rig.endpoints import Endpoint
 
-pytestmark = [pytest.mark.mariadb, pytest.mark.full,
-              pytest.mark.servers(NODES='1', SSL='1', EXTRA='--proxy-protocol-networks=localhost --skip-name-resolve')]
+pytestmark = [pytest.mark.mariadb, pytest.mark.full, pytest.mark.servers(NODES='1', SSL='1')]
 ELSEWHERE = '127.0.0.7'
 
 

@@ -24,7 +24,7 @@ from rig.raw_client import CAPABILITIES, LOGIN, OK, TLS, UTF8, RawClient, packet
 # With RES_OPTIONS the server asks no DNS server for the balancer's name: one that does not answer would delay each greeting by 10 s.
 pytestmark = [pytest.mark.mariadb,
               pytest.mark.servers(NODES='1', SSL='1', RES_OPTIONS='attempts:0',
-                                  EXTRA='--proxy-protocol-networks=localhost --skip-name-resolve=OFF '
+                                  EXTRA='--skip-name-resolve=OFF '
                                   '--max-connect-errors=1 --performance-schema=ON --plugin-load-add=auth_ed25519')]
 PASSWORD = 'secret'
 BALANCER = '127.0.0.7'

@@ -15,7 +15,9 @@ from rig.async_client import AsyncClient
 from rig.endpoints import drain, writer
 from rig.server_kind import IS_MYSQL, is_understood
 
-pytestmark = [pytest.mark.full, pytest.mark.usefixtures('patient_endpoints')]
+# With its binary log, MySQL otherwise takes only functions that are declared as harmless.
+pytestmark = [pytest.mark.full, pytest.mark.usefixtures('patient_endpoints'),
+              pytest.mark.mysql_settings(log_bin_trust_function_creators='ON')]
 HOLDS_LOCK = 'select is_used_lock(database()) is not null'
 FAIL = "signal sqlstate '45000'"
 ALWAYS, AFTER_DRAIN, NEVER = ('drain', 'kill'), ('drain',), ()

@@ -11,7 +11,9 @@ from rig import until
 from rig.endpoints import writer
 from rig.server_kind import ISOLATION
 
-pytestmark = [pytest.mark.full, pytest.mark.usefixtures('patient_endpoints')]
+# With its binary log, MySQL otherwise takes only functions that are declared as harmless.
+pytestmark = [pytest.mark.full, pytest.mark.usefixtures('patient_endpoints'),
+              pytest.mark.mysql_settings(log_bin_trust_function_creators='ON')]
 
 # The endpoint reads this setting back with a query of its own.
 DISPLACED_COUNT = (' union all '.join(['select 1'] * 300), 'set @@collation_server = utf8mb4_unicode_ci')

@@ -165,7 +165,6 @@ def test_state_full_under_load(cluster, outsider):
             subprocess.run(['mount', '-o', 'remount,size=1g', directory], check=True)
             fourth.start(OUTSIDER)
             whole = Cluster(fourth.provider, **{**fourth.settings, 'NODES': '4'})
-            whole.sockets = {**cluster.sockets, OUTSIDER: fourth.socket(OUTSIDER)}
             whole.require_equal('bad')
         finally:
             fourth.stop(OUTSIDER)

@@ -124,7 +124,7 @@ def test_donor_fails(cluster, joiner, held):
     donor = donor_of(cluster, joiner)
     held.tell(f'fail-n{donor}')
     os.remove(os.path.join(held.rig, 'hold'))
-    require(joiner.starting.wait(60) == 0, 'it did not start:\n' + joiner.tail())
+    joiner.await_up()
     donors = joiner.donors()
     require(len(donors) == 2 and donors[1] != donors[0], f'{donors} were asked')
 
@@ -142,7 +142,7 @@ def test_donor_killed(cluster, joiner, held):
     joiner.begin('held', 'n3,n2')
     donor = donor_of(cluster, joiner)
     kill(cluster, donor, held)
-    require(joiner.starting.wait(60) == 0, 'it did not start:\n' + joiner.tail())
+    joiner.await_up()
     cluster.start(donor)
 
 
@@ -154,7 +154,7 @@ def test_only_donor_asked_for_killed(cluster, joiner, held):
     require(donor == 2, f'n{donor} is donor')
     kill(cluster, donor, held)
     cluster.start(donor)
-    require(joiner.starting.wait(60) == 0, 'it did not start:\n' + joiner.tail())
+    joiner.await_up()
     require(set(joiner.donors()) == {'n2'}, f'{joiner.donors()} were asked')
 
 
@@ -162,8 +162,7 @@ def test_joiner_killed(cluster, joiner, held):
     held.tell('hold')
     joiner.begin('held')
     donor = donor_of(cluster, joiner)
-    os.kill(joiner.pid(), signal.SIGKILL)
-    joiner.starting.wait()
+    joiner.put_down()
     until(lambda: cluster.status(1, 'wsrep_cluster_size') == '3', 'the joiner is no member any more')
     held.let_go()
     until(lambda: cluster.status(donor, 'wsrep_local_state_comment') == 'Synced', f'n{donor} is in sync', 60)
@@ -180,7 +179,7 @@ def goes_on(joiner, held, donor, word):
     """Once the joiner has heard `word` of the donor it gets its snapshot, and from nobody else."""
     until(lambda: f'WSREP: n{donor} {word}' in joiner.said(), f'the joiner hears that n{donor} {word}')
     held.let_go()
-    require(joiner.starting.wait(60) == 0, 'it did not start:\n' + joiner.tail())
+    joiner.await_up()
     require(joiner.donors() == [f'n{donor}'], f'{joiner.donors()} were asked')
 
 
@@ -211,7 +210,7 @@ def test_donors_sidecar_killed_and_its_script_fails(cluster, joiner, held):
     held.tell(f'fail-n{donor}')
     os.remove(os.path.join(held.rig, 'hold'))
     kill_sidecar(cluster.pid(donor))
-    require(joiner.starting.wait(60) == 0, 'it did not start:\n' + joiner.tail())
+    joiner.await_up()
     donors = joiner.donors()
     require(len(donors) == 2 and donors[1] != donors[0], f'{donors} were asked')
     until(lambda: cluster.status(donor, 'wsrep_local_state_comment') == 'Synced', f'n{donor} is in sync')
@@ -234,7 +233,7 @@ def test_donation_ends_before_the_welcome(cluster, joiner, held):
     finally:
         os.kill(sidecar, signal.SIGCONT)
     until(lambda: cluster.status(SLOW_DONOR, 'wsrep_local_state_comment') == 'Synced', 'the donor is in sync')
-    require(joiner.starting.wait(60) == 0, 'it did not start:\n' + joiner.tail())
+    joiner.await_up()
 
 
 def test_joiner_has_no_such_method(joiner):
@@ -257,5 +256,5 @@ def test_joiners_script_dies_on_the_way(cluster, joiner, held):
         os.kill(int(pid), signal.SIGTERM)
     until(lambda: 'The server starts anew' in joiner.said(), 'the joiner starts anew', 20)
     held.let_go()
-    require(joiner.starting.wait(60) == 0, 'it did not start:\n' + joiner.tail())
+    joiner.await_up()
     until(lambda: cluster.status(donor, 'wsrep_local_state_comment') == 'Synced', f'n{donor} is in sync', 60)

@@ -11,7 +11,6 @@ import pytest
 
 from rig import HERE, Cluster, mysql, until
 from rig.host import worker_port
-from rig.mysql_groups import CopiedGroup
 from rig.observers import get
 
 PATIENCE_S = 120
@@ -83,8 +82,7 @@ def test_founder_that_is_killed_before_its_server_has_a_position_begins_again(em
     for node in nodes.nodes:
         nodes.launch(node)
     until(lambda: os.path.exists(nodes.log_file(1)) and 'Entered group' in nodes.log_since(1, 0), 'n1 founds', PATIENCE_S)
-    with open(f'{os.path.dirname(nodes.socket(1))}/starting', encoding='ascii') as file:
-        os.kill(int(file.read()), 9)
+    nodes.kill(1)
     await_unready(nodes, 2, 'waits for the voting members n1')
     nodes.launch(1)
     nodes.await_healthy(PATIENCE_S)
@@ -107,7 +105,7 @@ def test_founder_advises_to_wait_for_its_joiners_and_not_to_lower_min_voters(emp
 def test_mysql_nodes_that_start_alike_begin_one_cluster(place):
     mysql.install()
     mysql.stage()
-    group = CopiedGroup(Path(place), 3, mysql.BASE, {'wsrep_provider_options': 'carillon.expect=3'})
+    group = mysql.Group(Path(place), wsrep_provider_options='carillon.expect=3')
     try:
         for node in group.nodes:
             group.launch(node)

@@ -9,7 +9,8 @@ import pytest
 
 from rig import until
 
-pytestmark = pytest.mark.long
+# Without forced commits a killed server loses its last ones, which it must get back from the log.
+pytestmark = [pytest.mark.long, pytest.mark.servers(FLUSH='0')]
 
 
 def variables(cluster):

@@ -13,6 +13,8 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from rig import Failure, until
 
+# Without forced commits a killed server loses its last ones, which it must get back from the log.
+pytestmark = pytest.mark.servers(FLUSH='0')
 SHORT_WAIT = 'carillon.outage_wait=PT2S;pc.wait_prim_timeout=PT120S'
 LONG_WAIT = 'carillon.outage_wait=PT300S;pc.wait_prim_timeout=PT120S'
 

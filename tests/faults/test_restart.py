@@ -13,7 +13,8 @@ import pytest
 from rig import Cluster, Failure, require, until
 from rig.external import External
 
-pytestmark = [pytest.mark.full, pytest.mark.default_timeouts]
+# Without forced commits a killed server loses its last ones, which it must get back from the log.
+pytestmark = [pytest.mark.full, pytest.mark.default_timeouts, pytest.mark.servers(FLUSH='0')]
 VICTIM = 3
 
 
@@ -186,10 +187,8 @@ def test_donor_that_is_not_there(cluster):
     joiner('n1').launch(VICTIM)
     try:
         until(lambda: 'No member can give a snapshot now' in cluster.log_since(VICTIM, position), 'it waits for its donor', seconds=90)
-        with open(os.path.join(directory(cluster, VICTIM), 'starting')) as file:
-            waiting = int(file.read())
-        os.kill(waiting, signal.SIGTERM)
-        until(lambda: not os.path.exists(f'/proc/{waiting}'), 'the end of the joiner', seconds=15)
+        cluster.signal(VICTIM, signal.SIGTERM)
+        until(lambda: not cluster.is_running(VICTIM), 'the end of the joiner', seconds=15)
     finally:
         cluster.sql(1, 'set global wsrep_desync = off')
     joiner('nobody,').start(VICTIM)

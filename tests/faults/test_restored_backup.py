@@ -14,7 +14,8 @@ from rig.host import SERVER_USER, give_to_server
 
 long = pytest.mark.long
 RESTORED = 'The data directory was restored or replaced'
-pytestmark = pytest.mark.servers(POOL='32M')
+# Without forced commits a killed server loses its last ones, which it must get back from the log.
+pytestmark = pytest.mark.servers(POOL='32M', FLUSH='0')
 
 
 def data(cluster, node):

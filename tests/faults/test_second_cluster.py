@@ -24,20 +24,16 @@ class Nodes:
         subprocess.run([f'{HERE}/stage-dist', place], check=True)
         if self.is_mysql:
             mysql_groups.prepare()
-            self.rig = mysql_groups.CopiedGroup(self.place, 2, mysql.BASE, {})
+            self.rig = mysql.Group(self.place, 2)
         else:
             self.rig = Cluster('carillon', RIG=place, BASE=str(worker_port(20500)), POOL='64M', NODES='2', RECOVER='no',
-                               START_FROM='nothing', WAIT=str(PATIENCE_S))
+                               START_FROM='nothing', REDO='8M', WAIT=str(PATIENCE_S))
 
     def data(self, node):
         return self.place / f'n{node}/data'
 
     def launch(self, node, *options):
-        if self.is_mysql:
-            self.rig.launch(node, *options)
-        else:
-            self.rig.settings['EXTRA'] = ' '.join(('--innodb-log-file-size=8M', *options))
-            self.rig.launch(node)
+        self.rig.launch(node, *options)
 
     def stop(self, node):
         self.rig.stop(node)
@@ -84,10 +80,7 @@ class Nodes:
 def nodes(place, request):
     pair = Nodes(place, request.param)
     yield pair
-    if pair.is_mysql:
-        pair.rig.end()
-    else:
-        pair.rig.down()
+    pair.rig.end()
 
 
 def begin_empty_cluster_beside(nodes, volume):

@@ -14,7 +14,6 @@ from rig import ROOT, Cluster, until
 from rig.host import give_to_server, worker_port
 
 pytestmark = pytest.mark.full
-SNAPSHOT_USER = "create user sst@localhost identified by 'sst'", 'grant all on *.* to sst@localhost'
 
 
 def home(cluster, node):
@@ -52,7 +51,7 @@ def rows(cluster):
 def containers(place):
     """Three nodes that are not started yet. What is beside the data of n2 is on another file system, as a container's root is."""
     cluster = Cluster('carillon', RIG=f'{place}/rig', BASE=str(worker_port(20500)), RECOVER='no', START_FROM='nothing',
-                      EXTRA='--wsrep-sst-auth=sst:sst')
+                      FLUSH='0')  # so that a killed server needs its log
     with tempfile.TemporaryDirectory(dir='/dev/shm') as transient:
         give_to_server(transient)
         home(cluster, 2).mkdir(parents=True)
@@ -84,8 +83,8 @@ def test_snapshot_neither_copies_nor_deletes_a_state(containers, method):
     containers.settings['OPTS1'] = f'carillon.dir={home(containers, 1)}/data/of-the-donor'
     containers.settings['OPTS3'] = f'carillon.dir={home(containers, 3)}/data/carillon'
     containers.up()
-    containers.sql(1, *SNAPSHOT_USER, 'create database d', 'create table d.t (id int primary key auto_increment)')
-    containers.settings.update(SST=method, EXTRA=containers.settings['EXTRA'] + ' --wsrep-sst-donor=n1')
+    containers.sql(1, 'create database d', 'create table d.t (id int primary key auto_increment)')
+    containers.settings.update(SST=method, EXTRA='--wsrep-sst-donor=n1')
     for node in (2, 3):
         containers.stop(node)
         data = home(containers, node) / 'data'

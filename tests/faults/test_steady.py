@@ -41,7 +41,7 @@ def disturb(cluster, rng):
 
 @pytest.mark.long
 @pytest.mark.alone
-@pytest.mark.servers(REDO='256M')  # a small redo log would slow the load down
+@pytest.mark.servers(REDO='256M', FLUSH='0')  # a small redo log or forced commits would slow the load down
 def test_nobody_is_taken_for_dead(cluster):
     rng = random.Random(SEED)
     cluster.sysbench_prepare(TABLES, ROWS)

@@ -3,12 +3,11 @@
 """SIGTERM ends a server at once that waits for its group or for a donor, and the next start goes on from where the server was."""
 import os
 import signal
-import subprocess
 from contextlib import contextmanager
 
 import pytest
 
-from rig import HERE, LogTail, until
+from rig import Cluster, LogTail, until
 
 pytestmark = [pytest.mark.full, pytest.mark.servers(NODES='2', OPTS='pc.wait_prim_timeout=P1D')]
 # Far below the grace periods of systemd and Kubernetes, and enough for a busy machine.
@@ -24,13 +23,11 @@ def read(cluster, node, name):
 def terminated_afterwards(cluster, node, **settings):
     """Starts the node, and gives its log. SIGTERM follows, and must end the server."""
     log = LogTail(cluster, node)
-    with subprocess.Popen([f'{HERE}/cluster', 'start', str(node)], env={**os.environ, **cluster.settings, **settings}) as start:
-        try:
-            yield log
-            os.kill(int(read(cluster, node, 'starting')), signal.SIGTERM)
-            start.wait(PROMPTLY_S)  # it waits as long as the server lives
-        finally:
-            start.kill()
+    waiting = Cluster(cluster.provider, **{**cluster.settings, **settings})
+    waiting.launch(node)
+    yield log
+    waiting.signal(node, signal.SIGTERM)
+    waiting.await_end(node, PROMPTLY_S)
 
 
 @pytest.mark.parametrize('method', ['rsync', pytest.param('mysqldump', marks=pytest.mark.long)])

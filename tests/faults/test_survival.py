@@ -9,8 +9,8 @@ import pytest
 from parts.stall_events import EVENTS, HOLDER_EVENTS, OTHER_EVENTS
 from rig import ROOT
 
-# Only a node with an address of its own can be cut off.
-pytestmark = [pytest.mark.default_timeouts, pytest.mark.servers(ADDRESSES='own')]
+# Only a node with an address of its own can be cut off. Without forced commits a killed server needs its log.
+pytestmark = [pytest.mark.default_timeouts, pytest.mark.servers(ADDRESSES='own', FLUSH='0')]
 OF_THE_DEFAULT_TIER = ('kill-server', 'pause', 'isolate')
 WITH_IPTABLES = ('cut', 'holder-cut', 'minority')
 

@@ -11,7 +11,6 @@ from monitoring.test_doctor import doctor
 from rig import until
 from rig.changed_programs import changed_library, misspelt
 from rig.host import SERVER_USER
-from rig.mysql_groups import is_running
 from rig.observers import await_problem, state_directory
 
 pytestmark = pytest.mark.servers(NODES='2', POOL='32M', RECOVER='no')
@@ -49,8 +48,7 @@ def test_the_tested_server_has_all_protections(shared_cluster):
     (OTHER_OPTION, '', ['does not start with wsrep_cluster_address=gcomm://', 'binary log in a storage engine'])])
 def test_node_does_not_start(shared_cluster, names, options, expected):
     with second_node(shared_cluster, names, options) as logged:
-        server = int(Path(shared_cluster.socket(2)).with_name('starting').read_text())
-        until(lambda: logged() and not is_running(server), 'the server has exited')
+        until(lambda: logged() and not shared_cluster.is_running(2), 'the server has exited')
     assert all(phrase in logged() for phrase in expected) and 'got signal' not in logged(), logged()
 
 

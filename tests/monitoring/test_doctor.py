@@ -19,7 +19,7 @@ from rig.host import SERVER_USER, give_to_server, worker_port
 
 GROUP, SNAPSHOT, HTTP = map(worker_port, (20781, 20782, 20783))
 MANUAL = re.search(r'(?s)    \[mariadb\]\n(.*?)\n\n', Path(ROOT, 'docs/by-hand.md').read_text())[1]
-RIG = {'CONFIG': 'file', 'POOL': '32M', 'BASE': str(worker_port(20700)), 'EXTRA': '--innodb-snapshot-isolation=ON'}
+RIG = {'POOL': '32M', 'BASE': str(worker_port(20700))}
 
 
 def report_of(*arguments, before='', security=False):

@@ -3,7 +3,6 @@
 """A MySQL server that cannot be a node says why once, ends with status 1, and disturbs nobody. Node 3 is that server."""
 import re
 import shutil
-import signal
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -120,6 +119,8 @@ def wrong_account(group: Group) -> str:
 
 def lost_power(group: Group) -> str:
     """After a loss of power with relaxed durability the GTIDs are no position. The first donor dies, and the other one steps in."""
+    group.stop(3)
+    group.start(3, '--innodb-flush-log-at-trx-commit=2')
     fresh(group, 'g', 'create table t (id int primary key)', 'insert into t values (1)',
           "create event e on schedule every 1 hour starts '2037-01-01' do select 1")
     group.kill(3)
@@ -146,9 +147,9 @@ def slow_restart(group: Group) -> str:
     shutil.rmtree(group.directory(3))
     group.launch(3)
     until(lambda: Path(group.log_file(3)).exists() and 'The snapshot is complete' in group.log_since(3, 0), 'node 3 has cloned', 120)
-    group.started[3].send_signal(signal.SIGSTOP)
+    group.pause(3)
     outrun_verdicts(group, 1)
-    group.started[3].send_signal(signal.SIGCONT)
+    group.resume(3)
     group.await_up(3)
     require(group.snapshots(3) == 1, f'node 3 began {group.snapshots(3)} snapshots')
     group.require_equal('w')

@@ -5,7 +5,7 @@ import re
 from pathlib import Path
 
 from rig import ROOT, machines, require
-from rig.mysql import HOME, PLACE, Group, Settings
+from rig.mysql import Group, Settings
 
 
 def documented_lines() -> Settings:
@@ -22,10 +22,10 @@ class Apart(Group):
         machines.network()
         for node in self.nodes:
             machines.add_card(f'n{node}', f'10.0.0.{node}')
+        self.settings['NETNS'] = 'n%d'
         super().up()
 
-    def execute(self, node: int, command: list[str | Path], settings: Settings, options: tuple[str, ...]) -> None:
-        files = {name: settings[name] for name in ('user', 'datadir', 'tmpdir', 'socket', 'pid_file', 'log_error', 'secure_file_priv')}
-        super().execute(node, ['ip', 'netns', 'exec', f'n{node}', HOME / 'bin/mysqld'],
-                        {**files, 'plugin_dir': PLACE / 'plugins', 'mysqlx_socket': self.directory(node) / 'x.sock', **documented_lines()},
-                        options)
+    def server_settings(self, node: int) -> Settings:
+        ours = super().server_settings(node)
+        files = ('user', 'datadir', 'tmpdir', 'socket', 'pid_file', 'log_error', 'secure_file_priv', 'plugin_dir')
+        return {**{name: ours[name] for name in files}, 'mysqlx_socket': self.directory(node) / 'x.sock', **documented_lines()}

@@ -130,7 +130,7 @@ def follow(options: argparse.Namespace) -> bool:
     group.common.update(line.split('=', 1) for line in options.set)
     with ExitStack() as running:
         running.enter_context(source.running())
-        running.callback(lambda: group.kill(*group.started))
+        running.callback(group.end)
         create_account(source)
         with Load(source, 'early', rest=options.rest, ddl=False) as load:
             load.await_commits()

@@ -7,7 +7,7 @@ from rig import until
 
 
 @pytest.mark.full
-@pytest.mark.mysql_settings(nodes=2, sync_binlog=1, max_connections=80, wsrep_slave_threads=2)
+@pytest.mark.mysql_settings(nodes=2, max_connections=80, wsrep_slave_threads=2)
 def test_appliers_grow_to_an_eighth_of_the_connections(mysql_group):
     mysql_group.sysbench_prepare(1, 2000)
     mysql_group.sql(2, 'set global binlog_group_commit_sync_delay = 3000')  # a slow disk

@@ -108,14 +108,14 @@ def test_client_that_blocks_an_applier_and_waits_itself_gets_a_deadlock_error(gr
 def test_commits_share_one_write_to_the_disk(group):
     """The delay holds a group of commits, each of which owns its GTID by then."""
     fresh(group, 'o', *ROWS)
-    group.sql(1, 'set global sync_binlog = 1, global binlog_group_commit_sync_delay = 1000000')
+    group.sql(1, 'set global binlog_group_commit_sync_delay = 1000000')
     try:
         with ThreadPoolExecutor(4) as clients:
             commits = [clients.submit(group.sql, 1, f'insert into o.t values ({i}, 0)') for i in range(3, 7)]
             until(lambda: group.value(1, 'select @@global.gtid_owned').count('#') > 1, 'several commits are in the binary log, and wait')
             assert [commit.exception() for commit in commits] == [None] * 4
     finally:
-        group.sql(1, 'set global sync_binlog = 0, global binlog_group_commit_sync_delay = 0')
+        group.sql(1, 'set global binlog_group_commit_sync_delay = 0')
 
 
 def test_global_read_locks_and_accounts_stop_no_writer_for_good(group):

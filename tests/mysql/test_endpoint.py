@@ -27,7 +27,7 @@ DENIED, BAD_HANDSHAKE, MUST_CHANGE_PASSWORD, SESSION_ENDED, INSECURE, GONE = 104
 PLUGIN_NOT_LOADED = 1524
 PASSWORD, ELSEWHERE, BALANCER = 'secret', '127.0.0.9', '127.0.0.7'
 
-pytestmark = [pytest.mark.mysql_settings(plugin_load_add='libcarillon_mysql.so;mysql_clone.so;auth_socket.so'),
+pytestmark = [pytest.mark.mysql_settings(plugin_load_add='mysql_clone.so;auth_socket.so'),
               pytest.mark.endpoint_options(proxy_networks=BALANCER)]
 numbers = itertools.count()
 

@@ -12,7 +12,7 @@ from rig import until
 
 pytestmark = [pytest.mark.full, pytest.mark.mysql_settings(nodes=2, wsrep_provider_options='gcs.fc_limit=20;gcs.fc_factor=0.75')]
 
-EARLY = {'early_plugin_load': 'libcarillon_mysql.so', 'plugin_load_add': 'mysql_clone.so'}
+LATE = {'early_plugin_load': None, 'plugin_load_add': 'libcarillon_mysql.so;mysql_clone.so'}
 REFUSED = [
     'set persist binlog_transaction_compression = on',
     "set @@persist.binlog_row_image = 'minimal'",
@@ -84,7 +84,7 @@ def test_node_in_offline_mode_is_unhealthy_and_goes_on_applying(shared_mysql_gro
     until(lambda: health(group)[0] == 200, 'n2 is healthy again')
 
 
-@pytest.mark.parametrize('loading', [pytest.param({}, marks=pytest.mark.long, id='late'), pytest.param(EARLY, id='early')])
+@pytest.mark.parametrize('loading', [pytest.param(LATE, marks=pytest.mark.long, id='late'), pytest.param({}, id='early')])
 def test_what_is_accepted_holds_after_a_restart(shared_mysql_group, loading):
     group = shared_mysql_group
     group.sql(2, "set persist wsrep_provider_options = 'gcs.fc_limit=50; cert.log_conflicts=yes'",

@@ -108,6 +108,7 @@ def test_members_of_a_failed_batch_are_applied_once(cluster):
 @pytest.mark.parametrize('point, recovery', [(FAILED, 'by the starter'), (POSITION_WRITTEN, 'by the starter'),
                                              (POSITION_WRITTEN, 'by the provider'), (MEMBER_RETRIED, 'by the provider')])
 @pytest.mark.full
+@pytest.mark.servers(FLUSH='0')  # so the killed server loses its last commits
 def test_node_that_is_killed_within_a_failed_batch_loses_nothing(cluster, point, recovery):
     cluster.settings['RECOVER'] = 'yes' if recovery == 'by the starter' else 'no'
     fail_a_batch(cluster, point)

@@ -18,7 +18,7 @@ from replication.batch_load import (MISSING_ROW, OPTIONS, POSITION_WRITTEN, UPDA
 STRICT = f'{binlogs.CLUSTER_GTIDS} --gtid-strict-mode'
 # With two appliers, only a batch makes a write to the log that is long enough to be torn.
 pytestmark = pytest.mark.servers(OPTS=f'{OPTIONS};carillon.apply.more_threads=no', OPTS3='carillon.apply.logged_batches=no',
-                                 EXTRA=f'{STRICT} --sync-binlog=1', FLUSH='1', PRELOAD='torn-binlog', START_FROM='copies')
+                                 EXTRA=f'{STRICT} --sync-binlog=1', THREADS='2', PRELOAD='torn-binlog', START_FROM='copies')
 
 
 def last_seqno(cluster):

@@ -12,8 +12,8 @@ import pytest
 from replication import conflict_record
 from rig import Failure, require
 
-# Nodes 2 and 3 begin with snapshots, as new nodes do. Four appliers work beside one another, and clients have the isolation that users get.
-pytestmark = pytest.mark.servers(START_FROM='nothing', THREADS='4', EXTRA='--innodb-snapshot-isolation=ON')
+# Nodes 2 and 3 begin with snapshots, as new nodes do. The blobs are larger than the server's usual packets.
+pytestmark = pytest.mark.servers(START_FROM='nothing', EXTRA='--max-allowed-packet=64M')
 LARGE_ROWS = 2000 if os.environ.get('VERIFY_TIER') == 'default' else 100000
 
 

@@ -14,7 +14,7 @@ from replication.failed_write_sets import (  # noqa: F401
 from rig.failures import Nodes
 
 # Flow control must not stop the writer while the other nodes are held.
-pytestmark = pytest.mark.servers(POOL='32M', OPTS='gcs.fc_limit=1000', FLUSH='1')
+pytestmark = pytest.mark.servers(POOL='32M', OPTS='gcs.fc_limit=1000')
 
 
 @pytest.fixture

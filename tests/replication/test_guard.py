@@ -13,6 +13,8 @@ from rig import check, until
 from rig.host import packaged
 from rig.observers import overview
 
+# A node refuses the triggers and functions of an account without SUPER with error 1419, unless it trusts their creators. A lone server
+# without a binary log takes them.
 pytestmark = pytest.mark.servers(OPTS='carillon.local_tables=none', EXTRA='--log-bin-trust-function-creators')
 
 REFUSED = 'Carillon refuses this: '

@@ -8,7 +8,7 @@ import pytest
 from rig import require
 
 # Four appliers meet the clients' locks, and clients have the isolation that users get.
-pytestmark = [pytest.mark.default_timeouts, pytest.mark.servers(THREADS='4', EXTRA='--innodb-snapshot-isolation=ON')]
+pytestmark = pytest.mark.default_timeouts
 ROWS, THREADS = 100, 32
 SECONDS = 2 if os.environ.get('VERIFY_TIER') == 'default' else 10
 

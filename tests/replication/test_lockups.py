@@ -54,8 +54,9 @@ LOGGED = '--log-bin=binlog --log-slave-updates --wsrep-gtid-mode --wsrep-gtid-do
 
 
 @pytest.mark.full
-@pytest.mark.parametrize('has_log', [pytest.param(False, marks=on(), id='no log'), pytest.param(True, marks=on(EXTRA=LOGGED), id='log'),
-                                     pytest.param(True, marks=on(EXTRA=LOGGED, FLUSH='1'), id='forced log')])
+@pytest.mark.parametrize('has_log', [pytest.param(False, marks=on(), id='no log'),
+                                     pytest.param(True, marks=on(EXTRA=LOGGED, FLUSH='0'), id='log'),
+                                     pytest.param(True, marks=on(EXTRA=LOGGED), id='forced log')])
 def test_appliers_that_meet_all_the_time_apply_everything_once(cluster: Cluster, has_log: bool) -> None:
     plant_lack_of_keys(cluster, 8)
     with ThreadPoolExecutor(8) as pool:

@@ -7,7 +7,7 @@ import pytest
 
 from rig import binlogs, until
 
-SLOW_DISK = {'PRELOAD': 'slow-disk', 'DISK_US': '2000', 'FLUSH': '1', 'EXTRA': f'{binlogs.LOGGING} --sync-binlog=1', 'START_FROM': 'copies',
+SLOW_DISK = {'PRELOAD': 'slow-disk', 'DISK_US': '2000', 'EXTRA': f'{binlogs.LOGGING} --sync-binlog=1', 'START_FROM': 'copies',
              'OPTS': 'carillon.apply.logged_batches=no'}
 # The manual states these: the lag with 32 clients, and the memory for the two million keys of a full index.
 MOST_LAG, MOST_SIDECAR_MB = 1400 + 32, 200 + 2 * 120

@@ -26,7 +26,7 @@ pytestmark = [pytest.mark.full, pytest.mark.root]
 
 @pytest.fixture(scope='module')
 def servers(disk: MemoryDisk) -> Iterator[Cluster]:  # noqa: F811
-    with running_cluster(str(disk.at), BASE=str(worker_port(20700)), POOL='64M', REDO='64M', FLUSH='1', START_FROM='copies',
+    with running_cluster(str(disk.at), BASE=str(worker_port(20700)), POOL='64M', REDO='64M', START_FROM='copies',
                          OPTS=PATIENT_RING) as cluster:
         yield cluster
 

@@ -1,7 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""A cluster of MariaDB servers on this machine, as bench/cluster starts it, seen from a Python program."""
-import functools
+"""A cluster of servers on this machine, seen from a Python program."""
 import json
 import os
 import re
@@ -14,36 +13,17 @@ from pathlib import Path
 
 import pymysql
 
-from rig.host import give_to_server, has_root_powers, worker_port
+from rig import mariadb
+from rig.host import HERE, ROOT, has_root_powers, own_tmpdir, scratch, worker_port
+from rig.launcher import Launcher
+from rig.waiting import Failure, require, until
 
-
-
-# The directory of the rig's own programs, and the top of the checkout.
-HERE = os.path.dirname(os.path.realpath(__file__))
-ROOT = os.path.dirname(os.path.dirname(HERE))
 TICKS = os.sysconf('SC_CLK_TCK')
 # Deadlock, lock wait, write conflict of snapshot isolation, not ready, commit failed, connection lost: what a client retries.
 RETRIED = '1213,1205,1020,1047,1180,2013'
 
 PORTS = f'{worker_port(20000)}:{worker_port(29999)}'
 CUT_CHAIN = f'carillon-cut-{worker_port(20000)}'
-
-
-class Failure(Exception):
-    """A check did not hold."""
-
-
-def require(condition, message):
-    if not condition:
-        raise Failure(message)
-
-
-def until(condition, what, seconds=30, pause=0.02):
-    """Waits until the condition holds, looking every `pause` seconds."""
-    end = time.monotonic() + seconds
-    while not condition():
-        require(time.monotonic() < end, f'{what}: not so after {seconds} s')
-        time.sleep(pause)
 
 
 def cpu_seconds(processes):
@@ -54,14 +34,6 @@ def cpu_seconds(processes):
             fields = file.read().rsplit(')', 1)[1].split()
         total += int(fields[11]) + int(fields[12])
     return total / TICKS
-
-
-def own_tmpdir(place):
-    """Makes a tmpdir for the server in `place`. A server that starts deletes the temporary tables that it finds in its tmpdir."""
-    path = os.path.join(place, 'tmp')
-    os.makedirs(path, exist_ok=True)
-    give_to_server(path)
-    return path
 
 
 def jcmd(pid, command):
@@ -95,100 +67,37 @@ def iptables(*arguments, check=True):
     return run.returncode == 0
 
 
-class Cluster:
-    """`provider` as bench/cluster takes it; `settings` are its environment variables."""
+class Cluster(Launcher):
+    """Nodes of MariaDB; rig.mysql has those of MySQL. rig.launcher and rig.mariadb explain `provider` and the `settings`."""
 
     def __init__(self, provider, label=None, **settings):
         self.provider = provider
-        self.label = label or os.path.splitext(os.path.basename(provider))[0]
-        self.settings = {'PROVIDER': provider, 'NODES': '3', **settings}
-        self.nodes = range(1, int(self.settings['NODES']) + 1)
-        self.sockets = {}
+        name = os.path.splitext(os.path.basename(provider))[0]
+        place = settings.get('RIG') or os.environ.get('RIG') or f'{scratch("bench")}/{name}'
+        base = settings.get('BASE') or os.environ.get('BASE') or mariadb.default_base(provider)
+        super().__init__(label or name, Path(place), int(base), {'PROVIDER': provider, 'NODES': '3', **settings})
 
-    def do(self, *arguments, check=True, quiet=False):
-        run = subprocess.run([os.path.join(HERE, 'cluster'), *map(str, arguments)], env={**os.environ, **self.settings},
-                             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL if quiet else None, text=True,
-                             check=False)
-        if check and run.returncode != 0:
-            raise Failure(f'{self.label}: cluster {" ".join(map(str, arguments))} ended with {run.returncode}')
-        return run.stdout.strip()
+    def prepare(self):
+        return mariadb.prepare(self, Cluster)
 
-    def up(self):
-        """Starts all nodes as a new cluster, and waits until they are synced."""
-        self.do('up')
+    def prepare_node(self, node):
+        return mariadb.prepare_node(self, node)
 
-    def launch(self, node):
-        """Starts the server without waiting for it."""
-        self.do('launch', node)
+    def takes_sigterm(self, node):
+        return mariadb.takes_sigterm(self, node)
 
-    def await_up(self, node):
-        """Waits until the node is synced. A Failure tells that its server has ended, or that the time is up."""
-        self.do('synced', node)
-
-    def start(self, node):
-        """`launch` and `await_up`. A start that must fail stands in `with pytest.raises(Failure)`."""
-        self.do('start', node)
-
-    def bootstrap(self, node):
-        """Starts the node as the first of a cluster."""
-        self.do('start', node, 'bootstrap')
-
-    def stop(self, node):
-        """Shuts the server down, if it runs. One that does not end in time is killed, which is a Failure."""
-        self.do('stop', node)
-
-    def kill(self, *nodes):
-        for node in nodes:
-            self.do('kill', node)
-
-    def pause(self, node):
-        self.signal(node, signal.SIGSTOP)
-
-    def resume(self, node):
-        self.signal(node, signal.SIGCONT)
-
-    def down(self):
-        """Stops all servers that run, the last one first. It never fails, so it suits a `finally`."""
-        self.do('down', check=False)
-
-    def end(self):
-        """Kills all servers, with their sidecars and the scripts of their snapshots."""
-        self.do('end')
-
-    def wipe(self):
-        """Removes the files of all nodes."""
-        self.do('wipe')
-
-    def is_running(self, node):
-        return bool(self.do('pid', node, check=False))
-
-    def pid(self, node):
-        """That of the server, which must run."""
-        return int(self.do('pid', node))
-
-    def sidecar(self, node):
-        """The process id of the sidecar that the server has started, or None."""
-        return int(self.do('sidecar', node, check=False) or 0) or None
-
-    @functools.cached_property
-    def base(self):
-        """Node N listens for clients on this port plus N."""
-        return int(self.do('base'))
-
-    def address(self, node):
-        return self.do('address', node)
-
-    def directory(self, node):
-        return Path(self.socket(node)).parent
+    def is_up(self, node):
+        return self.status(node, 'wsrep_local_state_comment') == 'Synced'
 
     def overview(self):
         """A line with the state of each node."""
-        return self.do('status')
-
-    def socket(self, node):
-        if node not in self.sockets:
-            self.sockets[node] = self.do('socket', node)
-        return self.sockets[node]
+        def state(node):
+            names = "'wsrep_cluster_size', 'wsrep_cluster_status', 'wsrep_local_state_comment', 'wsrep_last_committed', 'wsrep_ready'"
+            try:
+                return ' '.join(map('='.join, self.sql(node, f'show status where variable_name in ({names})')))
+            except pymysql.MySQLError as error:
+                return str(error)
+        return '\n'.join(f'n{node}: {state(node)}' for node in self.nodes)
 
     def connect(self, node, **options):
         return pymysql.connect(unix_socket=self.socket(node), user='root', autocommit=True, max_allowed_packet=64 << 20,
@@ -250,9 +159,6 @@ class Cluster:
                 raise Failure(f'{self.label}: not all nodes synced after {seconds} s:\n{self.overview()}')
             time.sleep(0.05)
 
-    def processes(self):
-        return [int(pid) for pid in self.do('processes').split()]
-
     def anonymous_memory(self, pid):
         """RssAnon of a process, in MB."""
         with open(f'/proc/{pid}/status') as file:
@@ -262,28 +168,12 @@ class Cluster:
         return int(match[1]) / 1024
 
     def sidecars(self):
-        found = (self.do('sidecar', node, check=False) for node in self.nodes)
-        return [int(pid) for pid in found if pid]
+        return [pid for pid in map(self.sidecar, self.nodes) if pid]
 
     def snapshots(self, node):
         """How many snapshots the node took part in since it was made; a dump runs no script at the joiner."""
         with open(self.log_file(node), errors='replace') as file:
             return sum("Running: 'wsrep_sst_" in line or 'SST setting local position' in line for line in file)
-
-    def port(self, node):
-        """Where the node's sidecar listens for the others."""
-        return int(self.do('port', node))
-
-    def http(self, node):
-        """Where load balancers ask for the node's health: host and port."""
-        host, port = self.do('http', node).rsplit(':', 1)
-        return host, int(port)
-
-    def freeze(self):
-        self.do('freeze')
-
-    def thaw(self):
-        self.do('thaw', check=False, quiet=True)
 
     def signal(self, node, number, sidecar=False):
         os.kill(self.sidecar(node) if sidecar else self.pid(node), number)
@@ -291,7 +181,7 @@ class Cluster:
     def cut(self, node):
         """Nothing passes between the node and the others, which need addresses of their own (ADDRESSES=own), until `mend`."""
         require(self.settings.get('ADDRESSES') == 'own', 'only a node with an address of its own can be cut off')
-        address = self.do('address', node)
+        address = self.address(node)
         iptables('-N', CUT_CHAIN)
         if 'RIG_WORKER' in os.environ:  # the other worker's nodes have the same addresses
             for protocol in ('tcp', 'udp'):
@@ -299,7 +189,7 @@ class Cluster:
         for own, others in (('-s', '-d'), ('-d', '-s')):
             for other in self.nodes:
                 if other != node:
-                    iptables('-A', CUT_CHAIN, own, address, others, self.do('address', other), '-j', 'DROP')
+                    iptables('-A', CUT_CHAIN, own, address, others, self.address(other), '-j', 'DROP')
         iptables('-I', 'INPUT', '-i', 'lo', '-j', CUT_CHAIN)
 
     def mend(self):
@@ -312,9 +202,6 @@ class Cluster:
 
     def log_position(self, node):
         return os.path.getsize(self.log_file(node))
-
-    def log_file(self, node):
-        return os.path.join(os.path.dirname(self.socket(node)), 'err.log')
 
     def log_since(self, node, position):
         with open(self.log_file(node), errors='replace') as file:
@@ -413,7 +300,7 @@ def only_check(cluster, check, running=False, prepare=None):
     good = False
     try:
         if not running:
-            cluster.do('wipe')
+            cluster.wipe()
             if prepare:
                 prepare()
             cluster.up()
@@ -423,7 +310,7 @@ def only_check(cluster, check, running=False, prepare=None):
         print(f'FAILED  {cluster.label}: {failure}', flush=True)
     finally:
         if not running:
-            cluster.do('down', check=False)
+            cluster.down()
     print('1 passed, 0 failed' if good else '0 passed, 1 failed')
     return 0 if good else 1
 

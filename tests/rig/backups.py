@@ -22,7 +22,8 @@ from rig import Cluster, Failure, mysql, observers, own_tmpdir, require, until
 from rig.clusters import PATIENT_RING, running_cluster
 from rig.contents import Contents, read_contents, rows
 from rig.host import SERVER_USER, give_to_server, mariadb_basedir, worker_port
-from rig.mysql_groups import CopiedGroup, is_running, running_group
+from rig.mysql_groups import running_group
+from rig.processes import children, is_running, send
 from rig.s3 import BUCKET, Store
 from rig.server_kind import IS_MYSQL
 
@@ -54,8 +55,7 @@ def write_key(path: Path) -> Path:
 
 
 def descendants(pid: int) -> list[int]:
-    found = subprocess.run(['pgrep', '-P', str(pid)], stdout=subprocess.PIPE, check=False).stdout.split()
-    return [each for child in map(int, found) for each in (child, *descendants(child))]
+    return [each for child in children(pid) for each in (child, *descendants(child))]
 
 
 def is_archiver(pid: int) -> bool:
@@ -68,9 +68,7 @@ def is_archiver(pid: int) -> bool:
 def kill_with_descendants(*roots: int) -> None:
     """As the loss of their machine would."""
     processes = [each for root in roots for each in (root, *descendants(root))]
-    for pid in processes:
-        with suppress(ProcessLookupError):
-            os.kill(pid, signal.SIGKILL)
+    send(signal.SIGKILL, processes)
     until(lambda: not any(map(is_running, processes)), 'the killed processes have exited', PATIENCE_S)
 
 
@@ -182,7 +180,7 @@ def restored_contents(data: Path, *databases: str) -> Contents:
 
 
 class Site:
-    """A cluster with its place. It hides how the nodes of each kind of server are started and stopped."""
+    """A cluster with its place."""
 
     def __init__(self, directory: Path, cluster: Cluster, place: Place) -> None:
         self.directory, self.cluster, self.place = directory, cluster, place
@@ -201,7 +199,7 @@ class Site:
 
     def pid(self, node: int) -> int:
         """The server's process, or 0 if it does not run."""
-        return self.cluster.pid(node) if self.cluster.is_running(node) else 0
+        return self.cluster.last_pid(node) if self.cluster.is_running(node) else 0
 
     def start(self, node: int, bootstrap: bool = False) -> None:
         if bootstrap:
@@ -248,10 +246,7 @@ class Site:
     def configure(self, place: Place) -> None:
         """The nodes archive there from their next start on."""
         self.place = place
-        if isinstance(self.cluster, CopiedGroup):
-            self.cluster.common['wsrep_provider_options'] = f'{self.cluster.common["wsrep_provider_options"]};{place.provider_options()}'
-        else:
-            self.cluster.settings['OPTS'] += f';{place.provider_options()}'
+        self.cluster.settings['OPTS'] += f';{place.provider_options()}'
 
     def archiver(self) -> tuple[int, int]:
         """Waits until a node runs the archiver. Returns the node and the process."""
@@ -344,8 +339,8 @@ def running_site(directory: str | Path, place: Place, nodes: int = 1, base: int 
     if IS_MYSQL:
         servers = running_group(Path(directory, 'rig'), base, nodes, (), None, wsrep_provider_options=options, **FRUGAL_MYSQL | settings)
     else:
-        extra = ' '.join(f'--{name}={value}' for name, value in {'wsrep_sst_auth': 'root:', **settings}.items())
-        servers = running_cluster(str(directory), NODES=str(nodes), BASE=str(base), OPTS=options, EXTRA=extra, CONFIG='file', POOL='128M',
+        extra = ' '.join(f'--{name}={value}' for name, value in settings.items())
+        servers = running_cluster(str(directory), NODES=str(nodes), BASE=str(base), OPTS=options, EXTRA=extra, POOL='128M',
                                   REDO='32M', START_FROM='copies', WAIT=str(PATIENCE_S))
     with servers as cluster:
         site = Site(Path(directory), cluster, place)

@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""Clusters that run for the length of a `with` block. `settings` are the environment variables of tests/rig/cluster."""
+"""Clusters that run for the length of a `with` block. `settings` are the variables of rig.launcher and rig.mariadb."""
 from collections.abc import Iterator
 from contextlib import contextmanager
 
@@ -11,6 +11,8 @@ from rig.server_kind import IS_MYSQL
 
 # A provider option for nodes that must not drop each other when another job keeps the machine busy.
 PATIENT_RING = 'carillon.ring.holder_timeout=PT5S'
+# For measurements: docs/performance.md has its figures without forced commits, and with the snapshots that Galera takes by default.
+MEASURED = {'FLUSH': '0', 'SST': 'rsync'}
 
 
 @contextmanager
@@ -18,11 +20,8 @@ def running_cluster(place: str, **settings: str) -> Iterator[Cluster]:
     """New nodes in `place`, all synced. Each server starts its own sidecar."""
     cluster = Cluster('carillon', **{'RIG': f'{place}/rig', **settings})
     cluster.wipe()
-    try:
-        cluster.up()
+    with cluster.running():
         yield cluster
-    finally:
-        cluster.end()
 
 
 @contextmanager

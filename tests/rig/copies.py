@@ -11,7 +11,6 @@ from pathlib import Path
 from rig import mysql, until, versions
 from rig.backups import PATIENCE_S, Site, descendants
 from rig.contents import rows
-from rig.mysql_groups import CopiedGroup
 
 # mariadb-backup sends the new table of such a database, and then the removal of its directory.
 RELOAD = ('drop database if exists catalog', 'create database catalog', 'create table catalog.item (id int primary key)',
@@ -25,7 +24,7 @@ OBJECTS = ('create database `odd\tname`', 'create table `odd\tname`.`ä.b` (id i
 def use_last_release(site: Site, node: int) -> None:
     """From the node's next start on."""
     lib = Path(versions.released(), 'dist/lib')
-    if not isinstance(site.cluster, CopiedGroup):
+    if not isinstance(site.cluster, mysql.Group):
         site.cluster.settings[f'EXTRA{node}'] = f'--wsrep-provider={lib}/libcarillon.so'
         return
     plugins = site.directory / 'released-plugins'

@@ -30,13 +30,11 @@ OWN_ACCOUNT_IN_MYSQL = (f'create user if not exists {ACCOUNT} identified by rand
 
 
 def options_of_servers(place: str, connections: int = 1000) -> dict[str, str]:
-    """Environment of bench/cluster: servers believe their own machine's PROXY headers, and speak TLS."""
+    """Variables of rig.mariadb: the servers speak TLS, and take the crowds and the large packets that tests send through endpoints."""
     os.makedirs(place, exist_ok=True)
     os.chmod(place, 0o755)
     cert, key = certificate(place)
-    return {'SSL': '1',
-            'EXTRA': f'--proxy-protocol-networks=localhost --max-connections={connections} --innodb-snapshot-isolation=ON '
-                     f'--ssl-cert={cert} --ssl-key={key}'}
+    return {'SSL': '1', 'EXTRA': f'--max-connections={connections} --max-allowed-packet=64M --ssl-cert={cert} --ssl-key={key}'}
 
 
 def program(cluster: Cluster) -> str:

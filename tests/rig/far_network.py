@@ -28,7 +28,7 @@ COMMANDS = (
 
 @contextmanager
 def far_network(microseconds: int) -> Iterator[dict[str, str]]:
-    """Yields the settings of tests/rig/cluster that put a cluster into it. The delay is one way."""
+    """Yields the variables of rig.launcher that put a cluster into it. The delay is one way."""
     name = f'carillon-far-{os.getpid()}'
     inside = ['ip', 'netns', 'exec', name]
     with ExitStack() as made:

@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""What the tests may use of this machine: a system user for the servers, directories and ports. host.sh says the same for scripts."""
+"""What the tests may use of this machine: a system user for the servers, directories and ports. host.sh has some of it for scripts."""
 import functools
 import os
 import pwd
@@ -8,6 +8,9 @@ import shutil
 import subprocess
 from pathlib import Path
 
+# The directory of the rig's own programs, and the top of the checkout.
+HERE = os.path.dirname(os.path.realpath(__file__))
+ROOT = os.path.dirname(os.path.dirname(HERE))
 IS_ROOT = os.geteuid() == 0
 SERVER_USER = 'mysql' if IS_ROOT else pwd.getpwuid(os.geteuid()).pw_name
 AS_SERVER_USER = ('setpriv', '--reuid=mysql', '--regid=mysql', '--clear-groups') if IS_ROOT else ()
@@ -54,6 +57,14 @@ def mariadb_basedir() -> Path:
 def give_to_server(path: str | Path) -> None:
     if IS_ROOT:
         shutil.chown(path, SERVER_USER, SERVER_USER)
+
+
+def own_tmpdir(place: str | Path) -> str:
+    """Makes a tmpdir for the server in `place`. A server that starts deletes the temporary tables that it finds in its tmpdir."""
+    path = os.path.join(place, 'tmp')
+    os.makedirs(path, exist_ok=True)
+    give_to_server(path)
+    return path
 
 
 @functools.cache

@@ -4,9 +4,9 @@
 # What the tests may use of this machine, for scripts that source this file. host.py explains the names.
 # shellcheck shell=bash disable=SC2034 # the scripts use these variables
 if [ $EUID = 0 ]; then
-    server_user=mysql shared_scratch=/var/tmp/carillon-bench
+    shared_scratch=/var/tmp/carillon-bench
 else
-    server_user=$(id -un) shared_scratch=/var/tmp/carillon-bench-$EUID
+    shared_scratch=/var/tmp/carillon-bench-$EUID
 fi
 scratch=$shared_scratch
 [ "${RIG_WORKER:-0}" = 0 ] || scratch+=/w$RIG_WORKER
@@ -15,4 +15,3 @@ scratch=$shared_scratch
 unset MYSQL_HOST MARIADB_HOST MYSQL_TCP_PORT MYSQL_UNIX_PORT MYSQL_PWD
 
 worker_port() { echo $(($1 - ${RIG_WORKER:-0} * 10000)); }
-give_to_server() { [ $EUID != 0 ] || chown -R mysql: "$@"; }

@@ -1,18 +1,15 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """A node that is to be given the others' state, while a client writes at node 1."""
-import contextlib
 import os
 import re
-import signal
 import shutil
-import subprocess
 import threading
 import time
 
 import pymysql
 
-from rig import HERE, Cluster, require, until
+from rig import Cluster, require
 
 USER, PASSWORD = 'snapshot', 'of-all'
 ACCOUNTS = [statement for host in ('127.0.0.1', 'localhost') for statement in (
@@ -68,7 +65,7 @@ class Joiner:
         self.home = os.path.dirname(cluster.socket(node))
         self.log = os.path.join(self.home, 'err.log')
         self.offset = 0
-        self.starting = None
+        self.launched = cluster
 
     def lose_everything(self):
         """Stops it; what it kept is gone, but for its log."""
@@ -89,16 +86,16 @@ class Joiner:
     def begin(self, method, donor=None):
         """Starts it and does not wait."""
         self.offset = os.path.getsize(self.log)
-        with contextlib.suppress(FileNotFoundError):
-            os.remove(os.path.join(self.home, 'starting'))
-        self.starting = subprocess.Popen([os.path.join(HERE, 'cluster'), 'start', str(self.node)],
-                                         env={**os.environ, **self.settings(method, donor)}, stdin=subprocess.DEVNULL,
-                                         stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.launched = Cluster(self.cluster.provider, **self.settings(method, donor))
+        self.launched.launch(self.node)
+
+    def await_up(self):
+        self.launched.await_up(self.node)
 
     def start(self, method='rsync', donor=None):
         """Starts it and waits until it is in sync."""
-        self.offset = os.path.getsize(self.log)
-        Cluster(self.cluster.provider, **self.settings(method, donor)).start(self.node)
+        self.begin(method, donor)
+        self.await_up()
 
     def said(self):
         with open(self.log, errors='replace') as file:
@@ -111,26 +108,16 @@ class Joiner:
         return [ours or galeras for ours, galeras in found]
 
     def pid(self):
-        path = os.path.join(self.home, 'starting')
-        until(lambda: os.path.exists(path) and os.path.getsize(path), 'its start')
-        with open(path) as file:
-            return int(file.read())
+        return self.cluster.pid(self.node)
 
     def put_down(self):
         """Whatever became of it: nothing runs."""
-        with contextlib.suppress(FileNotFoundError, ProcessLookupError), open(os.path.join(self.home, 'starting')) as file:
-            os.kill(int(file.read()), signal.SIGKILL)
-        if self.starting:
-            self.starting.wait()
+        self.cluster.kill(self.node)
 
     def await_end(self, seconds):
         """Waits until its server ended by itself, and not by a signal; how long that took."""
         began = time.monotonic()
-        pid = self.pid()
-        while os.path.exists(f'/proc/{pid}'):
-            require(time.monotonic() - began < seconds, f'its server still runs after {seconds} s:\n' + self.tail())
-            time.sleep(0.02)
-        self.starting.wait()
+        self.launched.await_end(self.node, seconds)
         took = time.monotonic() - began
         crashed = re.search(r'.*got signal.*', self.said())
         require(not crashed, f'its server crashed: {crashed and crashed[0]}\n' + self.tail())

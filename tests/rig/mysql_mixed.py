@@ -4,10 +4,10 @@
 import os
 import subprocess
 from collections.abc import Callable
-from typing import Any
 
-from rig import own_tmpdir, require, until
-from rig.host import SERVER_USER, give_to_server
+from rig import mariadb, require, until
+from rig.host import give_to_server
+from rig.launcher import Command
 from rig.mysql import HOME, PLACE, Group, Settings
 
 MEMBERS_MAX = 5
@@ -18,31 +18,22 @@ class MixedGroup(Group):
 
     def __init__(self, label: str) -> None:
         super().__init__(label, 2)
-        self.nodes: Any = list(self.nodes)
+        self.nodes = list(self.nodes)
         self.mariadbs: set[int] = set()
-        self.options: dict[int, str] = {}
+        self.settings['PROVIDER'] = f'{PLACE}/dist/lib/libcarillon.so'
+        self.common['loose_innodb_native_foreign_keys'] = 'ON'  # as a mixed group needs it of MySQL 9.7
 
-    def replication(self, node: int) -> Settings:
-        settings = super().replication(node)
-        settings['wsrep_cluster_address'] = 'gcomm://' + ','.join(f'127.0.0.1:{self.port(1 + other)}' for other in range(MEMBERS_MAX))
-        settings['wsrep_provider_options'] = f'{settings["wsrep_provider_options"]};{self.options.get(node, "")}'
-        return settings
+    def group_places(self, node: int, *options: object, has_http: bool = True) -> Settings:
+        members = ','.join(f'127.0.0.1:{self.port(1 + other)}' for other in range(MEMBERS_MAX))
+        return {**super().group_places(node, *options), 'wsrep_cluster_address': f'gcomm://{members}'}
 
-    def launch(self, node: int, *options: str) -> None:
+    def prepare_node(self, node: int) -> Command:
         if node not in self.mariadbs:
-            super().launch(node, '--loose-innodb-native-foreign-keys=ON', *options)  # as a mixed group needs it of MySQL 9.7
-            return
-        place = self.directory(node)
-        if not place.exists():
-            place.mkdir(parents=True)
-            give_to_server(place)
-            subprocess.run(['mariadb-install-db', '--no-defaults', f'--user={SERVER_USER}', f'--datadir={place}/data', '--skip-test-db',
-                            '--auth-root-authentication-method=normal', f'--tmpdir={own_tmpdir(place)}'],
-                           stdout=subprocess.DEVNULL, check=True)
-        settings = {**self.places(node), **{name: value for name, value in self.replication(node).items() if name.startswith('wsrep_')},
-                    'wsrep_on': 'ON', 'wsrep_provider': PLACE / 'dist/lib/libcarillon.so', 'binlog_format': 'ROW',
-                    'wsrep_slave_threads': 4, 'innodb_autoinc_lock_mode': 2, 'innodb_flush_log_at_trx_commit': 2}
-        self.execute(node, ['mariadbd'], settings, options)
+            return super().prepare_node(node)
+        give_to_server(self.directory(node))
+        if not (self.directory(node) / 'data').exists():
+            mariadb.copy_empty_data(self.directory(node) / 'data')
+        return mariadb.configure(self, node, {**self.places(node), **mariadb.server_settings(self), **self.group_places(node)}, [])
 
     def is_up(self, node: int) -> bool:
         return super().is_up(node) and self.status(node, 'wsrep_local_state_comment') == 'Synced'
@@ -76,7 +67,7 @@ class MixedGroup(Group):
         require(copied.returncode == 0, f'carillon-copy: {copied.stdout}')
         self.stop(node)
         meanwhile()
-        self.options[node] = 'carillon.mixed_writer=no'
+        self.settings[f'OPTS{node}'] = 'carillon.mixed_writer=no'
         self.add(node)
 
     def add(self, node: int) -> None:

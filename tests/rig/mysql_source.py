@@ -76,7 +76,7 @@ class Move:
             self.replicating([node])
 
     def living(self) -> list[int]:
-        return [node for node, server in self.group.started.items() if server.poll() is None]
+        return list(filter(self.group.is_running, self.group.nodes))
 
     def replicating(self, nodes: Iterable[int] = (), state: str = 'Running') -> int:
         """Waits until the nodes name the same living node, and returns it."""

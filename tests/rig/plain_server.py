@@ -3,12 +3,14 @@
 """A MariaDB server without replication, in a directory of its own: enough where nothing but a server is asked for."""
 import os
 import subprocess
+from pathlib import Path
 from types import TracebackType
 
 import pymysql
 
-from rig import HERE, Failure, own_tmpdir, require, until
+from rig import Failure, own_tmpdir, require, until
 from rig.host import SERVER_USER, give_to_server, mariadb_basedir, worker_port
+from rig.mariadb import copy_empty_data
 
 PORT = worker_port(27041)
 
@@ -68,7 +70,7 @@ class PlainServer:
             self.process.wait()
 
     def install(self) -> None:
-        subprocess.run([f'{HERE}/saved-data', f'{self.place}/data'], check=True)
+        copy_empty_data(Path(self.place, 'data'))
 
     def answers(self) -> bool:
         if self.process and self.process.poll() is not None:

@@ -12,7 +12,7 @@ from rig import LogTail, alter, check, joiner, until
 from schema_changes import shop
 from schema_changes.shop import BEGINS, COLUMN, Client, Sales
 
-pytestmark = [pytest.mark.long, pytest.mark.servers(ADDRESSES='own')]
+pytestmark = [pytest.mark.long, pytest.mark.servers(ADDRESSES='own', WAIT='120')]
 
 
 @pytest.fixture
@@ -40,9 +40,9 @@ def test_donor_waits_for_the_statement(nodes, method):
         third.begin(method, 'n2')
         until(lambda: shop.status(nodes, 2, 'wsrep_local_state_comment') == 'Donor/Desynced', 'n2 is the donor', 90)
         sales.go_on(1, count=200)
-        assert third.starting.poll() is None
+        assert nodes.is_running(3) and not nodes.healthy(3)
         finish(nodes, ddl, 1, 2)
-        assert third.starting.wait(120) == 0
+        third.await_up()
         assert 'colour' in shop.definition(nodes, 3)
 
 

@@ -7,14 +7,14 @@ import subprocess
 
 import pytest
 
-from rig import Cluster, LogTail, disk, until
+from rig import Cluster, Failure, LogTail, disk, until
 from schema_changes import shop
 from schema_changes.shop import BEGINS, COMMITTED, ENDED, RECORDED, Client, Sales
 
 RUNS_AGAIN, HAD_COMMITTED = 'runs again before this node is synced', 'had committed before the server stopped'
 VICTIMS = {'one': (3,), 'origin': (1,), 'all': (1, 2, 3)}
 # With the flush at each commit, a server that is killed has a position beyond the statement.
-DURABLE = {'FLUSH': '1', 'OPTS': 'carillon.log.durability=disk'}
+DURABLE = {'OPTS': 'carillon.log.durability=disk'}
 BINARY_LOG = '--log-bin=binlog --log-slave-updates'
 
 
@@ -114,7 +114,7 @@ def test_loss_of_power(place):
         for one in disks.values():
             subprocess.run(['chattr', '+D', one.path('data')], check=True)  # the server does not sync the names of its tables' files
         cluster.up()
-        os.sync()  # rsync does not sync the files of a snapshot
+        os.sync()  # the scripts of snapshots do not sync their files
         for victims in VICTIMS.values():
             crash_at_each_point(cluster, victims, lose_power)
     finally:
@@ -131,7 +131,7 @@ def test_kill_while_the_statement_runs_again(cluster):
     for number, (victims, point) in enumerate(rounds):
         with Sales(cluster, may_fail=True) as sales:
             crash_at(cluster, sales, victims, BEGINS, number)
-            with pytest.raises(Exception, match='cluster start'), shop.starting(cluster, *victims, options=f'dbug=d,{point}'):
+            with pytest.raises(Failure, match='has ended'), shop.starting(cluster, *victims, options=f'dbug=d,{point}'):
                 for node in victims:
                     until(lambda node=node, point=point: shop.waits_at(cluster, node, point), f'n{node} waits at {point}', 60)
                 shop.kill(cluster, *victims)

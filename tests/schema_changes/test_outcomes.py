@@ -114,6 +114,7 @@ def test_nodes_that_were_down_compare_and_cannot_outvote_the_origin(servers):
 
 
 @pytest.mark.full
+@pytest.mark.servers(FLUSH='0')
 def test_statement_that_has_outlasted_a_crash_may_fail_when_it_comes_again(cluster):
     """The crash has taken the commit before it, but not the account, which is in a table of Aria."""
     servers = Servers(cluster, False)

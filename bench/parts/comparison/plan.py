@@ -28,7 +28,7 @@ def cells(workloads: tuple[str, ...] = (UPDATE,), clients: tuple[int, ...] = (CL
 
 @dataclass(frozen=True)
 class Setup:
-    """Clusters that are started together, one for each side. `settings` are the environment of tests/rig/cluster."""
+    """Clusters that are started together, one for each side. `settings` are the variables of rig.mariadb."""
     name: str
     settings: dict[str, str] = field(default_factory=dict)
     cells: tuple[Cell, ...] = cells()

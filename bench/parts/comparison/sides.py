@@ -10,6 +10,7 @@ from pathlib import Path
 
 from parts.comparison.plan import DEFAULT_QUEUE, ORDER_ENTRY, TUNED_QUEUE, UPDATE, WRITE_ONLY, Setup
 from rig import Cluster, until
+from rig.clusters import MEASURED
 from rig.far_network import far_network
 from rig.host import give_to_server, scratch
 
@@ -34,7 +35,8 @@ SIDES = {
 
 class Side:
     def __init__(self, name: str, setup: Setup, settings: dict[str, str]) -> None:
-        own = {**settings, **setup.settings, **SIDES[name], 'RIG': f'{HOME}/compare-{name}'}
+        own = {**{name: os.environ.get(name, value) for name, value in MEASURED.items()}, **settings,
+               **setup.settings, **SIDES[name], 'RIG': f'{HOME}/compare-{name}'}
         own['OPTS'] = f'{PATIENT};{own.get("OPTS", "")}'
         own['EXTRA'] = f'--max-connections=500 {own.get("EXTRA", "")} {os.environ.get("EXTRA", "")}'
         self.name, self.setup = name, setup

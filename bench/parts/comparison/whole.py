@@ -13,7 +13,7 @@ from parts.comparison.results import Medians, Results, describe
 from parts.comparison.sides import Side, started
 from rig import ROOT, require
 
-# Variables of tests/rig/cluster that would change the figures, without the page saying so.
+# Variables of the rig that would change the figures, without the page saying so.
 SETTINGS = ('EXTRA', 'FLUSH', 'NODES', 'OPTS', 'POOL', 'PRELOAD', 'SSL')
 
 

@@ -8,7 +8,7 @@ from parts.schema_changes import shop
 from parts.schema_changes.trials import Trials
 from parts.schema_changes.writers import Measurement, measure
 from rig import alter, require
-from rig.clusters import cluster_of_services
+from rig.clusters import MEASURED, cluster_of_services
 from rig.endpoints import Endpoint, endpoints, options_of_servers, writer
 from rig.standstill import Standstills
 
@@ -34,5 +34,5 @@ class RollingTrials(Trials):
 @contextmanager
 def rolling_trials(place: str, standstills: Standstills) -> Iterator[RollingTrials]:
     """On new nodes in `place`, each with an endpoint."""
-    with cluster_of_services(place, **options_of_servers(place)) as cluster, endpoints(cluster) as running:
+    with cluster_of_services(place, **options_of_servers(place), **MEASURED) as cluster, endpoints(cluster) as running:
         yield RollingTrials(running, standstills)

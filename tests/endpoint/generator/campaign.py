@@ -28,10 +28,10 @@ SERVER_OPTIONS = ('--innodb-snapshot-isolation=ON', '--max-connections=4000', '-
                   '--table-open-cache=8000', '--table-definition-cache=8000', '--thread-cache-size=1000', '--back-log=2000')
 JUDGE_OPTIONS = ('--innodb-autoinc-lock-mode=2', '--skip-networking', '--innodb-lock-wait-timeout=0', '--lock-wait-timeout=0')
 MYSQL_SETTINGS = {'max_connections': 4000, 'innodb_file_per_table': 'OFF', 'innodb_stats_persistent': 'OFF', 'open_files_limit': 16000,
-                  'table_open_cache': 8000, 'table_definition_cache': 8000, 'thread_cache_size': 1000, 'back_log': 2000}
+                  'table_open_cache': 8000, 'table_definition_cache': 8000, 'thread_cache_size': 1000, 'back_log': 2000,
+                  'log_bin_trust_function_creators': 'ON'}  # the schema's functions write, which MySQL refuses with its binary log
 # MySQL has no shorter timeouts.
-MYSQL_JUDGE_SETTINGS = {'skip_networking': 'ON', 'innodb_lock_wait_timeout': 1, 'lock_wait_timeout': 1, 'performance_schema': 'OFF',
-                        'log_bin_trust_function_creators': 'ON'}
+MYSQL_JUDGE_SETTINGS = {'skip_networking': 'ON', 'innodb_lock_wait_timeout': 1, 'lock_wait_timeout': 1, 'performance_schema': 'OFF'}
 # Flow control would stop the writer in the rounds in which the other servers lag.
 PROVIDER_OPTIONS = 'gcs.fc_limit=100000'
 # A thousand sessions log in anew at the same moment, on a machine that runs the whole cluster.
