@@ -9,8 +9,7 @@ import threading
 
 import pymysql
 
-from rig import Failure, require
-from rig.joiner import until
+from rig import Failure, require, until
 
 
 def state_directory(cluster, node):
