@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Checks the model in sizes that take minutes each, and prints a line for each. {@code bench/model} runs it. */
+/** Checks the model in sizes that take minutes each, and prints a line for each. {@code tests/run model} runs it. */
 public final class LargeModels {
     private static final List<RingModel> MODELS = List.of(
         RingModel.equal("three equal voters, an offer, two changes of ring", 3, 1),

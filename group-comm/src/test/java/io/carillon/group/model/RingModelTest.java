@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The model of docs/internals/proof.md in small sizes, every state; and with one rule broken at a time in a size, or a story,
- * that just shows it. {@code bench/model} checks larger ones.
+ * that just shows it. {@code tests/run model} checks larger ones.
  */
 @Tag("simulation")
 @Tag("full")

@@ -15,7 +15,7 @@ import java.util.function.LongFunction;
 
 /**
  * Runs one seed after the other on several threads and prints a line a minute, until time is up or a run fails.
- * {@code bench/simulate} runs it.
+ * {@code tests/run simulate} runs it.
  *
  * <p>Arguments: minutes (0: for ever), the first seed, threads.
  */

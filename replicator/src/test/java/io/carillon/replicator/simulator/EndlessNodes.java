@@ -5,7 +5,7 @@ package io.carillon.replicator.simulator;
 
 import io.carillon.group.simulator.EndlessSimulation;
 
-/** Runs whole nodes in the simulator, seed after seed: {@code bench/simulate --nodes}. Arguments as {@link EndlessSimulation}'s. */
+/** Runs whole nodes in the simulator, seed after seed: {@code tests/run simulate --nodes}. Arguments as {@link EndlessSimulation}'s. */
 public final class EndlessNodes {
     private EndlessNodes() {
     }
