@@ -61,8 +61,8 @@ def trouble(cluster, rng):
 
 @pytest.mark.long
 @pytest.mark.root
-# Only a node with an address of its own can be cut off, and only snapshot isolation answers "changed since read".
-@pytest.mark.servers(ADDRESSES='own', FLUSH='0')  # so a killed server needs its log to keep its word
+# Only a node with an address of its own can be cut off. Without forced commits a killed server needs its log.
+@pytest.mark.servers(ADDRESSES='own', FLUSH='0')
 def test_no_answer_is_wrong(cluster):
     rng = random.Random(SEED)
     create_tables(cluster)

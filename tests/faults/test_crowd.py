@@ -18,9 +18,9 @@ from rig import require
 
 CLIENTS = 400
 ROWS = 100  # of a transaction, a kilobyte each
-# Each client needs a connection, and a small redo log would slow them down. Appliers and isolation are those that users get.
+# Each client needs a connection, and a small redo log or forced commits would slow them down.
 pytestmark = [pytest.mark.long, pytest.mark.alone, pytest.mark.root, pytest.mark.default_timeouts,
-              pytest.mark.servers(REDO='256M', EXTRA=f'--max-connections={CLIENTS + 100}')]
+              pytest.mark.servers(REDO='256M', FLUSH='0', EXTRA=f'--max-connections={CLIENTS + 100}')]
 PRIORITY = -15  # of sidecars, as LimitNICE in the unit of the server lets them have it
 VICTIM = 3
 LOAD_SECONDS = 5  # before node 3 stands, and after

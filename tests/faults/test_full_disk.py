@@ -93,8 +93,8 @@ class Clients:
 
 @pytest.fixture
 def cluster(place):
-    """Three nodes that have not started yet. With a small redo log their checkpoints would make gaps between commits."""
-    return Cluster('carillon', RIG=place, BASE=str(worker_port(20500)), REDO='256M')
+    """Three nodes that have not started yet. A small redo log or forced commits would add gaps that no fault has caused."""
+    return Cluster('carillon', RIG=place, BASE=str(worker_port(20500)), REDO='256M', FLUSH='0')
 
 
 @contextlib.contextmanager

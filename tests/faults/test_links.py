@@ -81,8 +81,9 @@ def rows(cluster):
 @pytest.mark.parametrize('variant', VARIANTS)
 def test_nodes_go_on_over_their_other_link(place, variant):
     multicast = variant.endswith('multicast')
-    # Only a node with an address of its own can be cut off.
-    cluster = Cluster('carillon', RIG=f'{place}/rig', BASE=str(worker_port(20500)), ADDRESSES='own', OPTS=options_of(variant, place))
+    # Only a node with an address of its own can be cut off. Forced commits would add gaps that no cut has caused.
+    cluster = Cluster('carillon', RIG=f'{place}/rig', BASE=str(worker_port(20500)), ADDRESSES='own', FLUSH='0',
+                      OPTS=options_of(variant, place))
     if not multicast:
         cluster.settings.update({f'OPTS{node}': f'carillon.ring.links=127.0.1.{node}:{cluster.port(node)}' for node in cluster.nodes})
     try:

@@ -7,7 +7,6 @@ import pytest
 
 from rig import require
 
-# Four appliers meet the clients' locks, and clients have the isolation that users get.
 pytestmark = pytest.mark.default_timeouts
 ROWS, THREADS = 100, 32
 SECONDS = 2 if os.environ.get('VERIFY_TIER') == 'default' else 10
