@@ -165,6 +165,19 @@ static void run(struct fuzz *f, uint64_t frames) {
     }
 }
 
+static void *do_nothing(void *nothing) { return nothing; }
+
+// The C library keeps the stack of a joined thread for the next one, with a table on the heap. So many threads of a provider run at once.
+static void fill_cache_of_stacks(void) {
+    pthread_t threads[4];
+    for (size_t i = 0; i < sizeof threads / sizeof *threads; i++) {
+        CHECK(pthread_create(&threads[i], NULL, do_nothing, NULL) == 0);
+    }
+    for (size_t i = 0; i < sizeof threads / sizeof *threads; i++) {
+        CHECK(pthread_join(threads[i], NULL) == 0);
+    }
+}
+
 int main(int argc, char **argv) {
     const uint64_t frames = argc > 1 ? strtoull(argv[1], NULL, 10) : FRAMES;
     seed = argc > 2 ? strtoull(argv[2], NULL, 10) : seed;
@@ -175,6 +188,7 @@ int main(int argc, char **argv) {
     fuzz.random = seed;
     alarm(SECONDS_MAX);
     fuzz_regressions(&fuzz);
+    fill_cache_of_stacks();
     run(&fuzz, 2000 < frames ? 2000 : frames); // what the C library keeps from its first use
     CHECK(__sanitizer_install_malloc_and_free_hooks(on_malloc, on_free));
     run(&fuzz, frames);
