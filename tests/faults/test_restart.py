@@ -116,11 +116,10 @@ def test_start_that_fails(cluster):
     """A server that ends while it starts leaves the group, and has what it missed after its next start."""
     cluster.stop(VICTIM)
     write(cluster, 1, 2)
-    failing = Cluster(cluster.provider, **{**cluster.settings, 'EXTRA': '--innodb-data-file-path=ibdata1:1G'})
     before, position = cluster.snapshots(VICTIM), cluster.log_position(VICTIM)
     for _ in range(2):
         with pytest.raises(Failure):
-            failing.start(VICTIM)
+            cluster.start(VICTIM, '--innodb-data-file-path=ibdata1:1G')
         write(cluster, 1, 2)
     said = cluster.log_since(VICTIM, position)
     require(said.count('This node leaves the group, and keeps its data') == 2, 'nothing says that it gave up')

@@ -108,6 +108,8 @@ class Launcher:
         """Starts the server with these arguments, and does not wait for it."""
         # The other nodes can notice a kill, and choose another writer, before the killed process has exited.
         until(lambda: not self.is_running(node), f'{self.label}: the earlier server of n{node} has exited')
+        if self.setting('RECOVER') != 'no':  # as the distribution's unit does: the script would hold the port of snapshots for minutes
+            self.end_processes(signal.SIGKILL, self.session(node, 'wsrep_sst_'))
         self.directory(node).mkdir(parents=True, exist_ok=True)
         namespace = self.setting('NETNS').replace('%d', str(node))
         command = [*(('ip', 'netns', 'exec', namespace) if namespace else ()), *self.prepare_node(node), *options]
@@ -182,6 +184,12 @@ class Launcher:
         """The sidecar, where the server has started it, and the script of a snapshot."""
         return [child for pid in self.pids([node]) for child in processes.children(pid)]
 
+    def session(self, node: int, program: str = '') -> list[int]:
+        """The processes in the session of the node's last server, if one of them is that program and names the node's directory."""
+        members = processes.pgrep('-s', str(self.last_pid(node))) if self.last_pid(node) else []
+        commands = [processes.read(pid, 'cmdline') for pid in members]
+        return members if any(program in command and f'{self.directory(node)}/' in command for command in commands) else []
+
     def sidecar(self, node: int) -> int | None:
         """The process id of the sidecar that the server has started."""
         return next((pid for pid in self.children(node) if '\0sidecar\0' in processes.read(pid, 'cmdline')), None)
@@ -239,9 +247,8 @@ class Launcher:
     def end(self) -> None:
         """Kills all servers in `place`, with their sidecars and the scripts of their snapshots, so that nothing writes there any more."""
         nodes = [int(file.parent.name[1:]) for file in self.place.glob('n[0-9]*/starting')]
-        in_sessions = [pid for node in nodes if self.last_pid(node) for pid in processes.pgrep('-s', str(self.last_pid(node)))]
-        self.end_processes(signal.SIGKILL, [*self.pids(nodes), *(pid for node in nodes for pid in self.children(node)),
-                                            *(pid for pid in in_sessions if f'{self.place}/' in processes.read(pid, 'cmdline'))])
+        others = [pid for node in nodes for pid in (*self.session(node), *self.children(node))]
+        self.end_processes(signal.SIGKILL, self.pids(nodes) + others)
 
     def wipe(self) -> None:
         """Removes the files of all nodes."""
