@@ -27,23 +27,30 @@ from suites.extern_suite import ENDED, PASSED, SKIPPED, STOPPED, Result, Runner
 KNOWN = Path(ROOT, 'tests/suites/endpoint-main.list')
 # Each may differ where those before it do.
 MODES = ('through', 'moving', 'alternating')
-SAME, DIFFERS, UNSTEADY = 'the same', 'different', 'not even the same directly'
+SAME, LISTED, DIFFERS, UNSTEADY = 'the same', 'different as listed', 'different', 'not even the same directly'
 # A login for each statement makes a test of short statements so much slower.
 SLOWER = 40
 # A test that races its own statements may pass once by luck, so one direct run does not show all that the server itself prints.
 DIRECT_REPEATS = 20
 # The endpoint reads the stored programs some time after DDL, which SHOW TABLE_STATISTICS then counts.
 READS_OF_PROGRAMS = re.compile(r'^mysql\tproc\t\d+\t0\t0\n', re.MULTILINE)
+# Adjacent lines that a unified diff removes or adds, with the unchanged lines that it shows before them.
+CHANGE = re.compile(r'(?:^ .*\n)*(?:^[-+].*\n)+', re.MULTILINE)
 
 
-def known_differences(mode: str) -> set[str]:
-    known, applies = set(), False
-    for line in KNOWN.read_text(encoding='utf-8').splitlines():
-        if line.startswith(' ') and applies:
-            known.update(line.split())
-        elif line[:1].isalpha():
-            applies = MODES.index(line.split(':')[0]) <= MODES.index(mode)
-    return known
+def pins_of(test: str, mode: str) -> list[str]:
+    pins = []
+    for paragraph in KNOWN.read_text(encoding='utf-8').split('\n\n')[1:]:
+        names = ' '.join(re.findall(r'(?m)^    (\w.*)', paragraph)).split()
+        if test in names and MODES.index(paragraph.split(':')[0]) <= MODES.index(mode):
+            pins += re.findall(r'(?m)^    ~ (.*)', paragraph)
+    return pins
+
+
+def is_pinned(diff: str, pins: list[str]) -> bool:
+    """Only a change's last line counts, since a test that stops early loses all its further lines, whatever they say."""
+    changes = CHANGE.findall(diff.partition('@@\n')[2])
+    return bool(changes) and all(any(re.search(rf'(?:{pin}).*\n\Z', change, re.MULTILINE) for pin in pins) for change in changes)
 
 
 def chosen(options: argparse.Namespace) -> list[str]:
@@ -135,7 +142,7 @@ def is_printed_directly(bed: Bed, test: str, seconds: int, output: str) -> bool:
     return False
 
 
-def compare(bed: Bed, test: str, seconds: int, is_known: bool, direct: Results, through: Results) -> None:
+def compare(bed: Bed, test: str, seconds: int, pins: list[str], direct: Results, through: Results) -> None:
     first, expected = direct.facts(test), extern_suite.read(direct.path(test, 'out'))
     result, figures = bed.run(test, seconds + first['seconds'] * (SLOWER if bed.moving else 3), False)
     outcome = SAME if (result.verdict, result.output) == (first['verdict'], expected) or result.verdict == PASSED else DIFFERS
@@ -144,13 +151,16 @@ def compare(bed: Bed, test: str, seconds: int, is_known: bool, direct: Results, 
     if outcome == DIFFERS and first['verdict'] != PASSED:  # it may print times, or numbers of connections
         second, _ = bed.run(test, 3 * seconds, True)
         outcome = SAME if second.output == result.output else DIFFERS if second.output == expected else UNSTEADY
-    if outcome == DIFFERS and not is_known and is_printed_directly(bed, test, seconds, result.output):
+    diff = subprocess.run(['diff', '-au', direct.path(test, 'out'), '-'], input=result.output.encode('latin-1'), stdout=subprocess.PIPE,
+                          check=False).stdout
+    if outcome == DIFFERS and is_pinned(diff.decode('latin-1'), pins):
+        outcome = LISTED
+    if outcome == DIFFERS and is_printed_directly(bed, test, seconds, result.output):
         outcome = SAME
     through.keep(test, result, outcome=outcome, **figures)
     through.path(test, 'diff').unlink(missing_ok=True)
     if outcome != SAME:
-        with open(through.path(test, 'diff'), 'wb') as diff:
-            subprocess.run(['diff', '-au', direct.path(test, 'out'), through.path(test, 'out')], stdout=diff, check=False)
+        through.path(test, 'diff').write_bytes(diff)
 
 
 def summary(counts: Counter[str]) -> str:
@@ -160,7 +170,7 @@ def summary(counts: Counter[str]) -> str:
 def main_suite(place: str, options: argparse.Namespace) -> None:
     kept = Path(place, 'main')
     direct, through = Results(kept / ('direct-of-two' if options.mode == 'alternating' else 'direct')), Results(kept / options.mode)
-    tests, known, compared, unexplained = chosen(options), known_differences(options.mode), [], 0
+    tests, compared, unexplained = chosen(options), [], 0
     with tempfile.TemporaryDirectory(prefix='main-', dir=fast_scratch()) as temporary:
         bed = Bed(temporary, options.mode)
         with bed.running:
@@ -169,15 +179,14 @@ def main_suite(place: str, options: argparse.Namespace) -> None:
                     direct.keep(test, bed.run(test, options.seconds, True)[0])
                 if direct.facts(test)['verdict'] not in (PASSED, ENDED, STOPPED):
                     continue
-                before = through.facts(test).get('outcome')
-                if not options.again or before is None or before == DIFFERS and test not in known:
-                    compare(bed, test, options.seconds, test in known, direct, through)
+                if not options.again or through.facts(test).get('outcome', DIFFERS) == DIFFERS:
+                    compare(bed, test, options.seconds, pins_of(test, options.mode), direct, through)
                 compared.append(through.facts(test))
-                if compared[-1]['outcome'] == DIFFERS and test not in known:
+                if compared[-1]['outcome'] == DIFFERS:
                     unexplained += 1
                     print(f'  DIFFERS {test}: {compared[-1]["verdict"]}, see {through.path(test, "diff")}', flush=True)
     print(f'directly: {summary(Counter(direct.facts(test)["verdict"] for test in tests))}')
     statements, moves = (sum(facts.get(name, 0) for facts in compared) for name in ('statements', 'moved'))
     print(f'{options.mode}: {summary(Counter(facts["outcome"] for facts in compared))}; {statements} statements, {moves} moves')
-    require(not unexplained, f'{unexplained} tests give something else through the endpoint, and {KNOWN.name} has no reason')
+    require(not unexplained, f'{unexplained} tests give something else through the endpoint, and {KNOWN.name} has no pin for that')
     require(statements and (moves or not bed.moving), 'the endpoint had nothing to do')

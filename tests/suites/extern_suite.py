@@ -114,6 +114,8 @@ class Runner:
         output = read(printed)
         if verdict == ENDED and output == read(path.with_suffix('.result')):
             verdict = PASSED
+        elif verdict == TOO_SLOW:
+            output += f'\n{TOO_SLOW}\n'
         elif verdict == STOPPED:
             said = re.findall(r'At line \d+.*\n|failed(?: with wrong errno|:) .*\n', read(errors))
             # After a program that failed, errno is whatever mariadb-test's last system call left.
