@@ -138,6 +138,11 @@ record ThisMachine(SetupOptions options, Transcript transcript, TrustDirectory t
             }
         }
         if (!missing.isEmpty()) {
+            for (int nth = 0; nth < lines.size(); nth++) {
+                if (!SavedText.isText(lines.get(nth))) { // The new file would lack such bytes of a comment.
+                    throw new IOException(path + ", line " + (nth + 1) + ": " + SavedText.NO_TEXT + ", and repeat the command");
+                }
+            }
             lines.add("");
             missing.forEach((name, value) -> lines.add(name + " = " + (value.contains("'") ? '"' + value + '"' : "'" + value + "'")));
             transcript.step("Set " + String.join(", ", missing.keySet()) + " in " + path,
