@@ -377,6 +377,6 @@ def test_check(group):
 
 
 def test_oldest_arm64(group):
-    """The package for arm64 passes the group-test on the oldest processor of its kind, with its AOT cache and native libraries."""
-    said = group.arm64.do('env', 'QEMU_CPU=cortex-a53', 'CARILLON_JAVA_OPTS=-XX:AOTMode=on', 'carillon', 'group-test')
-    require('group-test: passed' in said and 'cannot be loaded' not in said, said)
+    """The package for arm64 passes the self-test on the oldest processor of its kind, with its AOT cache and native libraries."""
+    said = group.arm64.do('env', 'QEMU_CPU=cortex-a53', 'CARILLON_JAVA_OPTS=-XX:AOTMode=on', 'carillon', 'self-test')
+    require('self-test: passed' in said and 'cannot be loaded' not in said, said)
