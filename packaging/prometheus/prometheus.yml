@@ -1,7 +1,8 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Scrapes three nodes and their endpoints. Replace the addresses by yours. monitoring.md says how to open the ports, and to make the token.
+# Scrapes three nodes and their endpoints. Replace the addresses by yours. monitoring.md says how to open the ports,
+# and where the token is.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -83,4 +83,4 @@ getent passwd mysql >/dev/null || useradd --system $(getent passwd 27 >/dev/null
 
 %changelog
 * Fri Jan 01 2027 The Carillon authors - %{version}-%{release}
-- upgrade.md in the manual says what has changed.
+- CHANGELOG.md says what has changed.

@@ -28,7 +28,8 @@ BASE = int(os.environ.get('BASE', worker_port(27100)))
 # `galera` is MariaDB with Galera's provider. It tells whether a finding with MariaDB is the server's own.
 KINDS = ('mysql', 'mariadb', 'galera')
 SYSTEM_SCHEMAS = "('mysql', 'sys', 'information_schema', 'performance_schema')"
-# No statement can read or write a file, and no event writes while the judge compares. The other settings save processor time.
+# No statement can read or write a file, and no event writes while the judge compares. Generated functions do not declare what they
+# do, which a binary log would require. The other settings save processor time.
 MYSQL_SETTINGS = {'secure_file_priv': 'NULL', 'local_infile': 'OFF', 'event_scheduler': 'OFF', 'innodb_log_writer_threads': 'OFF',
                   'innodb_sync_spin_loops': 0, 'loose_innodb_redo_log_capacity': '32M', 'log_bin_trust_function_creators': 'ON'}
 MARIADB_OPTIONS = '--character-set-server=utf8mb4 --innodb-log-file-size=32M'

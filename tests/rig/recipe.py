@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""The settings that users get from `carillon init` and ./quickstart."""
+"""The settings for replication that users get from `carillon init` and ./quickstart. Keys, tokens and sizes are not among them."""
 import functools
 import os
 import re

@@ -9,6 +9,7 @@ from rig import LogTail, until
 from schema_changes import shop
 from schema_changes.shop import BEGINS, COLUMN, HELD, HELD_DDL, INDEX, Client, Sales, open_ddl
 
+# Writes must pass even where DDL occupies the only applier. The tests read at one node what they have written at another.
 pytestmark = pytest.mark.servers(THREADS='1', EXTRA='--wsrep-sync-wait=7')
 
 KINDS = (INDEX, 'drop index by_name on item', COLUMN, 'optimize table item', 'alter table item engine = InnoDB',

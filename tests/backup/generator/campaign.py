@@ -96,6 +96,7 @@ def run(seed: int, actions: Sequence[str], tally: Counter[str], is_calm: bool) -
         options.append(f'carillon.log.key_file={write_key(directory / "log.key")}')
     try:
         with running_store(directory) as store:
+            # No event writes while the judge compares. Generated functions do not declare what they do, which a binary log would require.
             with running_site(directory, new_place(directory, store), nodes=3, options=';'.join(options), character_set_server='utf8mb4',
                               event_scheduler='OFF', log_bin_trust_function_creators='ON') as site, banking(site) as bank:
                 history = History(seed, site, store, bank, tally)
