@@ -106,6 +106,19 @@ def test_value_that_a_node_does_not_take_stays_behind_alone(nodes):
 
 
 @pytest.mark.long
+def test_node_that_still_starts_applies_ddl(nodes):
+    """The server reads these positions after it has started its appliers, and before it can show all of its variables."""
+    nodes.sql(2, 'set wsrep_on = off, sql_log_bin = 0', 'use mysql', 'create table gtid_slave_pos_many like gtid_slave_pos',
+              'alter table gtid_slave_pos_many engine MyISAM',
+              'insert into gtid_slave_pos_many select 7, seq, 1, seq from seq_1_to_3000000')
+    nodes.stop(2)
+    nodes.sql(1, 'create table shop.t (id int primary key)')
+    nodes.start(2)
+    assert answers(nodes, 'show tables from shop') == [(('t',),)] * 2
+    nodes.sql(2, 'set wsrep_on = off, sql_log_bin = 0', 'drop table mysql.gtid_slave_pos_many')
+
+
+@pytest.mark.long
 def test_node_of_the_last_release_sends_and_takes_the_settings_that_it_knows(nodes, shared_place):
     provider = f"{shutil.copytree(f'{versions.released()}/dist', f'{shared_place}/released', symlinks=True)}/lib/libcarillon.so"
     nodes.stop(2)

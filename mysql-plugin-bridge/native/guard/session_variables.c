@@ -10,7 +10,9 @@
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
+enum { CHANNEL_PAUSE_NS = 1000 * 1000 };
 enum { SHOWN_BYTES = 1024 + 1 }; // as the server's own buffer for the value of a variable
 
 // The exceptions are parts of a regular expression for the beginning of a name. Variables that SET STATEMENT does not take stay behind,
@@ -44,12 +46,22 @@ static struct {
     int shown_type;             // the server's number for a system variable in a SHOW_VAR
 } known;
 
+// Appliers run before a starting server has made its default channel as a replica, and until then the question would crash that server.
+// The end of the start is too late: a write in the init file waits for the appliers. A server that cannot make the channel exits.
+static void await_default_channel(void) {
+    void *_Atomic const *channel = symbol_address(SYMBOL_ACTIVE_MI);
+    while (!*channel) {
+        nanosleep(&(struct timespec){.tv_nsec = CHANNEL_PAUSE_NS}, NULL);
+    }
+}
+
 // The caller holds the mutex.
 static bool know_variables(void *session) {
     const unsigned long long version = mariadb.variables_version();
     if (known.lines.length > 0 && known.version == version) {
         return true;
     }
+    await_default_channel();
     mariadb.lock_for_reading(mariadb.variables_lock);
     const struct server_counter *all = mariadb.all_variables(session, false, SCOPE_SESSION);
     mariadb.unlock(mariadb.variables_lock);
