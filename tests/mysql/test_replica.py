@@ -294,6 +294,8 @@ def test_old_server_follows_any_node_without_its_own_transactions(move):
         move.group.sql(node, 'stop replica', 'reset replica all')
     until(lambda: roles(move) == ['Off'] * 3, 'no node replicates')
     assert move.group.status(1, 'wsrep_replica_state') == 'Off'
+    files = [move.group.directory(node) / 'data/carillon.state' for node in move.group.nodes]
+    until(lambda: all('version: 1' in file.read_text() for file in files), 'the nodes have their usual state files again')
     for node in move.group.nodes:
         ahead = move.source.value(1, f"select gtid_subtract('{gtids(move.group, node)}', @@gtid_executed)") if node == 1 else ''
         move.source.sql(1, *[f"set global gtid_purged = '+{ahead}'"] * bool(ahead), 'stop replica',
