@@ -68,12 +68,6 @@ final class DdlClients {
         promised = seqno > ddl.inGroup().released() ? seqno : promised;
     }
 
-    /** The sidecar has refused to open {@code seqno}. */
-    void withdrawPromise(final long seqno) {
-        promised = promised == seqno ? -1 : promised;
-        server.later(0, this::goOn);
-    }
-
     long promised() {
         return promised;
     }

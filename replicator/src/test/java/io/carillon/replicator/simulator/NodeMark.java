@@ -51,8 +51,6 @@ public enum NodeMark {
     RESYNCED,
     /** A server's position went beyond a DDL statement that still ran. */
     DDL_OPENED,
-    /** The sidecar kept one closed, because of a member of an earlier protocol. */
-    DDL_REFUSED,
     /** A write set of other tables committed while one ran. */
     DDL_PASSED,
     /** A write set had to wait for one, and all after it. */

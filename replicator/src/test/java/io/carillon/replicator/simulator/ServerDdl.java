@@ -187,12 +187,8 @@ final class ServerDdl {
         if (run == null) {
             return;
         }
-        if (status != WsrepStatus.OK) {
-            marks.hit(NodeMark.DDL_REFUSED);
-            run.phase = run.phase == Phase.OPEN ? Phase.BLOCKING : run.phase;
-            clients.withdrawPromise(run.seqno);
-            server.later(0, this::tellSidecar);
-        } else if (!run.isExecuted) {
+        Check.that(status == WsrepStatus.OK, "a sidecar lets its server open DDL", call, run.seqno);
+        if (!run.isExecuted) {
             if (bug != NodeBug.DDL_NOT_RECORDED) {
                 table.record(new ServerTable.DdlRecord(run.statement, run.seqno, table.definition(run.statement.table())));
             }
