@@ -58,12 +58,15 @@ def test_batch_keeps_each_version_that_a_cascade_makes(cluster):
 def test_appliers_exit_as_asked_although_one_run_gets_all_requests(shared_cluster):
     create_shop(shared_cluster)
     shared_cluster.option(2, 'carillon.apply.batches', 'no')
-    shared_cluster.sql(2, 'set global wsrep_slave_threads = 8', 'set global wsrep_slave_threads = 2')
+    # A node whose commits wait for the disk would add appliers.
+    shared_cluster.sql(2, 'set global innodb_flush_log_at_trx_commit = 0', 'set global wsrep_slave_threads = 8',
+                       'set global wsrep_slave_threads = 2')
 
     def has_two_appliers():
         update_rows_at_once(shared_cluster)
         return status(shared_cluster, 'wsrep_applier_thread_count') == '2'
     until(has_two_appliers, 'six appliers have exited')
+    shared_cluster.sql(2, 'set global innodb_flush_log_at_trx_commit = default')
     shared_cluster.option(2, 'carillon.apply.batches', 'yes')
 
 
