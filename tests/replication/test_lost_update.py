@@ -52,6 +52,7 @@ def is_waiting(cluster, client):
 
 def is_lost(cluster, isolation, place, read_at, write_at):
     """Tells whether two changes were answered with OK, and one is there."""
+    cluster.drained(2)
     cluster.sql(2, 'update lost.t set v = 0 where id = 1')
     cluster.drained(1)
     connection = cluster.connect(1)
