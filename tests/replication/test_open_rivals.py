@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A write set wins against a client's open transaction also where InnoDB does not show it that transaction's lock."""
 import threading
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -20,10 +21,13 @@ INSERT = 'insert into child (id, up) values (9, 3)'
 
 
 @pytest.fixture
-def nodes(shared_cluster: Cluster) -> Cluster:
+def nodes(shared_cluster: Cluster) -> Iterator[Cluster]:
+    """An open snapshot holds the purge back. Beside the rollback of such a cascade it corrupts the index, also on a plain server."""
     shared_cluster.sql(1, f'drop database if exists `{DATABASE}`', f'create database `{DATABASE}`', f'use `{DATABASE}`', *TABLES)
     shared_cluster.drained(2)
-    return shared_cluster
+    with shared_cluster.connect(2) as reader:
+        run(reader, 'start transaction with consistent snapshot')
+        yield shared_cluster
 
 
 @pytest.mark.parametrize('cascade, write', [
