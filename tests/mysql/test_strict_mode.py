@@ -367,18 +367,16 @@ def test_writes_without_the_binary_log_are_counted(shared_mysql_group):
 
 
 @pytest.mark.full
-def test_ddl_gets_its_ok_when_another_node_has_it_and_keeps_no_lock_until_then(shared_mysql_group):
+def test_ddl_gets_its_ok_before_the_other_nodes_have_run_it(shared_mysql_group):
     group = shared_mysql_group
     fresh(group, 'd', *KEYED)
-    with ThreadPoolExecutor() as pool, group.connect(2) as second, group.connect(3) as third:
+    with group.connect(2) as second, group.connect(3) as third:
         for backup in second, third:
             run(backup, 'lock instance for backup')
-        altered = pool.submit(group.sql, 1, 'alter table d.t add n int')
-        until(lambda: group.sql(1, 'set lock_wait_timeout = 20', 'select * from d.t') == ((1, None),), 'n1 shows the new column')
-        assert not altered.done()
+        assert group.sql(1, 'alter table d.t add n int', 'select * from d.t') == ((1, None),)
+        assert group.sql(2, 'set wsrep_sync_wait = 0', 'select * from d.t') == ((1,),)
         run(second, 'unlock instance')
-        altered.result(60)
-        assert group.sql(2, 'select * from d.t') == ((1, None),)
+        assert group.sql(2, 'set wsrep_sync_wait = 1', 'select * from d.t') == ((1, None),)
     group.require_equal('d')
 
 
