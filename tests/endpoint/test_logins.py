@@ -22,9 +22,10 @@ from rig.raw_client import CAPABILITIES, LOGIN, OK, TLS, UTF8, RawClient, packet
 
 # A single handshake that fails blocks its client's address. Servers block only where they look up names, and never 127.0.0.1.
 # With RES_OPTIONS the server asks no DNS server for the balancer's name: one that does not answer would delay each greeting by 10 s.
+# One compressed statement is longer than a packet of the protocol.
 pytestmark = [pytest.mark.mariadb,
               pytest.mark.servers(NODES='1', SSL='1', RES_OPTIONS='attempts:0',
-                                  EXTRA='--skip-name-resolve=OFF '
+                                  EXTRA='--skip-name-resolve=OFF --max-allowed-packet=64M '
                                   '--max-connect-errors=1 --performance-schema=ON --plugin-load-add=auth_ed25519')]
 PASSWORD = 'secret'
 BALANCER = '127.0.0.7'
