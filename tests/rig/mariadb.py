@@ -144,7 +144,7 @@ def prepare_node(nodes: Launcher, node: int) -> Command:
         settings['wsrep_sst_receive_address'] = f'{nodes.client_address(node)}:{nodes.base + node}'
     command = configure(nodes, node, settings, f'{nodes.setting("EXTRA")} {nodes.setting(f"EXTRA{node}")}'.split())
     if (home / 'started').exists() and nodes.setting('RECOVER') != 'no':
-        command += recovered_position(command)
+        command += recovered_position(command, home)
     (home / 'started').touch()
     return ['env', f'LD_PRELOAD={nodes.place}/preloaded.so', *command] if nodes.setting('PRELOAD') else command
 
@@ -166,9 +166,10 @@ def configure(nodes: Launcher, node: int, settings: Settings, extra: list[str]) 
     return [server, f'--defaults-file={file}', *arguments]
 
 
-def recovered_position(command: Command) -> list[str]:
+def recovered_position(command: Command, home: Path) -> list[str]:
     """Asks the engines how far they got, as the distribution's unit does. A server that cannot start says why at its real start."""
-    said = subprocess.run([*command, '--wsrep-recover', '--disable-log-error', '--skip-networking'], stdin=subprocess.DEVNULL,
+    aside = ('--skip-networking', f'--socket={home}/r.sock')  # a client that waits for the node must not reach this server
+    said = subprocess.run([*command, '--wsrep-recover', '--disable-log-error', *aside], stdin=subprocess.DEVNULL,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors='replace', check=False).stdout
     return [f'--wsrep-start-position={position}' for position in re.findall(r'WSREP: Recovered position: *(\S+)', said)[-1:]]
 
