@@ -119,8 +119,6 @@ def test_wordpress(shared_endpoints, share):
 def test_zabbix(shared_endpoints, share):
     """The schema with its templates, the change to primary keys for the history, and what the server and its housekeeper write."""
     site = Site(shared_endpoints, 'zabbix', 'character set utf8mb4 collate utf8mb4_bin')
-    for node in site.cluster.nodes:  # as Zabbix's manual says; a node refuses its triggers otherwise, even without a binary log
-        site.cluster.sql(node, 'set global log_bin_trust_function_creators = on')
 
     def script(name):
         return gzip.decompress(next((share / 'zabbix-server-mysql').rglob(f'{name}.sql.gz')).read_bytes()).decode()

@@ -13,9 +13,7 @@ from rig import check, until
 from rig.host import packaged
 from rig.observers import overview
 
-# A node refuses the triggers and functions of an account without SUPER with error 1419, unless it trusts their creators. A lone server
-# without a binary log takes them.
-pytestmark = pytest.mark.servers(OPTS='carillon.local_tables=none', EXTRA='--log-bin-trust-function-creators')
+pytestmark = pytest.mark.servers(OPTS='carillon.local_tables=none')
 
 REFUSED = 'Carillon refuses this: '
 ROWS = 'create table t (id int primary key, n int); insert into t values (1, 1), (2, 2)'
@@ -341,6 +339,14 @@ def test_account_cannot_name_another_definer_even_without_strict_mode(nodes, def
     definers = ' union '.join(f"select definer from information_schema.{table} where {column}_schema = 'shop'"
                               for table, column in (('views', 'table'), ('triggers', 'trigger'), ('events', 'event')))
     assert answers(nodes, definers) == [(('app@localhost',),)] * 3
+
+
+def test_account_without_super_makes_triggers_and_functions(nodes):
+    nodes.sql(1, *f'{ROWS}; {APP}; set global log_bin_trust_function_creators = off'.split('; '), database='shop')
+    with session(nodes, user='app') as run:
+        run('create function f() returns int return 7; create trigger z before insert on t for each row set new.n = f(); '
+            'insert into t values (3, 3); drop trigger z')
+    assert answers(nodes, 'select max(n), f() from t') == [((7, 7),)] * 3
 
 
 @pytest.mark.full

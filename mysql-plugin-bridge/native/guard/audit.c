@@ -136,6 +136,7 @@ static bool would_commit_undone_rows(const struct guard_host *host, void *sessio
 }
 
 static void on_general(const struct guard_host *host, void *session, const struct general_event *event) {
+    global_settings_trust_creators();
     if (announces(event, "Query") && mariadb.is_local(session)) {
         const struct server_string *text = mariadb.text(session);
         host->statement_begins(host->provider, event->connection, (struct bytes){(const uint8_t *)event->user, event->user_length},

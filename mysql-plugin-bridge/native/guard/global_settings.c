@@ -101,6 +101,19 @@ void global_settings_adopt(const struct query_event *found) {
     pthread_mutex_unlock(&changes_mutex);
 }
 
+void global_settings_trust_creators(void) {
+    static unsigned char *_Atomic is_trusting;
+    if (!*mariadb.has_no_binary_log) {
+        return;
+    }
+    if (!is_trusting) {
+        is_trusting = mariadb.global_value(mariadb_variable(TRUST_IN_FUNCTIONS), NULL, NULL);
+    }
+    if (!*is_trusting) {
+        *is_trusting = true;
+    }
+}
+
 void global_settings_follow_set(void *session) {
     const struct statement statement = mariadb_statement(session);
     pthread_mutex_lock(&changes_mutex);

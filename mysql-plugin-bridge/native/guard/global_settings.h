@@ -16,6 +16,9 @@ void global_settings_add_notes(void *session, bool needs_trust, struct text *not
 // In an applier, before and after the statement.
 void global_settings_adopt(const struct query_event *found);
 void global_settings_restore(void);
+// Without a binary log one server asks no SUPER for a trigger, but a node does, because it keeps such a log in memory. This turns the
+// variable on, which has no other effect there. It is fast, and is called for every statement, since SET GLOBAL can turn it off.
+void global_settings_trust_creators(void);
 // After a client's SET. The operator's value stays, even if it is the one that an applier has just adopted.
 void global_settings_follow_set(void *session);
 
