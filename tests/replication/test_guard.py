@@ -23,6 +23,8 @@ IN_BULK = 'set statement unique_checks = 0, foreign_key_checks = 0 for'
 KEYLESS = 'create table t (id int, n int); insert into t values (1, 1), (1, 2)'
 APP = 'create or replace user app@localhost; grant all on shop.* to app@localhost'
 VIRTUAL = 'create table t (id int primary key, n int, at timestamp null, {})'
+STALE = ("create table t (id int primary key, n int, at timestamp null); insert into t values (1, 1, '2024-01-01 23:00'); "
+         "set statement time_zone = '+13:00' for alter table t add {}")
 ENGINES = ('create table m (id int) engine MEMORY; create table a (id int) engine Aria; create table i (id int) engine MyISAM; '
            'create table t (id int primary key)')
 # The last statement of each is refused, with these words.
@@ -80,13 +82,15 @@ REFUSALS = {
                         'div_precision_increment'),
     'time zone': (VIRTUAL.format('v date as (date(at)), key (v)') + "; set time_zone = '+13:00'; insert into t (id) values (1)",
                   'time_zone'),
-    'stored day': (VIRTUAL.format('v date as (date(at)) stored') + '; insert into t (id) values (1) on duplicate key update n = 1',
-                   'UPDATE and INSERT'),
+    'stale day': (STALE.format('v date as (date(at)) stored') + '; insert into t (id) values (1) on duplicate key update n = 1', 'anew'),
     'stored day in another zone': (VIRTUAL.format('v int as (day(at)) stored') + "; set time_zone = '+13:00'; insert into t (id) value (1)",
                                    'global value'),
-    'stored day by way of a virtual one': (VIRTUAL.format('v date as (date(at)), w int as (day(v)) stored') +
-                                           '; replace into t (id) values (1)', 'UPDATE and INSERT'),
-    'stored day and a hash': (VIRTUAL.format('v date as (date(at)) stored, b text unique') + '; insert into t (id) values (1)', 'HASH'),
+    'stale day by way of a virtual one': (STALE.format('v date as (date(at)), add w int as (day(v)) stored') +
+                                          '; replace into t (id) values (1)', 'anew'),
+    'stale day and a hash': (STALE.format('v date as (date(at)) stored, add b text unique') + '; insert into t (id) values (2)', 'anew'),
+    'stale day after an upsert': (STALE.format('c int') + '; alter table t add v date as (date(at)) stored; replace t (id) values (2); '
+                                  "set statement time_zone = '+13:00' for alter table t force, algorithm = copy; replace t (id) values (1)",
+                                  'anew'),
     'row found by a virtual quotient': (f'{KEYLESS}; alter table t add v double as (n / 7); set div_precision_increment = 0; '
                                         'update t set id = 2', 'Add a primary key'),
     'row found by a virtual day': (f"{KEYLESS}; alter table t add at timestamp null, add v date as (date(at)); set time_zone = '+13:00'; "
@@ -99,8 +103,8 @@ REFUSALS = {
                                             'begin call p();return 1;end; create table u select f()', 'then fill it'),
     'default role with an apostrophe': (f"{APP}; create or replace role `it's`; grant `it's` to app@localhost; "
                                         "set default role `it's` for app@localhost", 'apostrophe'),
-    'stored day and a trigger': (VIRTUAL.format('v date as (date(at)) stored') + '; create table u (id int primary key); create trigger z '
-                                 'after insert on u for each row replace t (id) values (1); insert into u values (1)', 'UPDATE and INSERT'),
+    'stale day and a trigger': (STALE.format('v date as (date(at)) stored') + '; create table u (id int primary key); create trigger z '
+                                'after insert on u for each row replace t (id) values (1); insert into u values (1)', 'anew'),
     'trigger behind a temporary table': (f'{ROWS}; create trigger z after insert on t for each row do 1; create temporary table t (n int); '
                                          'drop trigger z', 'temporary table t first'),
     'row found by a week': (f'{KEYLESS}; alter table t add d date, add v int as (week(d)); delete from t', 'Add a primary key'),
@@ -180,6 +184,10 @@ WORKING = {
     'virtual column without an index': (VIRTUAL.format('v date as (date(at)), w int as (n + 1), key (w)') + "; set time_zone = '+13:00', "
                                         'div_precision_increment = 0; insert into t (id, n) values (1, 1); select w from t', 2),
     'stored day': (VIRTUAL.format('v int as (day(at)) stored') + "; insert into t (id, at) values (1, '2024-01-02'); select v from t", 2),
+    'upsert beside a stored day': (STALE.format('v int as (day(at)) stored') + '; alter table t force, algorithm = copy; '
+                                   'insert into t (id) values (1) on duplicate key update n = 5; select n + v from t', 6),
+    'stored day and a hash': (VIRTUAL.format('v int as (day(at)) stored, b text unique') + "; insert t (id, b) values (1, 'x'); "
+                              "replace t (id, at, b) values (2, '2024-01-03', 'x'); update t set n = 1; select sum(v + n) from t", 4),
     'stored column without a zone': (VIRTUAL.format('v int as (at is null) stored, w int as (n + 1) stored, b text unique') +
                                      '; replace into t (id) values (1); select v from t', 1),
     'new table with an aggregate': (f'{ROWS}; create table `%` select max(id) `a%d` from (select id from t group by id) ids group by id '
@@ -298,7 +306,7 @@ def test_refusal_names_the_way_round(nodes, name):
     assert tables == tables[:1] * 3
 
 
-@pytest.mark.parametrize('name', cases(WORKING, ['routine', 'time zone']))
+@pytest.mark.parametrize('name', cases(WORKING, ['routine', 'time zone', 'upsert beside a stored day']))
 def test_statement_works_on_all_nodes(nodes, name):
     statements, expected = WORKING[name]
     with session(nodes) as run:

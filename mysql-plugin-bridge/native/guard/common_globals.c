@@ -30,6 +30,7 @@ static struct known {
     _Atomic uint64_t seen;   // as the server stores the value; a time zone is a pointer, which stays valid
     _Atomic uint64_t agreed; // likewise
     _Atomic bool is_calm;    // all nodes have `seen`, and know that
+    _Atomic uint64_t changes;
     bool differs;
     int64_t spread_at;
 } known[COMMON_GLOBALS];
@@ -71,6 +72,7 @@ static void look_at(enum common_global global, char value[VALUE_BYTES]) {
     }
     it->differs = differs;
     it->is_calm = !differs && now_ns() >= it->spread_at;
+    it->changes += stored != it->seen;
     it->seen = stored;
 }
 
@@ -125,6 +127,8 @@ bool common_globals_differ(enum common_global global) {
     }
     return false;
 }
+
+uint64_t common_globals_count_changes(enum common_global global) { return known[global].changes; }
 
 void common_globals_give_agreed(void *session) {
     close_stale_tables();

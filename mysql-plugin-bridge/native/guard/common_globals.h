@@ -8,6 +8,8 @@
 
 #include "base/text.h"
 
+#include <stdint.h>
+
 enum common_global { GLOBAL_TIME_ZONE, GLOBAL_SYSTEM_TIME_ZONE, GLOBAL_PRECISION, GLOBAL_ROW_FORMAT, COMMON_GLOBALS };
 
 // Call it with each report to the sidecar, once the server runs.
@@ -16,6 +18,8 @@ void common_globals_add_facts(struct text *facts);
 bool common_globals_may_differ(enum common_global global);
 // Whether another node has another value. After a change on any node it first waits a moment, until all nodes have heard of that.
 bool common_globals_differ(enum common_global global);
+// How often this node has seen its value change.
+uint64_t common_globals_count_changes(enum common_global global);
 // For an applier. Gives the session the time zone and the precision on which the nodes have last agreed. After SET GLOBAL on this node,
 // the other nodes go on writing with the former values until they hear of it.
 void common_globals_give_agreed(void *session);

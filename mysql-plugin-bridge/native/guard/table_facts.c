@@ -25,6 +25,7 @@ enum { FACTS = 0x3FFFF, SLOTS = 1 << 14 };
 
 static struct slot {
     _Atomic uint64_t table;
+    _Atomic uint64_t mark; // added to the hash of the table's name
     _Atomic int changes; // how many ALTER TABLE run on tables of this slot
 } slots[SLOTS];
 
@@ -148,8 +149,20 @@ bool table_facts_is_versioned(struct object_name table) {
     return (known ? known : read_facts(table)) & VERSIONED;
 }
 
+void table_facts_set_mark(struct object_name table, uint64_t mark) {
+    const uint64_t hash = hash_of(table);
+    slots[hash % SLOTS].mark = hash + mark;
+}
+
+bool table_facts_has_mark(struct object_name table, uint64_t mark) {
+    const uint64_t hash = hash_of(table);
+    return slots[hash % SLOTS].changes == 0 && slots[hash % SLOTS].mark == hash + mark;
+}
+
 void table_facts_forget(struct object_name table) {
-    slots[hash_of(table) % SLOTS].table = 0;
+    struct slot *slot = &slots[hash_of(table) % SLOTS];
+    slot->table = 0;
+    slot->mark = 0;
     catalog_forget();
 }
 
@@ -163,6 +176,7 @@ void table_facts_end_change(void) {
     if (changing) {
         catalog_forget();
         changing->table = 0;
+        changing->mark = 0;
         changing->changes--;
         changing = NULL;
     }

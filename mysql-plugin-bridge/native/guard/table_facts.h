@@ -8,6 +8,8 @@
 
 #include "catalog.h"
 
+#include <stdint.h>
+
 // The numbers that a .frm file has for these engines. A table without that file, as in the performance schema, has ENGINE_NONE.
 enum engine { ENGINE_NONE = 0, ENGINE_MYISAM = 9, ENGINE_INNODB = 12, ENGINE_BLACKHOLE = 19, ENGINE_ARIA = 42 };
 // The settings of a session that can change the value of a generated column in a way that matters.
@@ -29,6 +31,9 @@ int table_facts_dependence(struct object_name table);
 int table_facts_read_engine(struct object_name table);
 // Nor does this one.
 bool table_facts_is_versioned(struct object_name table);
+// A number that stays with the table until DDL names it, or another table takes its place in the guard's memory.
+void table_facts_set_mark(struct object_name table, uint64_t mark);
+bool table_facts_has_mark(struct object_name table, uint64_t mark);
 // The table is created, dropped or renamed, under a lock that keeps all other sessions away.
 void table_facts_forget(struct object_name table);
 // The server announces ALTER TABLE long before it changes the table. So nothing is remembered of it between these two calls of one thread.

@@ -12,6 +12,7 @@
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
 #include "sql/written_tables.h"
+#include "stored_times.h"
 #include "strict.h"
 #include "system_tables.h"
 #include "table_facts.h"
@@ -22,8 +23,6 @@
 enum { IMAGE_FULL = 2 };
 enum { ALWAYS_LOGGED = 16 };
 
-#define STORES_ZONE "a stored column of %s.%s depends on time_zone, and "
-#define KEEPS_OLD_VALUE "only this node could keep its old value. Use UPDATE and INSERT, a VIRTUAL column, or DATETIME"
 #define LOSES_OPTIONS "under this sql_mode the other nodes would not get all of the definition. Create the table first, and then fill it"
 #define MAINTENANCE "check checksum analyze optimize repair flush assign_to_keycache preload_keys "
 #define TABLES_OF_EACH_SERVER                                                                                                              \
@@ -118,19 +117,22 @@ static bool only_locks_rows(void *session) {
     return mariadb_runs(session, "select ") && statement_has_pair(&statement, "FOR ", "UPDATE ");
 }
 
-// A stored column keeps the value from its writer's time zone. These two cases compute it anew, but do not store that on all nodes.
-static const char *reason_against_local_time(void *session, struct object_name table) {
-    const int dependence = table_facts_dependence(table);
-    if (!(dependence & STORES_LOCAL_TIME) || mariadb_runs(session, "delete delete_multi ") || only_locks_rows(session)) {
-        return NULL;
-    }
-    if (dependence & HAS_HASHED_KEY) {
-        return "each node would compute it in its own, because of a UNIQUE key USING HASH. Use DATETIME, or a key on a prefix";
-    }
+static bool replaces_rows(void *session) {
     const struct statement statement = mariadb_statement(session);
-    const bool replaces = mariadb_runs(session, "replace replace_select ") || statement_has_pair(&statement, "DUPLICATE ", "KEY ") ||
-                          statement_has_pair(&statement, "REPLACE ", "INTO ");
-    return replaces ? KEEPS_OLD_VALUE : NULL;
+    return mariadb_runs(session, "replace replace_select ") || statement_has_pair(&statement, "DUPLICATE ", "KEY ") ||
+           statement_has_pair(&statement, "REPLACE ", "INTO ");
+}
+
+// See stored_times.h.
+static bool may_meet_stale_time(void *session, struct object_name table) {
+    const int dependence = table_facts_dependence(table);
+    return dependence & STORES_LOCAL_TIME && !mariadb_runs(session, "delete delete_multi ") && !only_locks_rows(session) &&
+           (dependence & HAS_HASHED_KEY || replaces_rows(session)) && !stored_times_are_current(table);
+}
+
+static void refuse_stale_time(struct provider *p, void *session, struct object_name table) {
+    strict_allows_write(p, session, "a stored column of %s.%s may have values from another time_zone, which only this node would keep. "
+                        "Compute them anew by ALTER TABLE ... FORCE, ALGORITHM=COPY", table.database, table.name);
 }
 
 static void refuse_tablespace(struct provider *p, void *session) {
@@ -159,8 +161,8 @@ static void look_again(struct provider *p, void *session, struct object_name tab
         refuse_differing(p, session, table, differing);
     } else if (setting) {
         refuse_setting(p, session, table, setting);
-    } else if (replaces && table_facts_dependence(table) & STORES_LOCAL_TIME) {
-        strict_allows_write(p, session, STORES_ZONE KEEPS_OLD_VALUE, table.database, table.name);
+    } else if (replaces && table_facts_dependence(table) & STORES_LOCAL_TIME && !stored_times_are_current(table)) {
+        refuse_stale_time(p, session, table);
     }
 }
 
@@ -212,7 +214,6 @@ static void write_innodb(struct provider *p, void *session, struct object_name t
     if ((setting || differing || is_filtered) && only_locks_rows(session)) {
         return;
     }
-    const char *local_time = reason_against_local_time(session, table);
     if (is_filtered) {
         strict_allows_write(p, session, "binlog_do_db or binlog_ignore_db keeps the rows of %s.%s from the other nodes. Remove the filter, "
                             "or name the table in carillon.local_tables", table.database, table.name);
@@ -222,8 +223,8 @@ static void write_innodb(struct provider *p, void *session, struct object_name t
         refuse_differing(p, session, table, differing);
     } else if (setting) {
         refuse_setting(p, session, table, setting);
-    } else if (local_time) {
-        strict_allows_write(p, session, STORES_ZONE "%s", table.database, table.name, local_time);
+    } else if (p->options.strictness != STRICTNESS_OFF && may_meet_stale_time(session, table)) {
+        refuse_stale_time(p, session, table);
     } else if (is_partitioned && mariadb_runs(session, "create_table ")) {
         strict_allows_write(p, session, "the server does not replicate CREATE TABLE ... SELECT with partitions. Create the table first, "
                             "and then fill it");
