@@ -13,6 +13,7 @@
 #include "order/shield.h"
 #include "order/uncompared.h"
 #include "order/votes.h"
+#include "short_uuids.h"
 #include "startup.h"
 
 #include <stdio.h>
@@ -50,6 +51,7 @@ wsrep_status_t views_handle(struct provider *p, struct event *event, void *recv_
     const bool primary = view->status == WSREP_VIEW_PRIMARY;
     if (primary) {
         debug_sync(&p->debug_sync, DEBUG_SYNC_PROCESS_PRIMARY_CONFIGURATION);
+        short_uuids_follow(view);
     }
     if (event->view_flags & FRAME_VIEW_CONNECTED) {
         if (changes_order(event)) {
