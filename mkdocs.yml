@@ -75,6 +75,7 @@ nav:
       - MariaDB's binary log: internals/binary-log.md
       - Digests of DDL: internals/digests.md
       - Long DDL: internals/long-ddl.md
+      - Sequences: internals/sequences.md
       - Stalls: internals/stalls.md
       - Rolling schema changes: internals/alter.md
       - Check: internals/check.md

@@ -208,12 +208,12 @@ def test_load_data(cluster):
 
 
 def test_sequences(cluster):
-    run(cluster, 1, 'create sequence t.seq_ start with 1 increment by 0 cache 100', 'create table t.drawn (n bigint primary key, node int)')
+    run(cluster, 1, 'create sequence t.seq_ start with 1 cache 100', 'create table t.drawn (n bigint primary key, node int)')
     for _round in range(3):
         for node in cluster.nodes:
             run(cluster, node, *(f'insert into t.drawn values (nextval(t.seq_), {node})' for _i in range(40)))
     everywhere(cluster, 'select count(distinct n) from drawn', ((360,),))
-    run(cluster, 2, 'alter sequence t.seq_ increment by 0 cache 100 restart 100000')
+    run(cluster, 2, 'alter sequence t.seq_ restart 100000')
     run(cluster, 3, 'insert into t.drawn values (nextval(t.seq_), 3)')
     require(everywhere(cluster, 'select max(n) from drawn')[0][0] >= 100000, 'the restart of the sequence was lost')
     run(cluster, 1, 'drop sequence t.seq_')

@@ -207,6 +207,7 @@ void guard_add_facts(struct text *facts) {
     if (is_on) {
         common_globals_add_facts(facts);
         rows_elsewhere_add_facts(facts);
+        text_format(facts, " reserves_values=%d", !protection_is_off(PROTECTION_SEQUENCES));
     }
 }
 

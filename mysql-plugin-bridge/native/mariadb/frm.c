@@ -18,6 +18,7 @@ enum { HEADER_VERSION = 2, HEADER_EXTRAS_LENGTH = 4, HEADER_KEYS = 6, HEADER_ROW
 enum { FORM_COLUMNS = 258, FORM_SCREENS_LENGTH = 260, FORM_NAMES_LENGTH = 268, FORM_MEMBERS_LENGTH = 274, FORM_COMMENTS_LENGTH = 284 };
 enum { FORM_EXPRESSIONS_LENGTH = 286, FORM_BYTES = 288 };
 enum { COLUMN_LENGTH = 3, COLUMN_FLAGS = 8, COLUMN_COLLATION_HIGH = 11, COLUMN_TYPE = 13, COLUMN_COLLATION_LOW = 14, COLUMN_BYTES = 17 };
+enum { COLUMN_PLACE = 5, COLUMN_PLACE_BYTES = 3 }; // it counts from 1
 enum { KEYS_HEAD_BYTES = 6, KEY_PARTS = 4, KEY_ALGORITHM = 5, KEY_BYTES = 8, PART_LENGTH = 7, PART_BYTES = 9 };
 enum { EXPRESSIONS_HEAD_BYTES = 16, EXPRESSION_COLUMN = 1, EXPRESSION_LENGTH = 3, EXPRESSION_NAME_LENGTH = 5, EXPRESSION_BYTES = 6 };
 
@@ -71,7 +72,9 @@ static struct frm_column read_column(struct parser *in, size_t at) {
     const bool is_blob = type >= TYPE_TINY_BLOB && type <= TYPE_BLOB;
     const bool is_string = type == TYPE_VARCHAR || type == TYPE_CHAR;
     const bool has_fraction = length > (type == TYPE_OLD_TIME ? WHOLE_TIME : WHOLE_DATETIME);
-    return (struct frm_column){.string_bytes = is_blob || type == TYPE_GEOMETRY ? SIZE_MAX : is_string ? length : 0,
+    return (struct frm_column){.type = (uint8_t)type,
+                               .offset = number_at(in, at + COLUMN_PLACE, COLUMN_PLACE_BYTES) - 1,
+                               .string_bytes = is_blob || type == TYPE_GEOMETRY ? SIZE_MAX : is_string ? length : 0,
                                .collation = (is_blob || is_string) && collation != COLLATION_BINARY ? (unsigned)collation : 0,
                                .is_nullable = number_at(in, at + COLUMN_FLAGS, 2) & COLUMN_IS_NULLABLE,
                                .is_char = type == TYPE_CHAR,

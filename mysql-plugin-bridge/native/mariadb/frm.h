@@ -13,6 +13,8 @@ enum { FRM_KEY_PARTS_MAX = 32, FRM_NO_COLUMN = COLUMNS_MAX };
 
 struct frm_column {
     const char *name;
+    uint8_t type;        // as events have it, if it is an integer
+    size_t offset;       // in the server's record
     size_t string_bytes; // at most. 0: it is no string
     unsigned collation;  // 0: it is no text
     bool is_nullable;

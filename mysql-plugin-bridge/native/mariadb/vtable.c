@@ -23,16 +23,23 @@ static int has_as_protected(struct dl_phdr_info *object, size_t size, void *addr
     return 0;
 }
 
+bool vtable_put(void **slot, void *stand_in) {
+    void *page = (char *)slot - (uintptr_t)slot % (uintptr_t)getpagesize();
+    if (mprotect(page, 1, PROT_READ | PROT_WRITE) != 0) {
+        return false;
+    }
+    *(void *_Atomic *)slot = stand_in;
+    if (dl_iterate_phdr(has_as_protected, (void *)slot)) {
+        mprotect(page, 1, PROT_READ);
+    }
+    return true;
+}
+
 bool vtable_replace(enum symbol table, enum symbol function, void *stand_in) {
-    void *_Atomic *slot = symbol_address(table);
+    void **slot = symbol_address(table);
     const void *original = symbol_address(function);
     for (size_t left = original ? symbol_size(table) / sizeof *slot : 0; left > 0; left--, slot++) {
-        void *page = (char *)slot - (uintptr_t)slot % (uintptr_t)getpagesize();
-        if (*slot == original && mprotect(page, 1, PROT_READ | PROT_WRITE) == 0) {
-            *slot = stand_in;
-            if (dl_iterate_phdr(has_as_protected, (void *)slot)) {
-                mprotect(page, 1, PROT_READ);
-            }
+        if (*slot == original && vtable_put(slot, stand_in)) {
             return true;
         }
     }

@@ -9,5 +9,7 @@
 
 // Puts `stand_in` where the class's table has `function`. It stays there, since the library is never unloaded. False: that is impossible.
 bool vtable_replace(enum symbol table, enum symbol function, void *stand_in);
+// The same for a known place in such a table.
+bool vtable_put(void **slot, void *stand_in);
 
 #endif

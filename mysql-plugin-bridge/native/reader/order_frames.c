@@ -58,8 +58,15 @@ bool on_verdict(struct incoming *f) {
     incoming_consumed(f);
     shield_verdict(p->shield, f->id, seqno);
     if (call && call->abandoned) {
-        shield_lost(p->shield, seqno);
-        orphan_verdict(p, (struct orphan *)call, seqno, depends_on, result != 0);
+        struct orphan *orphan = (struct orphan *)call;
+        if (orphan->hear_answer) { // no transaction has its key, so none relies on its locks
+            call->seqno = seqno;
+            call->conflict = result != 0;
+            orphan->hear_answer(orphan);
+        } else {
+            shield_lost(p->shield, seqno);
+        }
+        orphan_verdict(p, orphan, seqno, depends_on, result != 0);
         return true;
     }
     incoming_received(f, seqno);

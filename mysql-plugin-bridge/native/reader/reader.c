@@ -60,6 +60,11 @@ static bool on_rejected(struct incoming *f) {
     provider_log(p, WSREP_LOG_DEBUG, "Write set rejected (%d): %.*s", status, (int)length, reason);
     if (call->abandoned) {
         struct orphan *orphan = (struct orphan *)call;
+        if (orphan->hear_answer) {
+            call->seqno = WSREP_SEQNO_UNDEFINED;
+            call->lost = f->flags & FRAME_REJECTED_LOST;
+            orphan->hear_answer(orphan);
+        }
         ws_free(&orphan->ws);
         free(orphan);
         return true;

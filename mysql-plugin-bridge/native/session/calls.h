@@ -40,6 +40,8 @@ struct orphan {
     uint32_t flags;
     uint64_t trx_id;
     uint64_t connection_id;
+    // Only a reservation has it. The reader calls it with the call's seqno, conflict and lost; a rejected one has no seqno.
+    void (*hear_answer)(const struct orphan *orphan);
 };
 
 struct calls {

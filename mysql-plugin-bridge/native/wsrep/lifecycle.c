@@ -40,6 +40,7 @@
 #include "reader/session_setup.h"
 #include "replacement.h"
 #include "retry.h"
+#include "sequences.h"
 #include "session/allowlist.h"
 #include "session/calls.h"
 #include "session/ddl_report.h"
@@ -131,6 +132,7 @@ static char *copy(const char *text) { return strdup(text ? text : ""); }
 void provider_destroy(struct provider *p) {
     stall_check_stop(p);
     guard_stop(p);
+    sequences_stop(p);
     votes_forget(p);
     text_free(&p->uncompared);
     pthread_mutex_destroy(&p->vote_lock);
@@ -247,6 +249,7 @@ wsrep_status_t provider_init(wsrep_t *w, const struct wsrep_init_args *args) {
     binlog_writer_init();
     replica_events_init();
     guarding_start(p);
+    sequences_start(p);
     if (!server_may_be_node(p)) {
         w->ctx = NULL;
         provider_destroy(p);

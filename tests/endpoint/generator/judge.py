@@ -55,11 +55,7 @@ def comparable(answer, flags):
 
 
 def repeated_ticket(history):
-    """A value of the sequence that was told twice. A cluster replicates only those of committed transactions, so only these count."""
-    last_results = {event.session: event.answer.results[-1] for event in history.events if event.answer.results}
-    if (any(event.answer.error or event.sql.startswith('ROLLBACK') or event.verb == 'reset' for event in history.events)
-            or any(result.status & IN_TRANSACTION for result in last_results.values())):
-        return None
+    """A value of the sequence that was told twice."""
     told = [event.told_value for event in history.events if DRAWS_TICKET.search(event.sql) and event.answer.rows]
     return next((value for value in told if told.count(value) > 1), None)
 

@@ -32,8 +32,8 @@ DEFINITIONS = (
     'RETURN LAST_INSERT_ID(); END',
     'CREATE PROCEDURE deposit (who INT, amount INT) UPDATE account SET n = n + amount WHERE id = who',
 )
-# A cluster needs a sequence that follows auto_increment_increment and has no cache. The judge must be able to set its sequence back.
-SEQUENCE_OF_CLUSTER = f'CREATE SEQUENCE ticket START WITH {TICKETS.start} INCREMENT BY 0 NOCACHE'
+# The judge must be able to set its sequence back.
+SEQUENCE_OF_CLUSTER = f'CREATE SEQUENCE ticket START WITH {TICKETS.start} NOCACHE'
 SEQUENCE_OF_JUDGE = f'CREATE SEQUENCE ticket START WITH {TICKETS.start} NOCACHE CYCLE'
 # What all slots share: the account, the routines that use no table of a slot, and the table on which `faults` makes appliers wait.
 COMMON = (

@@ -1,0 +1,123 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "sequence_ddl.h"
+
+#include "base/text.h"
+#include "hidden_classes.h"
+#include "local_query.h"
+#include "vtable.h"
+
+#include <stdint.h>
+
+#define SAMPLE_CACHE 7310868740285591
+#define TEXT_OF(number) #number
+#define SAMPLE_WITH(cache) "ALTER SEQUENCE mysql.carillon_sample CACHE " TEXT_OF(cache)
+
+enum { SESSION_WORDS = 256, PARSED_WORDS = 2048, DEFINITION_WORDS = 20, ER_NOT_SUPPORTED_YET = 1235 };
+
+typedef bool execution(void *command, void *session);
+
+static struct {
+    execution *create, *alter;
+    int (*kind_of_statement)(const void *session);
+    void (*raise_error)(unsigned error, const char *format, unsigned long flags, ...);
+    size_t parsed_word;             // where a session points to what the parser has made of its statement
+    _Atomic size_t definition_word; // where that points to the sequence's definition; 0: not known yet
+    _Atomic size_t cache_word;      // in the definition
+} server;
+
+static bool (*may_have_cache)(void *session);
+
+static _Thread_local struct {
+    int64_t *place;
+    int64_t size;
+} hidden_cache;
+
+static void *const *parsed_by(void *session) { return ((void **)session)[server.parsed_word]; }
+
+// The function reads a number in the parsed statement. If each word of a session points one number further, its answer shows the word.
+static bool probe_session(void) {
+    static int numbers[SESSION_WORDS + PARSED_WORDS * 2];
+    const int *same[SESSION_WORDS];
+    const int *ascending[SESSION_WORDS];
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) {
+        numbers[i] = (int)i;
+    }
+    for (size_t i = 0; i < SESSION_WORDS; i++) {
+        same[i] = numbers;
+        ascending[i] = numbers + i;
+    }
+    server.parsed_word = (size_t)(server.kind_of_statement(ascending) - server.kind_of_statement(same));
+    return server.parsed_word > 0 && server.parsed_word < SESSION_WORDS;
+}
+
+// An object that lies just before the definition seems to have the number too, but further back.
+static void find_sample(void *session) {
+    size_t definition_word = 0;
+    size_t cache_word = DEFINITION_WORDS;
+    for (size_t word = 1; word < PARSED_WORDS; word++) {
+        const void *address = NULL;
+        int64_t definition[DEFINITION_WORDS];
+        const bool is_read = hidden_class_peek(parsed_by(session) + word, &address, sizeof address) && address &&
+                             hidden_class_peek(address, definition, sizeof definition);
+        for (size_t i = 0; is_read && i < cache_word; i++) {
+            if (definition[i] == SAMPLE_CACHE) {
+                definition_word = word;
+                cache_word = i;
+            }
+        }
+    }
+    if (definition_word) {
+        server.cache_word = cache_word;
+        server.definition_word = definition_word;
+    }
+}
+
+static bool knows_place_of_cache(void) {
+    if (!server.definition_word) {
+        struct text error = {0};
+        local_query(SAMPLE_WITH(SAMPLE_CACHE), &error);
+        text_free(&error);
+    }
+    return server.definition_word != 0;
+}
+
+void sequence_ddl_restore_cache(void) {
+    if (hidden_cache.place) {
+        *hidden_cache.place = hidden_cache.size;
+        hidden_cache.place = NULL;
+    }
+}
+
+static bool execute(execution *original, void *command, void *session) {
+    if (may_have_cache(session) && knows_place_of_cache()) {
+        hidden_cache.place = (int64_t *)parsed_by(session)[server.definition_word] + server.cache_word;
+        hidden_cache.size = *hidden_cache.place;
+        *hidden_cache.place = 0;
+    }
+    const bool has_failed = original(command, session);
+    sequence_ddl_restore_cache();
+    return has_failed;
+}
+
+static bool create(void *command, void *session) { return execute(server.create, command, session); }
+
+static bool alter(void *command, void *session) {
+    if (!local_query_runs_here()) {
+        return execute(server.alter, command, session);
+    }
+    find_sample(session);
+    server.raise_error(ER_NOT_SUPPORTED_YET, "The sample statement does not run", 0);
+    return true;
+}
+
+bool sequence_ddl_install(bool (*judge)(void *session)) {
+    may_have_cache = judge;
+    void **of_create = hidden_class_place(hidden_class_functions("Sql_cmd_create_sequence"), SYMBOL_CREATE_TABLE_EXECUTE);
+    void **of_alter = hidden_class_place(hidden_class_functions("Sql_cmd_alter_sequence"), SYMBOL_ALTER_SEQUENCE_EXECUTE);
+    return of_create && of_alter && local_query_is_possible() && symbol_bind(&server.create, SYMBOL_CREATE_TABLE_EXECUTE) &&
+           symbol_bind(&server.alter, SYMBOL_ALTER_SEQUENCE_EXECUTE) && symbol_bind(&server.raise_error, SYMBOL_MY_PRINTF_ERROR) &&
+           symbol_bind(&server.kind_of_statement, SYMBOL_THD_SQL_COMMAND) && probe_session() && vtable_put(of_create, (void *)create) &&
+           vtable_put(of_alter, (void *)alter);
+}
