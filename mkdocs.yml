@@ -76,6 +76,7 @@ nav:
       - Digests of DDL: internals/digests.md
       - Long DDL: internals/long-ddl.md
       - Sequences: internals/sequences.md
+      - Generated keys: internals/generated-keys.md
       - Stalls: internals/stalls.md
       - Rolling schema changes: internals/alter.md
       - Check: internals/check.md

@@ -155,6 +155,7 @@ def pytest_configure():
     # Nodes start in a third of the time. A test of founding or of snapshots asks for START_FROM='nothing'.
     os.environ.setdefault('START_FROM', 'copies')
     os.environ.setdefault('REDO', '32M')
-    pytest.register_assert_rewrite('replication.check_scenarios', 'replication.alter_scenarios', 'replication.repair_scenarios')
+    pytest.register_assert_rewrite('replication.check_scenarios', 'replication.alter_scenarios', 'replication.repair_scenarios',
+                                   'replication.generated_keys')
     # As with Ctrl-C, the fixtures stop their servers and no further test runs.
     signal.signal(signal.SIGTERM, signal.default_int_handler)

@@ -13,7 +13,6 @@ from rig.machines import package
 PLACE = '/var/backups/carillon'
 SETTINGS = '''[mariadb]
 binlog_format = ROW
-innodb_autoinc_lock_mode = 2
 wsrep_on = ON
 wsrep_provider = /usr/lib/carillon/libcarillon.so
 wsrep_cluster_address = gcomm://10.0.0.1

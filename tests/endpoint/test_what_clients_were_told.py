@@ -218,10 +218,10 @@ async def keys_of_several_statements_in_one_text(stage):
     firsts = [(await stage.run(insert.format('a', 'a'))).results[0].insert_id]
     await stage.fault()
     answer = await stage.client.query(insert.format('b', 'b'))
-    assert answer.error == (SESSION_ENDED if stage.event == 'kill' and not IS_MYSQL else 0)
+    assert answer.error == 0
     firsts += [result.insert_id for result in answer.results[:1]]
     table = dict((await stage.rival.must('select id, name from item')).rows)
-    assert [table.pop(first + nth * step) for first in firsts for nth in range(2)] == ['a1', 'a2', 'b1', 'b2'][:2 * len(firsts)]
+    assert [table.pop(first + nth * step) for first in firsts for nth in range(2)] == ['a1', 'a2', 'b1', 'b2']
     assert not table
 
 
@@ -366,9 +366,9 @@ def outcomes(request, nodes):
             drain(cluster, node)
         else:
             cluster.kill(node)
-            external.end_sidecar(node)  # the cluster gets smaller, and with it the step of keys
+            external.end_sidecar(node)
             survivor = node % 3 + 1
-            until(lambda: cluster.sql(survivor, 'select @@auto_increment_increment')[0][0] == 2, 'the step of keys is 2')
+            until(lambda: cluster.status(survivor, 'wsrep_cluster_size') == '2', 'the cluster has two members')
 
     yield asyncio.run(perform(running, request.param, happen))
     if request.param == 'drain':

@@ -110,7 +110,6 @@ PLANTED = {
     "which is Galera's": {'line': 'wsrep_provider = /usr/lib/galera/libgalera_smm.so'},
     'which is missing': {'line': 'wsrep_provider = /usr/lib/libcarillon.so'},
     'binlog_format is not ROW': {'line': 'binlog-format = MIXED'},
-    'innodb_autoinc_lock_mode is not 2': {'line': 'innodb_autoinc_lock_mode = 1'},
     'default_storage_engine is not InnoDB': {'line': 'default_storage_engine = MyISAM'},
     'binlog_row_image is not FULL': {'line': 'binlog_row_image = MINIMAL'},
     'no option wsrep_slave_treads': {'line': 'wsrep-slave-treads = 4'},

@@ -16,7 +16,7 @@ from rig.mysql_groups import prepare
 
 pytestmark = [pytest.mark.full, pytest.mark.root]
 NODES = 'wsrep_cluster_address = gcomm://127.0.0.1,127.0.0.2,127.0.0.3'
-MARIADB = ('binlog_format = ROW', 'innodb_autoinc_lock_mode = 2', 'wsrep_on = ON', 'wsrep_provider = @/libcarillon.so')
+MARIADB = ('binlog_format = ROW', 'wsrep_on = ON', 'wsrep_provider = @/libcarillon.so')
 
 
 @pytest.fixture

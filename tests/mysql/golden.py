@@ -24,6 +24,7 @@ def joined(group: Group) -> str:
     require([group.snapshots(node) > 0 for node in group.nodes] == [False, True, True], 'nodes 2 and 3 have not cloned node 1')
     fresh(group, 'g', 'create table t (id int auto_increment primary key, node int)')
     for node in group.nodes:
+        group.drained(node)
         group.sql(node, f'insert into g.t (node) values ({node}), ({node})')
     group.require_equal('g')
     require(group.value(3, 'select count(*) from g.t') == 6, 'rows are missing')

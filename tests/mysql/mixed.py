@@ -127,7 +127,8 @@ def to_mariadb(group: MixedGroup) -> str:
 def rows(group: MixedGroup) -> str:
     """Columns of all types, savepoints, triggers and large transactions pass both ways."""
     for node in (MYSQL, MARIADB):
-        group.sql(node, *(f'insert into typed values ({node}{i}, {", ".join(VALUES.values())})' for i in range(2)),
+        group.sql(node, 'set wsrep_sync_wait = 7',
+                  *(f'insert into typed values ({node}{i}, {", ".join(VALUES.values())})' for i in range(2)),
                   f'update typed set c0 = 1, c5 = null where id = {node}0', f'delete from typed where id = {node}1',
                   'begin', 'savepoint a', 'call count_one()', 'savepoint b', 'call count_one()', 'rollback to b', 'savepoint c', 'commit',
                   'insert into counted (v) with recursive n (i) as (select 1 union all select i + 1 from n where i < 200) '

@@ -274,23 +274,6 @@ def test_connection_that_blocks_an_applier_goes_on(shop):
         assert error_of(value, client, 'select 1') in (SESSION_ENDED, *GONE)
 
 
-@pytest.mark.full
-def test_keys_at_the_next_writer_are_others_unless_the_client_has_chosen_its_offset(shop):
-    shop.everywhere(f'alter table {shop.user}.t modify id int auto_increment')
-
-    def remainders():
-        return [value(client, 'insert into t (n) values (0)', 'select last_insert_id() % 3') for client in (ordinary, particular)]
-    with shop.connect() as ordinary, shop.connect() as particular:
-        value(particular, 'set auto_increment_offset = 2')
-        before, _ = remainders()
-        drain(shop.cluster, shop.writer)
-        try:
-            writer(shop.endpoints, f'n{shop.writer}')
-            assert remainders() == [(before + 1) % 3, 2]
-        finally:
-            drain(shop.cluster, shop.writer, '--off')
-
-
 WHO = "mysql_query_attribute_string('who')"
 
 

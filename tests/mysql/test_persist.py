@@ -21,7 +21,6 @@ REFUSED = [
     'set persist super_read_only = 1',
     'set persist innodb_flush_log_at_trx_commit = 0',
     'set persist max_connections = 3',
-    'set persist auto_increment_increment = 10',
     'set persist_only performance_schema = off',
     'set persist_only gtid_mode = off',
     'set persist_only `gtid_mode` := default',

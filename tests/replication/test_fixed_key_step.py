@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""With the settings of "Generated keys" in docs/clients.md, a driver on a direct connection computes the keys that its rows have."""
+"""With a step and offsets that the operator has set, a driver on a direct connection computes the keys that its rows have."""
 import pytest
 
 from rig import until

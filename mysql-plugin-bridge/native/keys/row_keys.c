@@ -179,6 +179,7 @@ static void add_row(struct keys *keys, const struct table *table, enum binlog_ty
         if (changes && after) {
             add_row_key(keys, table, key, after, key_type);
         }
+        keys->has_counter_key |= key->role == KEY_COUNTER && changes && type != BINLOG_DELETE;
         latest->new_parents |= key->role == KEY_PARENT && changes && type != BINLOG_DELETE ? key_bit(i) : 0;
         latest->leaves_children |= key->role == KEY_REFERENCED && changes && type != BINLOG_INSERT;
         latest->cascades |= type == BINLOG_DELETE ? key->cascades_delete : after && changes && key->cascades_update;

@@ -26,6 +26,7 @@ struct keys {
     bool is_partial; // a row lacks a column of a key
     bool failed;     // memory ran out
     bool has_unchecked_child; // a row gets a parent while foreign_key_checks is off
+    bool has_counter_key;     // a row gets a value that only a KEY_COUNTER keeps from other nodes
     bool looks_for_children;  // InnoDB has looked for those of a row that is deleted, or gets another key
     struct reference_changes latest; // of the latest event
     struct text scratch;

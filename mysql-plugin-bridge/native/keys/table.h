@@ -13,6 +13,7 @@
 
 enum { KEY_PARTS_MAX = 33 }; // MariaDB's 32, and the end of a row's version
 // The first byte of a row's key, beside those of mixed.h and the numbers of MariaDB's indexes.
+enum { KEY_OF_COUNTER = 0xF9 };
 enum { KEY_OF_CASCADES = 0xFA, KEY_OF_ALL_ROWS = 0xFB, KEY_OF_VALUES = 0xFC, KEY_OF_TURN = 0xFE, KEY_OF_FOREIGN = 0xFF };
 
 enum key_role {
@@ -20,6 +21,7 @@ enum key_role {
     KEY_UNIQUE,
     KEY_REFERENCED, // columns that a foreign key of some table refers to
     KEY_PARENT,     // columns that refer to a row of some table
+    KEY_COUNTER,    // an AUTO_INCREMENT column that is not unique by itself, so that two nodes could generate the same value
     KEY_ROW         // in a table without an identity, the values of a row that changes, with those that are NULL
 };
 

@@ -123,6 +123,20 @@ static void add_key_of_row(struct describing *d) {
     add_key(d, &key);
 }
 
+static void add_key_of_counter(struct describing *d, size_t column) {
+    for (size_t i = 0; i < d->frm->key_count; i++) {
+        const struct frm_key *unique = &d->frm->keys[i];
+        const bool is_alone = unique->part_count == 1 || (unique->part_count == 2 && unique->parts[1].column == d->frm->version_end);
+        if (is_alone && unique->parts->column == column) {
+            return;
+        }
+    }
+    struct key key = new_key(KEY_COUNTER, d->table->database, d->table->name);
+    key.first_byte = KEY_OF_COUNTER;
+    add_part(d, &key, (struct frm_key_part){column, 0});
+    add_key(d, &key);
+}
+
 // Both sides of a foreign key come to the same bytes, since both go by the parent's definition. `parent` is NULL if there is none.
 static struct key key_of_side(struct describing *d, const struct foreign_key *foreign, enum foreign_side side, const struct frm *parent) {
     const struct foreign_table *of_parent = &foreign->sides[SIDE_PARENT];
@@ -223,6 +237,9 @@ static bool fill(struct describing *d, const struct table_map *map) {
     }
     for (size_t i = 0; i < frm->column_count; i++) {
         has_readable_rows &= !frm->columns[i].has_unknown_size;
+        if (frm->columns[i].is_counter) {
+            add_key_of_counter(d, i);
+        }
     }
     table->is_opaque |= table->key_count > 0 && !has_readable_rows;
     return !d->failed && cascades_describe(&foreign_keys, table);

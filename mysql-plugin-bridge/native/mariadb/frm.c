@@ -19,6 +19,7 @@ enum { FORM_COLUMNS = 258, FORM_SCREENS_LENGTH = 260, FORM_NAMES_LENGTH = 268, F
 enum { FORM_EXPRESSIONS_LENGTH = 286, FORM_BYTES = 288 };
 enum { COLUMN_LENGTH = 3, COLUMN_FLAGS = 8, COLUMN_COLLATION_HIGH = 11, COLUMN_TYPE = 13, COLUMN_COLLATION_LOW = 14, COLUMN_BYTES = 17 };
 enum { COLUMN_PLACE = 5, COLUMN_PLACE_BYTES = 3 }; // it counts from 1
+enum { COLUMN_ROLE = 10, ROLE_COUNTER = 15 };
 enum { KEYS_HEAD_BYTES = 6, KEY_PARTS = 4, KEY_ALGORITHM = 5, KEY_BYTES = 8, PART_LENGTH = 7, PART_BYTES = 9 };
 enum { EXPRESSIONS_HEAD_BYTES = 16, EXPRESSION_COLUMN = 1, EXPRESSION_LENGTH = 3, EXPRESSION_NAME_LENGTH = 5, EXPRESSION_BYTES = 6 };
 
@@ -77,6 +78,7 @@ static struct frm_column read_column(struct parser *in, size_t at) {
                                .string_bytes = is_blob || type == TYPE_GEOMETRY ? SIZE_MAX : is_string ? length : 0,
                                .collation = (is_blob || is_string) && collation != COLLATION_BINARY ? (unsigned)collation : 0,
                                .is_nullable = number_at(in, at + COLUMN_FLAGS, 2) & COLUMN_IS_NULLABLE,
+                               .is_counter = number_at(in, at + COLUMN_ROLE, 1) == ROLE_COUNTER,
                                .is_char = type == TYPE_CHAR,
                                .is_real = type == TYPE_FLOAT || type == TYPE_DOUBLE,
                                .has_unknown_size =

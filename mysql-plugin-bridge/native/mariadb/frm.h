@@ -21,6 +21,7 @@ struct frm_column {
     bool is_real;
     bool is_char; // or BINARY
     bool is_virtual;
+    bool is_counter; // AUTO_INCREMENT
     bool has_plugin_type;  // such as UUID
     bool has_unknown_size; // a time with a fraction in the format of MariaDB 5.3, whose size no event tells
 };

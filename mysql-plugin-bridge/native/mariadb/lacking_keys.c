@@ -216,7 +216,7 @@ static void take_named_tables(struct keys *keys) {
     keys->is_serial = true;
 }
 
-bool lacking_keys_add(struct provider *p, struct write_set *ws, uint32_t *flags) {
+bool lacking_keys_add(struct provider *p, struct write_set *ws, uint32_t *flags, bool *has_counter_key) {
     struct adding adding = {.provider = p, .keys.ws = ws};
     struct bytes events = {ws->data.at, ws->data.length};
     for (struct bytes event; binlog_next(&events, &event);) {
@@ -235,6 +235,7 @@ bool lacking_keys_add(struct provider *p, struct write_set *ws, uint32_t *flags)
         take_named_tables(&adding.keys);
     }
     *flags |= (adding.keys.is_serial ? WSREP_FLAG_PA_UNSAFE : 0) | (adding.keys.has_unchecked_child ? WSREP_FLAG_IMPLICIT_DEPS : 0);
+    *has_counter_key = adding.keys.has_counter_key;
     leave_table(&adding);
     text_free(&adding.maps);
     text_free(&adding.keys.scratch);

@@ -16,6 +16,6 @@ struct write_set;
 void lacking_keys_init(void);
 // Adds PA_UNSAFE to `flags` if the write set must be applied alone, and IMPLICIT_DEPS if a row names a parent that InnoDB has not checked.
 // False: memory ran out.
-bool lacking_keys_add(struct provider *p, struct write_set *ws, uint32_t *flags);
+bool lacking_keys_add(struct provider *p, struct write_set *ws, uint32_t *flags, bool *has_counter_key);
 
 #endif

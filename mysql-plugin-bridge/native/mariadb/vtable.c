@@ -23,7 +23,25 @@ static int has_as_protected(struct dl_phdr_info *object, size_t size, void *addr
     return 0;
 }
 
-bool vtable_put(void **slot, void *stand_in) {
+// Two words that are no methods come first.
+void *const *vtable_methods(enum symbol table) {
+    void *const *words = symbol_address(table);
+    return words ? words + 2 : NULL;
+}
+
+int vtable_index(enum symbol table, enum symbol function) {
+    void *const *methods = vtable_methods(table);
+    const void *wanted = symbol_address(function);
+    const int count = wanted ? (int)(symbol_size(table) / sizeof *methods) - 2 : 0;
+    for (int index = 0; index < count; index++) {
+        if (methods[index] == wanted) {
+            return index;
+        }
+    }
+    return -1;
+}
+
+bool vtable_put(void *const *slot, void *stand_in) {
     void *page = (char *)slot - (uintptr_t)slot % (uintptr_t)getpagesize();
     if (mprotect(page, 1, PROT_READ | PROT_WRITE) != 0) {
         return false;
@@ -36,12 +54,6 @@ bool vtable_put(void **slot, void *stand_in) {
 }
 
 bool vtable_replace(enum symbol table, enum symbol function, void *stand_in) {
-    void **slot = symbol_address(table);
-    const void *original = symbol_address(function);
-    for (size_t left = original ? symbol_size(table) / sizeof *slot : 0; left > 0; left--, slot++) {
-        if (*slot == original && vtable_put(slot, stand_in)) {
-            return true;
-        }
-    }
-    return false;
+    const int index = vtable_index(table, function);
+    return index >= 0 && vtable_put(vtable_methods(table) + index, stand_in);
 }

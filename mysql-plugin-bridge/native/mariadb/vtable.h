@@ -9,7 +9,11 @@
 
 // Puts `stand_in` where the class's table has `function`. It stays there, since the library is never unloaded. False: that is impossible.
 bool vtable_replace(enum symbol table, enum symbol function, void *stand_in);
-// The same for a known place in such a table.
-bool vtable_put(void **slot, void *stand_in);
+// What the objects of that class point to. NULL: the server does not export the table.
+void *const *vtable_methods(enum symbol table);
+// The place of `function` among those methods, or -1.
+int vtable_index(enum symbol table, enum symbol function);
+// As vtable_replace, for a place among the methods of any class.
+bool vtable_put(void *const *slot, void *stand_in);
 
 #endif

@@ -54,6 +54,8 @@ struct trx {
     uint64_t order; // the place `seqno` is of the order that began as this one
     int64_t previous_seqno; // of the fragment before
     int64_t seen_at_most;   // it may not have seen what the server committed after this seqno
+    int64_t drew_keys_after; // the server was at this seqno when it first generated a key for the transaction
+    bool has_counter_key;   // see row_keys.h
     bool is_unshielded;     // no lock keeps it from overwriting what it has not seen of this server's own
     bool has_mixed_keys;    // the group was mixed when it began to get keys
     bool has_missed_foreign_key; // perhaps, so it must not commit (parent_writes.h)

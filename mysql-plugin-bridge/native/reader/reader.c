@@ -10,6 +10,7 @@
 #include "base/provider.h"
 #include "guard/guard.h"
 #include "incoming.h"
+#include "keys/generated_keys.h"
 #include "order/feed.h"
 #include "order/progress.h"
 #include "order/shield.h"
@@ -152,6 +153,14 @@ static bool on_room(struct incoming *f) {
     return true;
 }
 
+static bool on_takeover(struct incoming *f) {
+    if (!frame_read(&f->in)) {
+        return false;
+    }
+    generated_keys_take_over(now_ns());
+    return true;
+}
+
 static bool on_peer(struct incoming *f) {
     char *ip = frame_get_text(&f->in);
     if (!frame_read(&f->in) || strlen(ip) > PEER_IP_MAX) {
@@ -206,6 +215,7 @@ static bool act(struct incoming *f) {
     case FRAME_DDL_IN_GROUP: return on_ddl_in_group(f);
     case FRAME_FACTS_OF_OTHERS: return on_facts_of_others(f);
     case FRAME_ROOM: return on_room(f);
+    case FRAME_TAKEOVER: return on_takeover(f);
     case FRAME_VIEW: return on_view(f);
     case FRAME_STATE_REQUEST: return on_state_request(f);
     case FRAME_DONATE: return on_donate(f);

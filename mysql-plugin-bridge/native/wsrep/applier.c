@@ -13,6 +13,7 @@
 #include "ddl_waits.h"
 #include "guard/guard.h"
 #include "guard/unchecked_rows.h"
+#include "key_handlers.h"
 #include "log_once.h"
 #include "long_ddl.h"
 #include "mariadb/batch_proof.h"
@@ -100,7 +101,9 @@ static bool call_server(struct provider *p, const struct event *event, uint32_t 
     remote.began_at = now_ns();
     wsrep_bool_t is_to_exit = false;
     applier_commit_follow(p, &applier, &remote);
+    key_handlers_follow_applier(remote.seqno);
     const wsrep_cb_status_t result = p->args.apply_cb(recv_ctx, &handle, flags, &data, &meta, &is_to_exit);
+    key_handlers_follow_applier(0);
     applier_commit_follow(p, &applier, NULL);
     guard_end_applying(flags);
     text_free(&adapted);

@@ -5,6 +5,7 @@
 #include "api.h"
 #include "base/provider.h"
 #include "guard/guard.h"
+#include "key_handlers.h"
 #include "mariadb/binlog_cache.h"
 #include "mariadb/mixed_mariadb.h"
 #include "mariadb/parent_writes.h"
@@ -37,6 +38,8 @@ wsrep_status_t provider_append_key(wsrep_t *w, wsrep_ws_handle_t *handle, const 
     if (trx->ws.key_count == 0 && trx->lacks_gap_locks_since == INT64_MAX) {
         trx->lacks_gap_locks_since = guard_lacks_gap_locks_since();
     }
+    const int64_t drew_after = key_handlers_take_draw();
+    trx->drew_keys_after = drew_after < trx->drew_keys_after ? drew_after : trx->drew_keys_after;
     trx_misses_foreign_key(trx); // before it names a further table, whose foreign keys it does know
     const size_t known_names = trx->ws.names.length;
     for (size_t i = 0; i < count; i++) {

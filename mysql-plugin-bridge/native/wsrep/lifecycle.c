@@ -16,6 +16,8 @@
 #include "ddl_repeat.h"
 #include "guard/guard.h"
 #include "guarding.h"
+#include "key_handlers.h"
+#include "key_step.h"
 #include "log_once.h"
 #include "logged_batch.h"
 #include "long_ddl.h"
@@ -133,6 +135,7 @@ void provider_destroy(struct provider *p) {
     stall_check_stop(p);
     guard_stop(p);
     sequences_stop(p);
+    key_handlers_stop(p);
     votes_forget(p);
     text_free(&p->uncompared);
     pthread_mutex_destroy(&p->vote_lock);
@@ -250,6 +253,7 @@ wsrep_status_t provider_init(wsrep_t *w, const struct wsrep_init_args *args) {
     replica_events_init();
     guarding_start(p);
     sequences_start(p);
+    key_step_start(p);
     if (!server_may_be_node(p)) {
         w->ctx = NULL;
         provider_destroy(p);

@@ -6,6 +6,7 @@
 #include "applier.h"
 #include "base/provider.h"
 #include "ddl_waits.h"
+#include "key_handlers.h"
 #include "leave.h"
 #include "log_once.h"
 #include "mariadb/services.h"
@@ -77,6 +78,7 @@ static wsrep_status_t handle(struct provider *p, struct event *event, void *recv
     case EVENT_SYNCED:
         replacement_end(p);
         p->log_once->is_over = true;
+        key_handlers_install(p);
         if (p->args.synced_cb(p->args.app_ctx) != WSREP_CB_SUCCESS) {
             provider_log(p, WSREP_LOG_WARN, "The server did not accept that this node is synced");
         }

@@ -12,6 +12,7 @@
 #include "guard/guard.h"
 #include "guard/unchecked_rows.h"
 #include "keys/catalog.h"
+#include "keys/generated_keys.h"
 #include "mariadb/commit_settings.h"
 #include "mariadb/lacking_keys.h"
 #include "mariadb/mixed_mariadb.h"
@@ -191,6 +192,9 @@ static enum send_result send_certify(struct provider *p, struct trx *trx, uint32
     if (last_seen > trx->described_after && has_outdated_keys(trx, flags)) {
         last_seen = trx->described_after; // so it conflicts with that DDL, if they have a table in common
     }
+    if (trx->has_counter_key && last_seen > trx->drew_keys_after && generated_keys_last_applied() > trx->drew_keys_after) {
+        last_seen = trx->drew_keys_after; // no lock has kept an applier from writing the same generated key since
+    }
     if (last_seen > trx->seen_at_most) {
         last_seen = trx->seen_at_most;
     }
@@ -309,7 +313,7 @@ static wsrep_status_t send_once(struct provider *p, struct trx *trx, uint32_t fl
 static bool add_keys_of_rows(struct provider *p, struct trx *trx, uint32_t *flags) {
     trx->described_after = monitor_reached(&p->apply);
     trx->described_as_of = catalog_changes();
-    return lacking_keys_add(p, &trx->ws, flags);
+    return lacking_keys_add(p, &trx->ws, flags, &trx->has_counter_key);
 }
 
 // False: memory ran out.

@@ -11,6 +11,7 @@
 #include "base/uuid.h"
 #include "copy_source.h"
 #include "ddl_repeat.h"
+#include "key_step.h"
 #include "order/ddl_gate.h"
 #include "order/feed.h"
 #include "order/hold.h"
@@ -102,6 +103,15 @@ static void fill_from_reply(struct provider *p, struct variables *s) {
     pthread_mutex_unlock(&p->status->lock);
 }
 
+// Galera's tools expect the version that the server knows.
+static void show_protocol_of_server(const struct provider *p, struct variables *s) {
+    for (struct wsrep_stats_var *each = variables_array(s); each->name; each++) {
+        if (strcmp(each->name, "protocol_application") == 0) {
+            each->value._int64 = key_step_protocol_for_server(p, (int)each->value._int64);
+        }
+    }
+}
+
 static void refresh(struct provider *p) {
     if (atomic_load(&p->session->fd) < 0) {
         return;
@@ -128,6 +138,7 @@ struct wsrep_stats_var *provider_stats_get(wsrep_t *w) {
     variables_text(s, "flow_control_requested", strdup("false"));
     fill_own(p, s);
     fill_from_reply(p, s);
+    show_protocol_of_server(p, s);
     char *hold = hold_status(p->hold);
     if (hold) {
         variables_any(s, strdup("hold"), WSREP_VAR_STRING, hold, 0);

@@ -7,6 +7,7 @@
 #include "base/frames.h"
 #include "base/provider.h"
 #include "ddl_repeat.h"
+#include "key_step.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/outcomes.h"
@@ -52,7 +53,9 @@ wsrep_status_t views_handle(struct provider *p, struct event *event, void *recv_
     if (primary) {
         debug_sync(&p->debug_sync, DEBUG_SYNC_PROCESS_PRIMARY_CONFIGURATION);
         short_uuids_follow(view);
+        key_step_follow(view);
     }
+    event->view->proto_ver = key_step_protocol_for_server(p, view->proto_ver);
     if (event->view_flags & FRAME_VIEW_CONNECTED) {
         if (changes_order(event)) {
             start_order_at(p, event->seqno - 1);
@@ -97,7 +100,7 @@ wsrep_status_t views_final(struct provider *p, void *recv_ctx, int64_t seqno) {
     view.state_id.uuid = p->group;
     view.state_id.seqno = seqno;
     view.capabilities = WSREP_CAPABILITIES;
-    view.proto_ver = p->view ? p->view->proto_ver : p->args.proto_ver;
+    view.proto_ver = key_step_protocol_for_server(p, p->view ? p->view->proto_ver : p->args.proto_ver);
     free(p->view);
     p->view = NULL;
     pthread_mutex_unlock(&p->lock);

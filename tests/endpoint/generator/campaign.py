@@ -26,7 +26,7 @@ from endpoint.generator.rounds import Round, in_batches
 SERVER_OPTIONS = ('--innodb-snapshot-isolation=ON', '--max-connections=4000', '--innodb-buffer-pool-size=128M',
                   '--innodb-file-per-table=OFF', '--innodb-stats-persistent=OFF', '--innodb-log-file-size=32M', '--open-files-limit=16000',
                   '--table-open-cache=8000', '--table-definition-cache=8000', '--thread-cache-size=1000', '--back-log=2000')
-JUDGE_OPTIONS = ('--innodb-autoinc-lock-mode=2', '--skip-networking', '--innodb-lock-wait-timeout=0', '--lock-wait-timeout=0')
+JUDGE_OPTIONS = ('--skip-networking', '--innodb-lock-wait-timeout=0', '--lock-wait-timeout=0')
 MYSQL_SETTINGS = {'max_connections': 4000, 'innodb_file_per_table': 'OFF', 'innodb_stats_persistent': 'OFF', 'open_files_limit': 16000,
                   'table_open_cache': 8000, 'table_definition_cache': 8000, 'thread_cache_size': 1000, 'back_log': 2000,
                   'log_bin_trust_function_creators': 'ON'}  # the schema's functions write, which MySQL refuses with its binary log

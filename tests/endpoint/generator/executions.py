@@ -12,24 +12,21 @@ from typing import NamedTuple
 from rig.async_client import AUTOCOMMIT, IN_TRANSACTION, Answer
 
 from endpoint.generator.history import (DEADLOCK, DRAWS_TICKET, ENDS_SESSION, ENDS_TRANSACTION, GENERATES_KEY, LOCK_WAIT_TIMEOUT,
-                                        READ_INCREMENT, ROLLS_BACK, Event)
+                                        ROLLS_BACK, Event)
 from endpoint.generator.schema import TICKETS
 from endpoint.generator.snapshots import witnesses
 
 # How an event is played: as it was sent; not at all; or as it was sent, after which its changes of rows are rolled back.
 RUN, SKIP, UNDO = 'run', 'skip', 'undo'
-NODES = 3
 # The client knows that these take effect at once, so no replay may move them.
 FIXED_IN_TIME = re.compile(r'GET_LOCK|RELEASE_|_lock\b|LOCK TABLES')
-SEVERAL_ROWS = re.compile(r'\), \(|\) SELECT ')
 ASKS_KEY = re.compile(r'^SELECT (LAST_INSERT_ID\(\)|@@last_insert_id|@@identity)$')
 
 
 class Variant(NamedTuple):
     mode: str
-    # The key or ticket that the statement gets, 0 for one that nobody has seen; and the distance between the keys of several rows.
+    # The key or ticket that the statement gets, 0 for one that nobody has seen.
     value: int = 0
-    increment: int = NODES
     # A SKIP LOCKED has met locks of a transaction's first attempt, which the lone server does not play.
     met_locks: bool = False
     # The SET TRANSACTION of a transaction that is refused. After a deadlock MariaDB keeps it for the retry, which ROLLBACK does not.
@@ -164,8 +161,7 @@ class Executions:
             return [Variant(mode) for mode in modes if mode != UNDO]
         if 'SKIP LOCKED' in event.sql and not error and self.may_have_met_first_attempt(event):
             return [Variant(RUN), Variant(RUN, met_locks=True)]
-        return [Variant(mode, value, increment) for mode in modes
-                for value in ([0] if mode == SKIP else self.values_of(event)) for increment in self.increments_of(event)]
+        return [Variant(mode, value) for mode in modes for value in ([0] if mode == SKIP else self.values_of(event))]
 
     def may_have_met_first_attempt(self, event):
         """Another session's transaction had begun before the event, and was still open at the fault."""
@@ -185,22 +181,6 @@ class Executions:
         asked_later = {other.told_value for other in self.events if other.session == event.session and other.start > event.end
                        and ASKS_KEY.search(other.sql)} - {other.told_value for other in self.events if GENERATES_KEY.search(other.sql)}
         return sorted([0] + [value for value in self.unexplained if value not in TICKETS], key=lambda value: value not in asked_later)
-
-    def increments_of(self, event):
-        """
-        The servers' auto_increment_increment is the number of nodes, which a kill lowers. Keys that were told before the kill must keep
-        their distance, and so must all keys of a session that has read the variable.
-        """
-        if not (GENERATES_KEY.search(event.sql) and SEVERAL_ROWS.search(event.sql)):
-            return (NODES,)
-        for before in (self.events[index] for index in reversed(self.sessions[event.session]) if self.events[index].end < event.end):
-            if before.verb == 'reset':
-                break
-            if before.sql == READ_INCREMENT and before.answer.rows:
-                return (before.told_value,)
-        if self.history.program.fault != 'kill' or event.end < self.history.fault_tick:
-            return (NODES,)
-        return sorted((NODES - 1, NODES), key=lambda increment: event.told_value + increment not in self.unexplained)
 
     def unexplained_values(self):
         """Keys and tickets that somebody has seen, though no statement that generates them has told them."""

@@ -10,7 +10,7 @@ from rig.async_client import AUTOCOMMIT, IN_TRANSACTION, AsyncClient
 
 from endpoint.generator.executions import RUN, SKIP, UNDO, Executions
 from endpoint.generator.faults import administrator
-from endpoint.generator.history import (DRAWS_TICKET, ENDS_SESSION, GENERATES_KEY, LOCK_WAIT_TIMEOUT, READ_INCREMENT, ROLLS_BACK,
+from endpoint.generator.history import (DRAWS_TICKET, ENDS_SESSION, GENERATES_KEY, LOCK_WAIT_TIMEOUT, ROLLS_BACK,
                                         capabilities, described, send)
 from endpoint.generator.program import Session
 from endpoint.generator.schema import PASSWORD, TICKETS, USER
@@ -172,8 +172,6 @@ class Attempt:
             self.has_set_key.discard(event.session)
         elif event.sql.startswith('SET insert_id') and not event.is_refused:
             self.has_set_key.add(event.session)
-        elif event.sql == READ_INCREMENT and event.answer.rows:
-            await client.must(f'SET auto_increment_increment = {event.told_value}')
         elif DRAWS_TICKET.search(event.sql):
             await self.observer.must(f'DO SETVAL(ticket, {variant.value or TICKETS.stop}, 0, {next(sequence_rounds)})')
         elif GENERATES_KEY.search(event.sql):
@@ -183,5 +181,4 @@ class Attempt:
             key = variant.value
             if not key or MAY_MEET_ROW.search(event.sql) and (await self.observer.must(f'SELECT 1 FROM item WHERE id = {key}')).rows:
                 key = next(self.unseen_keys)
-            await client.must(f'SET insert_id = {key}, auto_increment_increment = {variant.increment}, '
-                              f'auto_increment_offset = {(key - 1) % variant.increment + 1}')
+            await client.must(f'SET insert_id = {key}')

@@ -6,6 +6,7 @@
 #include "mysql/node/addresses.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/kinds.h"
+#include "wsrep/key_step.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -37,7 +38,7 @@ static bool is_address(const char *value) {
 
 static bool is_not_controlled(const char *value) {
     (void)value;
-    return !settings.auto_increment_control;
+    return !settings.auto_increment_control || !key_step_is_per_member();
 }
 
 static bool leaves_sessions(const char *value) {
@@ -51,7 +52,7 @@ static bool were_options_checked(const char *value) {
 }
 
 static const char NOT_AN_ADDRESS[] = "a node starts only with host or host:port";
-static const char SET_BY_VIEWS[] = "each view of the cluster sets it. Run SET PERSIST wsrep_auto_increment_control = OFF first";
+static const char SET_BY_VIEWS[] = "each view sets it while a member has release 1.0.0. Upgrade that member first";
 
 static const struct rule rules[] = {
     {"gtid_mode", "|ON|3|", NULL, true, "a node starts only with ON"},

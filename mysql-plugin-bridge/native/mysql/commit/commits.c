@@ -178,6 +178,8 @@ static bool certify(struct commit *commit, const struct observed *observed) {
         return false;
     }
     const int64_t began_at = (int64_t)*session_value(thread, SESSION_BEGAN_AT);
+    trx->has_counter_key = changes.keys.has_counter_key;
+    trx->drew_keys_after = began_at > 0 ? began_at : INT64_MAX;
     const bool lacks_gap_locks = changes.keys.looks_for_children && server.isolation(thread) < ISOLATION_REPEATABLE_READ;
     trx->is_unshielded |= lacks_gap_locks && waiting_unchecked_writes > 0;
     const bool is_unprotected = lacks_gap_locks && !trx->is_unshielded;

@@ -18,6 +18,7 @@ struct named_column {
     struct key_part part;
     bool has_countable_characters;
     bool is_virtual;
+    bool is_counter;
 };
 
 struct describing {
@@ -80,6 +81,7 @@ static void on_column(void *context, const char *const *fields) {
                                      .ignores_no_blanks = is_text && strcmp(fields[4], "NO PAD") == 0};
     column->has_countable_characters = !is_text || column->part.is_utf8 || strcmp(fields[5], "1") == 0;
     column->is_virtual = strncmp(fields[6], "VIRTUAL GENERATED", strlen("VIRTUAL GENERATED")) == 0;
+    column->is_counter = strstr(fields[6], "auto_increment") != NULL;
     d->table->has_document_ids |= strcmp(column->name, "FTS_DOC_ID") == 0;
     d->failed |= is_text && !column->part.collation;
 }
@@ -135,6 +137,21 @@ static void choose_identity(struct table *table) {
             table->has_identity &= !table->keys[i].parts[j].is_nullable;
         }
         table->keys[i].role = table->has_identity ? KEY_IDENTITY : KEY_UNIQUE;
+    }
+}
+
+static void add_key_of_counter(struct describing *d, size_t column) {
+    for (size_t i = 0; i < d->table->key_count; i++) {
+        const struct key *unique = &d->table->keys[i];
+        if (unique->part_count == 1 && unique->parts->column == column && !unique->has_expression) {
+            return;
+        }
+    }
+    struct key *key = add_key(d);
+    if (key) {
+        key->role = KEY_COUNTER;
+        key->first_byte = KEY_OF_COUNTER;
+        key->parts[key->part_count++].column = column;
     }
 }
 
@@ -210,6 +227,11 @@ static void read_keys(struct describing *d) {
                     "SELECT seq_in_index, column_name, sub_part, index_name = 'PRIMARY' FROM information_schema.statistics",
                     "AND non_unique = 0 ORDER BY 4 DESC, index_name, seq_in_index");
     choose_identity(table);
+    for (size_t i = 0; i < table->column_count; i++) {
+        if (d->columns[i].is_counter) {
+            add_key_of_counter(d, i);
+        }
+    }
     d->key.role = KEY_PARENT;
     select_by_table(d, table->database, table->name, on_key_part,
                     "SELECT ordinal_position, column_name, 0, 0, referenced_table_schema, referenced_table_name, "

@@ -6,8 +6,8 @@
 #include "common_settings.h"
 #include "mysql/admission/turns.h"
 #include "mysql/apply/apply.h"
+#include "mysql/apply/key_offsets.h"
 #include "mysql/replica/role.h"
-#include "mysql/server/settings.h"
 #include "node.h"
 #include "position.h"
 
@@ -41,14 +41,6 @@ wsrep_cb_status_t membership_connected(void *context, const wsrep_view_info_t *v
     return WSREP_CB_SUCCESS;
 }
 
-// Sessions that are open keep their values. Then two nodes may draw the same number, which is a conflict like any other.
-static void share_auto_increment(struct sql *sql, const wsrep_view_info_t *view) {
-    if (settings.auto_increment_control && view->my_idx >= 0 &&
-        !sql_run(sql, "SET GLOBAL auto_increment_increment = %d, GLOBAL auto_increment_offset = %d", view->memb_num, view->my_idx + 1)) {
-        server_log(WSREP_LOG_WARN, "auto_increment_increment and auto_increment_offset stay as they were: %s", sql->message);
-    }
-}
-
 wsrep_cb_status_t membership_view(void *context, void *applier, const wsrep_view_info_t *view, const char *state, size_t length) {
     (void)context, (void)state, (void)length;
     const bool is_primary = view->status == WSREP_VIEW_PRIMARY;
@@ -63,7 +55,7 @@ wsrep_cb_status_t membership_view(void *context, void *applier, const wsrep_view
         if (!position_enter(sql, &view->state_id.uuid) || !apply_nothing(applier, view->state_id.seqno)) {
             return WSREP_CB_FAILURE;
         }
-        share_auto_increment(sql, view);
+        key_offsets_follow(sql, view);
     }
     remember(view);
     server_log(WSREP_LOG_INFO, "View %lld at seqno %lld: %s, %d members", (long long)view->view, (long long)view->state_id.seqno,

@@ -130,7 +130,7 @@ void *settings_variables[] = {
                             &settings.desync, false},
     TRUTH("on", VARIABLE_READ_ONLY | VARIABLE_NO_OPTION, settings.is_on, false, "Whether the server is a node"),
     TRUTH("new_cluster", VARIABLE_READ_ONLY, settings.new_cluster, false, "This start begins the cluster"),
-    TRUTH("auto_increment_control", 0, settings.auto_increment_control, true, "Set auto_increment_* with each view"),
+    TRUTH("auto_increment_control", 0, settings.auto_increment_control, true, "Set auto_increment_* beside nodes of release 1.0.0"),
     TRUTH("preserve_commit_order", VARIABLE_READ_ONLY, settings.preserve_commit_order, true, "Commit in the group's order"),
     TRUTH("snapshot_isolation", VARIABLE_READ_ONLY, settings.snapshot_isolation, false, "REPEATABLE READ is snapshot isolation"),
     TRUTH("sst_donor_rejects_queries", 0, settings.donor_rejects_queries, false, "A donor answers clients with error 1047"),

@@ -23,6 +23,8 @@ final class Handover implements OwnTerm.Gate {
     private final TermGate gate;
     private final OwnTerm term = new OwnTerm(this);
     private boolean hasFenced;
+    /** Another member has had the latest term. */
+    private boolean hasPredecessor;
     private boolean isServerPaused;
     private long awaited = -1;
     private long awaitedSinceNs;
@@ -88,6 +90,7 @@ final class Handover implements OwnTerm.Gate {
 
     /** The message of {@code from} is stable; {@code counts}: it has changed the group's record. */
     void ordered(final MemberId from, final Control.Term message, final boolean counts) {
+        hasPredecessor = counts ? !from.equals(node.self()) : hasPredecessor;
         if (from.equals(node.self())) {
             term.ownOrdered(message, counts);
         } else {
@@ -114,6 +117,9 @@ final class Handover implements OwnTerm.Gate {
 
     @Override
     public void admit(final long number) {
+        if (hasPredecessor && node.application != null) {
+            node.application.onTakeover();
+        }
         gate.admit(number, node.local.session.session());
     }
 

@@ -102,6 +102,11 @@ public interface ReplicatedApplication {
     default void onRoom(final Room room, final String nodes) {
     }
 
+    /** This member is about to become the writer after another one, whose open transactions endpoints will replay here. */
+    default void onTakeover() {
+        // Only an application that generates keys needs this.
+    }
+
     /** What the application makes of a view. */
     enum ViewUse {
         /** A change of the configuration, in order. */

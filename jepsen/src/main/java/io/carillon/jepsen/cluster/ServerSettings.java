@@ -22,7 +22,6 @@ final class ServerSettings {
     static final Map<String, String> DEFAULTS = Map.of(
         "binlog_format", "ROW",
         "default_storage_engine", "InnoDB",
-        "innodb_autoinc_lock_mode", "2",
         "innodb_snapshot_isolation", "ON",
         "innodb_flush_log_at_trx_commit", "1",
         "innodb_buffer_pool_size", "128M",

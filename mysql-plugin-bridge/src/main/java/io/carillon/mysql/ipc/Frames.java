@@ -88,6 +88,7 @@ public final class Frames {
     public static final int OUTCOME_WANTED = 78;
     public static final int ROOM = 90;
     public static final int RETRY = 91;
+    public static final int TAKEOVER = 92;
 
     /** HELLO flag: the server was asked for its request, and waits for a snapshot. */
     public static final int HELLO_AWAITS_SNAPSHOT = 1;
@@ -113,6 +114,8 @@ public final class Frames {
     public static final int SERVER_REPORTS_OUTCOMES = 16;
     /** SERVER flag: the provider knows ROOM. */
     public static final int SERVER_TAKES_ROOM = 128;
+    /** SERVER flag: the provider knows TAKEOVER. */
+    public static final int SERVER_TAKES_TAKEOVER = 256;
     /** CONNECT flag: the connection broke, and the server takes itself for a member still. */
     public static final int CONNECT_AGAIN = 1;
     /** Of a DISCONNECT: the server cannot go on, and has dropped what it was given and had not committed. */

@@ -35,6 +35,7 @@ final class ProviderFeed implements ReplicatedApplication {
     private boolean takesDdl;
     private boolean takesVersions;
     private boolean takesRoom;
+    private boolean takesTakeover;
     private DdlInGroup ddl = DdlInGroup.NONE;
     /** Of the next write set; a length of -1: it has none. */
     private final ExpandableArrayBuffer names = new ExpandableArrayBuffer();
@@ -190,6 +191,17 @@ final class ProviderFeed implements ReplicatedApplication {
     public void onRoom(final Room room, final String nodes) {
         if (takesRoom) {
             out.begin(Frames.ROOM, 0, 0).i64(room.forWrites()).i64(room.forDeletes()).str(nodes).end();
+        }
+    }
+
+    void takeTakeover() {
+        takesTakeover = true;
+    }
+
+    @Override
+    public void onTakeover() {
+        if (takesTakeover) {
+            out.begin(Frames.TAKEOVER, 0, 0).end();
         }
     }
 

@@ -257,6 +257,9 @@ public final class ProviderSession {
         if ((frame.flags() & Frames.SERVER_TAKES_ROOM) != 0) {
             feed.takeRoom();
         }
+        if ((frame.flags() & Frames.SERVER_TAKES_TAKEOVER) != 0) {
+            feed.takeTakeover();
+        }
         engine.describeProduct(product);
         engine.describe(protocol, gtidDomain, isSure);
     }

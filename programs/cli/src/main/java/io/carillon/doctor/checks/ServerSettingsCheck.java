@@ -81,10 +81,6 @@ final class ServerSettingsCheck implements Examination {
             advice.set(Level.ERROR, "binlog_format is not ROW. Only rows can be certified and applied alike on all nodes.",
                 "binlog_format = ROW");
         }
-        if (!machine.setting("innodb_autoinc_lock_mode", "").equals("2")) {
-            advice.set(Level.WARNING, "innodb_autoinc_lock_mode is not 2. Its table locks can deadlock with the appliers.",
-                "innodb_autoinc_lock_mode = 2");
-        }
         // Newer servers have it on by default.
         if (machine.configuration().server().has("innodb_snapshot_isolation") && !machine.isOn("innodb_snapshot_isolation", false)) {
             advice.set(Level.WARNING, "innodb_snapshot_isolation is off. A transaction can overwrite, without an error, what another"

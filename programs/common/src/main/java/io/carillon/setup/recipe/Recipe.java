@@ -46,7 +46,7 @@ public final class Recipe {
                 .set("gtid_mode", "ON").set("enforce_gtid_consistency", "ON");
         }
         // Without snapshot isolation, a transaction could overwrite what another node has committed after its snapshot.
-        return set("binlog_format", "ROW").set("innodb_autoinc_lock_mode", 2).set("innodb_snapshot_isolation", "ON")
+        return set("binlog_format", "ROW").set("innodb_snapshot_isolation", "ON")
             .set("proxy_protocol_networks", "localhost").set("wsrep_on", "ON").set("wsrep_provider", provider)
             .set("wsrep_slave_threads", 4).snapshotMethod(user);
     }

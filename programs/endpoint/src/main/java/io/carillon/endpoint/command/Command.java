@@ -80,12 +80,6 @@ public final class Command {
     /** {@code ROW_COUNT()} and {@code LAST_INSERT_ID()} before it was first sent; the latter is null until then. */
     public long rowCountBefore;
     public @Nullable Supplier<OptionalLong> keyBefore;
-    /** The distance between the keys of its rows; 0 where that is not known. */
-    public int keyStep;
-    /** The endpoint has put the session's step before its text. */
-    public boolean hasImposedStep;
-    /** The step that its client relies on, where that could not be imposed; else 0. */
-    public int expectedStep;
     /** A replay at MySQL has not used the key that it was given. */
     public boolean hasLeftKeyUnused;
     /** Of an internal command: takes what the server reports with its answer. */

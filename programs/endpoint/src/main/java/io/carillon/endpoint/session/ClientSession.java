@@ -64,7 +64,6 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     private final CommandSender sender;
     private final SessionPrograms programs;
     private final SnapshotGuard snapshot;
-    private final KeyStepCheck keyStepCheck = new KeyStepCheck(this);
     private volatile Credentials credentials;
     private volatile @Nullable ServerConnection server;
     private @Nullable ServerConnection next; // the one that is to become it
@@ -305,15 +304,11 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
             end(why, closing(ErrorPacket.LINK_FAILURE, why));
         } else {
             // Frameworks repeat a statement after words such as "reset by peer", so the reason, which may quote them, is only logged.
-            endInDoubt(why, (inDoubt.committedAs < 0 ? "whether the last statement was committed cannot be told. Check before you repeat it"
-                : "the last statement was committed as write set " + inDoubt.committedAs + ", but its answer is lost. Do not repeat it")
-                + ". The endpoint's log has the reason");
+            final String told = inDoubt.committedAs < 0
+                ? "whether the last statement was committed cannot be told. Check before you repeat it"
+                : "the last statement was committed as write set " + inDoubt.committedAs + ", but its answer is lost. Do not repeat it";
+            end(why, closing(ErrorPacket.RESOLUTION_UNKNOWN, told + ". The endpoint's log has the reason"));
         }
-    }
-
-    /** Ends it although the client's last statement may be committed, which the client is {@code told}. */
-    void endInDoubt(final String why, final String told) {
-        end(why, closing(ErrorPacket.RESOLUTION_UNKNOWN, told));
     }
 
     /** Tells whether a server has got the client's {@code command}, which has no answer, and can have committed something for it. */
@@ -353,7 +348,6 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         }
         lifecycle.enter(SessionPhase.ENDED);
         intake.release();
-        keyStepCheck.release();
         journal.clear();
         statements.clear();
         credentials.forget();
@@ -498,10 +492,8 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         sessions.count(SessionFigure.BYTES_OUT, length);
         if (command.type == CommandType.CHANGE_USER) {
             intake.userChangeAnswered(in.slice(index, length));
-        } else if (command.expectedStep == 0) {
+        } else {
             channel.write(in.retainedSlice(index, length), channel.voidPromise());
-        } else if (!isEnded()) {
-            keyStepCheck.withhold(in.retainedSlice(index, length));
         }
     }
 
@@ -517,9 +509,6 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         }
         if (command.error == null) {
             settle(command);
-            if (command.expectedStep != 0) {
-                keyStepCheck.answered(command);
-            }
         } else if (Conflicts.isConflict(command.errorCode)) {
             new Repetition(this, command).begin();
         } else if (command.errorCode == ReadOnlyRefusal.ERROR) {
@@ -670,7 +659,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
             }
             return;
         }
-        if (gone != server || keyStepCheck.endsWithServer()) {
+        if (gone != server) {
             return;
         }
         server = null;

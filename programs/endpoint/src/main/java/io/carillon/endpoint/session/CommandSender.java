@@ -7,12 +7,10 @@ import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.PreparedStatement;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.keys.InsertedKey;
-import io.carillon.endpoint.keys.KeyStep;
 import io.carillon.endpoint.leftovers.ConnectionId;
 import io.carillon.endpoint.leftovers.Leftovers;
 import io.carillon.endpoint.programs.ProgramCatalog;
 import io.carillon.endpoint.protocol.CommandType;
-import io.carillon.endpoint.protocol.Packets;
 import io.carillon.endpoint.protocol.QueryAttributes;
 import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.protocol.ServerStatus;
@@ -21,16 +19,14 @@ import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlText;
 import io.carillon.endpoint.sql.SqlTraits;
 import io.netty.buffer.ByteBuf;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The last step of a command on its way to a server, the first time and in a replay. It sees to it that the server's answer can be true:
- * it puts back what the command asks of earlier statements, and keeps the step of generated keys. Where that is not possible, the command
- * does not run and the client gets an error.
+ * it puts back what the command asks of earlier statements. Where that is not possible, the command does not run and the client gets an
+ * error.
  *
  * <p><b>Threading:</b> the client's event loop.
  */
@@ -38,7 +34,6 @@ final class CommandSender {
     static final String CONFLICT = "SIGNAL SQLSTATE '40001' SET MYSQL_ERRNO=1213,"
         + " MESSAGE_TEXT='Deadlock found when trying to get lock; try restarting transaction'";
 
-    private static final int TEXT = Packets.HEADER_LENGTH + 1;
     /** What a stored program reads of its caller's earlier statements, and the fact of a statement that asks for the same. */
     private static final Map<Integer, Long> ASKED_BY_PROGRAMS = Map.of(ProgramEffects.READS_FOUND_ROWS, SqlFacts.ASKS_FOUND_ROWS,
         ProgramEffects.READS_ROW_COUNT, SqlFacts.ASKS_ROW_COUNT, ProgramEffects.READS_DIAGNOSTICS, SqlFacts.ASKS_WARNINGS,
@@ -48,7 +43,6 @@ final class CommandSender {
     private final ClientSession session;
     private final Leftovers leftovers;
     private final ConnectionId connectionId = new ConnectionId();
-    private final KeyStep keyStep = new KeyStep();
 
     CommandSender(final ClientSession session, final Leftovers leftovers) {
         this.session = session;
@@ -140,7 +134,8 @@ final class CommandSender {
             sendInstead(otherText != null ? otherText : counted, command, bytes, present,
                 "a statement prepared in another schema or SQL mode cannot be replayed");
         } else {
-            sendWithStep(command, bytes, present);
+            present.send(command, CommandType.namesStatement(command.type) ? session.statements().forServer(command, bytes, present)
+                : bytes);
         }
     }
 
@@ -152,45 +147,10 @@ final class CommandSender {
         });
     }
 
-    private void sendWithStep(final Command command, final ByteBuf bytes, final ServerConnection present) {
-        final String prefix = KeyStep.concerns(command, present)
-            ? keyStep.prefix(command, present, members(), takesPrefix(command, present)) : null;
-        if (prefix == null) {
-            if (command.expectedStep != 0) {
-                present.await(session.certified()); // the server must not begin with the step of an earlier size than the endpoint sees
-            }
-            present.send(command, CommandType.namesStatement(command.type) ? session.statements().forServer(command, bytes, present)
-                : bytes);
-            return;
-        }
-        final int length = Packets.payloadLength(bytes, bytes.readerIndex()) + prefix.length();
-        if (command.type == CommandType.QUERY && !command.has(SqlTraits.MULTIPLE) && length < Packets.PAYLOAD_MAX) {
-            final ByteBuf out = bytes.alloc().buffer(bytes.readableBytes() + prefix.length()); // the rest of a long command follows
-            out.writeBytes(bytes, TEXT).setMediumLE(0, length).writeCharSequence(prefix, StandardCharsets.US_ASCII);
-            out.writeBytes(bytes);
-            bytes.release();
-            present.send(command, out);
-            return;
-        }
-        final byte[] text = command.type == CommandType.QUERY ? null : text(command, present);
-        sendInstead(text == null ? null : prefixed(prefix, Arrays.copyOfRange(text, TEXT, text.length)), command, bytes, present,
-            "auto_increment_increment has changed since its client read it, so its driver would compute wrong keys");
-    }
-
-    /** A command of more than 1 MiB may have been filled up to {@code max_allowed_packet} by its driver. */
-    private boolean takesPrefix(final Command command, final ServerConnection present) {
-        return command.packet != null && !command.has(SqlTraits.MULTIPLE) && text(command, present) != null && canRunOtherText(command);
-    }
-
     private boolean canRunOtherText(final Command command) {
         final PreparedStatement statement = command.statement;
         return !command.lacksValues && (statement == null
             || statement.schema.equals(Preparation.schema(session)) && statement.settings.equals(session.state().parserSettings()));
-    }
-
-    /** The ASCII {@code prefix}, followed by {@code text}. */
-    static byte[] prefixed(final String prefix, final byte[] text) {
-        return (prefix + new String(text, StandardCharsets.ISO_8859_1)).getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** Runs {@code text} in place of the statement's own. Where there is none, or that cannot be done, the session ends. */
@@ -242,23 +202,15 @@ final class CommandSender {
         return prepare != null ? prepare.packet : session.text(command);
     }
 
-    private int members() {
-        return session.sessions().cluster().view().members().size();
-    }
-
     /** The server has answered {@code command}, which is the client's or the replay of one. */
     void answered(final Command command) {
         final boolean isInTransaction = command.status == Command.NOT_SAID ? session.isInTransaction()
             : (command.status & ServerStatus.IN_TRANSACTION) != 0;
         leftovers.answered(command, isInTransaction, command.key() == 0 ? OptionalLong::empty
             : InsertedKey.of(command, sqlText(command), this::catalog));
-        final ServerConnection present = session.serverOrNull();
-        if (present != null && !present.isClosed() && command.internal == null) {
-            keyStep.answered(command, present, members(), isInTransaction);
-        }
     }
 
-    /** The server has reset the session. A driver remembers the step of keys beyond that. */
+    /** The server has reset the session. */
     void reset() {
         leftovers.reset();
         connectionId.reset();

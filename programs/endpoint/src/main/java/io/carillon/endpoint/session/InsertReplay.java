@@ -7,7 +7,6 @@ import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.Conflicts;
 import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.keys.InsertedKey;
-import io.carillon.endpoint.keys.KeyStep;
 import io.carillon.endpoint.programs.ProgramCatalog;
 import io.carillon.endpoint.protocol.ServerKind;
 import io.carillon.endpoint.sql.ProgramEffects;
@@ -15,14 +14,13 @@ import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlInsert;
 import io.carillon.endpoint.sql.SqlText;
 import io.carillon.endpoint.sql.SqlTraits;
-import io.carillon.endpoint.state.KeyOffset;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Replays an insert so that its rows get the keys that the client was told. The endpoint gives the server the first key and the step.
+ * Replays an insert so that its rows get the keys that the client was told. The endpoint gives the server the first key. The
+ * others follow from it, since the session keeps its step.
  *
  * <p>Another client's row may have such a key by then. A plain insert fails on it. An upsert or {@code REPLACE} would change that row, and
  * could answer just as before. So keys are forced only on a form of the statement that does nothing but insert. If that form meets a row,
@@ -61,11 +59,6 @@ final class InsertReplay {
         return command.has(SqlTraits.INSERTS) && command.errorCode == 0 && command.key() != 0;
     }
 
-    /** Tells whether the keys of all its rows are known, or can only be those that the answer shows. A MySQL session keeps its step. */
-    static boolean isPossible(final Command command, final ServerKind kind) {
-        return kind == ServerKind.MYSQL || !command.makesSeveralRows() || command.keyStep != 0 || command.insertId == 0;
-    }
-
     void begin() {
         final byte[] onlyInserts = insert.toleratesDuplicates() ? insert.textThatOnlyInserts() : text;
         if (onlyInserts == null || insert.toleratesDuplicates() && hasMetRows() || mayTriggerTakeKey() || mayLeaveKeyUnused()) {
@@ -74,16 +67,11 @@ final class InsertReplay {
         }
         final ServerConnection server = session.server();
         final Command replay = told.replay(server.kind == ServerKind.MYSQL ? done -> whenKeyIsUsed(server, done) : this::forced);
-        final KeyOffset offset = session.state().keyOffset();
-        final boolean needsFormerOffset = told.makesSeveralRows() && offset.hasAdvanced();
-        server.query("SET insert_id=" + Long.toUnsignedString(told.key())
-            + (needsFormerOffset ? ", " + KeyOffset.assignmentFor(told.key()) : ""), done -> { });
+        server.query("SET insert_id=" + Long.toUnsignedString(told.key()), done -> { });
         session.sender().whenRestored(replay, () -> {
-            session.sender().sendAgain(replay, withStep(onlyInserts));
+            session.sender().sendAgain(replay, Arrays.equals(onlyInserts, text) ? null : onlyInserts);
             if (!session.isEnded() && server.kind == ServerKind.MARIADB) {
                 server.query("SET insert_id=0", done -> { }); // a row that names its key leaves the number to the next one that does not
-            } else if (!session.isEnded() && needsFormerOffset) {
-                server.query(offset.statement(), done -> { });
             }
         });
     }
@@ -125,14 +113,6 @@ final class InsertReplay {
             : !told.has(SqlFacts.RETURNING) && told.affectedRows != 1;
     }
 
-    /** The text to send for {@code form}; null where that is the client's own. */
-    private byte @Nullable [] withStep(final byte[] form) {
-        if (told.makesSeveralRows() && told.keyStep != 0) {
-            return CommandSender.prefixed(KeyStep.prefix(told.key(), told.keyStep), form);
-        }
-        return Arrays.equals(form, text) ? null : form;
-    }
-
     private void forced(final Command done) {
         if (insert.toleratesDuplicates() && (done.errorCode == DUPLICATE_KEY || done.errorCode == SUBQUERY_HAS_SEVERAL_ROWS)) {
             session.sender().answered(done);
@@ -145,6 +125,6 @@ final class InsertReplay {
 
     private void asWritten() {
         final Command replay = told.replay(answered);
-        session.sender().whenRestored(replay, () -> session.sender().sendAgain(replay, withStep(text)));
+        session.sender().whenRestored(replay, () -> session.sender().sendAgain(replay));
     }
 }

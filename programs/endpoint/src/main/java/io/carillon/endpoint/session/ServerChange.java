@@ -139,9 +139,6 @@ final class ServerChange {
         if (option != null) {
             server.send(new Command(CommandType.SET_OPTION, null, 0, done -> { }), Unpooled.wrappedBuffer(option));
         }
-        if (session.sessions().settings().oneWriter() && !session.route().isReading()) {
-            session.state().keyOffset().follow(server); // with several writers the next offset would be another node's
-        }
         final List<String> statements = new ArrayList<>(session.state().restoring());
         statements.addAll(userVariables);
         for (final String statement : statements) {

@@ -15,8 +15,6 @@ enum SessionPhase {
     RESTORING("restores what its last statements left"),
     /** A read of a replayed transaction waits until it is known that the later snapshot does not show ({@link SnapshotGuard}). */
     CHECKING_SNAPSHOT("checks its snapshot after a replay"),
-    /** An answer waits until the server has confirmed the step of the keys that were generated ({@link KeyStepCheck}). */
-    CHECKING_KEYS("checks the step of its generated keys"),
     /** A read-only transaction waits until the server for reads has applied what the session must see. */
     AWAITING_READER("waits until its server for reads has caught up"),
     /** The former writer finishes its transactions, or the next one applies them ({@link WriterAdmission}). */
@@ -49,7 +47,7 @@ enum SessionPhase {
 
     /** Tells whether the endpoint itself is at work on a statement of the client's in this phase, or may send one next. */
     boolean continuesWork() {
-        return this == REPLAYING || this == CHECKING_SERVER || this == CHECKING_KEYS || this == FAILING_OVER;
+        return this == REPLAYING || this == CHECKING_SERVER || this == FAILING_OVER;
     }
 
     /** Tells whether a session may go from this phase to {@code next}. */
@@ -64,7 +62,7 @@ enum SessionPhase {
             // A driver may send a command behind a COM_STMT_PREPARE without waiting, and the error of that PREPARE arrives meanwhile.
             case REPLAYING, CHECKING_SERVER -> this == SERVING || this == PREPARING || this == FINDING_VICTIM
                 || this == AWAITING_WRITER || this == RESTORING || this == CHECKING_SNAPSHOT;
-            case PREPARING, RESTORING, CHECKING_SNAPSHOT, CHECKING_KEYS, AWAITING_READER, AWAITING_WRITER, CHANGING_USER, FINDING_VICTIM ->
+            case PREPARING, RESTORING, CHECKING_SNAPSHOT, AWAITING_READER, AWAITING_WRITER, CHANGING_USER, FINDING_VICTIM ->
                 this == SERVING;
         };
     }

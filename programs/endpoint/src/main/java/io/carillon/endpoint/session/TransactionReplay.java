@@ -108,7 +108,7 @@ final class TransactionReplay {
         if (!InsertReplay.isNeeded(told)) {
             final Command replay = told.replay(done -> compare(nth, done));
             session.sender().whenRestored(replay, () -> session.sender().sendAgain(replay));
-        } else if (text != null && InsertReplay.isPossible(told, server.kind)) {
+        } else if (text != null) {
             new InsertReplay(session, told, text, done -> compare(nth, done)).begin();
         } else {
             differs("the keys of statement " + (nth + 1) + " are not known");

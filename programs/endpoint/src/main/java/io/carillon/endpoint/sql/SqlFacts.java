@@ -19,8 +19,6 @@ public final class SqlFacts {
     /** Asks for the GTID of the session's last transaction. */
     public static final long ASKS_LAST_GTID = 1L << 44;
     public static final long ASKS_CONNECTION_ID = 1L << 45;
-    /** May show {@code auto_increment_increment}. */
-    public static final long ASKS_KEY_STEP = 1L << 46;
 
     /** Has {@code LAST_INSERT_ID(expression)}. */
     public static final long SETS_LAST_INSERT_ID = 1L << 47;

@@ -31,7 +31,7 @@ enum SqlKeyword {
     TRANSACTION, TRUE, VALUE, WARNINGS, WORK, XML,
 
     // Words that decide only about SqlFacts, or name a file.
-    DUAL, DUMPFILE, FROM, JOIN, OUTFILE, RETURNING, STRAIGHT_JOIN, VARIABLES,
+    DUAL, DUMPFILE, FROM, JOIN, OUTFILE, RETURNING, STRAIGHT_JOIN,
 
     // The clock, without parentheses.
     CURRENT_DATE, CURRENT_TIME, CURRENT_TIMESTAMP, LOCALTIME, LOCALTIMESTAMP, SYSDATE, UTC_DATE, UTC_TIME, UTC_TIMESTAMP,
@@ -40,7 +40,7 @@ enum SqlKeyword {
     OPTIMIZER_TRACE, PROFILING, SESSION_STATUS,
 
     // System variables.
-    AUTO_INCREMENT_INCREMENT, ERROR_COUNT, IDENTITY, LAST_GTID, LAST_INSERT_ID, TIMESTAMP, WARNING_COUNT;
+    ERROR_COUNT, IDENTITY, LAST_GTID, LAST_INSERT_ID, TIMESTAMP, WARNING_COUNT;
 
     private static final SqlWords<SqlKeyword> WORDS = new SqlWords<>(Arrays.stream(values()).filter(word -> word != OTHER)
         .collect(Collectors.toMap(word -> word.name().toLowerCase(Locale.ROOT), Function.identity())));

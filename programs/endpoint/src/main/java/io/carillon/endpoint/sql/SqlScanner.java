@@ -292,7 +292,6 @@ public final class SqlScanner {
             case ERRORS, WARNINGS -> rest(Rest.QUERY, SqlTraits.LOOKS_BACK | SqlFacts.ASKS_WARNINGS);
             case COUNT -> rest(Rest.QUERY, SqlTraits.LOOKS_BACK | SqlFacts.ASKS_WARNINGS | SqlFacts.HAS_QUERY);
             case PROFILE, PROFILES, STATUS -> rest(Rest.QUERY, SqlTraits.LOOKS_BACK | SHOW_FACTS);
-            case VARIABLES -> rest(Rest.QUERY, SqlTraits.SHOWS | SHOW_FACTS | SqlFacts.ASKS_KEY_STEP);
             default -> rest(Rest.QUERY, SqlTraits.SHOWS | SHOW_FACTS);
         };
     }
@@ -527,7 +526,6 @@ public final class SqlScanner {
             case ERROR_COUNT, WARNING_COUNT -> SqlTraits.LOOKS_BACK | SqlFacts.ASKS_WARNINGS;
             case LAST_GTID -> SqlTraits.LOOKS_BACK | SqlFacts.ASKS_LAST_GTID;
             case IDENTITY, LAST_INSERT_ID -> SqlTraits.LAST_INSERT_ID | SqlFacts.ASKS_LAST_INSERT_ID;
-            case AUTO_INCREMENT_INCREMENT -> SqlFacts.ASKS_KEY_STEP;
             case TIMESTAMP -> SqlTraits.TIMES;
             default -> 0;
         };

@@ -25,39 +25,32 @@ import java.util.stream.Stream;
  * <p><b>Threading:</b> the client's event loop.
  */
 final class LoginDefaults implements SessionChanges {
-    private static final List<String> NAMES = List.of("completion_type", SystemVariables.SQL_MODE, "time_zone");
+    private static final List<String> NAMES = List.of("completion_type", SystemVariables.SQL_MODE, "time_zone",
+        "auto_increment_increment", "auto_increment_offset");
     private static final List<String> AFTER_RESET = List.of("autocommit", "wait_timeout");
     private static final String CLIENT = "character_set_client";
     private static final String RESULTS = "character_set_results";
-    private static final String STEP = "auto_increment_increment";
-    /** A session of MySQL keeps these when the cluster's size changes. */
-    private static final List<String> OF_KEYS = List.of(STEP, KeyOffset.NAME);
     static final String ISOLATION = "transaction_isolation";
     static final String ISOLATION_BEFORE_11_1 = "tx_isolation";
 
     private final SystemVariables variables;
-    private final KeyOffset keyOffset;
     /** As {@code SET TRANSACTION} spells it; empty until the server has reported it. */
     private String isolation = "";
-    /** A driver remembers it beyond a reset of the session. Empty until MySQL has reported it. */
-    private String firstStep = "";
     private boolean isReset;
     private boolean isOfUserChange;
     /** Of the report that is under way, whose variables come in any order. */
     private final Map<String, String> charsets = new HashMap<>(4);
 
-    LoginDefaults(final SystemVariables variables, final KeyOffset keyOffset) {
+    LoginDefaults(final SystemVariables variables) {
         this.variables = variables;
-        this.keyOffset = keyOffset;
     }
 
     /** Sends {@link SessionState#TRACK} for a new session. A server reports a variable that is set to its own value. */
     void learnFrom(final ServerConnection server, final Consumer<Command> answered) {
         isolation = "";
-        keyOffset.beginAt(server);
         final String isolationName = server.hasTransactionIsolation ? ISOLATION : ISOLATION_BEFORE_11_1;
         final boolean isMysql = server.kind == ServerKind.MYSQL;
-        final String statement = Stream.of(NAMES, List.of(isolationName), isMysql ? OF_KEYS : List.<String>of(), namesAfterReset(isMysql))
+        final String statement = Stream.of(NAMES, List.of(isolationName), namesAfterReset(isMysql))
             .flatMap(List::stream).map(name -> ", " + name + '=' + value(name)).collect(Collectors.joining("", SessionState.TRACK, ""));
         server.queryReporting(statement, this, done -> {
             keepCharsets();
@@ -86,23 +79,17 @@ final class LoginDefaults implements SessionChanges {
         charsets.clear();
     }
 
-    private String value(final String name) {
-        if (CLIENT.equals(name) || RESULTS.equals(name)) {
-            return "DEFAULT"; // that is their value, and an assignment by name would lose the collation that result sets name
-        }
-        return STEP.equals(name) && !firstStep.isEmpty()
-            ? "CAST(IF(@@wsrep_auto_increment_control, " + firstStep + ", @@" + STEP + ") AS UNSIGNED)" : "@@" + name;
+    /** DEFAULT is the value of these two, and an assignment by name would lose the collation that result sets name. */
+    private static String value(final String name) {
+        return CLIENT.equals(name) || RESULTS.equals(name) ? "DEFAULT" : "@@" + name;
     }
 
     @Override
     public void variable(final String name, final String value) {
-        firstStep = firstStep.isEmpty() && STEP.equals(name) ? value : firstStep;
-        if (NAMES.contains(name) || AFTER_RESET.contains(name) || STEP.equals(name)) {
+        if (NAMES.contains(name) || AFTER_RESET.contains(name)) {
             variables.put(name, value);
         } else if (name.startsWith("character_set_") || SystemVariables.COLLATION.equals(name)) {
             charsets.put(name, value);
-        } else if (KeyOffset.NAME.equals(name)) {
-            keyOffset.reported(value);
         } else if (ISOLATION.equals(name) || ISOLATION_BEFORE_11_1.equals(name)) {
             isolation = value.replace('-', ' ');
         }

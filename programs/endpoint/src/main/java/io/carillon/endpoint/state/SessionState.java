@@ -64,8 +64,7 @@ public final class SessionState implements SessionChanges {
     private final WantedChanges wanted;
     private final ServerKind kind;
     private final SystemVariables variables = new SystemVariables();
-    private final KeyOffset keyOffset = new KeyOffset(variables);
-    private final LoginDefaults loginDefaults = new LoginDefaults(variables, keyOffset);
+    private final LoginDefaults loginDefaults = new LoginDefaults(variables);
     private final SessionObjects objects = new SessionObjects();
     private final SequenceValues sequences = new SequenceValues();
     private @Nullable String schema;
@@ -314,9 +313,6 @@ public final class SessionState implements SessionChanges {
             pin = KNOWN_COMMANDS.contains(command.type) ? pin : "command " + command.type + " of the protocol";
             hasResetCounters |= command.type == CommandType.REFRESH;
         }
-        if (command.hasImposedStep) {
-            reported.remove("auto_increment_increment"); // it held for this statement only
-        }
         if (text != null && command.isStatement() && command.errorCode != PARSE_ERROR) {
             correctReport(command, text);
         }
@@ -533,10 +529,6 @@ public final class SessionState implements SessionChanges {
         hasUnnamedReport = false;
     }
 
-    public KeyOffset keyOffset() {
-        return keyOffset;
-    }
-
     public SequenceValues sequences() {
         return sequences;
     }
@@ -569,7 +561,7 @@ public final class SessionState implements SessionChanges {
     public List<String> restoring() {
         final String use = role.isEmpty() || schema == null || schema.isEmpty() ? "" : "USE " + Texts.name(schema);
         final List<String> statements = new ArrayList<>(List.of(TRACK, role, use, loginDefaults.isolationStatement(), variables.statement(),
-            keyOffset.statement(), characteristics));
+            characteristics));
         statements.removeIf(String::isEmpty);
         return statements;
     }

@@ -3,7 +3,6 @@
 
 package io.carillon.endpoint.session;
 
-import io.carillon.endpoint.keys.KeyStep;
 import io.carillon.endpoint.leftovers.Leftovers;
 import io.carillon.endpoint.leftovers.Warnings;
 import io.carillon.endpoint.login.Credentials;
@@ -35,7 +34,7 @@ final class MockServer implements AutoCloseable {
     static final String LOGIN = "login";
     /** What a session is asked before it moves, with the answers of one that has nothing to tell. They do not count as received. */
     private static final Map<String, MockAnswer> INQUIRIES = Map.of(SessionInquiry.FACTS, MockAnswer.row("0", null),
-        Leftovers.QUERY, MockAnswer.row("0", "0", "0"), KeyStep.QUERY, MockAnswer.row("3", "1"),
+        Leftovers.QUERY, MockAnswer.row("0", "0", "0"),
         SessionInquiry.SETTINGS, MockAnswer.row("0", "0", "0", "utf8mb4_bin", "1.5"), SessionInquiry.USER_VARIABLES, MockAnswer.rows(),
         SessionInquiry.STATEMENTS, MockAnswer.rows("0"), SessionInquiry.LOCKS, MockAnswer.rows("0"),
         SessionInquiry.OBJECTS, MockAnswer.rows("0"), SessionInquiry.OWN_VARIABLES, MockAnswer.rows(),

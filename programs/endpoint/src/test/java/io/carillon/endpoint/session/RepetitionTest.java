@@ -4,9 +4,7 @@
 package io.carillon.endpoint.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.carillon.endpoint.keys.KeyStep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,23 +54,6 @@ final class RepetitionTest {
             assertEquals(List.of("BEGIN", FIRST, INSERT, refused, "ROLLBACK", "BEGIN", FIRST, "SET insert_id=7", INSERT,
                 "SET insert_id=0", refused), received(bed));
             assertEquals(1, bed.figure(SessionFigure.REPLAYED));
-        }
-    }
-
-    /** The endpoint asks for the step of keys behind an insert of several rows, and that question is told of the conflict. */
-    @Test
-    void aConflictThatTheEndpointsOwnQueryHearsOfIsNotLost() throws Exception {
-        final String insert = "INSERT INTO t VALUES (NULL), (NULL)";
-        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
-            bed.server(1).answers(insert, MockAnswer.ok(2, 7));
-            bed.server(1).answers(KeyStep.QUERY, MockAnswer.error(1213));
-            bed.server(1).answers(CommandSender.CONFLICT, MockAnswer.error(1213));
-            assertEquals("ok", client.query("BEGIN"));
-            client.write(SessionClient.queryPacket(insert));
-            client.write(SessionClient.queryPacket(REFUSED));
-            assertEquals("ok rows 2 id 7", client.nextReply());
-            assertEquals(SessionClient.CONFLICT, client.nextReply());
-            assertFalse(received(bed).contains(REFUSED), "it would have been committed by itself");
         }
     }
 

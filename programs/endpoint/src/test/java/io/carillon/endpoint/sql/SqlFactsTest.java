@@ -27,7 +27,6 @@ final class SqlFactsTest {
         ASKS_LAST_INSERT_ID | false | UPDATE t SET a = LAST_INSERT_ID(a + 1)
         ASKS_LAST_INSERT_ID | false | INSERT INTO t VALUES (); SELECT LAST_INSERT_ID()
         ASKS_LAST_GTID      | true  | SELECT WSREP_LAST_WRITTEN_GTID()
-        ASKS_KEY_STEP       | true  | SELECT @@session.auto_increment_increment AS auto_increment_increment
         OPENS_TABLE         | true  | SELECT a FROM `t`
         OPENS_TABLE         | false | SELECT EXTRACT(YEAR FROM NOW()) FROM DUAL
         HAS_QUERY           | true  | UPDATE t, u SET a = b
