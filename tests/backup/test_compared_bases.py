@@ -44,13 +44,14 @@ def test_base_that_lacks_a_reloaded_database_is_taken_again(filled: Site) -> Non
 
 @pytest.mark.mariadb  # the fault is that of mariadb-backup
 def test_base_during_which_local_tables_are_swapped_is_taken_again(filled: Site) -> None:
-    filled.sql(1, *(f'create table kept.{name} (id int) engine = MyISAM' for name in 'xy'))
+    filled.sql(1, "set global wsrep_provider_options = 'carillon.local_tables=kept.x, kept.y'",
+               *(f'create table kept.{name} (id int) engine = MyISAM' for name in 'xy'))
     trap = ToolTrap(filled, 1)
     with filled.on_node(1, 'backup', 'now') as command:
         with trap.stopped_tool(command.process.pid):
             filled.sql(1, 'rename table kept.x to kept.z, kept.y to kept.x, kept.z to kept.y')
         assert f'it lacks a sure copy of kept/x, which was renamed meanwhile. {AGAIN}' in command.finish()
-    filled.sql(1, 'drop table kept.x, kept.y')
+    filled.sql(1, 'drop table kept.x, kept.y', "set global wsrep_provider_options = 'carillon.local_tables=none'")
 
 
 def sorted_out(said: str) -> str:

@@ -39,7 +39,7 @@ PAGES = ('install.md', 'operate.md', 'security.md', 'clients.md', 'endpoint.md',
          'guarantees.md', 'comparison.md', 'glossary.md', 'mysql.md', 'check.md', 'monitoring.md',
          'tutorial.md', 'mysql-replica.md', 'backup.md', 'upgrade.md', 'files.md', 'messages.md', 'endpoint-reference.md',
          'mysql-reference.md', 'by-hand.md')
-OPTION_FILES = ('/etc/mysql/mariadb.conf.d/zz-carillon.cnf', '/etc/mysql/mariadb.conf.d/71-options.cnf')
+OPTION_FILES = ('/etc/mysql/mariadb.conf.d/zz-carillon.cnf', '/etc/mysql/mariadb.conf.d/70-carillon.cnf')
 COMMENT = re.compile(r'<!-- (.*?) -->', re.DOTALL)
 WHERE = re.compile(r'(n\d(?: n\d)*)(?: (soon|fails|says|prints|options|file /\S+|from n\d|in /\S+))?:\s*(.*)', re.DOTALL)
 POWER = re.compile(r'(n\d(?: n\d)*) loses? power')

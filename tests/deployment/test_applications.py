@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """MediaWiki, WordPress, Zabbix's schema and Keystone install and work through an endpoint, and the guard refuses none of their statements.
 
-The guard has its strictest setting but for the one table that docs/guard.md names. Debian's packages are only unpacked.
+All settings are the default ones. Debian's packages are only unpacked.
 """
 import gzip
 import os
@@ -20,9 +20,8 @@ from rig.host import shared_scratch
 
 PACKAGES = ('mediawiki', 'mediawiki-classes', 'wordpress', 'zabbix-server-mysql')
 PASSWORD = 'a-long-secret-for-tests'
-LOCAL_TABLES = 'wiki.searchindex'
 
-pytestmark = [pytest.mark.long, pytest.mark.mariadb, pytest.mark.servers(OPTS=f'carillon.local_tables={LOCAL_TABLES}')]
+pytestmark = [pytest.mark.long, pytest.mark.mariadb]
 
 
 def run(*command, text=None, **options):
@@ -74,7 +73,6 @@ class Site:
 
     def require_no_refusal_and_equal_nodes(self, tables_min):
         """Returns the tables whose rows stay on their node."""
-        assert f'carillon.local_tables = {LOCAL_TABLES}' in self.cluster.sql(1, 'select @@wsrep_provider_options')[0][0]
         assert [int(self.cluster.status(node, 'Carillon_guard_refusals')) for node in self.cluster.nodes] == [0, 0, 0]
         local = {table for table, in self.cluster.sql(1, 'select table_name from information_schema.tables '
                                                          f"where table_schema = '{self.name}' and engine != 'InnoDB'")}
@@ -101,9 +99,6 @@ def test_mediawiki(shared_endpoints, share, tmp_path):
     maintenance('runJobs')
     maintenance('rebuildall')
     assert 'It rings 🔔' in maintenance('getText', 'Carillon')
-    assert site.require_no_refusal_and_equal_nodes(55) <= {'searchindex'}
-    site.sql('truncate searchindex; alter table searchindex engine = InnoDB')
-    maintenance('rebuildtextindex')
     assert site.sql("select si_title from searchindex where match (si_text) against ('rings')") == 'carillon'
     assert site.require_no_refusal_and_equal_nodes(55) == set()
 

@@ -72,12 +72,13 @@ def test_first_start_makes_the_accounts_and_a_new_container_runs_on_a_copy(place
     container.copy_volume()
     with container.running() as inside:
         assert write_and_read(inside, server) == '7\n8\n'
-        assert server == 'mysql' or 'Carillon refuses this' in write_local_table(inside).stderr
+        assert server == 'mysql' or engine_of_memory_table(inside) == 'InnoDB\n'
 
 
-def write_local_table(inside):
+def engine_of_memory_table(inside):
     return inside('setpriv', '--reuid=mysql', 'mariadb', '--user=mysql', 'shop', '-Ne',
-                  'create table cache (id int) engine MEMORY; insert into cache values (1); select * from cache')
+                  'create table cache (id int) engine MEMORY; insert into cache values (1); '
+                  "select engine from information_schema.tables where table_name = 'cache'").stdout
 
 
 def write_and_read(inside, server):
@@ -100,7 +101,7 @@ def test_plain_volume_gets_the_socket_account(place, server, accounts, is_forced
            else {'options': ['--wsrep-new-cluster']})
     with container.running(**way) as inside:
         assert write_and_read(inside, server) == '7\n8\n'
-        assert server == 'mysql' or write_local_table(inside).stdout == '1\n'
+        assert server == 'mysql' or engine_of_memory_table(inside) == 'InnoDB\n'
 
 
 @pytest.mark.release

@@ -84,7 +84,6 @@ def test_three_commands_make_a_cluster_that_shows_nothing_to_the_network(site):
         repeated = document(node, *command)
         assert (repeated['steps'], repeated['failuresSurvived'], footprint(node)) == ([], 1, before)
         assert 'carillon1_' not in node.do('journalctl')
-    shell(n3, f"{site.server} shop -e 'CREATE TABLE m (id INT PRIMARY KEY) ENGINE MyISAM; INSERT INTO m VALUES (1)'", status=1)
 
     # The founder's option file names only the founder, and no setting lets it begin another cluster.
     carillon(n2, 'rotate')

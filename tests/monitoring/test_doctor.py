@@ -207,7 +207,8 @@ def test_with_a_running_cluster(place):
         assert of_running(cluster) == []
         for node, plant, remove, expected in (
                 (1, 'create table shop.log (line text)', 'drop table shop.log', 'no primary key: `shop`.`log`'),
-                (1, 'create table shop.`a``b` (id int primary key) engine = MyISAM', 'drop table shop.`a``b`', 'replicated: `shop`.`a``b`'),
+                (1, 'set statement wsrep_on = off for create table shop.`a``b` (id int primary key) engine = MyISAM',
+                 'drop table if exists shop.`a``b`', 'replicated: `shop`.`a``b`'),
                 (3, "set global sql_mode = 'ANSI'", 'set global sql_mode = default', 'sql_mode differs'),
                 (3, "set global wsrep_reject_queries = 'ALL'", "set global wsrep_reject_queries = 'NONE'", 'n3 rejects queries')):
             with planted(cluster, node, plant, remove):

@@ -28,8 +28,10 @@ class TestCheck(CheckScenarios):
         sql('create sequence drawn increment 0 engine InnoDB', 'select nextval(drawn)', 'create sequence changed increment 0 engine InnoDB',
             'create table versioned (id int primary key, a int) with system versioning', 'insert into versioned values (1, 1), (2, 2)',
             'update versioned set a = 3', 'create table typed (id uuid primary key, a inet6, b int invisible)',
-            "insert into typed values (uuid(), '::1'), (uuid(), '::2'), (uuid(), null)",
-            'create table local (id int primary key) engine Aria', 'insert into local values (1)')
+            "insert into typed values (uuid(), '::1'), (uuid(), '::2'), (uuid(), null)")
+        for node in nodes.nodes:
+            check.on_one_node(nodes, node, 'create table shop.local (id int primary key) engine Aria')
+        check.on_one_node(nodes, 1, 'insert into shop.local values (1)')
         check.on_one_node(nodes, 2, 'select nextval(shop.drawn)', 'alter sequence shop.changed maxvalue 99',
                           'update shop.typed set b = 1 where a is null')
         report = check.run(nodes, '--chunk-rows', '1')

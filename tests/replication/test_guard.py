@@ -1,6 +1,6 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""The guard for MariaDB in its strictest setting. A statement that can make the nodes differ works on all nodes, or is refused."""
+"""The guard for MariaDB with its default settings. A statement that can make the nodes differ works on all nodes, or is refused."""
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
@@ -11,9 +11,6 @@ from pymysql.constants import CLIENT
 
 from rig import check, until
 from rig.host import packaged
-from rig.observers import overview
-
-pytestmark = pytest.mark.servers(OPTS='carillon.local_tables=none')
 
 REFUSED = 'Carillon refuses this: '
 ROWS = 'create table t (id int primary key, n int); insert into t values (1, 1), (2, 2)'
@@ -25,8 +22,11 @@ APP = 'create or replace user app@localhost; grant all on shop.* to app@localhos
 VIRTUAL = 'create table t (id int primary key, n int, at timestamp null, {})'
 STALE = ("create table t (id int primary key, n int, at timestamp null); insert into t values (1, 1, '2024-01-01 23:00'); "
          "set statement time_zone = '+13:00' for alter table t add {}")
-ENGINES = ('create table m (id int) engine MEMORY; create table a (id int) engine Aria; create table i (id int) engine MyISAM; '
-           'create table t (id int primary key)')
+LOCAL = "set global wsrep_provider_options = 'carillon.local_tables={}'"
+# Tables that exist, and that nobody has named as local.
+ENGINES = (f"{LOCAL.format('all')}; create table m (id int) engine MEMORY; create table a (id int) engine Aria; "
+           f"create table i (id int) engine MyISAM; {LOCAL.format('none')}; create table t (id int primary key)")
+ENGINE_OF_T = "select engine from information_schema.tables where table_schema = 'shop' and table_name = 't'"
 # The last statement of each is refused, with these words.
 EACH_UNLESS_EXISTS = '; '.join(f'create {kind} if not exists {rest}' for kind, rest in (
     ('view', 'v as select 1 a'), ('procedure', 'p() do 1'), ('function', 'f() returns int return 1'), ('index', 'i on t (id)'),
@@ -67,7 +67,8 @@ REFUSALS = {
     'trigger on myisam': (f'{ENGINES}; create trigger z after insert on t for each row insert into i values (1); insert into t values (1)',
                           'shop.i'),
     'lock on myisam': (f'{ENGINES}; lock tables i write', 'shop.i'),
-    'converted table': (f'{ROWS}; alter table t engine MyISAM; insert into t values (3, 3)', 'shop.t'),
+    'converted table': (f"{ROWS}; {LOCAL.format('shop.t')}; alter table t engine MyISAM; {LOCAL.format('none')}; "
+                        'insert into t values (3, 3)', 'Run ALTER TABLE `shop`.`t` ENGINE=InnoDB'),
     'conversion of local rows': (f'{ENGINES}; set wsrep_on = off; insert into i values (1); set wsrep_on = on; '
                                  "alter table i engine = 'InnoDB'", 'its own rows'),
     'glued words': ('create table t (id int primary key); create trigger z before insert on t for each row delete/*!from*/u', 'blanks'),
@@ -144,8 +145,25 @@ WORKING = {
                               "'2024-01-02 00:30:00'; select max(unix_timestamp(at)) from t", 1704108600),
     'microseconds': (f'{ROWS}; set timestamp = 1700000000.25; alter table t add at timestamp(6) default now(6); '
                      'select max(microsecond(at)) from t', 250000),
-    'default engine': ('set default_storage_engine = Aria; create table a (id int); '
-                       "select engine from information_schema.tables where table_schema = 'shop'", 'Aria'),
+    'default engine': (f'set default_storage_engine = Aria; create table t (id int); {ENGINE_OF_T}', 'InnoDB'),
+    'default engine of a local table': (f"{LOCAL.format('shop.t')}; set default_storage_engine = Aria; create table t (id int); "
+                                        f"{LOCAL.format('none')}; {ENGINE_OF_T}", 'Aria'),
+    'default engine of a copy': ('set default_storage_engine = MyISAM; create table t select 7 id; select id from t', 7),
+    'other engine of a copy': ("create table t engine='heap'select 7 id; select id from t", 7),
+    'other engine in a prepared statement': ("prepare s from 'create or replace table t (id int) engine = Aria'; execute s; execute s; "
+                                             'insert into t values (7); select id from t', 7),
+    'other engine in a procedure': ('create procedure p() create table t (id int, key (id) using hash) engine MEMORY; call p(); '
+                                    'insert into t values (7); select id from t', 7),
+    'other engine for a table with rows': (f'{ROWS}; alter table t engine MyISAM; insert into t values (3, 3); select count(*) from t', 3),
+    'options of MyISAM': ('create table t (id int) ENGINE=MyISAM, DELAY_KEY_WRITE=1 PACK_KEYS=1, ROW_FORMAT=FIXED; '
+                          f'alter table t force; {ENGINE_OF_T}', 'InnoDB'),
+    'options of Aria': ('create table t (id int) ENGINE=Aria PAGE_CHECKSUM=1 ROW_FORMAT=PAGE TRANSACTIONAL=1; '
+                        f'alter table t force; {ENGINE_OF_T}', 'InnoDB'),
+    'partitions of MyISAM': ('create table t (id int) ENGINE=MyISAM /*!50100 PARTITION BY RANGE (id) (PARTITION a VALUES LESS THAN (5) '
+                             'ENGINE = MyISAM, PARTITION b VALUES LESS THAN MAXVALUE STORAGE ENGINE MyISAM) */; insert into t values (7); '
+                             'select id from t', 7),
+    'local table that leaves memory': (f"{LOCAL.format('shop.t')}; create table t (id int) engine MEMORY; insert into t values (1); "
+                                       f"alter table t engine InnoDB; update t set id = 2; {LOCAL.format('none')}; {ENGINE_OF_T}", 'Aria'),
     'enforced engine': ("set enforce_storage_engine = InnoDB, default_storage_engine = Aria, sql_mode = ''; create table a (id int); "
                         "select engine from information_schema.tables where table_schema = 'shop'", 'InnoDB'),
     'lax table from a query': ('set innodb_strict_mode = 0; create table t (id int primary key) key_block_size = 3 select 1 id; '
@@ -535,7 +553,7 @@ def test_row_that_is_ordered_just_before_a_random_default_withdraws_the_statemen
 def test_only_an_error_that_undoes_earlier_rows_aborts_the_transaction(nodes):
     """Both statements get error 1180: the first from a rule of the server, the second after InnoDB has rolled back."""
     with session(nodes) as run, session(nodes) as other:
-        run(f'{ROWS}; create table a (id int) engine Aria; set global wsrep_mode = REPLICATE_ARIA; begin; insert into t values (3, 3)')
+        run(f'{ROWS}; set global wsrep_mode = REPLICATE_ARIA; create table a (id int) engine Aria; begin; insert into t values (3, 3)')
         assert error_of(run, 'insert into a values (1)')[0] == 1180
         run("commit; set global wsrep_mode = ''")
         other('begin; select * from t where id = 1 for update')
@@ -566,8 +584,9 @@ def test_older_foreign_key_does_not_cascade_into_versions(nodes):
      'create procedure p() insert into j values (1); create trigger z after insert on i for each row call p', 'insert into i values (1)')])
 def test_write_that_travels_as_text_has_no_varying_function_behind_it(nodes, objects, write):
     with session(nodes) as run:
-        run(f'{ENGINES}; {objects}; create table plain (id int default (1 + 1)) engine MyISAM; set global wsrep_mode = REPLICATE_MYISAM')
+        run(f'{ENGINES}; set global wsrep_mode = REPLICATE_MYISAM')
         try:
+            run(f'{objects}; create table plain (id int default (1 + 1)) engine MyISAM')
             assert 'behind it' in error_of(run, write)[1]
             run('insert into plain values ()')
         finally:
@@ -617,22 +636,49 @@ def test_permissive_mode_warns_and_off_is_silent(nodes):
                     assert [code for _, code, _ in run(f'{statement}; show warnings')] == warnings
 
 
-def test_local_tables_are_counted_and_status_warns_of_those_that_nobody_named(nodes):
+def test_writes_that_stay_on_one_node_are_counted(nodes):
     def counters():
         return [int(nodes.status(1, f'Carillon_guard_writes_{name}')) for name in ('to_local_tables', 'with_wsrep_off')]
-
-    def warnings():
-        return [each['advice'] for each in overview(nodes.http(1))['problems'] if 'local_tables' in each['text']]
     local, off = counters()
-    with session(nodes) as run, option(nodes, 'carillon.local_tables', 'all', 'none'):
-        run(f'{ENGINES}; insert into m values (1)')
-        until(lambda: 'written shop.m, and' in ''.join(warnings()), 'status warns')
-        nodes.option(1, 'carillon.local_tables', 'other.*, `shop`.m*')
-        until(lambda: not warnings(), 'the warning is gone')
-        run('insert into m values (2)')
-        assert 'shop.i' in error_of(run, 'insert into i values (1)')[1]
+    with session(nodes) as run:
+        run(ENGINES)
+        with option(nodes, 'carillon.local_tables', 'other.*, `shop`.m*', 'none'):
+            run('insert into m values (2)')
+            assert 'shop.i' in error_of(run, 'insert into i values (1)')[1]
         run('set wsrep_on = off; insert into i values (1)')
-    assert counters() == [local + 2, off + 1]
+    assert counters() == [local + 1, off + 1]
+
+
+def test_new_table_of_another_engine_becomes_innodb_with_a_warning(nodes):
+    with session(nodes) as run:
+        for engine in 'MyISAM', 'Aria', 'MEMORY':
+            (_, code, text), = run(f'create or replace table t (id int) engine = {engine}; show warnings')
+            assert code == 1266 and 'carillon.local_tables' in text
+            run('insert into t values (1)')
+            assert answers(nodes, f'select count(*), ({ENGINE_OF_T}) from t') == [((1, 'InnoDB'),)] * 3
+        assert 'MEMORY' in run('create temporary table x (id int) engine MEMORY; show create table x')[0][1]
+
+
+@pytest.mark.full
+def test_each_table_of_a_request_becomes_innodb(nodes):
+    with nodes.connect(1, database='shop', client_flag=CLIENT.MULTI_STATEMENTS) as connection, connection.cursor() as cursor:
+        cursor.execute('create table t (id int) engine Aria row_format page;create table u (id int) row_format=fixed engine=MyISAM;'
+                       'insert into t values (1); insert into u values (2)')
+        while cursor.nextset():
+            pass
+    assert answers(nodes, 'select * from t, u') == [((1, 2),)] * 3
+
+
+@pytest.mark.full
+def test_command_of_a_refusal_converts_a_table_whose_rows_all_nodes_have(nodes):
+    with session(nodes) as run:
+        run(ENGINES)
+        for node in nodes.nodes:
+            with session(nodes, node) as alone:
+                alone('set wsrep_on = off; insert into i values (1), (2)')
+        run(error_of(run, 'insert into i values (3)')[1].split('Run ')[1].split(',')[0])
+        run('insert into i values (3)')
+    assert answers(nodes, 'select sum(id) from i') == [((6,),)] * 3
 
 
 @pytest.mark.full

@@ -148,6 +148,7 @@ def test_table_from_a_query_gets_no_defaults_of_other_nodes(nodes):
 
 @pytest.mark.full
 def test_local_table_is_converted_only_if_it_is_empty_on_all_nodes(nodes):
+    nodes.option(2, 'carillon.local_tables', 'shop.cache')
     nodes.sql(2, 'create table shop.cache (id int primary key) engine MEMORY', 'insert into shop.cache values (1)')
     await_facts_of_n2(nodes)
     assert is_refused(nodes, 1, 'alter table shop.cache engine InnoDB', 'another node has rows')
@@ -186,8 +187,8 @@ def test_machines_in_different_time_zones(place, monkeypatch):
 @pytest.mark.long
 def test_server_that_loads_its_provider_late_takes_the_guard_as_a_plugin(place):
     os.symlink(f'{place}/rig/dist/lib/libcarillon.so', f'{place}/libcarillon.so')
-    with running_cluster(place, NODES='1', SST='skip', OPTS='carillon.local_tables=none',
-                         EXTRA=f'--plugin-dir={place} --plugin-load-add=libcarillon') as node:
+    with running_cluster(place, NODES='1', SST='skip', EXTRA=f'--plugin-dir={place} --plugin-load-add=libcarillon') as node:
         with pytest.raises(pymysql.MySQLError, match='Carillon refuses this'):
-            node.sql(1, 'create database shop', 'create table shop.m (id int) engine MEMORY', 'insert into shop.m values (1)')
+            node.sql(1, 'create database shop', 'set statement wsrep_on = off for create table shop.m (id int) engine MEMORY',
+                     'insert into shop.m values (1)')
         assert 'write_guard' not in node.log_since(1, 0)

@@ -28,6 +28,7 @@ class TestRepair(RepairScenarios):
         assert nodes.sql(2, 'select * from shop.visit') == sql('select * from visit')
 
     def test_tables_that_may_stay_local_are_left_alone(self, nodes, sql):
+        nodes.option(1, 'carillon.local_tables', 'shop.cache')
         sql('create table cache (id int primary key) engine MEMORY', 'insert into cache values (1)')
         outcome = repair.run(nodes, 'repair', '--yes')
         assert outcome.status == 0 and 'shop.cache are not compared: carillon.local_tables' in outcome.said, outcome.said
@@ -36,5 +37,6 @@ class TestRepair(RepairScenarios):
         try:
             assert repair.run(nodes, 'repair', '--yes').status == 0
         finally:
-            repair.ask(nodes, 2, 'set carillon.local_tables=all')
+            for node in 1, 2:
+                repair.ask(nodes, node, 'set carillon.local_tables=none')
         assert nodes.sql(2, 'select count(*) from shop.stock') == ((999,),) and sql('select * from cache') == ((1,),)

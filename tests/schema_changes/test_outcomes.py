@@ -163,7 +163,7 @@ def test_healthy_nodes_do_not_differ(servers):
         'grant select on d.* to u@localhost', 'drop user u@localhost', 'lock tables counted write', 'alter table counted add m int',
         'unlock tables')
     if not servers.is_mysql:
-        run('create table own (n int) engine = MyISAM')
+        run("set global wsrep_provider_options = 'carillon.local_tables=d.own'", 'create table own (n int) engine = MyISAM')
         servers.alone(2, 'insert into own values (1), (1)')
         run('alter table own add m int', 'alter table own add unique (n)')
 

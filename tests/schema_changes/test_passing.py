@@ -179,12 +179,14 @@ def test_streaming_transaction_of_the_table_is_rolled_back_while_sales_pass(node
     assert nodes.sql(1, 'select sum(stock) from shop.item') == ((0,),)
 
 
+LOCAL = "set global wsrep_provider_options = 'carillon.local_tables=all'"
 OBSTACLES = {
     'the statement renames a table': ('alter table item rename to thing',),
     'the statement changes partitions or a tablespace': ('alter table item partition by hash (id) partitions 2',),
-    'the statement names another engine than InnoDB': ('alter table note engine = Aria',),
+    'the statement names another engine than InnoDB': (LOCAL, 'alter table note engine = Aria'),
     'the statement uses a sequence': ('create sequence ticket increment by 0', 'alter table note add n int default next value for ticket'),
-    'a table of the statement is no InnoDB table': ('create table plain (n int) engine = MyISAM', 'create index by_n on plain (n)'),
+    'a table of the statement is no InnoDB table': (LOCAL, 'create table plain (n int) engine = MyISAM',
+                                                    'create index by_n on plain (n)'),
     'the statement changes a system table': ('alter table mysql.innodb_table_stats force',),
     'the statement runs under LOCK TABLES': ('lock tables item write, sale write', INDEX),
     'slave_run_triggers_for_rbr is on': ('set global slave_run_triggers_for_rbr = YES', INDEX),

@@ -67,6 +67,7 @@ class Bed:
         self.rig, self.moving = Path(place, 'rig'), mode != 'through'
         servers = options_of_servers(place)
         servers['EXTRA'] += ' ' + ' '.join([*extern_suite.SERVER_OPTIONS, f'--secure-file-priv={self.rig}'])
+        servers['OPTS'] = 'carillon.local_tables=all'  # the tests ask for MyISAM, and print their tables' engines
         if mode == 'alternating':
             servers['EXTRA'] += ' --wsrep-mode=REPLICATE_MYISAM,REPLICATE_ARIA --default-storage-engine=InnoDB'
         self.cluster = Cluster('carillon', 'main', NODES='2' if mode == 'alternating' else '1', RIG=str(self.rig), POOL='64M',

@@ -6,6 +6,7 @@
 #include "created_table.h"
 #include "current_database.h"
 #include "local_tables.h"
+#include "new_engine.h"
 #include "own_statement.h"
 #include "server.h"
 #include "sql/statement.h"
@@ -204,6 +205,7 @@ bool client_statement_begin(struct provider *p, void *session) {
     }
     if (begins && p->options.strictness != STRICTNESS_OFF) {
         system_tables_keep_own_state(p, session, &statement);
+        new_engine_drop_options(p, session, statement);
     }
     return !begins || mariadb.options(session, OPTION_TABLE_LOCK);
 }
@@ -221,6 +223,7 @@ bool client_statement_look_ahead(struct provider *p, void *session, bool has_suc
         *next = statement_without_settings(rest);
         note_if_preparer(session, next);
         refuse_replacement(p, session, next);
+        new_engine_drop_options(p, session, *next);
         return mariadb.options(session, OPTION_TABLE_LOCK);
     }
     return false;

@@ -15,7 +15,7 @@
 #include "definers.h"
 #include "empty_table.h"
 #include "global_settings.h"
-#include "local_tables.h"
+#include "new_engine.h"
 #include "node_facts.h"
 #include "own_statement.h"
 #include "premises.h"
@@ -44,12 +44,15 @@ void guard_start(struct guard_host of_provider) {
     is_on = true;
     audit_install();
     audit_serve(&host);
+    new_engine_serve(host.provider);
 }
 
 void guard_stop(const struct provider *p) {
     if (is_on && host.provider == p) {
         is_on = false;
         audit_serve(NULL);
+        new_engine_serve(NULL);
+        rows_elsewhere_stop();
     }
 }
 
@@ -196,12 +199,6 @@ bool guard_inserts_in_bulk(void) {
 }
 
 uint64_t guard_next_query_id(void) { return is_on ? *mariadb.next_query_id : 0; }
-
-void guard_describe(struct provider *p, struct text *out) {
-    if (is_on) {
-        local_tables_describe(p, out);
-    }
-}
 
 void guard_add_facts(struct text *facts) {
     if (is_on) {

@@ -67,8 +67,6 @@ bool guard_has_locked_tables(void);
 bool guard_completes_created_table(void);
 // All statements that have begun have lower ids than this.
 uint64_t guard_next_query_id(void);
-// Adds lines as protections_describe_off does.
-void guard_describe(struct provider *p, struct text *out);
 // What this server tells the guards of the other nodes, once it runs; and what those have told it. See node_facts.h.
 void guard_add_facts(struct text *facts);
 void guard_hear_facts(const char *lines, size_t length);

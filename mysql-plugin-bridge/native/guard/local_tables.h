@@ -11,7 +11,7 @@ struct provider;
 
 enum locality {
     LOCALITY_FORBIDDEN,
-    LOCALITY_BY_DEFAULT, // the option is `all`
+    LOCALITY_BY_ENGINE, // the option is `all`
     LOCALITY_NAMED
 };
 
@@ -20,9 +20,5 @@ enum locality local_tables_match(const char *list, struct object_name table);
 enum locality local_tables_locality(struct provider *p, struct object_name table);
 // Whether wsrep_mode has the server replicate the rows of that engine, which is not InnoDB.
 bool local_tables_mode_replicates(int engine);
-// A client writes a table that is local by default.
-void local_tables_note_write(const struct provider *p, struct object_name table);
-// Adds a line as protections_describe_off does, if clients have written tables that are still local only by default.
-void local_tables_describe(struct provider *p, struct text *out);
 
 #endif

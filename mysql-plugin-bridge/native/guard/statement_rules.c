@@ -167,8 +167,10 @@ static const char *local_rows(struct subject *subject, const struct table_ddl *d
     }
     suspects_add(SUSPICION_UNREPLICATED_WRITE, subject->database, subject->name);
     if (may_have_rows(subject)) {
-        return "the table's engine is not replicated, so each node would convert its own rows. Create a new InnoDB table, fill it with "
-               "INSERT ... SELECT, and swap the two with RENAME TABLE";
+        return rows_elsewhere_may_differ((struct object_name){subject->database, subject->name})
+                   ? "each node would convert its own rows, and another node has other ones, or does not answer. Create a new InnoDB "
+                     "table, fill it with INSERT ... SELECT on the node whose rows count, and swap the two with RENAME TABLE"
+                   : NULL;
     }
     return rows_elsewhere_may_exist((struct object_name){subject->database, subject->name})
                ? "the table's engine is not replicated, and another node has rows of its own in it, or does not answer. Copy them to a new "

@@ -9,7 +9,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-enum { ER_NOT_SUPPORTED_YET = 1235, LEVEL_WARNING = 1, MESSAGE_BYTES = 512 };
+enum { ER_NOT_SUPPORTED_YET = 1235, MESSAGE_BYTES = 512 };
 
 // Clients and endpoints tell a refusal from an unknown outcome by these words.
 #define REFUSED "Carillon refuses this: "

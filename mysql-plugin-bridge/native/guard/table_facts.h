@@ -11,7 +11,7 @@
 #include <stdint.h>
 
 // The numbers that a .frm file has for these engines. A table without that file, as in the performance schema, has ENGINE_NONE.
-enum engine { ENGINE_NONE = 0, ENGINE_MYISAM = 9, ENGINE_INNODB = 12, ENGINE_BLACKHOLE = 19, ENGINE_ARIA = 42 };
+enum engine { ENGINE_NONE = 0, ENGINE_MEMORY = 6, ENGINE_MYISAM = 9, ENGINE_INNODB = 12, ENGINE_BLACKHOLE = 19, ENGINE_ARIA = 42 };
 // The settings of a session that can change the value of a generated column in a way that matters.
 enum { DEPENDS_ON_PRECISION = 1, DEPENDS_ON_TIME_ZONE = 2 };
 // Beside those: a stored column depends on the time zone. The table has a unique key that the server keeps as a hash.

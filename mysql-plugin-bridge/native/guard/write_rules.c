@@ -11,6 +11,7 @@
 #include "server.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
+#include "sql/template.h"
 #include "sql/written_tables.h"
 #include "stored_times.h"
 #include "strict.h"
@@ -182,6 +183,15 @@ void write_rules_look_again(struct provider *p, void *session, struct statement 
     }
 }
 
+static bool allows_local_write(struct provider *p, void *session, struct object_name table) {
+    struct text command = {0};
+    template_fill("ALTER TABLE %t ENGINE=InnoDB", table.database, table.name, &command);
+    const bool allows = strict_allows_write(p, session, "only this node would get the rows of %s.%s. Run %s, or name the table in "
+                                            "carillon.local_tables", table.database, table.name, command.failed ? "ALTER" : command.at);
+    text_free(&command);
+    return allows;
+}
+
 // A write that wsrep_mode replicates has its place in the order by now, and does not come here.
 static void write_other_engine(struct provider *p, void *session, struct object_name table, int engine) {
     if ((mariadb_runs(session, "lock_tables ") && local_tables_mode_replicates(engine)) || only_locks_rows(session)) {
@@ -193,14 +203,8 @@ static void write_other_engine(struct provider *p, void *session, struct object_
         system_tables_write(p, session, table, client_statement_is_outermost(session));
         return;
     }
-    if (locality == LOCALITY_FORBIDDEN &&
-        !strict_allows_write(p, session, "only this node would get the rows of %s.%s, whose engine is not replicated. Use ENGINE=InnoDB, "
-                             "or name the table in carillon.local_tables", table.database, table.name)) {
-        return;
-    }
-    writes_to_local_tables++;
-    if (locality == LOCALITY_BY_DEFAULT && p->options.strictness != STRICTNESS_OFF) {
-        local_tables_note_write(p, table);
+    if (locality != LOCALITY_FORBIDDEN || allows_local_write(p, session, table)) {
+        writes_to_local_tables++;
     }
 }
 

@@ -45,7 +45,6 @@ void notices_send(struct provider *p, const struct notices *notices) {
     struct text protections = {0};
     lease_add_interrupted_table(p->lease, &table);
     protections_describe_off(&protections);
-    guard_describe(p, &protections);
     struct frame_out out;
     frame_begin(&out, FRAME_NOTICES, 0);
     frame_put_text(&out, table.at ? table.at : "");

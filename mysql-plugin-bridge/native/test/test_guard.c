@@ -17,7 +17,7 @@ static void local_tables(void) {
     static const struct {
         const char *list;
         enum locality locality;
-    } cases[] = {{"ALL", LOCALITY_BY_DEFAULT},       {"none", LOCALITY_FORBIDDEN},       {"", LOCALITY_FORBIDDEN},
+    } cases[] = {{"ALL", LOCALITY_BY_ENGINE},        {"none", LOCALITY_FORBIDDEN},       {"", LOCALITY_FORBIDDEN},
                  {"shop.cache", LOCALITY_NAMED},     {"shop.cach", LOCALITY_FORBIDDEN},  {"shop.caches", LOCALITY_FORBIDDEN},
                  {"Shop.cache", LOCALITY_FORBIDDEN}, {"`shop`.`cache`", LOCALITY_NAMED}, {"a.b , shop.* ,", LOCALITY_NAMED},
                  {"*.*c*e*", LOCALITY_NAMED},        {"*.*x*", LOCALITY_FORBIDDEN},      {", ,", LOCALITY_FORBIDDEN}};

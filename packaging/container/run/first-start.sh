@@ -88,7 +88,6 @@ make_first_data() {
     stop_first_server
     # The sidecar must not take what the scripts have made for existing data, which may replace the data of other nodes.
     touch "$new/carillon.first-data"
-    mark_first_data "$new"
     complete_first_start "$new"
 }
 

@@ -54,33 +54,7 @@ print_local_accounts() {
 
 # ---- tables that stay local
 
-# Only a cluster whose first data this image has made refuses writes to MEMORY, MyISAM and Aria tables, since the applications of any other
-# may need them. Snapshots and backups copy a file with this ending, and dumps do not.
-REFUSES_LOCAL_TABLES=mysql/carillon-no-local-tables.opt
-
-# mark_first_data DIRECTORY
-mark_first_data() { echo 'With this file, containers set carillon.local_tables=none.' >"$1/$REFUSES_LOCAL_TABLES"; }
-
-has_older_data() { has_data && [ ! -e "$datadir/$REFUSES_LOCAL_TABLES" ]; }
-
-local_tables_of_data() { if has_older_data; then echo all; else echo none; fi; }
-
-is_strictest() { ! has_older_data; }
-
-# note_options_of_data OPERATORS_OPTIONS: remembers what the server starts with, unless the operator has chosen that.
-note_options_of_data() {
-    local_tables_at_start=
-    [[ $1 == *carillon.local_tables* ]] || local_tables_at_start=$(local_tables_of_data)
-}
-
-has_chosen_local_tables() { [ -z "$local_tables_at_start" ]; }
-
-# An empty node learns only from its snapshot which kind of cluster it has joined.
-follow_snapshot() {
-    if [ -n "$local_tables_at_start" ] && [ "$local_tables_at_start" != "$(local_tables_of_data)" ]; then
-        "$CARILLON" set "carillon.local_tables=$(local_tables_of_data)" >&2
-    fi
-}
+has_chosen_local_tables() { [[ "$(server_option wsrep_provider_options);${CARILLON_OPTIONS:-}" == *carillon.local_tables* ]]; }
 
 # ---- a server that runs
 

@@ -75,10 +75,6 @@ release_volume() {
 }
 
 has_chosen_local_tables() { false; }
-mark_first_data() { :; }
-is_strictest() { true; }
-note_options_of_data() { :; }
-follow_snapshot() { :; }
 
 # remove_replaced_data DIRECTORY: the placeholder makes room for what is still in that directory. Its files are simply overwritten.
 remove_replaced_data() {

@@ -158,7 +158,7 @@ run_node() {
             keep_endpoint_running # not earlier, or it would probe the server of the first start
             follow_certificate
             pause 2
-        elif [ -S "$SOCKET" ] && can_log_in && follow_snapshot; then
+        elif [ -S "$SOCKET" ] && can_log_in; then
             server_is_up
         else
             answer_founder

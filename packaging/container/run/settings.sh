@@ -138,11 +138,8 @@ configure_node() {
     address=127.0.0.1
     [ ${#nodes[@]} = 0 ] || address=$(own_address)
     members=$(IFS=, && echo "${nodes[*]:-127.0.0.1}")
-    # Once the file is written, server_option also gives what it has.
-    note_options_of_data "$(server_option wsrep_provider_options);${CARILLON_OPTIONS:-}"
     options=$(provider_options)
     [[ ! $options =~ .*carillon\.http\ *=\ *([^\;\ ]*) ]] || echo "${BASH_REMATCH[1]}" >"$NODE_HTTP"
-    ! is_strictest || choices+=(--strictest)
     [ -z "$tls" ] || choices+=(--shared-certificate="$tls")
     [ -z "$(server_option ssl_cert)" ] || choices+=(--has-own-certificate)
     recipe settings "$PREFIX" --node=cluster="${cluster_name:-carillon}" --node=members="$members" --node=name="$node_name" \

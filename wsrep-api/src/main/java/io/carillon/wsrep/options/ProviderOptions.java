@@ -48,7 +48,7 @@ public final class ProviderOptions {
         Map.entry("carillon.guard", "yes"),
         Map.entry("carillon.http", "127.0.0.1:9200"),
         Map.entry("carillon.http.answer_silence", "auto"),
-        Map.entry("carillon.local_tables", "all"),
+        Map.entry("carillon.local_tables", "none"),
         Map.entry("carillon.log.durability", "os"),
         Map.entry("carillon.log.key_version", "1"),
         Map.entry("carillon.log.retention", "PT1M"),

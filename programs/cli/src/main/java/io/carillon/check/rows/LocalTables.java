@@ -32,7 +32,7 @@ public final class LocalTables {
     }
 
     /** A pattern that is meant for a database's caches must not hide its InnoDB tables, so those count only by their whole names. */
-    boolean has(final TableName table, final String engine) {
+    public boolean has(final TableName table, final String engine) {
         return engine.equals(TableDefinition.INNODB) ? names.contains(table.toString())
             : hasOtherEngines || names.stream().anyMatch(name -> matches(name, table));
     }

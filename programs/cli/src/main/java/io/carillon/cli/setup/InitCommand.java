@@ -135,7 +135,7 @@ public final class InitCommand implements Callable<Integer> {
         final Map<String, byte[]> secrets = secrets();
         final Recipe recipe = node.recipe(cluster, self.build(), List.of(), shared -> {
             secrets.keySet().forEach(option -> shared.option(option, secretFile(option)));
-            return shared.strictest().option("gcache.size", "1G");
+            return shared.option("gcache.size", "1G");
         }, options());
         new HeldPorts(node.newPorts(self.getPlace())).close();
         final Preflight preflight = new Preflight(machine, node.server());

@@ -77,9 +77,6 @@ public final class RecipeCommand {
         @Option(names = "--has-own-certificate")
         private boolean hasOwnCertificate;
 
-        @Option(names = "--strictest")
-        private boolean isStrictest;
-
         @Option(names = "--options", defaultValue = "")
         private String options;
 
@@ -94,7 +91,7 @@ public final class RecipeCommand {
             }
             Optional.ofNullable(trust).ifPresent(directory -> recipe.trust(directory, hasOwnCertificate));
             Optional.ofNullable(shared).ifPresent(directory -> recipe.sharedCertificate(directory, hasOwnCertificate));
-            System.out.print((isStrictest ? recipe.strictest() : recipe).options(options).file().text());
+            System.out.print(recipe.options(options).file().text());
         }
 
         private String ofNode(final String name) {

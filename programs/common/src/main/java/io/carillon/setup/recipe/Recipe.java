@@ -71,11 +71,6 @@ public final class Recipe {
         return options(name + "=" + value.toString().replace(";", "\\;"));
     }
 
-    /** The guard's other settings, and the scrub, are at their strictest by default. */
-    public Recipe strictest() {
-        return product == Product.MARIADB ? option("carillon.local_tables", "none") : this;
-    }
-
     /** Links and snapshots with the keys of a {@link TrustDirectory}. */
     public Recipe trust(final Path directory, final boolean hasOwnCertificate) {
         return option("carillon.trust", directory).trustedSnapshots(directory, hasOwnCertificate);
