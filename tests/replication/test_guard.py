@@ -32,15 +32,16 @@ EACH_UNLESS_EXISTS = '; '.join(f'create {kind} if not exists {rest}' for kind, r
     ('view', 'v as select 1 a'), ('procedure', 'p() do 1'), ('function', 'f() returns int return 1'), ('index', 'i on t (id)'),
     ('trigger', 'z before insert on t for each row do 1'), ('event', 'e on schedule every 1 day disable do do 1')))
 REFUSALS = {
-    'random default': (f'{ROWS}; alter table t add u char(36) default uuid()', 'without its default'),
+    'default of a session': (f'{ROWS}; alter table t add u int default connection_id()', 'without its default'),
     'default within a function': (f"{ROWS}; alter table t add column if not exists u text default concat('a', @@port)", 'its default'),
     'default from a sequence': (f'{ROWS}; create sequence s increment 0; alter table t add u int default next value for s', 'its default'),
-    'default in a comment for MariaDB': (f'{ROWS}; alter table t /*M!100500 add u double default rand() */', 'its default'),
+    'default in a comment for MariaDB': (f'{ROWS}; alter table t /*M!100500 add u int default @@port */', 'its default'),
     'table in latin1': ("create table `ä` (id int primary key); insert into `ä` values (1); set names latin1; "
-                        "execute immediate _latin1 x'" + 'alter table ä add u double default rand()'.encode('latin1').hex() + "'",
+                        "execute immediate _latin1 x'" + 'alter table ä add u int default @@port'.encode('latin1').hex() + "'",
                         'its default'),
-    'numbers without a key': (f'{KEYLESS}; alter table t add k serial', 'another order'),
-    'duplicates without a key': (f'{KEYLESS}; alter ignore table t add unique (id)', 'duplicates'),
+    'numbers for versions without a key': (f'{KEYLESS}; alter table t add system versioning; set system_versioning_alter_history = keep; '
+                                           'alter table t add k serial', 'another order'),
+    'duplicates under a lock': (f'{KEYLESS}; lock tables t write; alter ignore table t add unique (id)', 'duplicates'),
     'cascade into versions': (f'{ROWS}; create table c (p int references t (id) on delete cascade) with system versioning', 'RESTRICT'),
     'versions for a cascade': (f'{ROWS}; create table c (p int references t (id) on update set null); alter table c add system versioning',
                                'RESTRICT'),
@@ -134,8 +135,10 @@ WORKING = {
                                    'drop trigger if exists z; unlock tables; select count(*) from information_schema.triggers '
                                    "where trigger_schema = 'shop'", 0),
     'routine': ("create procedure p() do 1; alter procedure p comment 'new'; select comment from mysql.proc where db = 'shop'", 'new'),
-    'default of an empty table': ('create table t (id int primary key); alter table t add u uuid default uuid(); select count(u) from t',
+    'default of an empty table': ('create table t (id int primary key); alter table t add u text default user(); select count(u) from t',
                                   0),
+    'random default': (f'{ROWS}; alter table t add u char(36) default uuid() unique; select count(distinct u) from t', 2),
+    'numbers without a key': (f'{KEYLESS}; insert into t values (0, 0); alter table t add k serial; select k from t where n = 0', 3),
     'numbers that exist': (f'{KEYLESS}; alter table t add primary key (n), modify n int auto_increment; select max(n) from t', 2),
     'time zone': (f"{ROWS}; set time_zone = '+13:00'; set statement lock_wait_timeout = 50 for alter table t add at timestamp default "
                   "'2024-01-02 00:30:00'; select max(unix_timestamp(at)) from t", 1704108600),
@@ -311,7 +314,7 @@ def client(nodes, script, *command):
     return done.stdout
 
 
-@pytest.mark.parametrize('name', cases(REFUSALS, ['random default', 'trigger on myisam']))
+@pytest.mark.parametrize('name', cases(REFUSALS, ['default of a session', 'trigger on myisam']))
 def test_refusal_names_the_way_round(nodes, name):
     statements, words = REFUSALS[name]
     before, _, last = statements.rpartition('; ')
@@ -324,7 +327,8 @@ def test_refusal_names_the_way_round(nodes, name):
     assert tables == tables[:1] * 3
 
 
-@pytest.mark.parametrize('name', cases(WORKING, ['routine', 'time zone', 'upsert beside a stored day']))
+@pytest.mark.parametrize('name', cases(WORKING, ['routine', 'time zone', 'upsert beside a stored day', 'random default',
+                                                 'numbers without a key']))
 def test_statement_works_on_all_nodes(nodes, name):
     statements, expected = WORKING[name]
     with session(nodes) as run:
@@ -538,11 +542,11 @@ def test_session_that_is_stopped_while_it_opens_a_table_leaves_no_broken_trigger
 
 
 @pytest.mark.full
-def test_row_that_is_ordered_just_before_a_random_default_withdraws_the_statement(nodes):
+def test_row_that_is_ordered_just_before_a_default_of_a_node_withdraws_the_statement(nodes):
     with session(nodes) as run, ThreadPoolExecutor(1) as thread, option(nodes, 'repl.causal_read_timeout', '0.1', '30'):
         run('create table t (id int primary key)')
         with behind_a_write_of_n2(nodes, 'insert into shop.t values (1)') as await_statement:
-            error = thread.submit(error_of, run, 'alter table t add u uuid default uuid()')
+            error = thread.submit(error_of, run, 'alter table t add u int default @@port')
             await_statement()
         assert 'has just inserted rows' in error.result()[1]
         run('insert into t values (2)')
@@ -632,7 +636,7 @@ def test_permissive_mode_warns_and_off_is_silent(nodes):
         run(f'{ENGINES}; insert into t values (1)')
         for mode, warnings in (('permissive', [1235]), ('off', [])):
             with option(nodes, 'carillon.strict_mode', mode, 'enforcing'):
-                for statement in ('insert into m values (1)', f'alter table t add {mode} double default (0 * rand())'):
+                for statement in ('insert into m values (1)', f'alter table t add {mode} int default (0 * @@port)'):
                     assert [code for _, code, _ in run(f'{statement}; show warnings')] == warnings
 
 

@@ -191,9 +191,9 @@ def test_what_each_node_would_compute_is_refused(servers):
     servers.run('create table ticket (number int auto_increment primary key)', 'insert into ticket values (), ()', EVENT,
                 'create procedure set_interval(hours int) alter event e on schedule every hours hour')
     renumber = 'alter table ticket drop primary key, add id bigint auto_increment primary key, modify number int not null'
-    assert 'AUTO_INCREMENT = n' in servers.error_of(renumber)[1]
-    if servers.is_mysql:  # it logs the parameter's value
-        servers.run('call set_interval(5)')
+    if servers.is_mysql:
+        assert 'AUTO_INCREMENT = n' in servers.error_of(renumber)[1]
+        servers.run('call set_interval(5)')  # it logs the parameter's value
         assert servers.everywhere("select interval_value from information_schema.events where event_schema = 'd'") == (('5',),)
     else:
         assert 'schedule' in servers.error_of('call set_interval(5)')[1]

@@ -14,6 +14,7 @@
 #include "created_table.h"
 #include "definers.h"
 #include "empty_table.h"
+#include "equal_values.h"
 #include "global_settings.h"
 #include "new_engine.h"
 #include "node_facts.h"
@@ -45,6 +46,7 @@ void guard_start(struct guard_host of_provider) {
     audit_install();
     audit_serve(&host);
     new_engine_serve(host.provider);
+    equal_values_install();
 }
 
 void guard_stop(const struct provider *p) {
@@ -79,7 +81,12 @@ bool guard_admits_statement(struct bytes events, const wsrep_key_t *keys, size_t
 bool guard_withdraws_statement(struct bytes events) {
     void *session = guarded_session();
     struct query_event event;
-    if (!session || !query_event_read(events, &event) || !empty_table_has_got_rows(&event)) {
+    if (!session || !query_event_read(events, &event)) {
+        return false;
+    }
+    if (!empty_table_has_got_rows(&event)) {
+        equal_values_prepare(host.provider, &event);
+        equal_values_begin(&event);
         return false;
     }
     if (!mariadb.is_applier(session)) {
@@ -104,6 +111,7 @@ void guard_begin_own_statement(void) {
 void guard_end_own_statement(void) {
     void *session = guarded_session();
     if (session) {
+        equal_values_end();
         own_statement_end(session);
     }
 }
@@ -124,6 +132,7 @@ static bool begin_applied_statement(void *session, struct bytes events, struct t
     completion_remove_filter(&event);
     global_settings_adopt(&event);
     applier_settings_take_notes(session, &event);
+    equal_values_begin(&event); // anew for each try
     routine_grants_prepare(&event);
     proxy_grants_allow(session, &event);
     return completion_reduce(session, &event, adapted);
@@ -150,6 +159,7 @@ bool guard_begin_applying(struct bytes events, uint32_t flags, bool is_repeated,
 void guard_end_applying(uint32_t flags) {
     applier_settings_restore();
     if (flags & WSREP_FLAG_ISOLATION) {
+        equal_values_end();
         proxy_grants_end();
         routine_grants_give(host.provider);
         global_settings_restore();
@@ -205,6 +215,7 @@ void guard_add_facts(struct text *facts) {
         common_globals_add_facts(facts);
         rows_elsewhere_add_facts(facts);
         text_format(facts, " reserves_values=%d", !protection_is_off(PROTECTION_SEQUENCES));
+        equal_values_add_facts(facts);
     }
 }
 

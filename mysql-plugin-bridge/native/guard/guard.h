@@ -34,6 +34,7 @@ void guard_stop(const struct provider *p);
 // stays empty.
 bool guard_admits_statement(struct bytes events, const wsrep_key_t *keys, size_t key_count, struct text *completed);
 // Every node asks this at the statement's place in the order, and all get the same answer. True: no node runs it. A client has the reason.
+// False: the node has prepared its table for the statement, which may have taken long. See equal_values.h.
 bool guard_withdraws_statement(struct bytes events);
 // The same for a statement that other DDL has overtaken. Its client can simply repeat it, as after a conflict.
 bool guard_finds_statement_outdated(struct bytes events);

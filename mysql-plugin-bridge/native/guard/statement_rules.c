@@ -10,6 +10,7 @@
 #include "current_database.h"
 #include "definers.h"
 #include "empty_table.h"
+#include "equal_values.h"
 #include "hidden_calls.h"
 #include "late_privileges.h"
 #include "local_tables.h"
@@ -106,7 +107,7 @@ static bool may_have_rows(struct subject *subject) {
 
 // Each node keeps the rows of such a table in the order in which it has got them.
 static bool lacks_order(struct subject *subject) {
-    return ask(subject, "SELECT MAX(column_key = 'PRI') FROM information_schema.columns" OF_TABLE) != 1 && may_have_rows(subject);
+    return ask(subject, HAS_PRIMARY_KEY) != 1 && may_have_rows(subject);
 }
 
 // A new column fails this query.
@@ -130,7 +131,31 @@ static bool keeps_counter(struct subject *subject) {
     return keeps;
 }
 
+static bool drops_duplicates(const struct subject *subject, const struct table_ddl *ddl) {
+    return ddl->has_key && statement_has_pair(subject->text, "ALTER ONLINE ", "IGNORE ");
+}
+
+static bool numbers_from_counter(struct subject *subject, const struct table_ddl *ddl) {
+    return ddl->numbered.kind != TOKEN_END && !ddl->sets_counter && keeps_counter(subject) && may_get_numbers(subject, ddl->numbered);
+}
+
+// True also for a table in which each node has its own rows anyway.
+static bool gets_equal_values(struct subject *subject, const struct table_ddl *ddl) {
+    const struct object_name table = {subject->database, subject->name};
+    catch_up(subject);
+    const int engine = table_facts_read_engine(table);
+    if (engine != ENGINE_INNODB && ddl->engine.kind == TOKEN_END) {
+        return engine != ENGINE_NONE && !local_tables_mode_replicates(engine) && strcmp(table.database, "mysql") != 0;
+    }
+    return engine != ENGINE_NONE && !ddl->has_default_of_node &&
+           equal_values_add_notes(table, subject->text, numbers_from_counter(subject, ddl), subject->proposal->notes);
+}
+
 static const char *new_values(struct subject *subject, const struct table_ddl *ddl) {
+    const bool computes = ddl->varying_default.kind != TOKEN_END || ddl->numbered.kind != TOKEN_END || drops_duplicates(subject, ddl);
+    if (!computes || gets_equal_values(subject, ddl)) {
+        return NULL;
+    }
     if (ddl->varying_default.kind != TOKEN_END && may_have_rows(subject)) {
         return "each node would compute other values for the new column. Add the column without its default, UPDATE the rows, and then "
                "set the default";
@@ -139,11 +164,10 @@ static const char *new_values(struct subject *subject, const struct table_ddl *d
         return "the table has no primary key, so each node would number its rows in another order. Create a new table with the "
                "AUTO_INCREMENT column, fill it with INSERT ... SELECT, and swap the two with RENAME TABLE";
     }
-    if (ddl->numbered.kind != TOKEN_END && !ddl->sets_counter && keeps_counter(subject) && may_get_numbers(subject, ddl->numbered) &&
-        may_have_rows(subject)) {
+    if (numbers_from_counter(subject, ddl) && may_have_rows(subject)) {
         return "each node would number the rows from its own counter. Say where to begin, with the option AUTO_INCREMENT = n";
     }
-    if (ddl->has_key && statement_has_pair(subject->text, "ALTER ONLINE ", "IGNORE ") && lacks_order(subject)) {
+    if (drops_duplicates(subject, ddl) && lacks_order(subject)) {
         return "the table has no primary key, so each node would keep another one of the duplicates. Delete the duplicates first, and "
                "leave out IGNORE";
     }

@@ -5,8 +5,10 @@
 
 #include "base/suspects.h"
 #include "client_statement.h"
+#include "equal_values.h"
 #include "local_tables.h"
 #include "mariadb/server_locks.h"
+#include "own_kill.h"
 #include "printed_table.h"
 #include "server.h"
 #include "sql/statement.h"
@@ -22,7 +24,7 @@
 
 // Scripts may set binlog_row_image by this number, so no release of the server can change it.
 enum { IMAGE_FULL = 2 };
-enum { ALWAYS_LOGGED = 16 };
+enum { ALWAYS_LOGGED = 16, ER_LOCK_DEADLOCK = 1213 };
 
 #define LOSES_OPTIONS "under this sql_mode the other nodes would not get all of the definition. Create the table first, and then fill it"
 #define MAINTENANCE "check checksum analyze optimize repair flush assign_to_keycache preload_keys "
@@ -306,6 +308,9 @@ void write_rules_lock(struct provider *p, void *session, struct object_name tabl
     }
     if (!mariadb.replicates(session)) {
         count_write_with_wsrep_off(p, table);
+    } else if (equal_values_hold_counter_of(table)) { // the DDL would abort this transaction anyway, but only after it has drawn a key
+        mariadb.abort_transaction(session);
+        own_kill(session, KILL_QUERY, ER_LOCK_DEADLOCK, "DDL is numbering the rows of the table; try restarting transaction");
     } else if (facts.engine == ENGINE_INNODB) {
         write_innodb(p, session, table, facts.is_partitioned);
     } else {

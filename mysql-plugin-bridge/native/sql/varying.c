@@ -11,6 +11,8 @@ bool varying_is_called_in_generator(const struct lexer *lexer) {
     return calls(lexer, "PS_CURRENT_THREAD_ID PS_THREAD_ID VALIDATE_PASSWORD_STRENGTH WAIT_FOR_EXECUTED_GTID_SET ");
 }
 
+bool varying_is_random(const struct lexer *lexer) { return calls(lexer, "RAND RANDOM_BYTES SYS_GUID UUID UUID_SHORT UUID_V4 UUID_V7 "); }
+
 // MariaDB also lets variables and sequences into a default. Some of its functions need no parentheses.
 static bool varies_in_mariadb(const struct lexer *lexer) {
     return token_is(lexer->token, "@ CURRENT_ROLE CURRENT_USER ") ||

@@ -9,6 +9,8 @@
 
 // Whether the lexer stands at the call of one.
 bool varying_is_called(const struct lexer *lexer);
+// The same for those to which MariaDB's guard gives a seed.
+bool varying_is_random(const struct lexer *lexer);
 // The same for those that the server lets into generated columns.
 bool varying_is_called_in_generator(const struct lexer *lexer);
 // The first such call in a write. Its kind is TOKEN_END if there is none.

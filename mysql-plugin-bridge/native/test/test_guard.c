@@ -5,10 +5,12 @@
 #include "check.h"
 #include "guard/local_tables.h"
 #include "guard/lock_timeouts.h"
+#include "sql/row_order.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
 #include "sql/varying.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 static struct statement of_mariadb(const char *text) { return (struct statement){text, strlen(text), 0, VERSION_OF_MARIADB}; }
@@ -113,7 +115,35 @@ static void tables_named_by_a_keyword(void) {
     CHECK(!names_order("SELECT * FROM t ORDER BY 1"));
 }
 
+static struct row_order rows_of(const char *const *hashes) {
+    struct row_order rows = {0};
+    for (; *hashes; hashes++) {
+        row_order_add(&rows, *hashes);
+    }
+    return rows;
+}
+
+// The origin has a row twice, and one that is gone since. Two rows have come since.
+static void ranks_of_rows(void) {
+    struct row_order origin = rows_of((const char *[]){"cccccccc00000000", "aaaaaaaa00000000", "dddddddd00000000", "cccccccc00000000", 0});
+    struct row_order own =
+        rows_of((const char *[]){"ffffffff00000000", "cccccccc00000000", "cccccccc00000000", "0000000100000000", "aaaaaaaa00000000", 0});
+    struct text list = {0};
+    row_order_write(&origin, &list);
+    uint32_t *ranks = row_order_rank(&origin, list.at);
+    CHECK(ranks && row_order_ascends(ranks, row_order_count(&origin)));
+    free(ranks);
+    ranks = row_order_rank(&own, list.at);
+    CHECK(ranks && ranks[1] == 0 && ranks[4] == 1 && ranks[2] == 3 && ranks[3] > 3 && ranks[0] > ranks[3]);
+    CHECK(!row_order_ascends(ranks, row_order_count(&own)));
+    free(ranks);
+    text_free(&list);
+    row_order_free(&own);
+    row_order_free(&origin);
+}
+
 int main(void) {
+    ranks_of_rows();
     tables_named_by_a_keyword();
     local_tables();
     settings_before_a_statement();
