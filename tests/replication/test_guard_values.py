@@ -52,6 +52,14 @@ def test_rows_are_numbered_in_the_order_of_the_clients_node(nodes, algorithm):
     assert equal_rows(nodes, 'select name, weight + 0e0, id from t order by id') == tuple((*row, n) for n, row in enumerate(rows, 1))
 
 
+def test_list_of_many_rows_travels_in_fragments(nodes):
+    run(nodes, 'create table t (n int)')
+    for node, order in ((1, 'desc'), (2, 'desc'), (3, 'asc')):
+        run(nodes, 'set wsrep_on = off', f'insert into t select seq from seq_1_to_200000 order by seq {order}', node=node)
+    run(nodes, 'alter table t add id int auto_increment primary key')
+    assert equal_rows(nodes, 'select count(*) from t where id + n = 200001') == ((200000,),)
+
+
 def test_first_duplicate_of_the_clients_node_stays(nodes):
     fill_in_different_orders(nodes)
     run(nodes, 'alter ignore table t add unique (weight)')
@@ -71,9 +79,13 @@ def test_random_defaults_are_equal_on_all_nodes_and_never_repeat(nodes, options)
     assert {uuid.UUID(row[column]).version for row in rows for column in (2, 3, 5)} == {1} and all(0 <= row[7] < 1 for row in rows)
 
 
-def test_rand_with_a_seed_keeps_its_values(nodes):
-    run(nodes, 'create table t (id int primary key)', 'insert into t values (1), (2)', 'alter table t add r double default rand(3)')
-    assert equal_rows(nodes, 'select r from t order by id') == run(nodes, 'select rand(3) from t')
+@pytest.mark.parametrize(('default', 'shown'), [('rand(3)', 'r'), ('rand(id)', 'r'), ('rand()', 'count(distinct r)')])
+def test_rand_gives_what_it_gives_without_replication(nodes, default, shown):
+    steps = ('create table t (id int primary key)', 'insert into t values (1), (2), (3)', f'alter table t add r double default {default}')
+    alone = run(nodes, 'set wsrep_on = off', *steps, f'select {shown} from t')
+    run(nodes, 'set wsrep_on = off', 'drop table t')
+    run(nodes, *steps)
+    assert equal_rows(nodes, f'select {shown} from t') == alone and len(equal_rows(nodes, 'select * from t')) == 3
 
 
 def test_open_transactions_give_way_to_a_node_that_reorders_its_rows(nodes):

@@ -6,8 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-// The list has only the high half of each hash. Two rows that share it may swap their places, but they do so on all nodes.
-enum { LISTED_DIGITS = 8, UNLISTED_BITS = 32, HEXADECIMAL = 16 };
+enum { LISTED_DIGITS = 16, HEXADECIMAL = 16 };
 
 struct placed_row {
     uint64_t hash;
@@ -29,7 +28,7 @@ static uint64_t hash_at(const struct row_order *rows, size_t place) {
 void row_order_write(const struct row_order *rows, struct text *list) {
     list->failed |= rows->hashes.failed;
     for (size_t place = 0; place < row_order_count(rows); place++) {
-        text_format(list, "%08x", (unsigned)(hash_at(rows, place) >> UNLISTED_BITS));
+        text_format(list, "%016llx", (unsigned long long)hash_at(rows, place));
     }
 }
 
@@ -72,11 +71,11 @@ uint32_t *row_order_rank(const struct row_order *rows, const char *list) {
     uint32_t *ranks = own && listed && !rows->hashes.failed ? calloc(count + 1, sizeof *ranks) : NULL;
     size_t next = 0;
     for (size_t i = 0; ranks && i < count; i++) {
-        const uint64_t high = own[i].hash >> UNLISTED_BITS;
-        while (next < listed_count && listed[next].hash < high) {
+        const uint64_t hash = own[i].hash;
+        while (next < listed_count && listed[next].hash < hash) {
             next++;
         }
-        ranks[own[i].place] = next < listed_count && listed[next].hash == high ? listed[next++].place : (uint32_t)(listed_count + i);
+        ranks[own[i].place] = next < listed_count && listed[next].hash == hash ? listed[next++].place : (uint32_t)(listed_count + i);
     }
     free(own);
     free(listed);

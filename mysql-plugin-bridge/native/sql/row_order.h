@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-// The list of so many rows has 32 MB, and a node needs about ten times as much memory while it reads them.
+// The list of so many rows has 64 MB, and a node needs several times as much memory while it reads them.
 enum { ROW_ORDER_MAX = 4000000 };
 
 // A template of a query, whose answer is the expression for the hash of a row.
