@@ -11,11 +11,10 @@ from rig import until
 from rig.backups import BASE, PATIENCE_S, plain_server, restored_contents
 from rig.contents import rows
 from rig.restores import MARKER, await_line, await_ready, kept_state
-from rig.server_kind import IS_MYSQL
 
 pytestmark = pytest.mark.long
 
-UNREPLICATED = 'set sql_log_bin = 0' if IS_MYSQL else 'set wsrep_on = off'
+UNREPLICATED = 'set wsrep_on = off'
 
 
 @pytest.fixture(name='shop')

@@ -118,7 +118,7 @@ def test_a_write_set_that_the_majority_cannot_apply_is_read_as_committed(site):
     site.sql(1, 'create database uneven', 'create table uneven.t (id int primary key)')
     for node in (2, 3):
         before = site.seqno(node)
-        site.sql(node, 'set sql_log_bin = 0', 'insert into uneven.t values (1)')
+        site.sql(node, 'set wsrep_on = off', 'insert into uneven.t values (1)')
     site.sql(1, 'insert into uneven.t values (1)')
     until(lambda: all(site.cluster.status(node, 'wsrep_local_state_comment') == 'Inconsistent' for node in (2, 3)), 'n2 and n3 stop')
     site.sql(1, 'insert into uneven.t values (2)')

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from rig.backups import server_directory, write_key
-from rig.server_kind import IS_MYSQL, numbers
+from rig.server_kind import numbers
 
 pytestmark = [pytest.mark.full, pytest.mark.site(max_allowed_packet='2M')]
 TABLE = "`odd.na``me'`"
@@ -32,7 +32,7 @@ def test_verify_passes_a_good_backup_and_no_other(site):
     site.on_node(1, 'backup', 'now').finish()
     assert verify(0)['compared']
 
-    site.sql(1, 'set sql_log_bin = 0' if IS_MYSQL else 'set wsrep_on = off', 'insert into shop.t values (3)')
+    site.sql(1, 'set wsrep_on = off', 'insert into shop.t values (3)')
     base = site.on_node(1, 'backup', 'now', '--json').json()
     assert 'differ, first in shop.t' in verify(1)['error']
     assert 'shop.t' in site.listing()['timelines'][-1]['verification']['error']

@@ -179,7 +179,7 @@ def open_garden(stack: ExitStack, cluster: Cluster, seed: int, only_rows: bool =
     is_mariadb = 'MariaDB' in cluster.sql(1, 'select version()')[0][0]
     cursors = {node: stack.enter_context(closing(cluster.connect(node, charset='utf8mb4'))).cursor() for node in cluster.nodes}
     for node, cursor in cursors.items():
-        cursor.execute(f"set sql_mode = 'ALLOW_INVALID_DATES', time_zone = '+00:00', {'wsrep_on' if is_mariadb else 'sql_log_bin'} = 0")
+        cursor.execute("set sql_mode = 'ALLOW_INVALID_DATES', time_zone = '+00:00', wsrep_on = 0")
         cursor.execute(f'create database {DATABASE} charset utf8mb4')
         stack.callback(check.on_one_node, cluster, node, f'drop database {DATABASE}')
         cursor.execute(f'use {DATABASE}')

@@ -58,14 +58,14 @@ class TestMysql:
     @pytest.mark.parametrize('ending', ['COMMIT', 'DROP TABLE t'])
     @pytest.mark.full
     def test_judge_notices_a_change_on_one_node(self, nodes, ending):
-        program = one_session('CREATE TABLE t (id INT PRIMARY KEY, n INT)', 'INSERT INTO t VALUES (1, 1)', 'SET sql_log_bin = 0',
-                              'UPDATE t SET n = 2', 'SET sql_log_bin = 1', ending)
+        program = one_session('CREATE TABLE t (id INT PRIMARY KEY, n INT)', 'INSERT INTO t VALUES (1, 1)', 'SET wsrep_on = OFF',
+                              'UPDATE t SET n = 2', 'SET wsrep_on = ON', ending)
         assert campaign.run(nodes, program).finding.kind == 'nodes differ'
 
     @pytest.mark.full
     def test_judge_notices_in_the_dumps_what_the_check_has_missed(self, nodes, monkeypatch):
         monkeypatch.setattr(judge, 'require_clean_check', lambda _: None)
-        program = one_session('CREATE TABLE t (id INT PRIMARY KEY)', 'SET sql_log_bin = 0', 'INSERT INTO t VALUES (1)')
+        program = one_session('CREATE TABLE t (id INT PRIMARY KEY)', 'SET wsrep_on = OFF', 'INSERT INTO t VALUES (1)')
         assert campaign.run(nodes, program).finding.kind == 'dumps differ'
 
 

@@ -159,7 +159,7 @@ def slow_restart(group: Group) -> str:
 def diverged(group: Group) -> str:
     """A node that cannot apply a write set leaves, takes no clients, and has a snapshot after its next start."""
     fresh(group, 'g', 'create table t (id int primary key)', 'insert into t values (1)')
-    group.sql(3, 'set sql_log_bin = 0', 'delete from g.t')
+    group.sql(3, 'set wsrep_on = off', 'delete from g.t')
     group.sql(1, 'update g.t set id = 2')
     until(lambda: group.status(3, 'wsrep_cluster_status') == 'Disconnected', 'node 3 has left')
     require(error_of(lambda: group.sql(3, 'select * from g.t'))[0] == NOT_READY, 'node 3 takes clients')

@@ -139,8 +139,7 @@ def rows(group: MixedGroup) -> str:
 
 def refusals(group: MixedGroup) -> str:
     """Definitions, tables of the other kind's writers, and tables that are never equal."""
-    for node, collation, alone in ((MYSQL, 'utf8mb4_0900_ai_ci', 'set sql_log_bin = 0'),
-                                   (MARIADB, 'utf8mb4_uca1400_ai_ci', 'set wsrep_on = off')):
+    for node, collation in ((MYSQL, 'utf8mb4_0900_ai_ci'), (MARIADB, 'utf8mb4_uca1400_ai_ci')):
         require_refusal(group, node, 'replicates rows only', 'create table more (id int primary key)')
         group.option(node, 'carillon.mixed_writer', 'no')
         require_refusal(group, node, 'm.named has one kind of writer, since unique column id is VARCHAR', "insert into named values ('x')")
@@ -149,9 +148,9 @@ def refusals(group: MixedGroup) -> str:
         group.sql(node, f"insert into named values ('x{node}')", 'insert into heap values (1)', database='m')
         uuid = [('create table never (id int primary key, u uuid)', 'column u is UUID')] * (node == MARIADB)
         for definition, says in (*NEVER_EQUAL.values(), *uuid):
-            group.sql(node, alone, definition.format(collation), database='m')
+            group.sql(node, 'set wsrep_on = off', definition.format(collation), database='m')
             require_refusal(group, node, f'cannot be equal on MySQL and MariaDB, since {says}', 'insert into never (id) values (1)')
-            group.sql(node, alone, 'drop table m.never')
+            group.sql(node, 'set wsrep_on = off', 'drop table m.never')
     require_refusal(group, MARIADB, 'replicates rows only', 'flush privileges')
     group.sql(MARIADB, 'flush local privileges', 'set global log_bin_compress = on, log_bin_compress_min_len = 10')
     require_refusal(group, MARIADB, 'log_bin_compress=OFF', 'update numbered set n = n + 100')

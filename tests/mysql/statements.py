@@ -14,7 +14,7 @@ REFUSALS = (
     ('InnoDB only, not MyISAM', 'create table m (id int) engine = MyISAM'),
     ('InnoDB only, not MEMORY', "alter table t engine 'memory'"),
     ('InnoDB only, not MyISAM', 'set default_storage_engine = MyISAM', 'create table m (id int)'),
-    ("table 'own' has another engine", 'set sql_log_bin = 0', 'create table own (id int) engine = MyISAM', 'set sql_log_bin = 1',
+    ("table 'own' has another engine", 'set wsrep_on = off', 'create table own (id int) engine = MyISAM', 'set wsrep_on = on',
      'insert into own values (1)'),
     ('XA', "xa start 'x'"),
     ('binlog_format = ROW', 'set binlog_format = STATEMENT', 'insert into t values (2, null)'),
@@ -106,7 +106,7 @@ def refusals(group: Group) -> str:
             run(connection, *steps[:-1])
             error = error_of(lambda: run(connection, steps[-1]))
             require(error[0] == REFUSED and reason in error[1], f'{steps}: {error}')
-    group.sql(2, 'set sql_log_bin = 0', 'drop table g.own')
+    group.sql(2, 'set wsrep_on = off', 'drop table g.own')
     # Whoever may not do it on one node has it done on none.
     group.sql(1, 'drop user if exists guest', 'create user guest', 'grant select on g.* to guest')
     group.drained(2)

@@ -32,7 +32,7 @@ def running_events(group):
 
 @pytest.mark.mysql_settings(nodes=2)
 def test_donor_with_strict_logins_gives_a_clone(mysql_group):
-    mysql_group.sql(1, 'create database d', 'set sql_log_bin = 0', *STRICT, 'set global offline_mode = on')
+    mysql_group.sql(1, 'create database d', 'set wsrep_on = off', *STRICT, 'set global offline_mode = on')
     lose_disk(mysql_group, 2)
     mysql_group.start(2)
     assert mysql_group.sql(2, "show databases like 'd'") == (('d',),)

@@ -280,7 +280,7 @@ WHO = "mysql_query_attribute_string('who')"
 @pytest.fixture(scope='module')
 def attribute_function(shared_mysql_endpoints):
     for node in shared_mysql_endpoints[0].cluster.nodes:
-        shared_mysql_endpoints[0].cluster.sql(node, 'set sql_log_bin = 0', "install component 'file://component_query_attributes'")
+        shared_mysql_endpoints[0].cluster.sql(node, 'set wsrep_on = off', "install component 'file://component_query_attributes'")
 
 
 @pytest.fixture

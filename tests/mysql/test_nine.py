@@ -34,7 +34,7 @@ def test_vectors_are_replicated_certified_and_checked(shared_mysql_group):
     group.require_equal('d')
     assert group.sql(3, 'select id, vector_dim(v) from d.t order by id') == ((1, 16383), (2, 1), (3, 2), (5, 1))
     assert checked(group).returncode == 0
-    group.sql(3, 'set sql_log_bin = 0', "update d.t set v = to_vector('[1, 2.0000002]') where id = 3")
+    group.sql(3, 'set wsrep_on = off', "update d.t set v = to_vector('[1, 2.0000002]') where id = 3")
     assert 'DIFFERENT' in checked(group).stdout
     group.sql(1, 'drop database d')
 
@@ -81,7 +81,7 @@ def test_library_and_its_creators_privileges_reach_all_nodes(shared_mysql_group)
         run(author, "create library d.l language javascript as $$ export const a = \"it's\" $$", "alter library d.l comment 'b'")
     assert checked(group).returncode == 0
     assert 'ON LIBRARY `d`.`l`' in str(group.sql(3, 'show grants for author@localhost'))
-    group.sql(3, 'set sql_log_bin = 0', "alter library d.l comment 'c'")
+    group.sql(3, 'set wsrep_on = off', "alter library d.l comment 'c'")
     assert 'DIFFERENT' in checked(group).stdout
     group.sql(1, 'revoke execute on library d.l from author@localhost', 'drop library d.l', 'drop user author@localhost')
     assert checked(group).returncode == 0

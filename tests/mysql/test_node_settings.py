@@ -175,7 +175,7 @@ def test_instant_change_succeeds_where_only_the_origin_has_rebuilt_the_table(gro
     change = ('alter table n.t add c int, algorithm = instant', 'alter table n.t drop c, algorithm = instant')
     with group.connect(2) as local:
         await_node_1(group, local)
-        while not error_of(lambda: run(local, 'set sql_log_bin = 0', *change))[0]:
+        while not error_of(lambda: run(local, 'set wsrep_on = off', *change))[0]:
             pass
         error_of(lambda: run(local, 'alter table n.t drop c', *change))  # where the limit is an odd number
     group.sql(1, change[0])
@@ -183,7 +183,7 @@ def test_instant_change_succeeds_where_only_the_origin_has_rebuilt_the_table(gro
 
 
 def test_time_zone_that_only_the_origin_knows_fails_no_rows_that_do_not_need_it(group):
-    group.sql(1, 'set sql_log_bin = 0', "insert into mysql.time_zone values (9000, 'N')",
+    group.sql(1, 'set wsrep_on = off', "insert into mysql.time_zone values (9000, 'N')",
               "insert into mysql.time_zone_name values ('Own/Zone', 9000)",
               "insert into mysql.time_zone_transition_type values (9000, 0, 3600, 0, 'OWN')")
     group.sql(1, 'create table t (id int primary key, twice int as (2 * id) stored, check (id > 0))', "set time_zone = 'Own/Zone'",
@@ -215,6 +215,6 @@ def test_replica_skip_errors_hides_no_difference(group):
     """It is the last test, since a node leaves."""
     group.sql(1, TABLE, "insert into t values (1, 'a')", database='n')
     group.drained(2)
-    group.sql(2, 'set sql_log_bin = 0', 'delete from n.t')
+    group.sql(2, 'set wsrep_on = off', 'delete from n.t')
     group.sql(1, "update n.t set b = 'b'")
     until(lambda: 'cannot be applied: error 1032' in group.log_since(2, 0), 'node 2 misses the row')

@@ -22,7 +22,7 @@ def test_unknown_statement_is_refused_if_it_writes(mysql_group):
     with pytest.raises(pymysql.MySQLError, match=r"1235.*does not know the statement 'create_view'"):
         group.sql(1, 'create view shop.one as select 1')
     assert group.sql(1, "show databases like 'shop'") == (('shop',),)
-    assert group.sql(1, 'set sql_log_bin = 0', 'create view shop.one as select 1', 'select * from shop.one') == ((1,),)
+    assert group.sql(1, 'set wsrep_on = off', 'create view shop.one as select 1', 'select * from shop.one') == ((1,),)
 
 
 @pytest.mark.long

@@ -153,7 +153,7 @@ PROGRAMS = {
          'create table t (id int primary key)', 'set div_precision_increment = 12', 'insert into t values (1)', 'update d.t set id = 2',
          'drop database other'), 'select id from t', [2]),
     'statistics of one server': (
-        ('set sql_log_bin = 0', "insert into mysql.innodb_table_stats values ('d', 'x', now(), 1, 1, 1)", 'set sql_log_bin = 1',
+        ('set wsrep_on = off', "insert into mysql.innodb_table_stats values ('d', 'x', now(), 1, 1, 1)", 'set wsrep_on = on',
          "delete from mysql.innodb_table_stats where database_name = 'd' and table_name = 'x'"),
         "select count(*) from mysql.innodb_table_stats where table_name = 'x'", [0]),
 }

@@ -17,7 +17,7 @@ FUNCTIONAL = ('create table t (n int, c varchar(9), index ((n % 5)))',)
 VISITS = ('create table visits (id int primary key, at timestamp, index ((hour(at))))', 'insert into visits values (1, now())')
 OWN_ZONE = "set time_zone = '-11:00'"
 LONG_KEY = 'create table t (id int primary key, c varchar(300), index ((lower(c))))'
-OWN_MYISAM = ('set sql_log_bin = 0', 'create table own (id int) engine = MyISAM', 'set sql_log_bin = 1')
+OWN_MYISAM = ('set wsrep_on = off', 'create table own (id int) engine = MyISAM', 'set wsrep_on = on')
 # The words of the message, and the statements; the last one is refused.
 HAZARDS = {
     'numbers without a key': ('INSERT ... SELECT', *HEAP, 'alter table t add id int auto_increment primary key'),
@@ -77,7 +77,7 @@ HAZARDS = {
     'plugin': ('on every node', "install plugin auth_socket soname 'auth_socket.so'"),
     'component': ('on every node', "install component 'file://component_query_attributes'"),
     'loadable function': ('on every node', "create function f returns int soname 'f.so'"),
-    'observer': ('my.cnf', 'set sql_log_bin = 0', "install plugin rpl_semi_sync_source soname 'semisync_source.so'"),
+    'observer': ('my.cnf', 'set wsrep_on = off', "install plugin rpl_semi_sync_source soname 'semisync_source.so'"),
     'digits of a division': ('div_precision_increment', 'create table t (id int primary key, q double as (id / 3) stored)',
                              'set div_precision_increment = 12', 'insert into t (id) values (1)'),
     'names of days': ('DATE_FORMAT', 'create table t (d date primary key, n char(20) as (dayname(d)) stored)',
@@ -149,7 +149,7 @@ def require_refused(group, words, *statements):
         run(connection, *statements[:-1])
         number, message = error_of(lambda: run(connection, statements[-1]))
     assert number == REFUSED and words in message, f'{message}\n{group.log_since(1, 0)[-1000:]}'
-    group.sql(1, 'set sql_log_bin = 0', 'drop table if exists d.own')
+    group.sql(1, 'set wsrep_on = off', 'drop table if exists d.own')
     group.require_equal('d')
     return message
 
@@ -357,13 +357,46 @@ def test_node_in_another_system_time_zone_makes_writes_name_their_zone(mysql_gro
     until(lambda: error_of(lambda: group.sql(1, insert))[0] == 0, 'n1 takes the write without n3')
 
 
-def test_writes_without_the_binary_log_are_counted(shared_mysql_group):
+def test_writes_on_one_node_are_counted(shared_mysql_group):
     group = shared_mysql_group
     fresh(group, 'd', *KEYED)
-    before = [int(group.status(node, 'wsrep_writes_with_sql_log_bin_off')) for node in group.nodes]
-    group.sql(1, 'insert into t values (2)', 'set sql_log_bin = 0', 'create temporary table own (id int)', 'insert into own values (1)',
+    before = [int(group.status(node, 'wsrep_writes_with_wsrep_off')) for node in group.nodes]
+    group.sql(1, 'insert into t values (2)', 'set wsrep_on = off', 'create temporary table own (id int)', 'insert into own values (1)',
               'select * from t', 'update t set id = 3 where id = 2', 'create index i on t (id)', database='d')
-    assert [int(group.status(node, 'wsrep_writes_with_sql_log_bin_off')) - before[node - 1] for node in group.nodes] == [2, 0, 0]
+    assert [int(group.status(node, 'wsrep_writes_with_wsrep_off')) - before[node - 1] for node in group.nodes] == [2, 0, 0]
+
+
+def test_load_without_the_binary_log_reaches_all_nodes(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', 'create procedure p() begin set sql_log_bin = 0; insert into t values (3); end')
+    assert group.sql(1, 'set sql_log_bin = 0', *KEYED, 'set wsrep_on = off', 'set wsrep_on = default', 'begin', 'insert into t values (2)',
+                     'commit', 'set sql_log_bin = 1', 'call p()', 'select @@sql_log_bin', database='d') == ((0,),)
+    group.drained(2)
+    assert group.sql(2, 'select * from d.t') == ((1,), (2,), (3,))
+    group.require_same_gtids()
+
+
+def test_only_wsrep_on_keeps_a_write_on_its_node(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', *KEYED)
+    group.sql(1, 'set wsrep_on = off, sql_log_bin = 1', 'insert into t values (2)', 'set wsrep_on = on', 'insert into t values (3)',
+              database='d')
+    group.drained(2)
+    assert [group.value(node, 'select sum(id) from d.t') for node in (1, 2)] == [6, 4]
+    group.require_same_gtids()
+
+
+def test_wsrep_on_changes_only_between_the_transactions_of_a_privileged_session(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', *KEYED, 'create function f() returns int no sql begin set wsrep_on = off; return 1; end',
+          'drop user if exists loader', 'create user loader')
+    for error, *statements in ((1179, 'set autocommit = 0', 'delete from t', 'set wsrep_on = off'), (1179, 'select f()'),
+                               (1179, 'set wsrep_on = off', 'begin', 'set wsrep_on = default'), (1231, 'set global wsrep_on = off')):
+        assert error_of(lambda statements=statements: group.sql(1, *statements, database='d'))[0] == error
+    assert group.sql(1, 'select @@global.wsrep_on, @@wsrep_on') == ((1, 1),)
+    assert b'ERROR 1227' in group.client('mysql', 1, '-uloader', '-e', 'set wsrep_on = off').stderr
+    group.sql(1, 'grant session_variables_admin on *.* to loader')
+    assert group.client('mysql', 1, '-uloader', '-e', 'set wsrep_on = off').returncode == 0
 
 
 @pytest.mark.full

@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from rig import check, mysql, until, versions
+from rig import check, mysql, repair, until, versions
+from rig.mysql_clients import REFUSED, error_of
 
 pytestmark = [pytest.mark.full, pytest.mark.mysql_settings(nodes=2)]
 
@@ -77,4 +78,9 @@ def test_node_of_the_last_release_sends_and_takes_the_settings_that_it_knows(sha
                   'alter table t add week int default (week("2024-01-06" + interval id - 1 day))', 'optimize table t',
                   'create trigger z after insert on t for each row do 1', 'create procedure p(name text) do 1')
         assert [group.sql(node, 'set wsrep_sync_wait = 1', f'select week from {name}.t') for node in group.nodes] == [((1,),)] * 2
+    number, message = error_of(lambda: group.sql(1, 'set sql_log_bin = 0', 'delete from from1.t'))
+    assert number == REFUSED and 'wsrep_on=OFF' in message
+    group.sql(2, 'drop trigger from1.z', 'set sql_log_bin = 0', 'update from1.t set week = 9')
+    outcome = repair.run(group, 'repair', '--yes', '--rows-only', '--from', 'n1')
+    assert outcome.status == 0, outcome.said
     assert check.run(group)['result'] == 'equal'

@@ -117,7 +117,7 @@ def test_upgraded_node_leaves_instead_of_computing_other_values_from_the_log(mys
     group.launch(3)
     group.await_up(3, lambda: group.status(3, 'wsrep_local_state_comment') == 'Inconsistent')
     assert 'it comes from MySQL 8.4, and this server is MySQL 9.7' in group.log_since(3, 0)
-    assert group.sql(3, 'set sql_log_bin = 0', 'select * from d.t') == ()
+    assert group.sql(3, 'set wsrep_on = off', 'select * from d.t') == ()
     group.sql(2, 'insert into d.t (n) values (7)')
     group.drained(1)
     assert group.sql(1, 'select n from d.t') == ((6,), (7,))

@@ -163,7 +163,7 @@ class CheckScenarios:
         before = int(nodes.status(3, 'Com_show_create_table'))
         try:
             with nodes.connect(3) as connection, connection.cursor() as cursor:
-                cursor.execute(check.without_replication(nodes))
+                cursor.execute('set wsrep_on = off')
                 cursor.execute('lock tables shop.locked write')
                 process = check.start(nodes)
                 until(lambda: int(nodes.status(3, 'Com_show_create_table')) >= before + 3, 'the check has passed a and b', 60)

@@ -46,15 +46,10 @@ def run(cluster: Cluster, *options: str) -> Report:
     return finish(start(cluster, *options))
 
 
-def without_replication(cluster: Cluster, node: int = 1) -> str:
-    """The statement after which a session changes only its own node."""
-    return 'set wsrep_on = off' if 'MariaDB' in cluster.sql(node, 'select version()')[0][0] else 'set sql_log_bin = 0'
-
-
 def on_one_node(cluster: Cluster, node: int, *statements: str, database: str | None = None) -> None:
     """Makes the node differ: it runs the statements, and does not replicate them."""
     cluster.drained(node)
-    cluster.sql(node, without_replication(cluster, node), *statements, database=database)
+    cluster.sql(node, 'set wsrep_on = off', *statements, database=database)
 
 
 class Writer(threading.Thread):

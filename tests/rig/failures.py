@@ -33,7 +33,7 @@ class Nodes:
 
     def locally(self, node: int, *statements: str) -> Rows:
         """This also works on a server that has stopped serving clients."""
-        rows: Rows = self.cluster.sql(node, 'set sql_log_bin = 0' if self.is_mysql else 'set wsrep_on = off', *statements)
+        rows: Rows = self.cluster.sql(node, 'set wsrep_on = off', *statements)
         return rows
 
     def stop(self, node: int) -> None:

@@ -52,7 +52,7 @@ class Servers:
         return self.nodes.sql(node, 'set wsrep_sync_wait = 1', 'select count(*) from mysql.plugin', 'use d', *statements)
 
     def alone(self, node, statement):
-        self.run('set sql_log_bin = 0' if self.is_mysql else 'set wsrep_on = off', statement, node=node)
+        self.run('set wsrep_on = off', statement, node=node)
 
     def error_of(self, *statements):
         with pytest.raises(pymysql.MySQLError) as failure:

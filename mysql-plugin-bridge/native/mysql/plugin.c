@@ -5,6 +5,7 @@
 #include "base/restore_marker.h"
 #include "base/symbols.h"
 #include "mysql/admission/admission.h"
+#include "mysql/admission/local_work.h"
 #include "mysql/admission/persist.h"
 #include "mysql/commit/catalog.h"
 #include "mysql/commit/commits.h"
@@ -77,6 +78,7 @@ static int start(void *plugin) {
         refuse_start();
     }
     settings.is_on = settings.cluster_address && *settings.cluster_address;
+    local_work_start();
     if (!settings.is_on) {
         server_log(WSREP_LOG_WARN, "wsrep_cluster_address is empty: this server is no node, and replicates nothing");
         if (!position_stands_alone(".")) { // the server works in its data directory

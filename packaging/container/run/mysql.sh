@@ -7,7 +7,7 @@
 SERVER=mysqld
 PREFIX=MYSQL
 CLIENT=(mysql --no-defaults --protocol=socket --host=localhost --socket="$SOCKET" --user=mysql)
-RELOAD_TLS='SET sql_log_bin = 0; ALTER INSTANCE RELOAD TLS;'
+RELOAD_TLS='SET wsrep_on = OFF; ALTER INSTANCE RELOAD TLS;'
 WITHOUT_REPLICATION=(--wsrep-cluster-address=)
 ROOT_PASSWORD_VARIABLES='MYSQL_ROOT_PASSWORD, MYSQL_RANDOM_ROOT_PASSWORD and MYSQL_ALLOW_EMPTY_PASSWORD'
 PASSWORD_VARIABLES=MYSQL_PASSWORD
@@ -106,7 +106,7 @@ print_local_accounts() { echo 'ALTER USER root@localhost ACCOUNT UNLOCK;'; }
 
 # ---- a server that runs
 
-SOCKET_ACCOUNT_REMEDY="SET sql_log_bin = 0; INSTALL PLUGIN auth_socket SONAME 'auth_socket.so'; DROP USER IF EXISTS mysql@localhost;"
+SOCKET_ACCOUNT_REMEDY="SET wsrep_on = OFF; INSTALL PLUGIN auth_socket SONAME 'auth_socket.so'; DROP USER IF EXISTS mysql@localhost;"
 SOCKET_ACCOUNT_REMEDY+=' CREATE USER mysql@localhost IDENTIFIED WITH auth_socket; GRANT ALL ON *.* TO mysql@localhost WITH GRANT OPTION;'
 
 # print_if CONDITION STATEMENT: MySQL has no IF outside of stored programs.

@@ -8,6 +8,7 @@
 #include "confirmation.h"
 #include "extensions.h"
 #include "leased_names.h"
+#include "local_work.h"
 #include "mysql/apply/blockers.h"
 #include "mysql/commit/ddl_outcome.h"
 #include "mysql/commit/ddl_session.h"
@@ -90,12 +91,15 @@ static bool may_write(THD *thread, const struct observed *observed) {
     for (unsigned i = 0; i < caches->table_count; i++) {
         if (caches->tables[i].engine != ENGINE_INNODB) {
             server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and table '%s' has another engine, such as MyISAM. With "
-                         "sql_log_bin=0 the statement runs on this server alone", caches->tables[i].name);
+                         "wsrep_on=OFF the statement runs on this server alone", caches->tables[i].name);
             return false;
         }
     }
     if (caches->table_count > 0 && server.binlog_format(thread) != BINLOG_FORMAT_ROW) {
         server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate statements: SET binlog_format = ROW");
+        return false;
+    }
+    if (caches->table_count > 0 && !local_work_allows_change(thread)) {
         return false;
     }
     if (blockers_must_yield(observed->thread_id)) {
@@ -154,10 +158,11 @@ static bool admit_ddl(THD *thread, const struct audit_query *query, enum stateme
         return false;
     }
     if (node_provider()->mixed->is_on) {
-        server_raise(ER_NOT_SUPPORTED_YET, MIXED_NO_DEFINITIONS ". With sql_log_bin=0 a statement runs on this server alone");
+        server_raise(ER_NOT_SUPPORTED_YET, MIXED_NO_DEFINITIONS ". With wsrep_on=OFF a statement runs on this server alone");
         return false;
     }
-    if (!upgrade_allows_ddl(statement, database) || (kind == STATEMENT_ACCOUNT && !upgrade_allows_accounts(statement))) {
+    if (!local_work_allows_change(thread) || !upgrade_allows_ddl(statement, database) ||
+        (kind == STATEMENT_ACCOUNT && !upgrade_allows_accounts(statement))) {
         return false;
     }
     *session_value(thread, SESSION_SAW_EMPTY_TABLE_AT) = 0;
@@ -251,18 +256,21 @@ static bool admit(THD *thread, const struct audit_query *query, enum statement_k
     if ((kind >= STATEMENT_MAINTENANCE || kind == STATEMENT_UNKNOWN) && !replica_may_define(thread)) {
         return false;
     }
+    if (kind == STATEMENT_ROW_EVENTS && replicates(thread) && !local_work_allows_change(thread)) {
+        return false;
+    }
     const char *unknown = name_of_unknown_command(query->command);
     if (unknown && server.command_flags[query->command] & (COMMAND_CHANGES_DATA | COMMAND_COMMITS_AT_END) && replicates(thread)) {
         server_raise(ER_NOT_SUPPORTED_YET, UNKNOWN_COMMAND_REFUSAL, unknown); // at its commit it may be too late for a rollback
         return false;
     }
     if (kind == STATEMENT_IMPORT && replicates(thread)) {
-        server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and IMPORT TABLE makes tables of MyISAM. With sql_log_bin=0 "
+        server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and IMPORT TABLE makes tables of MyISAM. With wsrep_on=OFF "
                      "the statement runs on this server alone");
         return false;
     }
     if (kind == STATEMENT_MASKING_POLICY && replicates(thread)) {
-        server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate masking policies. With sql_log_bin=0 the statement runs on this "
+        server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate masking policies. With wsrep_on=OFF the statement runs on this "
                      "server alone");
         return false;
     }
@@ -345,6 +353,9 @@ int admission_audit(THD *thread, int event_class, const void *event) {
         if (kind == STATEMENT_ROWS && query->status == 0 && server_computed_number(thread, VARIABLE_ERROR_COUNT) > 0 &&
             replicates(thread)) {
             refuse_unlogged_rows();
+        }
+        if (kind == STATEMENT_SET) {
+            local_work_follow(thread);
         }
         const bool was_overtaken = opening_was_overtaken(thread);
         if (was_overtaken && kind == STATEMENT_ROWS && query->status == 0 && query->text) {

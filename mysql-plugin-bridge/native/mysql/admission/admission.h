@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// Which statements of clients may run, and when. A session with sql_log_bin=0 works on this server alone, and passes.
+// Which statements of clients may run, and when. A session with wsrep_on=OFF works on this server alone, and passes.
 #ifndef CARILLON_MYSQL_ADMISSION_H
 #define CARILLON_MYSQL_ADMISSION_H
 
@@ -19,7 +19,7 @@ int admission_parse(THD *thread, const struct audit_parse *parse);
 int admission_audit(THD *thread, int event_class, const void *event);
 // A session ends.
 void admission_release(THD *thread);
-// How many statements of sessions with sql_log_bin=0 have written rows or changed definitions.
+// How many statements of sessions with wsrep_on=OFF have written rows or changed definitions.
 uint64_t admission_unlogged_writes(void);
 
 #endif

@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-#define ON_EVERY_NODE "Run SET sql_log_bin=0 and then this statement on every node"
+#define ON_EVERY_NODE "Run SET wsrep_on=OFF and then this statement on every node"
 
 static bool has_text(struct token token, const char *text) { return memmem(token.at, token.length, text, strlen(text)) != NULL; }
 

@@ -8,7 +8,7 @@
 #include "base/lexer.h"
 #include "mysql/statements/kinds.h"
 
-// `replicates` is false for a session with sql_log_bin=0. False: the client has its error.
+// `replicates` is false for a session with wsrep_on=OFF. False: the client has its error.
 bool extensions_allow(enum statement_kind kind, const struct statement *statement, bool replicates);
 
 #endif

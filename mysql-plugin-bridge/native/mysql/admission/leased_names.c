@@ -9,7 +9,7 @@
 #include "sql/index_hints.h"
 #include "sql/statement.h"
 
-// The command's own DDL has sql_log_bin=0 and does not come here, so no connection is exempt.
+// The command's own DDL has wsrep_on=OFF and does not come here, so no connection is exempt.
 bool leased_names_allow(const struct statement *statement, const struct text *names) {
     const struct provider *p = node_provider();
     for (const char *database = NULL, *table = NULL; p && names_next(names, &database, &table);) {

@@ -126,7 +126,7 @@ static bool allows_model(THD *thread, const struct statement *statement, const c
                            "definition that SHOW CREATE TABLE gives, or use CREATE TABLE ... SELECT", facts.database, facts.table);
     } else if (ok && is_foreign(facts.engine)) {
         server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and %s.%s is %s: write out the columns, with ENGINE=InnoDB. "
-                     "With sql_log_bin=0 the statement runs on this server alone", facts.database, facts.table, facts.engine);
+                     "With wsrep_on=OFF the statement runs on this server alone", facts.database, facts.table, facts.engine);
         ok = false;
     }
     text_free(&model);
@@ -165,12 +165,12 @@ static bool allows_system_tables(const struct statement *statement, const struct
             continue;
         }
         if (token_is(name, "general_log slow_log ") && (reshapes || statement_begins_with(statement, "DROP "))) {
-            return strict_allows("Each server has its own mysql.%s, and this statement would not reach the others. Run SET sql_log_bin=0 "
+            return strict_allows("Each server has its own mysql.%s, and this statement would not reach the others. Run SET wsrep_on=OFF "
                                  "and then this statement on every node", table);
         }
         if (token_is(name, SYSTEM_TABLES) && reshapes) {
             return strict_allows("A server can crash if mysql.%s is not as it expects, and here all nodes would. Try the statement on "
-                                 "one node after SET sql_log_bin=0, and then run it in the same way on each other node", table);
+                                 "one node after SET wsrep_on=OFF, and then run it in the same way on each other node", table);
         }
     }
     return true;

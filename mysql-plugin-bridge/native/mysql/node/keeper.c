@@ -12,7 +12,6 @@
 #include "mysql/apply/lock_watch.h"
 #include "mysql/commit/commit_order.h"
 #include "mysql/replica/channels.h"
-#include "mysql/replica/role.h"
 #include "mysql/server/errand.h"
 #include "mysql/server/error_hook.h"
 #include "mysql/server/observer_locks.h"
@@ -54,7 +53,7 @@ static bool start_provider(struct sql *sql) {
                                                   .node_incoming = address_for_clients()->text,
                                                   .data_dir = directory,
                                                   .options = settings.provider_options,
-                                                  .proto_ver = PROTOCOL_WITH_SOURCE_GTIDS,
+                                                  .proto_ver = PROTOCOL_OF_PLUGIN,
                                                   .state_id = &position,
                                                   .logger_cb = log_line,
                                                   .connected_cb = membership_connected,

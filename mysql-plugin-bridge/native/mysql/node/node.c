@@ -29,6 +29,17 @@ bool node_set_synced(bool is) { return atomic_exchange(&is_synced, is); }
 
 bool node_is_ready(void) { return is_synced && provider->primary && !is_stopping; }
 
+bool node_has_older_peer(void) {
+    struct provider *p = provider;
+    if (!p) {
+        return false;
+    }
+    pthread_mutex_lock(&p->lock);
+    const bool has = p->view && p->view->status == WSREP_VIEW_PRIMARY && p->view->proto_ver < PROTOCOL_OF_PLUGIN;
+    pthread_mutex_unlock(&p->lock);
+    return has;
+}
+
 bool node_is_stopping(void) { return is_stopping; }
 
 bool node_pause(int64_t nanoseconds) {

@@ -8,6 +8,9 @@
 #include "base/provider.h"
 #include "mysql/server/sql.h"
 
+// A view has the least version that its members have announced. Release 1.0.0 announces PROTOCOL_WITH_SOURCE_GTIDS.
+enum { PROTOCOL_OF_PLUGIN = 6 };
+
 // Connects the provider to its group. Fails also if the node stops meanwhile.
 bool node_connect(void);
 // Has the node leave its group, and the plugin's threads close their sessions. It does not wait for them: an applier may wait for a lock
@@ -25,6 +28,8 @@ void node_set_provider(struct provider *started);
 bool node_set_synced(bool is);
 // It has been synced since it entered the primary component.
 bool node_is_ready(void);
+// A member of its latest view has release 1.0.0.
+bool node_has_older_peer(void);
 bool node_is_stopping(void);
 // Sleeps, and tells whether the node goes on.
 bool node_pause(int64_t nanoseconds);

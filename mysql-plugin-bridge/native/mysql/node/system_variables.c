@@ -3,6 +3,7 @@
 
 #include "system_variables.h"
 
+#include "mysql/admission/local_work.h"
 #include "mysql/admission/persist.h"
 #include "mysql/server/settings.h"
 #include "node.h"
@@ -10,7 +11,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 static char *shown_options; // under the server's lock for global variables, once the node has started
 static char *sst_method;
@@ -66,28 +66,9 @@ static void update_options(THD *thread, void *variable, void *value, const void 
     }
 }
 
-// 0 or 1; anything else is no truth value.
-static long long truth_of(struct assigned *value) {
-    long long number = -1;
-    if (value->type(value) != ASSIGNED_TEXT) {
-        value->integer(value, &number);
-        return number;
-    }
-    char buffer[16];
-    int length = sizeof buffer;
-    const char *text = value->text(value, buffer, &length);
-    static const char *const words[] = {"OFF", "ON", "FALSE", "TRUE", "0", "1"};
-    for (size_t i = 0; text && i < sizeof words / sizeof *words; i++) {
-        if ((size_t)length == strlen(words[i]) && strncasecmp(text, words[i], (size_t)length) == 0) {
-            number = (long long)(i % 2);
-        }
-    }
-    return number;
-}
-
 static int check_desync(THD *thread, void *variable, void *checked, struct assigned *value) {
     (void)thread, (void)variable;
-    const long long wanted = truth_of(value);
+    const long long wanted = settings_truth_of(value);
     if (wanted != 0 && wanted != 1) {
         return refuse("wsrep_desync", "it is ON or OFF");
     }
@@ -128,7 +109,7 @@ void *settings_variables[] = {
                             &(struct enum_names){3, "", (const char *[]){"OFF", "PERMISSIVE", "ENFORCING", NULL}, NULL}},
     &(struct bool_variable){{VARIABLE_BOOL | VARIABLE_NO_OPTION, "desync", "Nobody waits for this node", check_desync, NULL},
                             &settings.desync, false},
-    TRUTH("on", VARIABLE_READ_ONLY | VARIABLE_NO_OPTION, settings.is_on, false, "Whether the server is a node"),
+    &local_work_variable,
     TRUTH("new_cluster", VARIABLE_READ_ONLY, settings.new_cluster, false, "This start begins the cluster"),
     TRUTH("auto_increment_control", 0, settings.auto_increment_control, true, "Set auto_increment_* beside nodes of release 1.0.0"),
     TRUTH("preserve_commit_order", VARIABLE_READ_ONLY, settings.preserve_commit_order, true, "Commit in the group's order"),

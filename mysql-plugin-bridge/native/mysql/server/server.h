@@ -34,12 +34,14 @@ enum server_variable {
     VARIABLE_SKIPS_REPLICA_START,
     VARIABLE_LOGS_STATEMENT_TEXTS,
     VARIABLE_GRANTS_TO_CREATORS,
+    VARIABLE_LOGS_CHANGES,
     VARIABLE_PASSWORD_HISTORY, // these take 32 bits
     VARIABLE_PASSWORD_REUSE_DAYS,
     VARIABLE_CONNECTION_LIMIT, // these take 64 bits
     VARIABLE_CACHE_LIMIT,
     VARIABLE_STATEMENT_CACHE_LIMIT,
     VARIABLE_PARSER_LIMIT,
+    VARIABLE_OPTIONS,     // a variable that is one of the bits OPTION_*, and has the place of all
     VARIABLE_ERROR_COUNT, // these are computed
     VARIABLE_WARNING_COUNT,
     VARIABLE_INSERT_ID,
@@ -80,6 +82,7 @@ struct server {
     error_handler *_Atomic *error_handler;
     int (*is_skipped_error)(int error); // by replica_skip_errors
     void (*skip_grants)(void *context, const char *user, const char *host);
+    struct grant (*has_grant)(void *context, const char *dynamic_privilege, size_t length);
 
     const unsigned *connection_instrument;
     void *(*new_instrumented)(unsigned instrument, unsigned number, const void *identity, unsigned long long session_id);

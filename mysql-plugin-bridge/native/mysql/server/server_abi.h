@@ -118,6 +118,13 @@ struct session_variable {
     uint64_t *(*resolve)(THD *, int offset);
 };
 
+struct session_flag {
+    struct variable_head head;
+    int offset;
+    bool fallback;
+    bool *(*resolve)(THD *, int offset); // without a session it gives the global value
+};
+
 // ---- observers. What follows the beginning of a transaction's description differs between series: struct series.
 enum { OBSERVED_WHOLE = 1, GTID_AUTOMATIC = 0, ENGINE_INNODB = 12, ENGINE_BINLOG = 21, CACHE_STORAGE_OFFSET = 16 };
 
@@ -318,7 +325,8 @@ struct server_charset {
 enum { COLLATION_BINARY = 63, COLLATION_UTF8MB4 = 255 };
 
 // ---- facts of a session
-enum { BINLOG_FORMAT_ROW = 2, BINLOG_OFF = 3, OPTION_IN_TRANSACTION = 1 << 19 | 1 << 20, ISOLATION_REPEATABLE_READ = 2 };
+enum { BINLOG_FORMAT_ROW = 2, BINLOG_OFF = 3, ISOLATION_REPEATABLE_READ = 2 };
+enum { OPTION_BINARY_LOG = 1 << 18, OPTION_BEGIN = 1 << 20, OPTION_IN_TRANSACTION = 1 << 19 | OPTION_BEGIN };
 enum { SEVERITY_WARNING = 1, ACCESS_EXECUTE = 1 << 18, ACCESS_ALTER_ROUTINE = 1 << 24 };
 enum routine_type { ROUTINE_FUNCTION = 1, ROUTINE_PROCEDURE = 2, ROUTINE_LIBRARY = 5 };
 
@@ -332,6 +340,11 @@ enum routine_type { ROUTINE_FUNCTION = 1, ROUTINE_PROCEDURE = 2, ROUTINE_LIBRARY
 #define MODE_ALLOW_INVALID_DATES (1ULL << 25)
 #define MODE_PAD_CHAR_TO_FULL_LENGTH (1ULL << 31)
 #define MODE_TIME_TRUNCATE_FRACTIONAL (1ULL << 32)
+
+struct grant {
+    bool is_granted;
+    bool is_grantable;
+};
 
 struct server_locale {
     unsigned number;
@@ -350,9 +363,11 @@ enum server_error {
     ER_UNKNOWN_ERROR = 1105,
     ER_HOST_IS_BLOCKED = 1129,
     ER_NONEXISTING_GRANT = 1141,
+    ER_CANT_DO_THIS_DURING_AN_TRANSACTION = 1179,
     ER_ERROR_DURING_COMMIT = 1180,
     ER_LOCK_WAIT_TIMEOUT = 1205,
     ER_LOCK_DEADLOCK = 1213,
+    ER_SPECIFIC_ACCESS_DENIED_ERROR = 1227,
     ER_WRONG_VALUE_FOR_VAR = 1231,
     ER_NOT_SUPPORTED_YET = 1235,
     ER_OPTION_PREVENTS_STATEMENT = 1290,

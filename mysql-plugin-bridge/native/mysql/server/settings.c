@@ -9,6 +9,24 @@ struct settings settings;
 
 bool settings_begin_cluster(void) { return settings.new_cluster || strcasecmp(settings.cluster_address, "gcomm://") == 0; }
 
+long long settings_truth_of(struct assigned *value) {
+    long long number = -1;
+    if (value->type(value) != ASSIGNED_TEXT) {
+        value->integer(value, &number);
+        return number;
+    }
+    char buffer[16];
+    int length = sizeof buffer;
+    const char *text = value->text(value, buffer, &length);
+    static const char *const words[] = {"OFF", "ON", "FALSE", "TRUE", "0", "1"};
+    for (size_t i = 0; text && i < sizeof words / sizeof *words; i++) {
+        if ((size_t)length == strlen(words[i]) && strncasecmp(text, words[i], (size_t)length) == 0) {
+            number = (long long)(i % 2);
+        }
+    }
+    return number;
+}
+
 #define OF_SESSION(name, flags, most, comment)                                                                                             \
     { {VARIABLE_NUMBER | VARIABLE_OF_SESSION | (flags), name, comment, NULL, NULL}, -1, 0, 0, most, 0, NULL }
 

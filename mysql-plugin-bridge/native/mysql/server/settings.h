@@ -65,5 +65,7 @@ uint64_t *session_value(THD *thread, enum session_value which);
 
 // Tells whether this start makes a new cluster.
 bool settings_begin_cluster(void);
+// 0 or 1; anything else is no truth value.
+long long settings_truth_of(struct assigned *value);
 
 #endif

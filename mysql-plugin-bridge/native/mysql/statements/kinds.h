@@ -53,7 +53,7 @@ bool command_unlocks_tables(int command);
 // the number that a session has between statements.
 const char *name_of_unknown_command(int command);
 #define UNKNOWN_COMMAND_REFUSAL \
-    "Carillon does not know the statement '%s' of this build of MySQL, and cannot replicate it. With sql_log_bin=0 the statement runs on " \
+    "Carillon does not know the statement '%s' of this build of MySQL, and cannot replicate it. With wsrep_on=OFF the statement runs on " \
     "this server alone"
 static inline bool kind_is_ddl(enum statement_kind kind) { return kind >= STATEMENT_TABLE; }
 static inline bool kind_has_body(enum statement_kind kind) {

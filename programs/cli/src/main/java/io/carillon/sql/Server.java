@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One server and a command's session on it. One thread at a time runs queries; {@link #watch} is called beside that thread. */
 public final class Server {
+    private static final int READ_ONLY_VARIABLE = 1238;
     /**
      * Values are printed alike on all nodes, whatever their defaults are, and no conversion loses a byte of them. The driver would close
      * a session that tells it of that character set. The server closes the session, and with it the snapshot and the metadata locks, if
@@ -224,6 +225,18 @@ public final class Server {
             ResultRows.of(second, "SELECT COUNT(*) FROM mysql.plugin");
         } catch (final SQLException failure) {
             throw new StepFailure(this, failure);
+        }
+    }
+
+    /** From now on this session changes only its own server, and writes no binary log. */
+    public void workAlone() throws StepFailure {
+        try {
+            run("SET SESSION wsrep_on = OFF, sql_log_bin = 0");
+        } catch (final StepFailure failure) {
+            if (isMariaDb() || failure.errorCode() != READ_ONLY_VARIABLE) {
+                throw failure;
+            }
+            run("SET SESSION sql_log_bin = 0"); // the plugin of release 1.0.0 has only this switch
         }
     }
 

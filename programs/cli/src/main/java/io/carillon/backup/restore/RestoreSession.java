@@ -23,6 +23,7 @@ import java.util.UUID;
 /** The restore's own SQL on its server. The data's passwords are unknown, so the server makes a temporary account when it starts. */
 final class RestoreSession {
     static final String USER = "carillon.restore";
+    private static final String UNREPLICATED = "SET wsrep_on = OFF, sql_log_bin = 0";
     private static final String ACCOUNT = "'" + USER + "'@'localhost'";
 
     /** It has each kind of character that a password policy may ask for. */
@@ -47,12 +48,8 @@ final class RestoreSession {
     }
 
     String initialStatements() {
-        return String.join(";\n", unreplicated(), "SET sql_mode = ''", "DROP USER IF EXISTS " + ACCOUNT,
+        return String.join(";\n", UNREPLICATED, "SET sql_mode = ''", "DROP USER IF EXISTS " + ACCOUNT,
             "CREATE USER " + ACCOUNT + " IDENTIFIED BY '" + password + "'", "GRANT ALL ON *.* TO " + ACCOUNT, "");
-    }
-
-    private String unreplicated() {
-        return isMySql ? "SET sql_log_bin = 0" : "SET wsrep_on = OFF, sql_log_bin = 0";
     }
 
     /** The session stays open, since a write set may replace all accounts. */
@@ -62,7 +59,7 @@ final class RestoreSession {
         } catch (final StepFailure failure) {
             throw new IOException("the restore cannot log in at its server: " + failure.reason(), failure);
         }
-        query(unreplicated() + ", wait_timeout = 31536000, lock_wait_timeout = 31536000");
+        query(UNREPLICATED + ", wait_timeout = 31536000, lock_wait_timeout = 31536000");
     }
 
     void requireEqual(final StoredCatalog catalog) throws IOException {

@@ -26,7 +26,7 @@ final class ReversalSession {
     /** With other values the server would fire triggers, overwrite or pass over rows, or not replicate them. */
     private static final Map<String, String> MARIADB_NEEDS =
         Map.of("slave_run_triggers_for_rbr", "NO", "slave_exec_mode", "STRICT", "slave_skip_errors", "OFF", "wsrep_on", "ON");
-    private static final Map<String, String> MYSQL_NEEDS = Map.of("replica_skip_errors", "OFF", "sql_log_bin", "ON");
+    private static final Map<String, String> MYSQL_NEEDS = Map.of("replica_skip_errors", "OFF", "sql_log_bin", "ON", "wsrep_on", "ON");
     /** A duplicate, a missing row, a foreign key, or a check. */
     private static final Set<Integer> CONSTRAINT_ERRORS = Set.of(1022, 1032, 1062, 1169, 1216, 1217, 1451, 1452, 1586, 3819, 4025);
 

@@ -124,7 +124,7 @@ final class ChangePlan {
         requireExpectedDefinition(node);
     }
 
-    /** The lease does not stop a session with wsrep_on=OFF or sql_log_bin=0, nor DDL that had begun before it. */
+    /** The lease does not stop a session with wsrep_on=OFF, nor DDL that had begun before it. */
     void requireExpectedDefinitions() throws Refused, StepFailure {
         for (final ClusterNode node : shapes.keySet()) {
             requireExpectedDefinition(node);

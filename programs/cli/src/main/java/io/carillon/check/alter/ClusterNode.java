@@ -63,8 +63,14 @@ final class ClusterNode {
 
     /** A session whose DDL stays on this node. If it {@code pauses}, MariaDB applies nothing meanwhile; an applier would abort the DDL. */
     Server openLocalSession(final boolean pauses) throws StepFailure {
-        return openSession("sql_log_bin = 0"
-            + (!server.isMariaDb() ? "" : pauses ? ", wsrep_on = ON, wsrep_OSU_method = RSU" : ", wsrep_on = OFF"));
+        if (server.isMariaDb() && pauses) {
+            return openSession("sql_log_bin = 0, wsrep_on = ON, wsrep_OSU_method = RSU");
+        }
+        final Server session = server.anotherSession();
+        session.run(PATIENCE);
+        session.run(STRICT);
+        session.workAlone();
+        return session;
     }
 
     private Server openSession(final String settings) throws StepFailure {

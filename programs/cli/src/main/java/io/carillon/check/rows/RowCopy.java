@@ -203,9 +203,9 @@ public final class RowCopy {
         final Server writer = target.anotherSession();
         try {
             writer.limitWaitForAnswers();
-            writer.run("SET SESSION " + (writer.isMariaDb() ? "wsrep_on = OFF, " : "") + "sql_log_bin = 0, foreign_key_checks = 0, "
-                + "unique_checks = 1, sql_safe_updates = 0, innodb_lock_wait_timeout = " + (writer.isMariaDb() ? 0 : 1) + ", "
-                + RowLiterals.SETTINGS);
+            writer.workAlone();
+            writer.run("SET SESSION foreign_key_checks = 0, unique_checks = 1, sql_safe_updates = 0, innodb_lock_wait_timeout = "
+                + (writer.isMariaDb() ? 0 : 1) + ", " + RowLiterals.SETTINGS);
             writer.run("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED, READ WRITE"); // the hold makes locks on gaps needless
             final Rewritten rewritten = rewrite(writer, literals, condition);
             requireSameTable(writer);

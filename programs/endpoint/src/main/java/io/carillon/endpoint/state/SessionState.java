@@ -169,6 +169,7 @@ public final class SessionState implements SessionChanges {
                 unknown = "seed of RAND()";
                 pin = kind == ServerKind.MYSQL ? unknown : pin; // it does not tell how far the seed has moved
             }
+            // A MySQL node of release 1.0.0 would keep the writes of such a session to itself.
             case "sql_log_bin" -> pin = kind == ServerKind.MYSQL && !"ON".equals(value) && !"1".equals(value) ? "sql_log_bin=0" : pin;
             case SystemVariables.INSERT_ID -> pin = kind == ServerKind.MYSQL ? name : pin; // no statement would take an unused key back
             case "gtid_next" -> pin = "AUTOMATIC".equals(value) ? pin : name;
