@@ -11,10 +11,10 @@ from rig.mysql_clients import REFUSED, error_of, fresh, run
 
 STATEMENTS = Path(ROOT, 'tests/mysql/statements.sql')
 REFUSALS = (
-    ('InnoDB only, not MyISAM', 'create table m (id int) engine = MyISAM'),
-    ('InnoDB only, not MEMORY', "alter table t engine 'memory'"),
-    ('InnoDB only, not MyISAM', 'set default_storage_engine = MyISAM', 'create table m (id int)'),
-    ("table 'own' has another engine", 'set wsrep_on = off', 'create table own (id int) engine = MyISAM', 'set wsrep_on = on',
+    ('InnoDB only, not CSV', 'create table m (id int not null) engine = CSV'),
+    ('InnoDB only, not BLACKHOLE', "alter table t engine 'blackhole'"),
+    ('InnoDB only, not ARCHIVE', 'set default_storage_engine = ARCHIVE', 'create table m (id int)'),
+    ('g.own is not InnoDB', 'set wsrep_on = off', 'create table own (id int) engine = MyISAM', 'set wsrep_on = on',
      'insert into own values (1)'),
     ('XA', "xa start 'x'"),
     ('binlog_format = ROW', 'set binlog_format = STATEMENT', 'insert into t values (2, null)'),

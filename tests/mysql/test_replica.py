@@ -94,10 +94,10 @@ def test_empty_transactions_and_gtids_of_other_servers(move):
 
 
 @pytest.mark.parametrize('statements, reason', [
-    (['create table refused.m (id int) engine = MyISAM'], 'InnoDB'),
+    (['create table refused.m (id int) engine = ARCHIVE'], 'InnoDB'),
     (["set binlog_format = 'STATEMENT'", 'create temporary table refused.own (id int)'], 'temporary table'),
     (["xa start 'x'", 'insert into refused.t values (1)', "xa end 'x'", "xa commit 'x' one phase"], 'XA'),
-], ids=['MyISAM', 'temporary', 'XA'])
+], ids=['ARCHIVE', 'temporary', 'XA'])
 def test_refused_transaction_stops_the_channel_until_it_is_skipped(move, statements, reason):
     move.source.sql(1, 'drop database if exists refused', 'create database refused', 'create table refused.t (id int primary key)')
     refused = next_gtid(move)

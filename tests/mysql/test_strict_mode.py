@@ -135,9 +135,11 @@ HAZARDS = {
 }
 OTHER_ENGINES = {
     'copy of a log table': ('is CSV', 'create table t like mysql.general_log'),
-    'alias': ('not MEMORY', 'create table t (id int) engine = HEAP'),
+    'alias': ('not MRG_MYISAM', 'create table t (id int) engine = MERGE'),
+    'write through a view': ('d.own is not InnoDB', *OWN_MYISAM, 'set wsrep_on = off', 'create view v_own as select * from own',
+                             'set wsrep_on = on', 'insert into v_own values (1)'),
     'substitute': ('not MyISAM', "set sql_mode = '', default_storage_engine = MyISAM", 'create table t (id int) engine = RocksDB'),
-    'conversion': ('INSERT ... SELECT', *OWN_MYISAM, 'alter table own engine = InnoDB'),
+    'conversion': ('mysqldump', *OWN_MYISAM, 'alter table own engine = InnoDB'),
     'renaming of both': ('of its own', *OWN_MYISAM, *KEYED, 'rename table t to u, own to mine'),
     'import': ('IMPORT TABLE', "import table from 't.sdi'"),
 }
@@ -149,7 +151,7 @@ def require_refused(group, words, *statements):
         run(connection, *statements[:-1])
         number, message = error_of(lambda: run(connection, statements[-1]))
     assert number == REFUSED and words in message, f'{message}\n{group.log_since(1, 0)[-1000:]}'
-    group.sql(1, 'set wsrep_on = off', 'drop table if exists d.own')
+    group.sql(1, 'set wsrep_on = off', 'drop table if exists d.own', 'drop view if exists d.v_own')
     group.require_equal('d')
     return message
 
@@ -196,6 +198,77 @@ def test_copy_without_a_visible_column_is_refused(shared_mysql_group):
     number, message = error_of(lambda: shared_mysql_group.sql(1, 'create table d.t (a int invisible) select 1 as a'))
     assert number in (REFUSED, 4028) and 'visible' in message  # MySQL 9.7 refuses it itself
     assert shared_mysql_group.require_equal('d') == 0
+
+
+ENGINES = "select table_name, engine from information_schema.tables where table_schema = 'd' order by 1"
+
+
+@pytest.mark.parametrize('statements', [
+    ['create table t (id int primary key) engine = MyISAM row_format = fixed'],
+    ["create table t (id int, key using hash (id)) comment 'é engine = MEMORY' /*!50100 engine 'memory' */"],
+    ['create table t engine=heap, charset latin1 select 1 as id'],
+    ['create table t (id int primary key)', 'alter table t add n int, engine = MEMORY'],
+    ['set default_storage_engine = MyISAM', 'create table t select 1 as id'],
+], ids=['MyISAM', 'MEMORY', 'HEAP', 'ALTER', 'default'])
+def test_new_table_of_another_engine_becomes_innodb(shared_mysql_group, statements):
+    fresh(shared_mysql_group, 'd')
+    assert any("InnoDB for table 'd.t'" in warning for warning in warnings(shared_mysql_group, *statements))
+    shared_mysql_group.sql(1, 'insert into d.t (id) values (2)')
+    shared_mysql_group.require_equal('d')
+    assert shared_mysql_group.sql(2, ENGINES) == (('t', 'InnoDB'),)
+
+
+def test_other_engine_is_replaced_however_the_statement_arrives(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', 'create procedure p() begin do 1; create table called (id int) engine = MEMORY; end', 'call p()',
+          "prepare s from 'create table prepared (id int) engine = MyISAM'", 'execute s')
+    script = ("delimiter //\ncreate table one (id int) comment '表' engine = MyISAM; create table two (id int) engine = HEAP; "
+              'create temporary table own (id int) engine = MEMORY; show create table own; set default_storage_engine = MEMORY; '
+              'create table usual (id int); select @@default_storage_engine//')
+    done = group.client('mysql', 1, '--default-character-set=sjis', 'd', given=script.encode('sjis'))
+    assert b'ENGINE=MEMORY' in done.stdout and done.stdout.endswith(b'\nMEMORY\n'), done.stderr
+    group.drained(2)
+    assert group.sql(2, ENGINES) == tuple((name, 'InnoDB') for name in ('called', 'one', 'prepared', 'two', 'usual'))
+
+
+def test_table_of_another_engine_is_converted_as_its_refusal_says(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', *KEYED)
+    for node in 1, 2:
+        group.sql(node, *OWN_MYISAM[:2], f'insert into own values ({node + 1})', database='d')
+    assert 'mysqldump --set-gtid-purged=OFF d own >t.sql && mysql d <t.sql' in error_of(lambda: group.sql(1, 'delete from d.own'))[1]
+    group.sql(1, 'insert into d.t select * from d.own')
+    dump = group.client('mysqldump', 1, '--set-gtid-purged=OFF', 'd', 'own').stdout
+    assert group.client('mysql', 1, 'd', given=dump).returncode == 0
+    group.require_equal('d')
+    assert group.sql(2, 'select * from d.own') == ((2,),)
+    assert group.sql(3, ENGINES) == (('own', 'InnoDB'), ('t', 'InnoDB'))
+
+
+@pytest.mark.full
+@pytest.mark.mysql_settings(nodes=2)
+def test_table_that_is_named_as_local_keeps_its_engine_and_its_rows(mysql_group):
+    group = mysql_group
+    group.option(1, 'carillon.local_tables', 'd.cache*')
+    fresh(group, 'd', *KEYED, 'create table cache (id int primary key) engine = MEMORY', 'set default_storage_engine = MyISAM',
+          'create table cache_2 (id int)', 'insert into cache values (1)', 'begin', 'insert into cache_2 select * from t',
+          'insert into t values (2)', 'commit')
+    assert error_of(lambda: group.sql(1, 'begin', 'insert into d.t values (3)', 'delete from d.cache'))[0] == 1785
+    error_of(lambda: group.sql(1, 'begin', 'update d.cache set id = 5', 'insert into d.t values (4)', 'rollback'))
+    group.drained(2)
+    assert group.sql(2, ENGINES) == (('cache', 'MEMORY'), ('cache_2', 'MyISAM'), ('t', 'InnoDB'))
+    counts = 'select (select count(*) from d.cache), (select count(*) from d.cache_2), count(*) from d.t'
+    assert [group.sql(node, counts) for node in group.nodes] == [((1, 1, 2),), ((0, 0, 2),)]
+    snapshots = group.snapshots(2)
+    group.stop(2)
+    group.sql(1, 'alter table d.cache add n int', 'drop table d.cache_2, d.t')
+    group.start(2)
+    group.drained(2)
+    assert group.sql(2, 'select n from d.cache') == () and group.sql(2, ENGINES) == (('cache', 'MEMORY'),)
+    assert group.snapshots(2) == snapshots
+    fresh(group, 'd')
+    assert group.sql(2, ENGINES) == ()
+    group.require_same_gtids()
 
 
 def test_table_without_a_key_gets_a_warning(shared_mysql_group):

@@ -6,6 +6,7 @@
 #include "base/park.h"
 #include "base/suspects.h"
 #include "confirmation.h"
+#include "engine_choice.h"
 #include "extensions.h"
 #include "leased_names.h"
 #include "local_work.h"
@@ -23,6 +24,7 @@
 #include "mysql/server/settings.h"
 #include "mysql/statements/names.h"
 #include "opening.h"
+#include "other_engines.h"
 #include "prepared.h"
 #include "preparers.h"
 #include "session/status.h"
@@ -88,12 +90,8 @@ int admission_begin(struct observed *observed, int *error) {
 
 static bool may_write(THD *thread, const struct observed *observed) {
     const struct observed_caches *caches = observed_caches(observed);
-    for (unsigned i = 0; i < caches->table_count; i++) {
-        if (caches->tables[i].engine != ENGINE_INNODB) {
-            server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and table '%s' has another engine, such as MyISAM. With "
-                         "wsrep_on=OFF the statement runs on this server alone", caches->tables[i].name);
-            return false;
-        }
+    if (!other_engines_allow_write(thread, observed)) {
+        return false;
     }
     if (caches->table_count > 0 && server.binlog_format(thread) != BINLOG_FORMAT_ROW) {
         server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate statements: SET binlog_format = ROW");
@@ -151,6 +149,10 @@ static bool admit_building(THD *thread, const struct statement *statement, const
     return is_noted;
 }
 
+static void forget_table_ddl(THD *thread) {
+    engine_choice_restore_default(thread);
+}
+
 // What a table holds is judged within the turn, when all DDL before it has been applied.
 static bool admit_ddl(THD *thread, const struct audit_query *query, enum statement_kind kind, const struct statement *statement) {
     char database[NAME_BYTES] = "";
@@ -178,6 +180,7 @@ static bool admit_ddl(THD *thread, const struct audit_query *query, enum stateme
     if (ok) {
         ddl_outcome_begin(statement, database);
     } else {
+        forget_table_ddl(thread);
         turn_end(thread, query->command);
     }
     return ok;
@@ -320,7 +323,13 @@ int admission_command(THD *thread, const struct audit_command *command) {
 // To prepare a statement, the server opens its tables.
 int admission_parse(THD *thread, const struct audit_parse *parse) {
     const struct bytes text = {(const uint8_t *)parse->text.at, parse->text.length};
-    if (!settings.is_on || sql_is_own_thread() || !prepared_parse_begins(thread, parse->text) || opening_is_as_usual(thread, text)) {
+    if (!settings.is_on || sql_is_own_thread()) {
+        return 0;
+    }
+    if (replicates(thread)) {
+        engine_choice_correct_text(thread);
+    }
+    if (!prepared_parse_begins(thread, parse->text) || opening_is_as_usual(thread, text)) {
         return 0;
     }
     struct text converted = {0};
@@ -336,6 +345,7 @@ int admission_audit(THD *thread, int event_class, const void *event) {
         return 0;
     }
     if (event_class != AUDIT_QUERY) {
+        forget_table_ddl(thread);
         opening_command_ends(thread);
         ddl_outcome_forget();
         turn_end(thread, ANY_COMMAND);
@@ -369,9 +379,13 @@ int admission_audit(THD *thread, int event_class, const void *event) {
         }
         evaluation_statement_ends(thread, kind);
         opening_statement_ends(thread, query, was_overtaken);
+        if (kind == STATEMENT_TABLE || kind == STATEMENT_PREPARE) {
+            forget_table_ddl(thread);
+        }
         confirmation_await(thread, query, kind);
         return 0;
     }
+    *session_value(thread, SESSION_DEFINES_OTHER_ENGINE) = false; // the server may commit such DDL after it has announced its end
     if (query->text && !admit(thread, query, kind)) {
         return 1;
     }

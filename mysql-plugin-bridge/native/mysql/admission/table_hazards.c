@@ -3,6 +3,7 @@
 
 #include "table_hazards.h"
 
+#include "engine_choice.h"
 #include "long_keys.h"
 #include "mysql/commit/dependence.h"
 #include "mysql/commit/evaluation.h"
@@ -13,6 +14,7 @@
 #include "mysql/server/settings.h"
 #include "mysql/statements/names.h"
 #include "opening.h"
+#include "other_engines.h"
 #include "sql/table_ddl.h"
 #include "strict.h"
 #include "upgrade.h"
@@ -89,6 +91,12 @@ static bool find_engine(THD *thread, const struct table_ddl *ddl, char engine[NA
 }
 
 static bool allows_engine(THD *thread, const struct table_ddl *ddl, const struct text *tables) {
+    const char *database = NULL;
+    const char *table = NULL;
+    if (ddl->creates && !ddl->copies && ddl->engine.kind == TOKEN_END && names_next(tables, &database, &table) &&
+        !engine_choice_correct_default(thread, database, table)) {
+        return false;
+    }
     char engine[NAME_BYTES];
     if (!find_engine(thread, ddl, engine)) {
         return false;
@@ -100,17 +108,36 @@ static bool allows_engine(THD *thread, const struct table_ddl *ddl, const struct
     if (!find_facts_of_first(tables, &facts)) {
         return false;
     }
+    if (is_foreign(engine) && other_engines_is_local(facts.database, facts.table) && (ddl->creates || is_foreign(facts.engine))) {
+        return other_engines_allow_ddl(thread);
+    }
     if (ddl->creates && ddl->if_not_exists && *facts.engine) { // as a dump has it for the server's log tables
         return true;
     }
     if (is_foreign(engine)) {
-        server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, not %s: use ENGINE=InnoDB", engine);
+        server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, not %s: use ENGINE=InnoDB. Only a new table that "
+                     "carillon.local_tables names gets another engine", engine);
         return false;
     }
     if (is_foreign(facts.engine)) {
-        server_raise(ER_NOT_SUPPORTED_YET, "Table %s.%s is %s, so the other nodes have none of its rows. Create an InnoDB table, and fill "
-                     "it with INSERT ... SELECT", facts.database, facts.table, facts.engine);
+        other_engines_refuse(facts.database, facts.table);
         return false;
+    }
+    return true;
+}
+
+// The log tables of database mysql are each server's own.
+static bool allows_other_engines(THD *thread, const struct text *tables) {
+    for (const char *database = NULL, *table = NULL; names_next(tables, &database, &table);) {
+        char engine[NAME_BYTES] = "";
+        if (!errand_select(on_engine, engine, "SELECT engine FROM information_schema.tables WHERE table_schema = ? AND table_name = ?",
+                           (const char *[]){database, table})) {
+            error_not_ready();
+            return false;
+        }
+        if (is_foreign(engine) && strcmp(database, "mysql") != 0 && strcmp(database, "performance_schema") != 0) {
+            return other_engines_allow_ddl(thread);
+        }
     }
     return true;
 }
@@ -304,6 +331,7 @@ bool table_hazards_allow(THD *thread, const struct statement *statement, const c
     struct text tables = {0};
     names_of_ddl(STATEMENT_TABLE, statement, database, &tables);
     bool ok = allows_engine(thread, &ddl, &tables) && allows_text(thread, &ddl) &&
+              (ddl.creates || statement_is_maintenance(statement) || allows_other_engines(thread, &tables)) &&
               (!ddl.copies || allows_model(thread, statement, database)) &&
               (!statement_begins_with(statement, "RENAME ") || allows_renaming(&tables)) &&
               (ddl.numbered.kind == TOKEN_END || (allows_insert_id(thread) && allows_numbering(thread, statement, &ddl, &tables))) &&

@@ -7,6 +7,7 @@
 #include "definition.h"
 #include "digest/outcome.h"
 #include "globals.h"
+#include "mysql/admission/other_engines.h"
 #include "mysql/commit/ddl_outcome.h"
 #include "mysql/node/node.h"
 #include "mysql/node/position.h"
@@ -167,12 +168,18 @@ static bool run_rows(struct replayer *replayer, struct sql *sql, struct bytes ev
     return ok;
 }
 
-// It changes no data, so this server is as good a node without it.
-static bool may_be_left_out(struct sql *sql, const struct query *query) {
+static bool changes_shared_data(const struct replayer *replayer, const struct statement *statement) {
+    return !statement_is_maintenance(statement) && !annotation_value(&replayer->annotation, OTHER_ENGINES_FIELD);
+}
+
+// This server is as good a node without it.
+static bool may_be_left_out(const struct replayer *replayer, struct sql *sql, const struct query *query) {
     const struct statement statement = definition_statement(query);
-    const bool may = sql->session && sql->error != ER_SESSION_WAS_KILLED && statement_is_maintenance(&statement);
-    if (may) {
+    const bool may = sql->session && sql->error != ER_SESSION_WAS_KILLED && !changes_shared_data(replayer, &statement);
+    if (may && statement_is_maintenance(&statement)) {
         server_log(WSREP_LOG_WARN, "Another node's FLUSH, ANALYZE or OPTIMIZE has failed here, and is left out: %s", sql->message);
+    } else if (may) {
+        server_log(WSREP_LOG_INFO, "Another node's DDL on a table that is not InnoDB has failed here, and is left out: %s", sql->message);
     }
     return may;
 }
@@ -198,7 +205,7 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
         return false;
     }
     if (!definition_run(sql, &query, &replayer->annotation, seqno)) {
-        if (!may_be_left_out(sql, &query)) {
+        if (!may_be_left_out(replayer, sql, &query)) {
             return false;
         }
         replay_undo(replayer, sql);
@@ -212,14 +219,14 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
 }
 
 // The server skips a statement that it has already, and its objects may then be those of a later time.
-static void begin_outcome(struct sql *sql, struct bytes event, int64_t seqno) {
+static void begin_outcome(const struct replayer *replayer, struct sql *sql, struct bytes event, int64_t seqno) {
     struct query query;
     if (!binlog_read_query(event, &query)) {
         return;
     }
     struct text converted = {0};
     const struct statement statement = names_readable(query.text, server.charset(query.client_charset, 0), query.sql_mode, &converted);
-    if (!statement_is_maintenance(&statement) && !position_has(sql, seqno)) {
+    if (changes_shared_data(replayer, &statement) && !position_has(sql, seqno)) {
         ddl_outcome_begin(&statement, query.database);
         ddl_outcome_is_applied(seqno, event);
     }
@@ -256,7 +263,7 @@ bool replay(struct replayer *replayer, struct sql *sql, struct bytes events, int
         annotation_read(first, &replayer->annotation);
     }
     if (has_event && binlog_type(first) == BINLOG_QUERY) {
-        begin_outcome(sql, first, seqno);
+        begin_outcome(replayer, sql, first, seqno);
         const bool ok = run_query(replayer, sql, first, rest, seqno);
         if (ok) {
             globals_restore(sql, &replayer->globals);

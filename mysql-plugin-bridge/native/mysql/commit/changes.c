@@ -8,6 +8,7 @@
 #include "ddl_session.h"
 #include "mysql/admission/leased_names.h"
 #include "mysql/admission/long_keys.h"
+#include "mysql/admission/other_engines.h"
 #include "mysql/admission/turns.h"
 #include "mysql/admission/upgrade.h"
 #include "mysql/apply/annotation.h"
@@ -18,6 +19,7 @@
 #include "mysql/replica/role.h"
 #include "mysql/replica/source_gtid.h"
 #include "mysql/server/errand.h"
+#include "mysql/server/settings.h"
 #include "mysql/statements/names.h"
 #include "rewriting.h"
 #include "sql/table_ddl.h"
@@ -179,8 +181,13 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
 static void add_maintenance(struct changes *changes, const struct statement *statement, struct bytes event) {
     struct text fields = {0};
     struct text annotation = {0};
-    if (statement_begins_with(statement, "OPTIMIZE ") && ddl_session_add_variables(changes->thread_id, &fields) &&
-        ddl_session_add_table_globals(server.current_thread(), &fields)) {
+    const bool is_ddl = !statement_is_maintenance(statement);
+    if (is_ddl) { // on a table of another engine
+        annotation_add(&fields, OTHER_ENGINES_FIELD, "ON");
+        (void)ddl_session_add_variables(changes->thread_id, &fields);
+    }
+    if (is_ddl || (statement_begins_with(statement, "OPTIMIZE ") && ddl_session_add_variables(changes->thread_id, &fields) &&
+                   ddl_session_add_table_globals(server.current_thread(), &fields))) {
         annotation_add_event(&fields, &annotation);
     }
     if (annotation.length > 0 && !annotation.failed) {
@@ -215,7 +222,8 @@ static void add_statement(struct changes *changes, const struct statement *state
     // The server marks most DDL as such. The exception that matters is CREATE TABLE ... SELECT, whose rows follow.
     const bool reads_as_ddl = statement_begins_with(statement, "CREATE ALTER DROP RENAME TRUNCATE GRANT REVOKE ") &&
                               !statement_is_about(statement, "TEMPORARY ");
-    changes->is_maintenance = statement_is_maintenance(statement);
+    changes->is_maintenance = statement_is_maintenance(statement) ||
+                              (!is_transactional && reads_as_ddl && *session_value(server.current_thread(), SESSION_DEFINES_OTHER_ENGINE));
     if (is_transactional && name_of_unknown_command(command)) {
         refuse(changes, ER_NOT_SUPPORTED_YET, UNKNOWN_COMMAND_REFUSAL, name_of_unknown_command(command));
     } else if (is_transactional ? is_definition || reads_as_ddl : kind == STATEMENT_UNKNOWN) {
@@ -254,7 +262,10 @@ static void add_event(struct changes *changes, struct bytes event, bool is_trans
         is_readable = add_query(changes, event, is_transactional, is_definition);
     } else if (type == BINLOG_TABLE_MAP || binlog_is_rows(event)) {
         if (!is_transactional) {
-            refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and the statement has written to another engine");
+            struct table_map map;
+            if (type == BINLOG_TABLE_MAP && !(binlog_read_table_map(event, &map) && other_engines_is_local(map.database, map.name))) {
+                refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and the statement has written to another engine");
+            }
         } else if (changes->is_definition) { // they are of the new table, which nobody else sees yet
             add_data(changes, event);
         } else if (type == BINLOG_TABLE_MAP) {

@@ -11,6 +11,7 @@
 #include "ddl_outcome.h"
 #include "evaluation.h"
 #include "mysql/admission/opening.h"
+#include "mysql/admission/other_engines.h"
 #include "mysql/admission/turns.h"
 #include "mysql/apply/apply.h"
 #include "mysql/apply/blockers.h"
@@ -240,7 +241,7 @@ int commits_before(struct observed *observed) {
         opening_definition_commits(server.current_thread());
     }
     if (sql_is_own_thread()) {
-        return before_own_commit(observed);
+        return other_engines_is_opening() ? roll_back(observed) : before_own_commit(observed);
     }
     if (server.is_replica_thread(server.current_thread()) && !replica_may_commit(server.current_thread())) {
         return roll_back(observed);

@@ -8,6 +8,7 @@
 #include "common_settings.h"
 #include "keyring.h"
 #include "membership.h"
+#include "mysql/admission/other_engines.h"
 #include "mysql/apply/apply.h"
 #include "mysql/apply/lock_watch.h"
 #include "mysql/commit/commit_order.h"
@@ -90,7 +91,7 @@ static void keep(struct sql *sql, void *context) {
     (void)context;
     while (!server.session->is_available() && node_pause(10 * MS)) {
     }
-    if (node_is_stopping() || !requirements_hold(sql)) {
+    if (node_is_stopping() || !requirements_hold(sql) || !other_engines_open_memory_tables(sql)) {
         return;
     }
     observer_locks_optimize();

@@ -3,8 +3,12 @@
 
 #include "requirements.h"
 
+#include "base/options.h"
+#include "guard/local_tables.h"
+#include "mysql/server/settings.h"
 #include "node.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -69,16 +73,30 @@ bool requirements_hold(struct sql *sql) {
     return !is_filtered;
 }
 
-bool requirements_hold_for_data(struct sql *sql) {
-    char *table = sql_value(sql, "SELECT CONCAT(table_schema, '.', table_name, ' is ', engine) FROM information_schema.tables WHERE "
-                                 "engine <> 'InnoDB' AND table_schema NOT IN ('mysql', 'performance_schema') LIMIT 1");
-    const bool ok = table && !*table;
-    if (!table) {
-        node_fail("%s", sql->message);
-    } else if (!ok) {
-        node_fail("table %s, and other nodes would get no rows of it. Start the server with --wsrep-cluster-address=, and convert all "
-                  "such tables with ALTER TABLE ... ENGINE=InnoDB", table);
+struct search {
+    const char *local_tables;
+    char found[sizeof ((struct sql *)0)->message];
+};
+
+static void on_other_engine(void *context, const char *const *fields) {
+    struct search *search = context;
+    if (local_tables_match(search->local_tables, (struct object_name){fields[0], fields[1]}) != LOCALITY_NAMED) {
+        snprintf(search->found, sizeof search->found, "%s.%s is %s", fields[0], fields[1], fields[2]);
     }
-    free(table);
-    return ok;
+}
+
+bool requirements_hold_for_data(struct sql *sql) {
+    char *local_tables = options_find(settings.provider_options, "carillon.local_tables");
+    struct search search = {.local_tables = local_tables ? local_tables : "none"};
+    const bool is_answered = sql_select(sql, on_other_engine, &search, "SELECT table_schema, table_name, engine FROM "
+                                        "information_schema.tables WHERE engine <> 'InnoDB' AND table_schema NOT IN ('mysql', "
+                                        "'performance_schema')");
+    if (!is_answered) {
+        node_fail("%s", sql->message);
+    } else if (*search.found) {
+        node_fail("table %s, and other nodes would get no rows of it. Start the server with --wsrep-cluster-address=, and convert all "
+                  "such tables with ALTER TABLE ... ENGINE=InnoDB", search.found);
+    }
+    free(local_tables);
+    return is_answered && !*search.found;
 }

@@ -104,6 +104,7 @@ static const char *const variable_names[SERVER_VARIABLES] = {
     [VARIABLE_PARTIAL_REVOKES] = "partial_revokes",
     [VARIABLE_GENERATES_KEYS] = "sql_generate_invisible_primary_key",
     [VARIABLE_CONNECTION_COLLATION] = "collation_connection",
+    [VARIABLE_DEFAULT_ENGINE] = "default_storage_engine",
     [VARIABLE_EXPLICIT_TIMESTAMPS] = "explicit_defaults_for_timestamp",
     [VARIABLE_VERBOSE_DEFINITIONS] = "show_create_table_verbosity",
     [VARIABLE_SKIPS_REPLICA_START] = "skip_replica_start",

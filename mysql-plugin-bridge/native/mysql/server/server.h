@@ -27,6 +27,7 @@ enum server_variable {
     VARIABLE_PACKET_LIMIT, // a function whose result would be longer returns NULL
     EVALUATION_VARIABLES,
     VARIABLE_CONNECTION_COLLATION = EVALUATION_VARIABLES, // a pointer
+    VARIABLE_DEFAULT_ENGINE,                              // a pointer
     VARIABLE_PARTIAL_REVOKES,                             // these are flags
     VARIABLE_GENERATES_KEYS,                              // from 8.0.30 on
     VARIABLE_EXPLICIT_TIMESTAMPS,
