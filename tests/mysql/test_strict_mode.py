@@ -2,12 +2,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """What would make nodes differ or leave is refused with the way round; wsrep_strict_mode can make a warning of that."""
 from concurrent.futures import ThreadPoolExecutor
+from threading import Event
 
 import pytest
 from pymysql.constants import COMMAND
 
 from rig import until
-from rig.mysql_clients import REFUSED, error_of, fresh, run
+from rig.mysql_clients import REFUSED, error_of, fresh, numbers, run
 
 INTERRUPTED = 1317
 HEAP = ('create table t (v int)', 'insert into t values (1)')
@@ -20,11 +21,9 @@ LONG_KEY = 'create table t (id int primary key, c varchar(300), index ((lower(c)
 OWN_MYISAM = ('set wsrep_on = off', 'create table own (id int) engine = MyISAM', 'set wsrep_on = on')
 # The words of the message, and the statements; the last one is refused.
 HAZARDS = {
-    'numbers without a key': ('INSERT ... SELECT', *HEAP, 'alter table t add id int auto_increment primary key'),
-    'numbers by SERIAL': ('INSERT ... SELECT', *HEAP, 'alter table t add (w int, id serial)'),
-    'numbers under LOCK TABLES': ('INSERT ... SELECT', *HEAP, 'lock tables t write', 'alter table t modify v int auto_increment key'),
-    'numbers from a counter': ('AUTO_INCREMENT = n', 'create table t (id int auto_increment primary key)', 'insert into t values ()',
-                               'alter table t modify id int, add n int auto_increment unique'),
+    'numbers beside a trigger': ('Drop the trigger', *HEAP, 'create trigger z before update on t for each row do 1',
+                                 'alter table t add (w int, id serial)'),
+    'numbers under LOCK TABLES': ('UNLOCK TABLES', *HEAP, 'lock tables t write', 'alter table t modify v int auto_increment key'),
     'default of one server': ('SET DEFAULT', *KEYED, 'alter table t add c int default (connection_id())'),
     'generated value of one server': ('ordinary column', 'create table t (id int key, c int as (ps_current_thread_id()) stored)'),
     'copy of a temporary table': ('SHOW CREATE TABLE', 'create temporary table m (id int) charset latin1', 'create table t like m'),
@@ -181,8 +180,8 @@ def test_other_engine_is_refused_in_every_mode(shared_mysql_group, strict_mode, 
 def test_hazard_passes_in_other_modes(shared_mysql_group, strict_mode, mode, count):
     fresh(shared_mysql_group, 'd', *HEAP)
     strict_mode(mode)
-    said = warnings(shared_mysql_group, 'alter table t add id int auto_increment primary key')
-    assert sum('in another order' in warning for warning in said) == count
+    said = warnings(shared_mysql_group, 'lock tables t write', 'alter table t add id int auto_increment primary key')
+    assert sum('other numbers' in warning for warning in said) == count
     shared_mysql_group.require_equal('d')
 
 
@@ -283,10 +282,67 @@ def test_event_that_runs_nowhere_gets_a_warning(shared_mysql_group):
     assert any('no node' in warning for warning in said)
 
 
-def test_way_round_numbers_all_nodes_alike(shared_mysql_group):
-    fresh(shared_mysql_group, 'd', *HEAP, 'insert into t values (3), (2)', 'create table n like t',
-          'alter table n add id int auto_increment primary key', 'insert into n (v) select v from t', 'rename table t to old, n to t')
-    assert shared_mysql_group.require_equal('d') == 2
+@pytest.mark.parametrize('algorithm', ['inplace', 'copy'])
+def test_rows_without_a_key_get_the_numbers_of_their_origin(shared_mysql_group, algorithm):
+    group = shared_mysql_group
+    fresh(group, 'd', "create table t (v char(1), f float, at timestamp default '2020-01-01' on update now(), twice char(2) as "
+          '(repeat(v, 2)) stored, key (v))')
+    with group.connect(1, database='d') as slow:  # its rows come first on n1, and last on the other nodes
+        run(slow, 'begin', "insert into t (v, f) values ('b', 1), ('A', null), ('a', 1.0000001)")
+        group.sql(1, "insert into d.t (v, f) values ('a', 1), ('b', 1), ('a', null)")
+        run(slow, 'commit')
+    group.drained(3)
+    group.sql(3, 'set wsrep_on = off', 'alter table d.t add `carillon rank` binary(4) invisible')  # as after a crash of its applier
+    group.sql(1, f'alter table d.t add id int not null auto_increment primary key first, algorithm = {algorithm}')
+    group.require_equal('d')
+    assert group.sql(2, 'select group_concat(v order by id), max(year(at)) from d.t') == (('b,A,a,a,b,a', 2020),)
+    group.require_same_gtids()
+
+
+def test_new_numbers_begin_at_the_counter_of_their_origin(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', 'create table t (n int auto_increment primary key)', 'insert into t values (1), (2)', 'begin',
+          'insert into t values (9)', 'rollback')
+    group.sql(2, 'begin', 'insert into d.t values (50)', 'rollback')
+    group.sql(1, 'set auto_increment_increment = 1, auto_increment_offset = 1',
+              'alter table d.t drop primary key, add id bigint not null auto_increment, modify n int not null, add primary key (id)')
+    group.require_equal('d')
+    assert len({group.sql(node, 'select * from d.t') for node in group.nodes}) == 1
+    assert 10 <= group.value(2, 'select min(id) from d.t') < 50
+
+
+@pytest.mark.full
+def test_new_key_numbers_many_rows_in_the_order_of_the_old_one(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', 'create table t (v int primary key, filler char(200))', f"insert into t {numbers(30000)} n, repeat('x', 200) from s")
+    assert group.value(1, 'set innodb_parallel_read_threads = 7', 'alter table d.t drop primary key, add id serial',
+                       'select @@innodb_parallel_read_threads') == 7
+    group.require_equal('d')
+    assert group.value(2, 'select sum(place = v) from (select v, rank() over (order by id) as place from d.t) as ranked') == 30000
+
+
+@pytest.mark.full
+def test_rows_are_numbered_alike_while_clients_of_all_nodes_add_more(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', 'create table t (v int, filler char(200))', f"insert into t {numbers(20000)} n, repeat('x', 200) from s")
+    is_over = Event()
+
+    def write(node):
+        with group.connect(node, database='d') as connection:
+            while not is_over.is_set():
+                error_of(lambda: run(connection, 'insert into t (v) values (rand() * 1000000), (0)'))
+
+    with ThreadPoolExecutor() as pool:
+        writers = [pool.submit(write, node) for node in (1, 1, 2, 3)]
+        try:
+            until(lambda: group.value(1, 'select count(*) from d.t') > 20400, 'the clients have written')
+            group.sql(1, 'alter table d.t add id serial')
+        finally:
+            is_over.set()
+        for writer in writers:
+            writer.result()
+    group.require_equal('d')
+    assert group.sql(3, 'select v from d.t order by id limit 2') == ((1,), (2,))
 
 
 def test_odd_session_may_use_other_tables(shared_mysql_group):

@@ -23,6 +23,7 @@
 #include "mysql/server/observer_locks.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/names.h"
+#include "numbered_rows.h"
 #include "opening.h"
 #include "other_engines.h"
 #include "prepared.h"
@@ -150,6 +151,7 @@ static bool admit_building(THD *thread, const struct statement *statement, const
 }
 
 static void forget_table_ddl(THD *thread) {
+    numbered_rows_forget(thread);
     engine_choice_restore_default(thread);
 }
 
@@ -398,6 +400,7 @@ int admission_audit(THD *thread, int event_class, const void *event) {
 }
 
 void admission_release(THD *thread) {
+    numbered_rows_forget(thread);
     preparers_leave();
     turn_end(thread, ANY_COMMAND);
 }

@@ -13,6 +13,7 @@
 #include "mysql/server/errors.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/names.h"
+#include "numbered_rows.h"
 #include "opening.h"
 #include "other_engines.h"
 #include "sql/table_ddl.h"
@@ -64,7 +65,7 @@ static bool find_facts_of_first(const struct text *names, struct facts *facts) {
 
 static bool is_foreign(const char *engine) { return *engine && strcmp(engine, "InnoDB") != 0; }
 
-static void on_engine(void *engine, const char *const *fields) { snprintf(engine, NAME_BYTES, "%s", fields[0]); }
+static void on_name(void *name, const char *const *fields) { snprintf(name, NAME_BYTES, "%s", fields[0]); }
 
 // The engine that the statement gives its table; empty if the table keeps the one that it has. The server takes its default for an engine
 // that it lacks, unless it refuses the statement.
@@ -76,7 +77,7 @@ static bool find_engine(THD *thread, const struct table_ddl *ddl, char engine[NA
         struct text name = {0};
         token_add_name(ddl->engine, &name);
         const char *known = token_spells(ddl->engine, "HEAP") ? "MEMORY" : token_spells(ddl->engine, "MERGE") ? "MRG_MYISAM" : name.at;
-        const bool is_answered = !name.failed && errand_select(on_engine, engine, "SELECT engine FROM information_schema.engines WHERE "
+        const bool is_answered = !name.failed && errand_select(on_name, engine, "SELECT engine FROM information_schema.engines WHERE "
                                                                "engine = ? AND support <> 'NO'", (const char *[]){known});
         text_free(&name);
         if (!is_answered) {
@@ -130,7 +131,7 @@ static bool allows_engine(THD *thread, const struct table_ddl *ddl, const struct
 static bool allows_other_engines(THD *thread, const struct text *tables) {
     for (const char *database = NULL, *table = NULL; names_next(tables, &database, &table);) {
         char engine[NAME_BYTES] = "";
-        if (!errand_select(on_engine, engine, "SELECT engine FROM information_schema.tables WHERE table_schema = ? AND table_name = ?",
+        if (!errand_select(on_name, engine, "SELECT engine FROM information_schema.tables WHERE table_schema = ? AND table_name = ?",
                            (const char *[]){database, table})) {
             error_not_ready();
             return false;
@@ -229,8 +230,10 @@ static bool allows_numbering(THD *thread, const struct statement *statement, con
     if (!find_facts_of_first(tables, &facts)) {
         return false;
     }
+    numbered_rows_use_one_thread(thread);
     const bool keeps_counter = *facts.counter && !ddl->sets_counter && !table_ddl_drops_column(statement, facts.counter);
-    if (!*facts.engine || token_spells(ddl->numbered, facts.counter) || (facts.has_identity && !keeps_counter)) {
+    if (strcmp(facts.engine, "InnoDB") != 0 || server.find_temporary(thread, facts.database, facts.table) ||
+        token_spells(ddl->numbered, facts.counter) || (facts.has_identity && !keeps_counter)) {
         return true;
     }
     const int64_t looked_at = monitor_reached(&node_provider()->commit);
@@ -238,13 +241,22 @@ static bool allows_numbering(THD *thread, const struct statement *statement, con
         *session_value(thread, SESSION_SAW_EMPTY_TABLE_AT) = (uint64_t)looked_at;
         return true;
     }
-    if (facts.has_identity) {
-        return strict_allows("Each node would number the rows of %s.%s from its own counter of column %s. Say where to begin, with the "
-                             "option AUTO_INCREMENT = n", facts.database, facts.table, facts.counter);
+    if (node_has_older_peer() || *session_value(thread, SESSION_LOCKED_WITH)) {
+        return strict_allows("Under LOCK TABLES, or while a member has Carillon 1.0.0, each node would give the rows of %s.%s other "
+                             "numbers. Run UNLOCK TABLES first, or upgrade that member", facts.database, facts.table);
     }
-    return strict_allows("Table %s.%s has no primary key, so each node would number its rows in another order. Add a key first; or make a "
-                         "new table with the AUTO_INCREMENT column, fill it with INSERT ... SELECT, and swap the two with RENAME TABLE",
-                         facts.database, facts.table);
+    char trigger[NAME_BYTES] = "";
+    if (!facts.has_identity && !errand_select(on_name, trigger, "SELECT trigger_name FROM information_schema.triggers WHERE "
+                                              "event_object_schema = ? AND event_object_table = ? AND event_manipulation = 'UPDATE'",
+                                              (const char *[]){facts.database, facts.table})) {
+        error_not_ready();
+        return false;
+    }
+    if (*trigger) {
+        return strict_allows("Table %s.%s has no primary key, and trigger %s keeps the nodes from giving its rows one order. Drop the "
+                             "trigger, and create it again after this statement", facts.database, facts.table, trigger);
+    }
+    return numbered_rows_watch(thread, (struct numbered_table){facts.database, facts.table, !facts.has_identity, keeps_counter});
 }
 
 struct inquiry {

@@ -13,6 +13,7 @@
 #include "mysql/node/position.h"
 #include "mysql/server/error_hook.h"
 #include "mysql/statements/names.h"
+#include "numbering.h"
 #include "other_series.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
@@ -200,6 +201,10 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
     const struct statement statement = definition_statement(&query);
     replayer->has_defined = true;
     replayer->runs_ddl = !statement_is_maintenance(&statement);
+    if (annotation_value(&replayer->annotation, NUMBERING_TABLE) && !position_has(sql, seqno) &&
+        !numbering_prepare(sql, &replayer->annotation)) {
+        return false;
+    }
     if (!globals_imitate(sql, &replayer->annotation, &replayer->globals) || !definition_imitate_session(sql, &query) ||
         !imitate_annotation(replayer, sql)) {
         return false;
@@ -214,8 +219,8 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
     const bool is_open = statement_is_about(&statement, "TABLE ") && table_ddl_read(&statement).opens_transaction;
     return run_rows(replayer, sql, rows, seqno) && (!is_open || sql_run(sql, "COMMIT")) && sql_run(sql, "SET gtid_next = AUTOMATIC") &&
            (!is_open || definition_drop_implied_defaults(sql, &query, &replayer->annotation)) &&
-           sql_reset(sql) && sql_set_database(sql, "") && forget_annotation(replayer, sql) &&
-           definition_grant_to_creator(sql, &replayer->annotation);
+           numbering_finish(sql, &replayer->annotation) && sql_reset(sql) && sql_set_database(sql, "") &&
+           forget_annotation(replayer, sql) && definition_grant_to_creator(sql, &replayer->annotation);
 }
 
 // The server skips a statement that it has already, and its objects may then be those of a later time.

@@ -4,6 +4,7 @@
 #include "ddl_session.h"
 
 #include "evaluation.h"
+#include "mysql/admission/numbered_rows.h"
 #include "mysql/apply/annotation.h"
 #include "mysql/apply/globals.h"
 #include "mysql/server/errand.h"
@@ -180,7 +181,7 @@ void ddl_session_annotate(THD *thread, uint32_t thread_id, enum statement_kind k
         add_time_zone(thread, statement, fields);
     }
     if (kind == STATEMENT_TABLE && !statement_begins_with(statement, "RENAME ")) {
-        ok = ok && ddl_session_add_table_globals(thread, fields);
+        ok = ok && ddl_session_add_table_globals(thread, fields) && numbered_rows_annotate(fields);
     }
     fields->failed |= !ok;
 }

@@ -251,8 +251,7 @@ uint64_t server_collation_hash(const CHARSET *charset, const uint8_t *text, size
 const char *server_variable_name(enum server_variable variable) { return variable_names[variable]; }
 
 static const void *computed(THD *thread, enum server_variable variable) {
-    enum { OF_SESSION = 1 };
-    return server.computed_value ? server.computed_value(server.variables[variable], thread, OF_SESSION, 0, NULL) : NULL;
+    return server.computed_value ? server.computed_value(server.variables[variable], thread, SCOPE_OF_SESSION, 0, NULL) : NULL;
 }
 
 uint64_t server_computed_number(THD *thread, enum server_variable variable) {

@@ -61,7 +61,7 @@ enum {
     VARIABLE_VALUE_OPTIONAL = 0x2000
 };
 
-enum { ASSIGNED_TEXT = 0 };
+enum { ASSIGNED_TEXT = 0, SCOPE_OF_SESSION = 1 };
 
 struct assigned {
     int (*type)(struct assigned *);
@@ -333,6 +333,7 @@ enum routine_type { ROUTINE_FUNCTION = 1, ROUTINE_PROCEDURE = 2, ROUTINE_LIBRARY
 // Bits of sql_mode, beside those of lexer.h.
 #define MODE_NO_UNSIGNED_SUBTRACTION (1ULL << 6)
 #define MODE_ANSI (1ULL << 18)
+#define MODE_NO_AUTO_VALUE_ON_ZERO (1ULL << 19)
 #define MODE_STRICT_TRANS_TABLES (1ULL << 21)
 #define MODE_STRICT_ALL_TABLES (1ULL << 22)
 #define MODE_NO_ZERO_IN_DATE (1ULL << 23)
