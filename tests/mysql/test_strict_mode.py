@@ -299,6 +299,12 @@ def test_rows_without_a_key_get_the_numbers_of_their_origin(shared_mysql_group, 
     group.require_same_gtids()
 
 
+def test_new_column_with_a_uuid_gets_the_error_of_one_server(shared_mysql_group):
+    fresh(shared_mysql_group, 'd', *KEYED)
+    assert error_of(lambda: shared_mysql_group.sql(1, 'alter table d.t add u char(36) default (uuid())'))[0] == 1674
+    shared_mysql_group.require_equal('d')
+
+
 def test_new_numbers_begin_at_the_counter_of_their_origin(shared_mysql_group):
     group = shared_mysql_group
     fresh(group, 'd', 'create table t (n int auto_increment primary key)', 'insert into t values (1), (2)', 'begin',

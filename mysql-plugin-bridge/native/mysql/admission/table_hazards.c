@@ -325,17 +325,20 @@ static bool allows_text(THD *thread, const struct table_ddl *ddl) {
         server_raise(ER_NOT_SUPPORTED_YET, "Carillon does not replicate statements: SET binlog_format = ROW");
         return false;
     }
-    const struct token in_default = ddl->varying_default;
     const struct token in_generator = ddl->varying_generator;
     return (!ddl->names_directory ||
             strict_allows("A node that lacks the DATA DIRECTORY would leave the cluster. Leave it out; or give it to all nodes, also in "
                           "innodb_directories, and set wsrep_strict_mode=PERMISSIVE for this statement")) &&
-           (in_default.kind == TOKEN_END ||
-            strict_allows("Each node would fill the new column with its own values of %.*s(). Add the column without the default, UPDATE "
-                          "its rows, and then run ALTER COLUMN ... SET DEFAULT", (int)in_default.length, in_default.at)) &&
            (in_generator.kind == TOKEN_END ||
             strict_allows("Each node would compute its own values of %.*s(). Use an ordinary column, and fill it by a default or a trigger",
                           (int)in_generator.length, in_generator.at));
+}
+
+bool table_hazards_allow_defaults(const struct statement *statement) {
+    const struct token function = table_ddl_read(statement).varying_default;
+    return function.kind == TOKEN_END ||
+           strict_allows("Each node would fill the new column with its own values of %.*s(). Add the column without the default, UPDATE "
+                         "its rows, and then run ALTER COLUMN ... SET DEFAULT", (int)function.length, function.at);
 }
 
 bool table_hazards_allow(THD *thread, const struct statement *statement, const char *database) {

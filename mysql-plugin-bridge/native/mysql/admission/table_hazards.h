@@ -10,5 +10,7 @@
 
 // Call it while the statement has its turn. `database` is the session's. False: the client has its error.
 bool table_hazards_allow(THD *thread, const struct statement *statement, const char *database);
+// At the commit of such DDL. A server with a binary log refuses most of these defaults itself, and the client shall get that error.
+bool table_hazards_allow_defaults(const struct statement *statement);
 
 #endif

@@ -9,6 +9,7 @@
 #include "mysql/admission/leased_names.h"
 #include "mysql/admission/long_keys.h"
 #include "mysql/admission/other_engines.h"
+#include "mysql/admission/table_hazards.h"
 #include "mysql/admission/turns.h"
 #include "mysql/admission/upgrade.h"
 #include "mysql/apply/annotation.h"
@@ -142,8 +143,8 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
         refuse(changes, ER_NOT_SUPPORTED_YET, "The other nodes could not create a table whose columns are all INVISIBLE. Make one visible");
         return;
     }
-    if ((kind == STATEMENT_TABLE && !long_keys_allow(server.current_thread())) || !upgrade_allows_ddl(statement, database) ||
-        !allows_time_zone(kind, statement, query)) {
+    if ((kind == STATEMENT_TABLE && !(long_keys_allow(server.current_thread()) && table_hazards_allow_defaults(statement))) ||
+        !upgrade_allows_ddl(statement, database) || !allows_time_zone(kind, statement, query)) {
         changes->error = ER_NOT_SUPPORTED_YET;
         return;
     }
