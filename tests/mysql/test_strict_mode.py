@@ -511,6 +511,18 @@ def test_load_without_the_binary_log_reaches_all_nodes(shared_mysql_group):
     group.require_same_gtids()
 
 
+def test_dump_with_gtids_is_loaded_without_them(shared_mysql_group):
+    group = shared_mysql_group
+    fresh(group, 'd', *KEYED)
+    dump = group.client('mysqldump', 1, '--single-transaction', 'd').stdout
+    assert b'GTID_PURGED' in dump
+    fresh(group, 'd')
+    done = group.client('mysql', 1, '--show-warnings', 'd', given=dump)
+    assert done.returncode == 0 and b'does not take the GTIDs' in done.stdout, done.stderr
+    assert group.require_equal('d') == 1
+    group.require_same_gtids()
+
+
 def test_only_wsrep_on_keeps_a_write_on_its_node(shared_mysql_group):
     group = shared_mysql_group
     fresh(group, 'd', *KEYED)

@@ -6,6 +6,7 @@
 #include "base/park.h"
 #include "base/suspects.h"
 #include "confirmation.h"
+#include "dumped_gtids.h"
 #include "engine_choice.h"
 #include "extensions.h"
 #include "leased_names.h"
@@ -330,6 +331,7 @@ int admission_parse(THD *thread, const struct audit_parse *parse) {
     }
     if (replicates(thread)) {
         engine_choice_correct_text(thread);
+        dumped_gtids_disregard(thread);
     }
     if (!prepared_parse_begins(thread, parse->text) || opening_is_as_usual(thread, text)) {
         return 0;
