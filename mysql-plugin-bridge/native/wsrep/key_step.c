@@ -13,8 +13,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-// A view has the least proto_ver of its members. MariaDB itself knows the first of these, and the plugin for MySQL the one between.
-enum { PROTOCOL_OF_MARIADB = 4, PROTOCOL_WITH_KEY_RULES = 6 };
+// A view has the least proto_ver of its members. MariaDB itself knows the first of these, and the plugin for MySQL those between.
+enum { PROTOCOL_OF_MARIADB = 4, PROTOCOL_WITH_KEY_RULES = 7 };
 enum { VARIABLE_WORDS = 48 };
 
 static bool follows_rules;
