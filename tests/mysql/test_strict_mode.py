@@ -495,10 +495,10 @@ def test_node_in_another_system_time_zone_makes_writes_name_their_zone(mysql_gro
 def test_writes_on_one_node_are_counted(shared_mysql_group):
     group = shared_mysql_group
     fresh(group, 'd', *KEYED)
-    before = [int(group.status(node, 'wsrep_writes_with_wsrep_off')) for node in group.nodes]
+    before = [int(group.status(node, 'wsrep_writes_with_sql_log_bin_off')) for node in group.nodes]
     group.sql(1, 'insert into t values (2)', 'set wsrep_on = off', 'create temporary table own (id int)', 'insert into own values (1)',
               'select * from t', 'update t set id = 3 where id = 2', 'create index i on t (id)', database='d')
-    assert [int(group.status(node, 'wsrep_writes_with_wsrep_off')) - before[node - 1] for node in group.nodes] == [2, 0, 0]
+    assert [int(group.status(node, 'wsrep_writes_with_sql_log_bin_off')) - before[node - 1] for node in group.nodes] == [2, 0, 0]
 
 
 def test_load_without_the_binary_log_reaches_all_nodes(shared_mysql_group):

@@ -82,8 +82,7 @@ static void add_servers(struct listing *listing) {
     add_text(listing, "provider_vendor", "The Carillon authors");
     add_text(listing, "provider_version", PROVIDER_VERSION);
     add_text(listing, "ready", node_is_ready() ? "ON" : "OFF");
-    add_number(listing, "writes_with_sql_log_bin_off", (int64_t)admission_unlogged_writes()); // the name in release 1.0.0
-    add_number(listing, "writes_with_wsrep_off", (int64_t)admission_unlogged_writes());
+    add_number(listing, "writes_with_sql_log_bin_off", (int64_t)admission_unlogged_writes());
     add_number(listing, "applier_thread_count", now.is_connected ? (int64_t)appliers_count() : 0);
 }
 
