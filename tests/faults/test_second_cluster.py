@@ -112,6 +112,19 @@ def test_node_keeps_its_data_from_an_empty_cluster_which_then_takes_that_data(no
     assert 'keeps its data' in nodes.carillon(1, 'discard-data').stdout
 
 
+@pytest.mark.parametrize('volume', [pytest.param('plain', marks=pytest.mark.full), pytest.param('copy', marks=pytest.mark.long)])
+def test_server_keeps_its_data_from_a_cluster_that_has_begun_with_other_data(nodes, volume):
+    nodes.fill(2, volume)
+    nodes.fill(1, 'plain')
+    nodes.begin(1)
+    nodes.rig.sql(1, 'insert into shop.t values (2)')
+    nodes.launch(2)
+    nodes.await_answer(2, 503, "To replace it with the data of n1, run 'carillon discard-data' here")
+    assert not nodes.rig.snapshots(2)
+    nodes.obey(2, 'discard-data')
+    assert nodes.rows(2) == ((1,), (2,))
+
+
 @pytest.mark.long
 @pytest.mark.parametrize('volume', ['plain', 'copy'])
 def test_one_command_gives_the_data_up(nodes, volume):

@@ -59,9 +59,9 @@ public record GroupOrigin(Kind kind, Instant began, long family) {
             | ((seconds & LOW_MASK) << 2) | kind.ordinal(), family);
     }
 
-    /** Tells whether an operator began this group after {@code other}, from databases that are meant to replace those of that group. */
+    /** Tells whether an operator began this group after {@code other}, from a backup or copy of that group's data. */
     public boolean supersedes(final GroupOrigin other) {
-        return !began.isBefore(other.began) && (kind == Kind.DATABASES || (kind == Kind.DERIVED && family == other.family));
+        return family == other.family && !began.isBefore(other.began) && (kind == Kind.DATABASES || kind == Kind.DERIVED);
     }
 
     /** A relative clause about the group, for an operator. */

@@ -56,8 +56,8 @@ class GroupOriginTest {
     }
 
     @Test
-    void theDatabasesOfAPlainServerSupersedeOnlyAnEarlierCluster() {
-        assertTrue(first(GroupOrigin.Kind.DATABASES, JUNE).supersedes(first(GroupOrigin.Kind.EMPTY, MARCH)));
+    void theDatabasesOfAPlainServerSupersedeNoCluster() {
+        assertFalse(first(GroupOrigin.Kind.DATABASES, JUNE).supersedes(first(GroupOrigin.Kind.EMPTY, MARCH)));
         assertFalse(first(GroupOrigin.Kind.DATABASES, MARCH).supersedes(first(GroupOrigin.Kind.EMPTY, JUNE)));
     }
 }

@@ -152,7 +152,7 @@ final class DataWait {
         if (node.data.cluster() == null) {
             final boolean isPlainServer = node.data.atStart().equals(DataAtStart.TABLES) && !node.group.isObstructed();
             return !isPlainServer ? null : "this node has " + node.data.text() + ", and has found no cluster. If one exists, start its"
-                + " nodes. Only to begin a cluster from this data, which replaces theirs, run 'carillon bootstrap --force' here";
+                + " nodes. Only to begin a cluster from this data, run 'carillon bootstrap --force' here";
         }
         return "this node has " + node.data.text() + ", but no connected node has the log of that cluster. Start its other nodes. To"
             + " begin a cluster from this data, run 'carillon bootstrap --force' on the node with the highest seqno";

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class OwnData implements DataGuard {
     private static final int NAMED_DATABASES_MAX = 5;
+    /** MariaDB's own suites install tables on each node, and expect a snapshot to replace them. */
+    private static final boolean IS_DISPOSABLE = Boolean.getBoolean("carillon.data.disposable");
 
     private final ReplicatorContext node;
     /** The cluster for whose snapshot an operator has given the data up. */
@@ -118,14 +120,15 @@ final class OwnData implements DataGuard {
         if (discardedFor != null) {
             return group.equals(discardedFor);
         }
-        final UUID own = cluster();
-        final GroupOrigin other = GroupOrigin.of(group);
-        if (own == null) {
-            final boolean mayHaveBegunEmpty = other.kind() == GroupOrigin.Kind.EMPTY || other.kind() == GroupOrigin.Kind.DERIVED;
-            // A server that waits for the snapshot of an earlier sidecar has a part of that snapshot.
-            return !mayHaveBegunEmpty || node.local.session.awaitsSnapshot() || !store().hasUserTables();
+        if (IS_DISPOSABLE) {
+            return true;
         }
-        return group.equals(own) || other.supersedes(GroupOrigin.of(own)) || hasNothingToLose();
+        final UUID own = cluster();
+        if (own == null) {
+            // A server that waits for the snapshot of an earlier sidecar has a part of that snapshot.
+            return node.local.session.awaitsSnapshot() || !store().hasUserTables();
+        }
+        return group.equals(own) || GroupOrigin.of(group).supersedes(GroupOrigin.of(own)) || hasNothingToLose();
     }
 
     /** An operator who has deleted all files may have left the directories of the databases. */
