@@ -7,7 +7,6 @@
 #include "base/provider.h"
 #include "local_tables.h"
 #include "mariadb/server_classes.h"
-#include "mariadb/vtable.h"
 #include "server.h"
 #include "sql/editing.h"
 #include "sql/statement.h"
@@ -191,10 +190,8 @@ static bool execute_creation(void *command, void *session) { return execute(&cre
 static bool execute_alteration(void *command, void *session) { return execute(&alteration, command, session); }
 
 static bool stand_in(struct command_class *class, const char *name, const char *with_engine, enum symbol method, executor *instead) {
-    const int index = server_class_index(name, method);
     class->engine_offset = server_class_offset(with_engine, "Storage_engine_name");
-    return index >= 0 && class->engine_offset > 0 && symbol_bind(&class->execute, method) &&
-           vtable_put(server_class_methods(name) + index, (void *)instead);
+    return class->engine_offset > 0 && server_class_replace(name, method, &class->execute, (void *)instead);
 }
 
 static void install(void) {

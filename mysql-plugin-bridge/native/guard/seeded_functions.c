@@ -179,8 +179,7 @@ static bool stand_in_for_texts(void) {
 }
 
 static bool stand_in(enum function function, enum symbol method, void *original, void *instead) {
-    const int index = server_class_index(classes[function].name, method);
-    return index >= 0 && symbol_bind(original, method) && vtable_put(server_class_methods(classes[function].name) + index, instead);
+    return server_class_replace(classes[function].name, method, original, instead);
 }
 
 bool seeded_functions_install(void) {

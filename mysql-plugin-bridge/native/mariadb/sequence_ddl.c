@@ -4,9 +4,9 @@
 #include "sequence_ddl.h"
 
 #include "base/text.h"
-#include "hidden_classes.h"
+#include "hidden_members.h"
 #include "local_query.h"
-#include "vtable.h"
+#include "server_classes.h"
 
 #include <stdint.h>
 
@@ -59,8 +59,8 @@ static void find_sample(void *session) {
     for (size_t word = 1; word < PARSED_WORDS; word++) {
         const void *address = NULL;
         int64_t definition[DEFINITION_WORDS];
-        const bool is_read = hidden_class_peek(parsed_by(session) + word, &address, sizeof address) && address &&
-                             hidden_class_peek(address, definition, sizeof definition);
+        const bool is_read = hidden_member_peek(parsed_by(session) + word, &address, sizeof address) && address &&
+                             hidden_member_peek(address, definition, sizeof definition);
         for (size_t i = 0; is_read && i < cache_word; i++) {
             if (definition[i] == SAMPLE_CACHE) {
                 definition_word = word;
@@ -114,10 +114,8 @@ static bool alter(void *command, void *session) {
 
 bool sequence_ddl_install(bool (*judge)(void *session)) {
     may_have_cache = judge;
-    void **of_create = hidden_class_place(hidden_class_functions("Sql_cmd_create_sequence"), SYMBOL_CREATE_TABLE_EXECUTE);
-    void **of_alter = hidden_class_place(hidden_class_functions("Sql_cmd_alter_sequence"), SYMBOL_ALTER_SEQUENCE_EXECUTE);
-    return of_create && of_alter && local_query_is_possible() && symbol_bind(&server.create, SYMBOL_CREATE_TABLE_EXECUTE) &&
-           symbol_bind(&server.alter, SYMBOL_ALTER_SEQUENCE_EXECUTE) && symbol_bind(&server.raise_error, SYMBOL_MY_PRINTF_ERROR) &&
-           symbol_bind(&server.kind_of_statement, SYMBOL_THD_SQL_COMMAND) && probe_session() && vtable_put(of_create, (void *)create) &&
-           vtable_put(of_alter, (void *)alter);
+    return local_query_is_possible() && symbol_bind(&server.raise_error, SYMBOL_MY_PRINTF_ERROR) &&
+           symbol_bind(&server.kind_of_statement, SYMBOL_THD_SQL_COMMAND) && probe_session() &&
+           server_class_replace("Sql_cmd_alter_sequence", SYMBOL_ALTER_SEQUENCE_EXECUTE, &server.alter, (void *)alter) &&
+           server_class_replace("Sql_cmd_create_sequence", SYMBOL_CREATE_TABLE_EXECUTE, &server.create, (void *)create);
 }

@@ -4,13 +4,15 @@
 #include "sequence_table.h"
 
 #include "frm.h"
-#include "hidden_classes.h"
+#include "hidden_members.h"
+#include "server_classes.h"
 #include "vtable.h"
 
 #include <fcntl.h>
 #include <string.h>
 #include <time.h>
 
+enum { METHODS_MAX = 512 }; // of a handler
 enum { STAND_IN_BYTES = 8192, SHARE_WORDS = 128, CALL_WORDS = 64, TABLE_ID_BYTES = 6, ER_CANT_OPEN_FILE = 1016 };
 enum { TYPE_TINYINT = 1, TYPE_SMALLINT = 2, TYPE_INT = 3, TYPE_MEDIUMINT = 9 };
 
@@ -26,7 +28,7 @@ struct open_table {
 };
 
 struct sequence_handler {
-    void **functions;
+    void *const *functions;
     const void *share;
     struct open_table *table;
 };
@@ -51,7 +53,7 @@ static struct {
     void (*fill_record)(struct sequence_state *state, struct open_table *table);
     int (*write)(struct sequence_state *state, struct open_table *table, bool has_all_columns);
     const unsigned long *id;
-    void **functions;
+    void *const *functions;
     size_t adds_no_keys_offset; // in a session
     size_t state_offset;        // in a handler
     size_t logs_rows_offset;    // of the answer that a handler remembers. The byte before it says whether there is one
@@ -111,8 +113,8 @@ static int fail(void) { return SEQUENCE_NOT_WRITTEN; }
 // The server exports no function that begins a transaction of wsrep, but each write of a sequence does that first. This write goes to a
 // stand-in for the engine, in which everything fails. A handler has its engine, its state, and the flag of its lock side by side.
 static void begin_transaction(const struct sequence_handler *handler) {
-    void *failures[HIDDEN_CLASS_FUNCTIONS_MAX];
-    for (size_t i = 0; i < HIDDEN_CLASS_FUNCTIONS_MAX; i++) {
+    void *failures[METHODS_MAX];
+    for (size_t i = 0; i < METHODS_MAX; i++) {
         failures[i] = (void *)fail;
     }
     void *engine[STAND_IN_BYTES / sizeof(void *)] = {failures};
@@ -173,8 +175,8 @@ static bool probe_state(void) {
 }
 
 static bool probe_flags(void) {
-    server.logs_rows_offset = hidden_class_offset(SYMBOL_HANDLER_LOGS_ROWS);
-    server.adds_no_keys_offset = hidden_class_offset(SYMBOL_WSREP_THD_IGNORE_TABLE);
+    server.logs_rows_offset = hidden_member_offset(SYMBOL_HANDLER_LOGS_ROWS);
+    server.adds_no_keys_offset = hidden_member_offset(SYMBOL_WSREP_THD_IGNORE_TABLE);
     return server.logs_rows_offset > sizeof(struct sequence_handler) && server.logs_rows_offset < server.state_offset &&
            server.adds_no_keys_offset > 0;
 }
@@ -193,8 +195,7 @@ bool sequence_table_install(const struct sequence_hooks *given) {
                      {SYMBOL_ARIA_CREATE, &server.create, (void *)create}};
     hooks = *given;
     server.id = symbol_address(SYMBOL_MARIADB_SERVER_ID);
-    server.functions = hidden_class_functions("ha_sequence");
-    void **of_aria = hidden_class_functions("ha_maria");
+    server.functions = server_class_methods("ha_sequence");
     bool works = server.id && server.functions && symbol_bind(&server.session, SYMBOL_CURRENT_THD) &&
                  symbol_bind(&server.transaction, SYMBOL_WSREP_THD_TRANSACTION_ID) &&
                  symbol_bind(&server.raise_error, SYMBOL_MY_PRINTF_ERROR) &&
@@ -202,10 +203,10 @@ bool sequence_table_install(const struct sequence_hooks *given) {
                  symbol_bind(&server.continue_at, SYMBOL_SEQUENCE_ADJUST_VALUES) && symbol_bind(&server.write, SYMBOL_SEQUENCE_WRITE) &&
                  symbol_bind(&server.fill_record, SYMBOL_SEQUENCE_STORE_FIELDS) && probe_state() && probe_flags();
     for (size_t i = 0; works && i < sizeof functions / sizeof *functions; i++) {
-        void **place = hidden_class_place(of_aria, functions[i].of_aria);
-        works = place != NULL;
+        const int index = server_class_index("ha_maria", functions[i].of_aria);
+        works = index >= 0;
         if (works) {
-            place = server.functions + (place - of_aria);
+            void *const *place = server.functions + index;
             memcpy(functions[i].original, place, sizeof *place);
             works = !functions[i].stand_in || vtable_put(place, functions[i].stand_in);
         }
@@ -216,7 +217,7 @@ bool sequence_table_install(const struct sequence_hooks *given) {
 static bool is_table_of_sequence(const void *address) {
     struct open_table table;
     struct sequence_handler handler;
-    return hidden_class_peek(address, &table, sizeof table) && hidden_class_peek(table.handler, &handler, sizeof handler) &&
+    return hidden_member_peek(address, &table, sizeof table) && hidden_member_peek(table.handler, &handler, sizeof handler) &&
            handler.functions == server.functions && handler.table == address;
 }
 
@@ -225,7 +226,7 @@ bool sequence_of_call(const void *call, struct sequence *sequence) {
     struct open_table *const *words = call;
     for (size_t word = 1; !table_word && word < CALL_WORDS; word++) {
         void *address;
-        if (hidden_class_peek(words + word, &address, sizeof address) && is_table_of_sequence(address)) {
+        if (hidden_member_peek(words + word, &address, sizeof address) && is_table_of_sequence(address)) {
             table_word = word;
         }
     }

@@ -3,6 +3,8 @@
 
 #include "server_classes.h"
 
+#include "vtable.h"
+
 #include <link.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -87,6 +89,11 @@ int server_class_index(const char *name, enum symbol function) {
         }
     }
     return -1;
+}
+
+bool server_class_replace(const char *name, enum symbol function, void *original, void *stand_in) {
+    const int index = server_class_index(name, function);
+    return index >= 0 && symbol_bind(original, function) && vtable_put(server_class_methods(name) + index, stand_in);
 }
 
 ptrdiff_t server_class_offset(const char *name, const char *base) {

@@ -12,6 +12,8 @@
 void *const *server_class_methods(const char *name);
 // The place of `function` among those methods, or -1.
 int server_class_index(const char *name, enum symbol function);
+// Puts `stand_in` in that place, and the address of `function` into `original`. False: that is impossible.
+bool server_class_replace(const char *name, enum symbol function, void *original, void *stand_in);
 // Where an object of a class with several bases has that one, or -1.
 ptrdiff_t server_class_offset(const char *name, const char *base);
 

@@ -7,9 +7,8 @@
 #include "base/provider.h"
 #include "guard/node_facts.h"
 #include "guard/server.h"
-#include "mariadb/hidden_classes.h"
 #include "mariadb/sequence_ddl.h"
-#include "mariadb/vtable.h"
+#include "mariadb/server_classes.h"
 #include "reservations.h"
 #include "sequence_shares.h"
 
@@ -241,18 +240,14 @@ static bool probe_call(void) {
     return mark != NULL;
 }
 
-static bool replace(const char *class, enum symbol function, evaluation **original, evaluation *stand_in) {
-    void **place = hidden_class_place(hidden_class_functions(class), function);
-    return place && symbol_bind(original, function) && vtable_put(place, (void *)stand_in);
-}
-
 // Until `served` is set, each stand-in only calls the server's function. A debug build asserts that no write fails without an error.
 static void install(void) {
     const struct sequence_hooks hooks = {write_row, lock_table, is_unlogged, sequence_ddl_restore_cache};
     is_installed = !server_is_debug_build() && mariadb_find() && symbol_bind(&server.connection, SYMBOL_THD_GET_THREAD_ID) &&
                    symbol_bind(&server.seqno, SYMBOL_WSREP_THD_TRX_SEQNO) && probe_call() && sequence_table_install(&hooks) &&
-                   replace("Item_func_nextval", SYMBOL_NEXTVAL_VAL_INT, &server.next_value, next_value) &&
-                   replace("Item_func_setval", SYMBOL_SETVAL_VAL_INT, &server.set_value, set_value) && sequence_ddl_install(may_have_cache);
+                   server_class_replace("Item_func_nextval", SYMBOL_NEXTVAL_VAL_INT, &server.next_value, (void *)next_value) &&
+                   server_class_replace("Item_func_setval", SYMBOL_SETVAL_VAL_INT, &server.set_value, (void *)set_value) &&
+                   sequence_ddl_install(may_have_cache);
     protection_set(PROTECTION_SEQUENCES, is_installed);
 }
 
