@@ -146,7 +146,8 @@ static long long give_short_uuid(void *item) {
     }
     const uint64_t time = seeding.seed.microseconds;
     const uint64_t first = (time / MICROSECONDS << SHORT_SECONDS_SHIFT) + (time % MICROSECONDS << SHORT_SECONDS_SHIFT) / MICROSECONDS;
-    return (long long)(first + seeding.calls[UUID_SHORT]++);
+    const uint64_t value = first + seeding.calls[UUID_SHORT]++;
+    return (long long)value;
 }
 
 static double give_rand(void *item) {

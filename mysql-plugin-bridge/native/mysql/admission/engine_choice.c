@@ -59,8 +59,8 @@ static size_t offset_of(const struct texts *texts, const char *at) {
 static bool overwrite(const struct texts *texts, struct token first, struct token last, const char *words) {
     const size_t length = (size_t)(token_end(last) - first.at);
     const size_t offset = offset_of(texts, first.at);
-    if (offset > texts->sent.length || length > texts->sent.length - offset || memcmp(texts->sent.at + offset, first.at, length) != 0 ||
-        memchr(first.at, '*', length)) {
+    if (!first.at || offset > texts->sent.length || length > texts->sent.length - offset ||
+        memcmp(texts->sent.at + offset, first.at, length) != 0 || memchr(first.at, '*', length)) {
         return false;
     }
     char *place = (char *)texts->sent.at + offset;

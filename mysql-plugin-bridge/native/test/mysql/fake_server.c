@@ -250,6 +250,13 @@ static int set_outcome(struct transaction_outcome outcome) {
 
 static uint64_t *resolve(THD *thread, int offset) { return &thread->values[offset]; }
 
+// The only flag is wsrep_on.
+static bool *resolve_flag(THD *thread, int offset) {
+    (void)thread, (void)offset;
+    static bool is_on = true;
+    return &is_on;
+}
+
 static void shut_down(void) { shutdowns++; }
 
 // ---- sessions
@@ -522,7 +529,9 @@ void fake_server_start(void) {
     int offset = 0;
     for (void **variable = settings_variables; *variable; variable++) {
         const struct variable_head *head = *variable;
-        if (head->flags & VARIABLE_OF_SESSION) {
+        if (head->flags & VARIABLE_OF_SESSION && (head->flags & 0xFF) == VARIABLE_BOOL) {
+            ((struct session_flag *)*variable)->resolve = resolve_flag;
+        } else if (head->flags & VARIABLE_OF_SESSION) {
             ((struct session_variable *)*variable)->offset = offset++;
             ((struct session_variable *)*variable)->resolve = resolve;
         } else if ((head->flags & 0xFF) == VARIABLE_TEXT) {
