@@ -78,7 +78,7 @@ def machine(shared_place):
 
 def examine(place, line='', option='', before='', endpoint='', **how):
     options = f'carillon.dir=@/state; base_port={GROUP}; carillon.http={HTTP}; {option}'
-    settings = re.sub(r' *wsrep_(sst_method|cluster_address) .*', '', MANUAL.replace('/usr/lib/carillon', '@'))
+    settings = re.sub(r' *wsrep_(sst_method|cluster_address|provider_options) .*', '', MANUAL.replace('/usr/lib/carillon', '@'))
     (place / 'my.cnf').write_text(f"""[mariadb]
         {settings}
         user = {SERVER_USER}
