@@ -1,6 +1,7 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """`carillon backup now`: what a base holds, what it waits for, and what a killed one leaves."""
+import itertools
 import os
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -34,8 +35,9 @@ def inserting(site):
 
     def insert(writer):
         with site.cluster.connect(1 + writer % len(site.nodes)) as connection:
+            keys = itertools.count(1 + writer, WRITERS)  # generated ones can conflict, and a conflict has a seqno without a row
             while not done.wait(0.02):
-                rows(connection, f'insert into shop.t (writer) values ({writer})')
+                rows(connection, f'insert into shop.t values ({next(keys)}, {writer})')
     with ThreadPoolExecutor(WRITERS) as pool:
         writers = [pool.submit(insert, writer) for writer in range(WRITERS)]
         try:
