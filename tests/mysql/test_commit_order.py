@@ -58,6 +58,17 @@ def test_small_commits_of_appliers_and_clients_do_not_overtake_a_large_one(group
             assert not group.sql(2, 'select batch from o.complete where batch not in (select batch from o.items)')
 
 
+def test_lock_in_the_way_is_found_after_a_third_session_has_split_its_page(group):
+    fresh(group, 'o', 'create table t (id int primary key, filling char(200) not null default "")')
+    with group.connect(2, database='o') as holder, group.connect(2, database='o') as splitter:
+        run(holder, 'begin', 'insert into t (id) values (0)')
+        group.sql(1, 'insert into o.t (id) values (0)')
+        await_lock_waits(group, 2, 1)
+        run(splitter, 'begin', f'insert into t (id) {numbers(200)} n from s where n > 0', 'rollback')
+        until(lambda: run(splitter, 'select id from t') == ((0,),), 'the write set is applied')
+    group.require_equal('o')
+
+
 def write_at_once(group, statements_of_node):
     """Four clients on each node, whose rows are few. They may get no other error than 1213."""
     def write(client):

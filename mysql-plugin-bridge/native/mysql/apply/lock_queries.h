@@ -6,13 +6,16 @@
 #ifndef CARILLON_MYSQL_LOCK_QUERIES_H
 #define CARILLON_MYSQL_LOCK_QUERIES_H
 
-// A row that was locked by writing it shows the waiting thread as the lock's owner, so the transaction's number is asked, too.
+// A lock shows the thread that has made its record. That is the waiting thread for a row that was locked by writing it, and any thread that
+// has split the row's page since. So the numbers of the transactions go first, although their list can be out of date.
 static const char ROW_LOCKS[] =
-    "SELECT a.processlist_id, IFNULL(t.trx_mysql_thread_id, b.processlist_id), t.trx_state = 'LOCK WAIT' "
+    "SELECT IFNULL(r.trx_mysql_thread_id, a.processlist_id), IFNULL(t.trx_mysql_thread_id, b.processlist_id), t.trx_state = 'LOCK WAIT' "
     "FROM performance_schema.data_lock_waits w "
-    "JOIN performance_schema.threads a ON a.thread_id = w.requesting_thread_id "
-    "LEFT JOIN performance_schema.threads b ON b.thread_id = w.blocking_thread_id AND b.thread_id <> a.thread_id "
-    "LEFT JOIN information_schema.innodb_trx t ON t.trx_id = w.blocking_engine_transaction_id WHERE a.processlist_id IN";
+    "LEFT JOIN performance_schema.threads a ON a.thread_id = w.requesting_thread_id "
+    "LEFT JOIN performance_schema.threads b ON b.thread_id = w.blocking_thread_id AND b.thread_id <> w.requesting_thread_id "
+    "LEFT JOIN information_schema.innodb_trx r ON r.trx_id = w.requesting_engine_transaction_id "
+    "LEFT JOIN information_schema.innodb_trx t ON t.trx_id = w.blocking_engine_transaction_id "
+    "WHERE IFNULL(r.trx_mysql_thread_id, a.processlist_id) IN";
 
 // A backup stops the whole node on purpose, and may.
 #define OF_BACKUPS "('GLOBAL', 'COMMIT', 'BACKUP LOCK')"
