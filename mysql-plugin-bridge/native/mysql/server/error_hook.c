@@ -52,7 +52,8 @@ static bool is_tolerated(unsigned error) {
 }
 
 static void on_error(unsigned error, const char *message, int flags) {
-    THD *thread = error == ER_QUERY_INTERRUPTED ? server.current_thread() : NULL;
+    // A statement that meets its KILL QUERY just before the commit is rolled back with the error of a failed observer.
+    THD *thread = error == ER_QUERY_INTERRUPTED || error == ER_RUN_HOOK_ERROR ? server.current_thread() : NULL;
     if (thread && take_abort((uint32_t)server.thread_id(thread))) {
         server.roll_back_all(thread, 1);
         error = ER_LOCK_DEADLOCK;
