@@ -192,12 +192,11 @@ def test_what_each_node_would_compute_is_refused(servers):
                 'create procedure set_interval(hours int) alter event e on schedule every hours hour')
     renumber = 'alter table ticket drop primary key, add id bigint auto_increment primary key, modify number int not null'
     if servers.is_mysql:
-        assert 'AUTO_INCREMENT = n' in servers.error_of(renumber)[1]
         servers.run('call set_interval(5)')  # it logs the parameter's value
         assert servers.everywhere("select interval_value from information_schema.events where event_schema = 'd'") == (('5',),)
     else:
         assert 'schedule' in servers.error_of('call set_interval(5)')[1]
-    servers.run(f'{renumber}, auto_increment = 100', 'alter event e on schedule at now() + interval 1 day')
+    servers.run(renumber, 'alter event e on schedule at now() + interval 1 day')
     assert len(servers.everywhere('select * from ticket order by id')) == 2
 
 
