@@ -143,6 +143,10 @@ final class ReadBarrier {
 
     void onTimer() {
         if (deadlineNs() <= machine.nowNs) {
+            // A member that has left in order answers no more. What a configuration has acknowledged precedes its stable successor here.
+            if (asked.retainAll(machine.tail.configurations().all())) {
+                largestEnd = Math.max(largestEnd, machine.tail.end());
+            }
             ask();
         }
     }

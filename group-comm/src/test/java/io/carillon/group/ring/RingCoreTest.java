@@ -214,6 +214,28 @@ class RingCoreTest {
     }
 
     @Test
+    void aBarrierNeedsNoAnswerOfAMemberThatHasLeft() {
+        for (int leaver = 0; leaver < 2; leaver++) {
+            final RingWorld world = new RingWorld(2);
+            world.form();
+            final var leaves = world.node(leaver);
+            final var stays = world.node(1 - leaver);
+            leaves.core.leave(world.nowNs);
+            leaves.settle();
+            long barrier = 0;
+            for (int step = 0; step < 10_000 && !stays.isPrimary(1); step++) {
+                barrier = stays.core.barrier(world.nowNs);
+                stays.settle();
+                world.run(MS / 100);
+            }
+            leaves.crash();
+            final long last = barrier;
+            world.until(1000 * MS, "answered", () -> stays.barriers.containsKey(last));
+            assertTrue(stays.isPrimary(1) && stays.barriers.get(last) > 0);
+        }
+    }
+
+    @Test
     void aJoinerWhoseHistoryWasPurgedIsTold() {
         final RingWorld world = new RingWorld(3);
         world.form();
