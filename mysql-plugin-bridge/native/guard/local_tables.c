@@ -10,6 +10,7 @@
 
 #include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 // It goes back only to the last star, so the time grows no faster than the product of the two lengths.
@@ -56,9 +57,12 @@ enum locality local_tables_match(const char *list, struct object_name table) {
     return LOCALITY_FORBIDDEN;
 }
 
+// MariaDB's own suites keep tables of MyISAM on each node, and their tests replace the whole line of options. The variable is for them.
+static const char *default_list(void) { return getenv("CARILLON_TEST_WITH_LOCAL_TABLES") ? "all" : "none"; }
+
 enum locality local_tables_locality(struct provider *p, struct object_name table) {
     pthread_mutex_lock(&p->options.lock);
-    const enum locality locality = local_tables_match(p->options.local_tables ? p->options.local_tables : "none", table);
+    const enum locality locality = local_tables_match(p->options.local_tables ? p->options.local_tables : default_list(), table);
     pthread_mutex_unlock(&p->options.lock);
     return locality;
 }
