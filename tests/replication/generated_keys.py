@@ -143,14 +143,20 @@ def test_inserts_of_several_rows_on_all_nodes_lose_none(servers, form):
     def statement(mark):
         return 'insert ignore into t (n) ' + ('values ' + ', '.join([f'({mark})'] * 10) if form == 'values' else f'select {mark} from ten')
 
+    def has_met_another_node(connection, number):
+        error_of(connection, statement(600 + 100 * number))  # the hundreds of a mark tell its node
+        return run(connection, f'select 1 from t where n div 100 % 3 <> {number % 3} limit 1')
+
     def insert(connection, number):
+        # A node takes blocks of its own only once it has applied another node's insert.
+        until(lambda: has_met_another_node(connection, number), 'the node has applied a row of another one')
         return {mark: error_of(connection, statement(mark)) for mark in range(100 * number, 100 * number + 100)}
     database = new_database(servers, f'create table t {KEYS}', 'create table ten (id int primary key)',
                             'insert into ten values ' + ', '.join(f'({row})' for row in range(10)))
     errors = {mark: error for errors in in_six_sessions(servers, database, insert) for mark, error in errors.items()}
     assert 0 in errors.values() and set(errors.values()) <= {0, CONFLICT}
-    assert form == 'select' or list(errors.values()).count(CONFLICT) <= 150  # how many it is depends on the machine's load
-    stored = servers.sql(1, f'select n, count(*), max(id) - min(id) from {database}.t group by n')
+    assert form == 'select' or list(errors.values()).count(CONFLICT) <= 30
+    stored = servers.sql(1, f'select n, count(*), max(id) - min(id) from {database}.t where n < 600 group by n')
     assert {mark: count for mark, count, _ in stored} == {mark: 10 for mark, error in errors.items() if not error}
     may_interleave = form == 'select' and servers.sql(1, 'select @@innodb_autoinc_lock_mode') == ((2,),)
     assert may_interleave or {distance for _, _, distance in stored} == {9}
