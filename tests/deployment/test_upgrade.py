@@ -122,11 +122,10 @@ class Roll:
         view = int(self.cluster.status(node, 'wsrep_cluster_conf_id'))
         self.nodes.install(dist)
         with load(self.cluster, self.endpoints):
-            rig.endpoints.drain(self.cluster, node)
+            if Path(dist).parent.name == 'built':  # the sidecar of the last release does not drain itself
+                rig.endpoints.drain(self.cluster, node)
             self.nodes.restart_sidecar(node)
             until(lambda: int(self.cluster.status(node, 'wsrep_cluster_conf_id')) >= view + 2, f'n{node} has left and joined', PATIENCE_S)
-            self.cluster.await_healthy(PATIENCE_S)
-            rig.endpoints.drain(self.cluster, node, '--off')
         assert Path(f'/proc/{self.status(node)["pid"]}/exe').resolve().is_relative_to(dist)
 
     def replace_provider(self, node, dist):

@@ -39,8 +39,14 @@ echo json_encode($told);
 
 
 @pytest.fixture
-def running(place):
-    with services(place, **rig.endpoints.options_of_servers(place)) as nodes, rig.endpoints.endpoints(nodes.cluster) as endpoints:
+def nodes(place):
+    with services(place, **rig.endpoints.options_of_servers(place)) as started:
+        yield started
+
+
+@pytest.fixture
+def running(nodes):
+    with rig.endpoints.endpoints(nodes.cluster) as endpoints:
         nodes.cluster.sql(1, *SCHEMA)
         for node in nodes.cluster.nodes:
             nodes.cluster.drained(node)
@@ -93,6 +99,31 @@ def test_insert_whose_answer_is_lost_gets_its_key(running):
         for client in clients:
             client.result()
     assert stored_keys(running[0].cluster) == {tag: key for told in keys for tag, key in told.items()}
+
+
+@pytest.mark.full
+def test_no_answer_is_lost_when_the_writers_sidecar_is_replaced(nodes, running):
+    cluster, done = nodes.cluster, threading.Event()
+
+    def count(client):
+        updates = 0
+        with running[client % 3].connect(database='shop') as connection, connection.cursor() as cursor:
+            while not done.is_set():
+                updates += cursor.execute(f'update counters set n = n + 1 where client = {client}')
+        return client, updates
+    with ThreadPoolExecutor(CLIENTS) as pool:
+        clients = [pool.submit(count, client) for client in range(CLIENTS)]
+        try:
+            for _ in range(3):
+                writer = rig.endpoints.writer(running)
+                nodes.restart_sidecar(int(writer[1:]))
+                rig.endpoints.writer(running, writer)
+                cluster.await_healthy()
+        finally:
+            done.set()
+        told = tuple(client.result() for client in clients)
+    cluster.drained(1)
+    assert cluster.sql(1, 'select client, n from shop.counters order by client') == told
 
 
 @pytest.mark.long

@@ -17,9 +17,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What can be asked of a running member, and told to it, whoever asks. The engine's thread only collects values.
@@ -27,7 +31,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> any thread but the engine's, several at a time.
  */
 public final class AdminService {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminService.class);
     private static final long PATIENCE_S = 3;
+    private static final long DRAIN_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long DRAIN_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** A new weight or an eviction waits for a view, and the server for the lock of its variables. */
     private static final long SET_PATIENCE_S = 30;
 
@@ -158,10 +165,32 @@ public final class AdminService {
         }
         try {
             successor.start();
+            drainIfWriter();
             return successor.pid();
         } catch (final IOException e) {
             throw new RequestRefusedException("the sidecar was not replaced: " + e.getMessage());
         }
+    }
+
+    /** A writer that just leaves can cost the clients of endpoints the answers to their commits. The drain ends when it leaves. */
+    private void drainIfWriter() {
+        try {
+            final NodeStatus status = status();
+            if (!status.writer().equals(status.node()) || !isSelf(status, self -> !self.endpoint().isEmpty())) {
+                return;
+            }
+            drain(status.node(), true);
+            final long deadline = System.nanoTime() + DRAIN_NS;
+            while (isSelf(status(), self -> self.clients() != 0) && System.nanoTime() - deadline < 0) {
+                LockSupport.parkNanos(DRAIN_LOOK_NS);
+            }
+        } catch (final RequestRefusedException e) {
+            LOG.info("The sidecar is replaced without a drain: {}", e.getMessage());
+        }
+    }
+
+    private static boolean isSelf(final NodeStatus status, final Predicate<NodeStatus.MemberStatus> condition) {
+        return status.members().stream().filter(NodeStatus.MemberStatus::self).anyMatch(condition);
     }
 
     /**
