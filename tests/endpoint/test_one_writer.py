@@ -17,11 +17,11 @@ import pymysql
 import pytest
 
 from rig import mysql, until
+from rig.binlogs import follow_by_gtids
 from rig.endpoints import HOST, drain
 from rig.server_kind import IS_MYSQL, numbers
 
 DEADLOCK, READ_ONLY, SESSION_ENDED, GONE = 1213, 1290, 1927, (2006, 2013)
-COM_BINLOG_DUMP = 0x12
 CLIENTS, TURNS = 6, 60
 
 pytestmark = [pytest.mark.full, pytest.mark.servers(ADDRESSES='own', EXTRA='--log-bin=binlog --log-slave-updates --server-id=1')]
@@ -364,9 +364,7 @@ def test_clients_read_when_all_servers_are_read_only(shop):
 
 def test_replica_does_not_keep_a_drain_waiting(shop):
     replica = shop.connect(shop.others[0])
-    sql(replica, 'set @master_binlog_checksum = @@global.binlog_checksum', 'set @mariadb_slave_capability = 4',
-        'set @source_binlog_checksum = @@global.binlog_checksum')
-    replica._execute_command(COM_BINLOG_DUMP, struct.pack('<IHI', 4, 0, 99))
+    follow_by_gtids(replica, IS_MYSQL)
     assert replica._read_packet().is_ok_packet()
     with drained(shop), pytest.raises(pymysql.OperationalError):
         while True:

@@ -191,7 +191,7 @@ def test_strict_replica_ends_equal_after_a_kill_at_each_step(cluster, place):
 
 
 @pytest.mark.full
-@pytest.mark.servers(EXTRA='--log-bin=binlog --gtid-domain-id=3', EXTRA1='--server-id=11', EXTRA2='--server-id=12',
+@pytest.mark.servers(EXTRA='--log-bin=binlog --gtid-domain-id=3 --wsrep-gtid-mode=OFF', EXTRA1='--server-id=11', EXTRA2='--server-id=12',
                      EXTRA3='--server-id=13')
 def test_without_wsrep_gtid_mode_each_member_has_the_id_of_its_origin(cluster):
     """Appliers also log without log_slave_updates."""

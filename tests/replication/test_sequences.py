@@ -12,7 +12,7 @@ from rig import backups, binlogs, until, versions
 
 # n1 has no binary log, so both of the server's ways to collect a write set are tried.
 pytestmark = [pytest.mark.full, pytest.mark.servers(EXTRA='--wsrep-gtid-mode=ON --wsrep-gtid-domain-id=7 --server-id=1',
-                                                    EXTRA2=binlogs.LOGGING, EXTRA3=binlogs.LOGGING)]
+                                                    EXTRA2=binlogs.CLUSTER_GTIDS, EXTRA3=binlogs.CLUSTER_GTIDS)]
 NEXT, LAST, ROW = 'select nextval(s)', 'select lastval(s)', 'select * from s'
 NUMBERED = 'create table t (id bigint primary key default nextval(s), n int)'
 INSERT, IDS = 'insert into t (n) values (1), (2), (3)', 'select id from t order by id'
@@ -298,7 +298,7 @@ def test_a_restored_sequence_repeats_no_value(place):
 def test_a_node_of_the_last_release_applies_reservations_and_gets_no_statement_that_it_would_refuse(cluster):
     def restart_third_node(options):
         cluster.stop(3)
-        cluster.settings['EXTRA3'] = f'{binlogs.LOGGING} {options}'
+        cluster.settings['EXTRA3'] = f'{binlogs.CLUSTER_GTIDS} {options}'
         cluster.start(3)
         cluster.await_healthy()
 

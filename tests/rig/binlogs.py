@@ -1,17 +1,20 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""Reads the binary logs of MariaDB's nodes from their files, and compares them."""
+"""Reads the binary logs of MariaDB's nodes from their files, and compares them. It also asks a server for its log."""
 import struct
+import uuid
 import zlib
 from collections.abc import Iterator
 from itertools import groupby, zip_longest
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from rig import Cluster, Failure, require
 
-LOGGING = '--log-bin=binlog --log-slave-updates'
-CLUSTER_GTIDS = f'{LOGGING} --wsrep-gtid-mode=ON --wsrep-gtid-domain-id=7 --server-id=1'
+# With wsrep_gtid_mode, which the recipe has, no write set would pass DDL.
+LOGGING = '--log-bin=binlog --log-slave-updates --wsrep-gtid-mode=OFF'
+CLUSTER_GTIDS = '--log-bin=binlog --log-slave-updates --wsrep-gtid-mode=ON --wsrep-gtid-domain-id=7 --server-id=1'
+COM_BINLOG_DUMP, COM_BINLOG_DUMP_GTID = 0x12, 0x1e
 HEADER = struct.Struct('<IBIIIH')
 QUERY, FORMAT, XID, TABLE_MAP, ROWS, ANNOTATION, GTID = 2, 15, 16, 19, (23, 24, 25), 160, 162
 TABLE_ID_BYTES, AFTER_FLAGS, UPDATE_ROWS, TWO_BYTE_COUNT = 6, 8, 24, 252
@@ -104,3 +107,28 @@ def require_equal(cluster: Cluster, after: int = 0) -> int:
             if one != another:
                 raise Failure(f'n1 has logged {one!s:.600}, and n{node} {another!s:.600}')
     return len(first)
+
+
+def request_log(replica: Any, command: int, request: bytes) -> None:
+    with replica.cursor() as cursor:
+        cursor.execute('set @master_binlog_checksum = @@global.binlog_checksum, @source_binlog_checksum = @@global.binlog_checksum, '
+                       '@mariadb_slave_capability = 4')
+    replica._execute_command(command, request)
+
+
+def follow_by_file(replica: Any, ends_with_log: bool = False) -> None:
+    """A connection of PyMySQL asks for the binary log from its first file on."""
+    request_log(replica, COM_BINLOG_DUMP, struct.pack('<IHI', 4, ends_with_log, 99))
+
+
+def follow_by_gtids(replica: Any, is_mysql: bool) -> None:
+    """It asks for what follows the server's last transaction; with MySQL, for all that the log has."""
+    with replica.cursor() as cursor:
+        cursor.execute('select @@gtid_purged' if is_mysql else 'set @slave_connect_state = @@gtid_binlog_pos')
+        purged = [part.strip().split(':') for row in cursor.fetchall() for part in row[0].split(',') if part]
+    if not is_mysql:
+        follow_by_file(replica)
+        return
+    known = struct.pack('<Q', len(purged)) + b''.join(
+        uuid.UUID(source).bytes + struct.pack('<QQQ', 1, 1, int(ranges[-1].split('-')[-1]) + 1) for source, *ranges in purged)
+    request_log(replica, COM_BINLOG_DUMP_GTID, struct.pack('<HIIQI', 4, 99, 0, 4, len(known)) + known)

@@ -58,7 +58,7 @@ def order_in_binary_log(cluster, node):
     return [event[-1] for event in events if event[2] == 'Xid' or event[2] == 'Query' and 'item' in event[-1]]
 
 
-@pytest.mark.servers(EXTRA='--log-bin=binlog --log-slave-updates')
+@pytest.mark.servers(EXTRA='--log-bin=binlog --log-slave-updates --wsrep-gtid-mode=OFF')
 def test_binary_logs_have_the_statement_at_one_place_unless_passing_is_chosen(cluster):
     shop.create(cluster)
     for node in cluster.nodes:

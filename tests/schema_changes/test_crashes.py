@@ -15,7 +15,7 @@ RUNS_AGAIN, HAD_COMMITTED = 'runs again before this node is synced', 'had commit
 VICTIMS = {'one': (3,), 'origin': (1,), 'all': (1, 2, 3)}
 # With the flush at each commit, a server that is killed has a position beyond the statement.
 DURABLE = {'OPTS': 'carillon.log.durability=disk'}
-BINARY_LOG = '--log-bin=binlog --log-slave-updates'
+BINARY_LOG = '--log-bin=binlog --log-slave-updates --wsrep-gtid-mode=OFF'
 
 
 def add_column(number):

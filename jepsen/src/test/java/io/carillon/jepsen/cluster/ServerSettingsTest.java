@@ -26,7 +26,8 @@ class ServerSettingsTest {
             "innodb_buffer_pool_size", "128M");
         final Map<String, String> advised = new TreeMap<>(serverDefaults);
         advised.putAll(new Recipe(Product.MARIADB).replication(Recipe.PACKAGED_PROVIDER, "mysql").settings());
-        advised.keySet().removeAll(List.of("wsrep_provider", "wsrep_sst_method", "wsrep_sst_auth", "proxy_protocol_networks"));
+        advised.keySet().removeAll(List.of("wsrep_provider", "wsrep_sst_method", "wsrep_sst_auth", "proxy_protocol_networks",
+            "wsrep_gtid_mode", "wsrep_gtid_domain_id"));
         final Map<String, String> tested = new TreeMap<>(ServerSettings.DEFAULTS);
         tested.keySet().removeAll(List.of("wsrep_sst_method", "skip_name_resolve"));
         assertEquals(advised, tested);

@@ -36,6 +36,7 @@ final class NodeDifferenceCheck implements Examination {
         VARIABLES.forEach((name, harm) -> {
             final Map<String, List<String>> nodes = new TreeMap<>();
             machine.servers().stream().filter(server -> server.hasVariable(name))
+                .filter(server -> !harm.equals(GTIDS) || !server.variable("log_bin").equals("OFF"))
                 .forEach(server -> nodes.computeIfAbsent(server.variable(name), any -> new ArrayList<>()).add(server.name()));
             report(name, nodes, harm, "Choose one value, write it into " + advice.remedies().optionFile()
                 + " on all nodes, and restart one after the other:", advice);

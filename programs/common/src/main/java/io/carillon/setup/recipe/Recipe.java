@@ -13,6 +13,7 @@ public final class Recipe {
     public static final String PLUGIN = "libcarillon_mysql.so";
     public static final String PROVIDER_OPTIONS = "wsrep_provider_options";
     public static final String SNAPSHOT_SECTION = "sst";
+    private static final int GTID_DOMAIN = 4567;
 
     private final Product product;
     private final OptionFile file = new OptionFile();
@@ -46,7 +47,9 @@ public final class Recipe {
                 .set("gtid_mode", "ON").set("enforce_gtid_consistency", "ON");
         }
         // Without snapshot isolation, a transaction could overwrite what another node has committed after its snapshot.
-        return set("binlog_format", "ROW").set("innodb_snapshot_isolation", "ON")
+        set("binlog_format", "ROW").set("innodb_snapshot_isolation", "ON");
+        // These two matter once somebody adds log_bin: all nodes then have the same GTIDs, apart from what a node logs by itself.
+        return set("wsrep_gtid_mode", "ON").set("wsrep_gtid_domain_id", GTID_DOMAIN)
             .set("proxy_protocol_networks", "localhost").set("wsrep_on", "ON").set("wsrep_provider", provider)
             .set("wsrep_slave_threads", 4).snapshotMethod(user);
     }

@@ -27,6 +27,7 @@ public record ErrorPacket(int code, String state, String message) {
     public static final int TOO_LARGE = 1153;
     public static final int RECORD_CHANGED = 1020;
     public static final int DEADLOCK = 1213;
+    public static final int CANNOT_READ_BINARY_LOG = 1236;
     public static final int UNKNOWN_STATEMENT = 1243;
     public static final int TOO_MANY_STATEMENTS = 1461;
     public static final int CONNECTION_KILLED = 1927;

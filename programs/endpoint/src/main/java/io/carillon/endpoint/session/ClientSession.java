@@ -332,7 +332,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
         close();
     }
 
-    private void end(final String why, final @Nullable ErrorPacket told) {
+    void end(final String why, final @Nullable ErrorPacket told) {
         if (!isEnded()) {
             sessions.count(SessionFigure.LOST);
             sessions.log().ended(this, client, why);

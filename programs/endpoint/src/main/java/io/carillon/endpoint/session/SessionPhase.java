@@ -31,6 +31,8 @@ enum SessionPhase {
     CHANGING_USER("changes its user"),
     /** The endpoints look for the session that a KILL names ({@link Kills}). */
     FINDING_VICTIM("looks for the session to kill"),
+    /** A replica waits until it is known that its position is one of all nodes ({@link BinaryLogCheck}). */
+    CHECKING_BINARY_LOG("checks how its server numbers the binary log"),
     ENDED("");
 
     /** What {@code carillon endpoint sessions} shows while the client's commands wait; empty where they do not. */
@@ -62,8 +64,8 @@ enum SessionPhase {
             // A driver may send a command behind a COM_STMT_PREPARE without waiting, and the error of that PREPARE arrives meanwhile.
             case REPLAYING, CHECKING_SERVER -> this == SERVING || this == PREPARING || this == FINDING_VICTIM
                 || this == AWAITING_WRITER || this == RESTORING || this == CHECKING_SNAPSHOT;
-            case PREPARING, RESTORING, CHECKING_SNAPSHOT, AWAITING_READER, AWAITING_WRITER, CHANGING_USER, FINDING_VICTIM ->
-                this == SERVING;
+            case PREPARING, RESTORING, CHECKING_SNAPSHOT, AWAITING_READER, AWAITING_WRITER, CHANGING_USER, FINDING_VICTIM,
+                CHECKING_BINARY_LOG -> this == SERVING;
         };
     }
 }

@@ -37,6 +37,7 @@ final class WriterAdmission {
     private final SessionRoute route;
     private final boolean isNeeded;
     private final SnapshotReads reads;
+    private final BinaryLogCheck binaryLog;
     /** The catalog is being asked whether a program has left a named lock in the session. */
     private boolean isAskingForLocks;
     /** While this is the latest view, {@link #admitted} takes any command. So an ordinary statement costs two comparisons. */
@@ -58,6 +59,7 @@ final class WriterAdmission {
         this.sessions = sessions;
         this.route = route;
         reads = new SnapshotReads(session);
+        binaryLog = new BinaryLogCheck(session);
         isNeeded = sessions.settings().oneWriter() && !sessions.settings().movesAlways();
     }
 
@@ -65,7 +67,7 @@ final class WriterAdmission {
     @Nullable Runnable detour(final Command command, final @Nullable PreparedStatement statement, final ServerConnection present) {
         if (CommandType.readsBinaryLog(command.type)) {
             leave(present); // it never ends, and writes nothing
-            return null;
+            return binaryLog.detour(command, present);
         }
         final ClusterView view = sessions.cluster().view();
         final Runnable detour = view == admittedIn && present == admitted || !isNeeded || route.isReading()
