@@ -57,7 +57,8 @@ def test_volume_that_the_server_cannot_open_stays_as_it_is(place, server, file, 
     assert [(each, each.read_text()) for each in container.volume.rglob('*') if each.is_file()] == [(container.volume / file, 'data')]
 
 
-@pytest.mark.parametrize('server, options', [('mariadb', ()), pytest.param('mysql', (), marks=pytest.mark.full),
+@pytest.mark.full
+@pytest.mark.parametrize('server, options', [('mariadb', ()), ('mysql', ()),
                                              pytest.param('mysql', ('--wsrep-new-cluster',), marks=pytest.mark.release)])
 @pytest.mark.root
 def test_first_start_makes_the_accounts_and_a_new_container_runs_on_a_copy(place, server, options):

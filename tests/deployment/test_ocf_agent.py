@@ -104,6 +104,7 @@ def test_option_that_would_bootstrap_or_hide_the_health_checks_is_refused(agent,
     assert words in agent.reason
 
 
+@pytest.mark.full
 def test_server_is_promoted_as_the_writer_and_fails_its_stop_when_it_hangs(agent, place):
     subprocess.run([f'{HERE}/stage-dist', place], check=True)
     server = PlainServer(place)

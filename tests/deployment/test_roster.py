@@ -5,6 +5,8 @@ import json
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from rig import ROOT, Cluster, until
 from rig.clusters import running_cluster
 from rig.host import give_to_server, worker_port
@@ -16,6 +18,7 @@ def carillon(*arguments):
     return subprocess.check_output([f'{ROOT}/dist/bin/carillon', *arguments], text=True)
 
 
+@pytest.mark.full
 def test_keys_are_rotated_and_a_removed_node_hears_why(place):
     homes = {node: Path(place, f'n{node}') for node in (1, 2, 3)}
     for home in homes.values():

@@ -75,6 +75,7 @@ def filled(cluster):
     return cluster
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(('end', 'with_position'), [(kill_all, True), pytest.param(lambda cluster: cluster.down(), True, marks=long),
                                                     pytest.param(kill_all, False, marks=long)], ids=['kill', 'stop', 'no-grastate'])
 def test_backup_on_all_nodes_undoes_a_delete(filled, end, with_position):

@@ -11,7 +11,7 @@ from rig import ROOT
 
 # Only a node with an address of its own can be cut off. Without forced commits a killed server needs its log.
 pytestmark = [pytest.mark.default_timeouts, pytest.mark.servers(ADDRESSES='own', FLUSH='0')]
-OF_THE_DEFAULT_TIER = ('kill-server', 'pause', 'isolate')
+OF_THE_DEFAULT_TIER = ('kill-server', 'pause')
 WITH_IPTABLES = ('cut', 'holder-cut', 'minority')
 
 

@@ -285,6 +285,7 @@ def test_node_that_has_replicated_outside_of_the_cluster_takes_a_snapshot(move):
     move.require_equal('outside')
 
 
+@pytest.mark.full
 def test_old_server_follows_any_node_without_its_own_transactions(move):
     with Load(move.source, 'back') as load:
         load.await_commits()
