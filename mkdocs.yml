@@ -77,6 +77,7 @@ nav:
       - Long DDL: internals/long-ddl.md
       - Sequences: internals/sequences.md
       - Generated keys: internals/generated-keys.md
+      - Events: internals/events.md
       - Stalls: internals/stalls.md
       - Rolling schema changes: internals/alter.md
       - Check: internals/check.md

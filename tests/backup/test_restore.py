@@ -37,7 +37,8 @@ def make_history(shared_site):
             site.sql(1, statement)
     site.sql(1, 'insert into shop.t values (3, 3, repeat(0x61, 3000000))')
     site.sql(1, 'create table shop.copy (primary key (id)) select * from shop.t')
-    site.sql(1, 'create event shop.nightly on schedule every 1 day do select 1')
+    site.sql(1, 'create event shop.nightly on schedule every 1 day disable on slave do select 1',
+             'create event shop.daily on schedule every 1 day do select 1')
     site.carillon('alter', '--user=root', 'alter table shop.t add index by_n (n)', *map(site.cluster.socket, site.nodes)).finish()
     with site.cluster.connect(1) as streaming:
         for statement in ('do 0' if IS_MYSQL else 'set wsrep_trx_fragment_size = 1', 'begin', 'insert into shop.t (id) values (4)'):

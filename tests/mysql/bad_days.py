@@ -134,7 +134,7 @@ def lost_power(group: Group) -> str:
     group.await_up(3)
     require(group.snapshots(3) == snapshots + 2, f'node 3 began {group.snapshots(3) - snapshots} snapshots')
     enabled = [group.value(node, "select count(*) from information_schema.events where status = 'ENABLED'") for node in group.nodes]
-    require(enabled == [1, 0, 0], f'the event is enabled so often on the nodes: {enabled}')
+    require(enabled == [1, 1, 1], f'the event is enabled so often on the nodes: {enabled}')
     group.require_equal('g')
     group.require_same_gtids()
     return ''

@@ -57,7 +57,7 @@ def statements(group: Group) -> str:
                 for node in group.nodes]
     require(accounts[0] == accounts[1] == accounts[2], f'accounts differ: {accounts}')
     enabled = [group.value(node, "select count(*) from information_schema.events where status = 'ENABLED'") for node in group.nodes]
-    require(enabled == [0, 2, 0], f'events are enabled so often on the nodes: {enabled}')
+    require(enabled == [2, 2, 2], f'events are enabled so often on the nodes: {enabled}')
     done = group.client('mysql', 3, given=b'set global log_bin_trust_function_creators = 1;'
                         b'/*!80400 set restrict_fk_on_non_standard_key = 0 */;' + first)
     require(done.returncode == 0, f'the dump is not loaded: {done.stderr.decode()}')

@@ -23,13 +23,6 @@ def lose_disk(group, node):
     shutil.rmtree(group.directory(node) / 'data')
 
 
-def running_events(group):
-    for node in group.nodes:
-        group.drained(node)
-    return [[name for name, in group.sql(node, "select event_name from information_schema.events where status = 'ENABLED' order by 1")]
-            for node in group.nodes]
-
-
 @pytest.mark.mysql_settings(nodes=2)
 def test_donor_with_strict_logins_gives_a_clone(mysql_group):
     mysql_group.sql(1, 'create database d', 'set wsrep_on = off', *STRICT, 'set global offline_mode = on')
@@ -41,31 +34,17 @@ def test_donor_with_strict_logins_gives_a_clone(mysql_group):
 
 
 @pytest.mark.mysql_settings(nodes=2)
-def test_events_stay_with_their_nodes_and_read_only_schemas_stay_so(mysql_group):
+def test_read_only_schema_stays_so(mysql_group):
     group = mysql_group
     group.sql(1, 'create database `a``b`', 'create table `a``b`.t (id int primary key)', 'insert into `a``b`.t values (1)',
-              'create event `a``b`.first on schedule every 1 day do do 0')
-    group.drained(2)
-    group.sql(2, 'create event `a``b`.second on schedule every 1 day do do 0', 'set timestamp = unix_timestamp() - 60',
-              'create event `a``b`.moved on schedule every 1 day do do 0')
-    group.drained(1)
-    group.sql(1, 'alter schema `a``b` read only = 1')
+              'create event `a``b`.first on schedule every 1 day do do 0', 'alter schema `a``b` read only = 1')
     group.drained(2)
     forget_position(group, 2)
-    group.sql(1, 'alter schema `a``b` read only = 0', 'alter event `a``b`.moved enable', 'alter schema `a``b` read only = 1')
     group.start(2)
     assert group.snapshots(2) > 0
-    assert running_events(group) == [['first', 'moved'], ['second']]
-    assert 'runs nowhere' not in group.log_since(2, 0)
     assert 'READ ONLY = 1' in group.sql(2, 'show create schema `a``b`')[0][1]
-    altered = 'select event_name, last_altered, definer from information_schema.events order by 1'
-    assert group.sql(2, altered) == group.sql(1, altered)
-
-    lose_disk(group, 2)
-    group.start(2)
-    assert running_events(group) == [['first', 'moved'], []]
-    assert group.log_since(2, 0).count('runs nowhere') == 1
-    assert 'run ALTER EVENT `a``b`.`second` ENABLE on one node' in group.log_since(2, 0)
+    events = 'select event_name, status, last_altered, definer from information_schema.events'
+    assert group.sql(2, events) == group.sql(1, events)
 
 
 def test_refused_clone_is_tried_with_another_donor_and_leaves_the_data_fit_to_begin_a_cluster(mysql_group):

@@ -276,12 +276,6 @@ def test_table_without_a_key_gets_a_warning(shared_mysql_group):
     assert warnings(shared_mysql_group, 'create table u (v int primary key)') == []
 
 
-def test_event_that_runs_nowhere_gets_a_warning(shared_mysql_group):
-    fresh(shared_mysql_group, 'd')
-    said = warnings(shared_mysql_group, 'create event e on schedule every 1 day disable on slave do do 1')
-    assert any('no node' in warning for warning in said)
-
-
 @pytest.mark.parametrize('algorithm', ['inplace', 'copy'])
 def test_rows_without_a_key_get_the_numbers_of_their_origin(shared_mysql_group, algorithm):
     group = shared_mysql_group

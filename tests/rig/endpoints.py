@@ -15,7 +15,7 @@ import pymysql
 
 from rig import TICKS, Cluster, Failure, require, until
 from rig.host import AS_SERVER_USER, SERVER_USER
-from rig.mysql import Servers
+from rig.mysql import PLACE, Servers
 from rig.plain_server import certificate
 
 HOST = '127.0.0.1'
@@ -39,7 +39,7 @@ def options_of_servers(place: str, connections: int = 1000) -> dict[str, str]:
 
 def program(cluster: Cluster) -> str:
     """`carillon` beside the provider of the cluster."""
-    home = os.path.dirname(os.path.dirname(cluster.socket(1)))
+    home = PLACE if isinstance(cluster, Servers) else os.path.dirname(os.path.dirname(cluster.socket(1)))
     provider = cluster.provider if os.path.isabs(cluster.provider) else f'{home}/dist/lib/libcarillon.so'
     return os.path.join(os.path.dirname(os.path.dirname(provider)), 'bin', 'carillon')
 

@@ -20,11 +20,15 @@
 #define MS 1000000LL
 #define SECOND 1000000000LL
 
+struct server_reader;
+typedef void client_work(const struct server_reader *client, void *context);
+
 // What a plugin that is the server's half of wsrep (mysql/) says of its server, before init(). The provider finds out the same of a server
 // with wsrep patches by that one's symbols.
 struct plugin_traits {
     uint32_t (*health)(void); // FRAME_HEALTH_READY, _REJECTS and _DONOR_REJECTS. NULL: there is no plugin
     bool (*show_options)(struct text *error); // makes wsrep_provider_options show the options in force
+    bool (*run_as_client)(client_work *work, void *context); // in another thread, whose statements are replicated
 };
 extern struct plugin_traits plugin_traits;
 

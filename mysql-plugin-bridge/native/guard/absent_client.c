@@ -9,8 +9,6 @@
 #include <pthread.h>
 #include <stdlib.h>
 
-// Of all kinds of the server's own threads, only this one stays in the process list of its account.
-enum { CLIENT = 0, EVENT_WORKER = 16 };
 enum { SESSION_WORDS = 8192, SOCKET_WORDS = 512 };
 
 // A word of the session, or the two numbers that it has room for.
@@ -57,11 +55,15 @@ static void probe(void) {
     }
 }
 
-bool absent_client_allow(void *session) {
+int *absent_client_kind(void *session) {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, probe);
-    int *kind = (int *)session + kind_index;
-    const bool changes = kind_index > 0 && *kind == CLIENT;
+    return kind_index > 0 ? (int *)session + kind_index : NULL;
+}
+
+bool absent_client_allow(void *session) {
+    int *kind = absent_client_kind(session);
+    const bool changes = kind && *kind == CLIENT;
     if (changes) {
         *kind = EVENT_WORKER;
     }

@@ -8,6 +8,11 @@
 
 #include <stdbool.h>
 
+// Kinds of thread. Of all the server's own, only this one stays in the process list of its account.
+enum { CLIENT = 0, EVENT_WORKER = 16 };
+
+// Where the session keeps its kind of thread. NULL: that is not known.
+int *absent_client_kind(void *session);
 // Lets the session wait without a client. False: it could do that already, or cannot be made to.
 bool absent_client_allow(void *session);
 // Undoes a call that has returned true.

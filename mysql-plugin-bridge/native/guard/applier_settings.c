@@ -3,6 +3,7 @@
 
 #include "applier_settings.h"
 
+#include "base/symbols.h"
 #include "common_globals.h"
 #include "completion.h"
 #include "deadlock_weight.h"
@@ -99,6 +100,28 @@ void applier_settings_take_notes(void *session, const struct query_event *found)
     }
 }
 
+static _Thread_local void *with_other_charsets; // a session
+
+static void follow_charsets(void *session) {
+    void (*update)(void *session) = symbol_address(SYMBOL_THD_UPDATE_CHARSET);
+    update(session);
+}
+
+static void override_charset(void *session, const char *name, unsigned collation) {
+    const void *(*numbered)(unsigned collation, unsigned long flags) = symbol_address(SYMBOL_CHARSET_NUMBERED);
+    const void *charset = collation ? numbered(collation, 0) : NULL;
+    if (charset) {
+        override(session, name, (uintptr_t)charset, sizeof charset);
+    }
+}
+
+void applier_settings_take_charsets(void *session, const struct query *query) {
+    override_charset(session, "character_set_client", query->client_charset);
+    override_charset(session, "collation_connection", query->connection_collation);
+    override_charset(session, "collation_server", query->server_collation);
+    follow_charsets(with_other_charsets = session);
+}
+
 void applier_settings_take_no_defaults(void *session) {
     void *innodb = mariadb.engine(NULL, &(struct server_string){"InnoDB", strlen("InnoDB")}, false);
     if (innodb) {
@@ -114,5 +137,9 @@ void applier_settings_restore(void) {
     while (override_count > 0) {
         const struct override *it = &overrides[--override_count];
         memcpy(it->place, &it->former, it->bytes);
+    }
+    if (with_other_charsets) {
+        follow_charsets(with_other_charsets);
+        with_other_charsets = NULL;
     }
 }

@@ -15,9 +15,10 @@ void applier_settings_correct(void *session);
 // before that takes effect. No statement sets a session's max_allowed_packet. And a table of stopwords may have been dropped meanwhile.
 void applier_settings_add_notes(void *session, struct text *notes);
 
-// The following two change an applier's session until applier_settings_restore().
+// The following three change an applier's session until applier_settings_restore().
 
 void applier_settings_take_notes(void *session, const struct query_event *found);
+void applier_settings_take_charsets(void *session, const struct query *query);
 // For CREATE TABLE ... SELECT, which travels among rows. Its text has all options of the origin's table except the engine, and the origin
 // has accepted them. So this node's defaults must add none, and its strict mode must reject none.
 void applier_settings_take_no_defaults(void *session);

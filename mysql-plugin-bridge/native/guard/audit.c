@@ -5,12 +5,14 @@
 
 #include "applier_settings.h"
 #include "base/protections.h"
+#include "base/scheduler_role.h"
 #include "base/symbols.h"
 #include "broken_triggers.h"
 #include "client_statement.h"
 #include "created_table.h"
 #include "global_settings.h"
 #include "mariadb/local_query.h"
+#include "scheduled_events.h"
 #include "server.h"
 #include "strict.h"
 #include "system_tables.h"
@@ -86,6 +88,7 @@ static const struct table_event_tail *tail_of(void *session, const char *event) 
 
 static void on_table(const struct guard_host *host, void *session, const struct table_event_head *event) {
     const struct table_event_tail *tail = tail_of(session, (const char *)event);
+    scheduled_events_note_lock(session, tail ? tail->database.at : NULL, tail ? tail->name.at : NULL);
     if (!tail) {
         return;
     }
@@ -141,7 +144,7 @@ static void on_general(const struct guard_host *host, void *session, const struc
         const struct server_string *text = mariadb.text(session);
         host->statement_begins(host->provider, event->connection, (struct bytes){(const uint8_t *)event->user, event->user_length},
                                (struct bytes){(const uint8_t *)text->at, text->length});
-        if (client_statement_begin(host->provider, session)) {
+        if (scheduled_events_allow_statement(host, session) && client_statement_begin(host->provider, session)) {
             write_rules_look_again(host->provider, session, mariadb_statement(session));
         }
     } else if (announces(event, "Query") && mariadb.is_isolated(session)) { // an applier announces a statement after it has run
@@ -163,6 +166,7 @@ static void on_general(const struct guard_host *host, void *session, const struc
         host->statement_ends(host->provider, event->connection, event->error != 0);
         if (!event->error && mariadb_runs(session, "set_option ") && mariadb.is_local(session)) {
             global_settings_follow_set(session);
+            scheduler_role_follow_set();
         }
         broken_triggers_end_statement(event->error);
         table_facts_end_change();

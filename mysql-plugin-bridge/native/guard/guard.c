@@ -24,6 +24,7 @@
 #include "proxy_grants.h"
 #include "routine_grants.h"
 #include "rows_elsewhere.h"
+#include "scheduled_events.h"
 #include "server.h"
 #include "statement_rules.h"
 #include "strict.h"
@@ -70,6 +71,7 @@ bool guard_admits_statement(struct bytes events, const wsrep_key_t *keys, size_t
     bool admits = statement_rules_admit(&(struct proposal){host.provider, session, &event, keys, key_count, host.catch_up, &notes});
     global_settings_add_notes(session, definers_function_needs_trust(session, &event.body), &notes);
     applier_settings_add_notes(session, &notes);
+    admits = admits && scheduled_events_admit(session, &notes);
     if (admits && !completion_add(session, &event, &notes, completed)) {
         strict_refuse("the server cannot tell the session's variables, or has no memory left for the statement. Retry it");
         admits = false;
@@ -135,6 +137,7 @@ static bool begin_applied_statement(void *session, struct bytes events, struct t
     equal_values_begin(&event); // anew for each try
     routine_grants_prepare(&event);
     proxy_grants_allow(session, &event);
+    scheduled_events_begin_applying(session, &event);
     return completion_reduce(session, &event, adapted);
 }
 
@@ -157,6 +160,7 @@ bool guard_begin_applying(struct bytes events, uint32_t flags, bool is_repeated,
 }
 
 void guard_end_applying(uint32_t flags) {
+    scheduled_events_end_applying();
     applier_settings_restore();
     if (flags & WSREP_FLAG_ISOLATION) {
         equal_values_end();

@@ -25,6 +25,8 @@ struct guard_host {
     void (*statement_ends)(struct provider *p, uint64_t connection, bool has_failed);
     // The calling thread has ended CREATE TABLE ... SELECT, and released the table. False: it lacks a default that the other nodes give it.
     void (*has_created_table)(struct provider *p, bool is_complete);
+    // The calling thread begins an event of the scheduler. See scheduler_run_is_refused.
+    void (*judge_event)(struct provider *p);
 };
 
 void guard_start(struct guard_host host);

@@ -153,6 +153,13 @@ bool local_query_session(local_work *work, void *context) {
     return local_query_is_possible() && run_in_own_thread((struct job){read_in_session, &reading}) == 0 && reading.has_run;
 }
 
+unsigned local_query_run(void *client, const char *statement, local_row *row, void *context) {
+    if (strncmp(statement, "SELECT", strlen("SELECT")) == 0) {
+        return local_query_select(client, statement, row, context);
+    }
+    return service.query(client, statement, strlen(statement)) == 0 ? 0 : service.error_number(client);
+}
+
 // Only the information schema makes temporary tables for these queries. So the scan of a large table keeps no other query waiting.
 unsigned local_query_select(void *client, const char *query, local_row *row, void *context) {
     const bool runs_alone = strstr(query, "information_schema") || strncmp(query, "SHOW TABLES", strlen("SHOW TABLES")) == 0;

@@ -26,6 +26,8 @@ typedef void local_work(void *session, void *context);
 bool local_query_session(local_work *work, void *context);
 // For that work. Returns the number of the error, or 0. The query must neither group nor join.
 unsigned local_query_select(void *session, const char *query, local_row *row, void *context);
+// The same for any statement.
+unsigned local_query_run(void *session, const char *statement, local_row *row, void *context);
 // Whether the server calls the provider from within such a query.
 bool local_query_runs_here(void);
 

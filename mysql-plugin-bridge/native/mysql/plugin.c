@@ -19,6 +19,7 @@
 #include "mysql/replica/channels.h"
 #include "mysql/server/settings.h"
 #include "mysql/statements/kinds.h"
+#include "wsrep/event_scheduler.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -32,6 +33,7 @@ EXPORT const struct command_service *command_service = (void *)0x0100;
 // The server waits for all sessions before it unloads plugins, so the plugin's own must end here.
 static int before_shutdown(void *parameters) {
     (void)parameters;
+    event_scheduler_stop(node_provider());
     node_stop();
     return 0;
 }
@@ -87,6 +89,7 @@ static int start(void *plugin) {
         return 0;
     }
     server_log(WSREP_LOG_INFO, "Carillon " CARILLON_VERSION " in MySQL %s", server.version_text);
+    (void)event_scheduler_take_switch();
     kinds_learn();
     channels_defer();
     ending_prepare();

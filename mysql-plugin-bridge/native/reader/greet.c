@@ -7,6 +7,7 @@
 #include "base/log_encryption.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "base/scheduler_role.h"
 #include "grace.h"
 #include "order/feed.h"
 #include "order/passing.h"
@@ -220,6 +221,7 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
 
     passing_hear(p->passing, (struct ddl_in_group){-1, -1, -1}); // this sidecar tells what it knows
     room_forget();
+    scheduler_role_name(false);
     pthread_mutex_lock(&p->feed->lock);
     p->feed->epoch++;
     p->feed->consumed = 0;

@@ -8,6 +8,7 @@
 #include "base/frames.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "base/scheduler_role.h"
 #include "guard/guard.h"
 #include "incoming.h"
 #include "keys/generated_keys.h"
@@ -161,6 +162,15 @@ static bool on_takeover(struct incoming *f) {
     return true;
 }
 
+static bool on_runs_events(struct incoming *f) {
+    const bool is_named = frame_get_u8(&f->in);
+    if (!frame_read(&f->in)) {
+        return false;
+    }
+    scheduler_role_name(is_named);
+    return true;
+}
+
 static bool on_peer(struct incoming *f) {
     char *ip = frame_get_text(&f->in);
     if (!frame_read(&f->in) || strlen(ip) > PEER_IP_MAX) {
@@ -216,6 +226,7 @@ static bool act(struct incoming *f) {
     case FRAME_FACTS_OF_OTHERS: return on_facts_of_others(f);
     case FRAME_ROOM: return on_room(f);
     case FRAME_TAKEOVER: return on_takeover(f);
+    case FRAME_RUNS_EVENTS: return on_runs_events(f);
     case FRAME_VIEW: return on_view(f);
     case FRAME_STATE_REQUEST: return on_state_request(f);
     case FRAME_DONATE: return on_donate(f);

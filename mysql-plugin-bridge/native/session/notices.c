@@ -7,11 +7,13 @@
 #include "base/lease.h"
 #include "base/protections.h"
 #include "base/provider.h"
+#include "base/scheduler_role.h"
 #include "base/suspects.h"
 #include "base/symbols.h"
 #include "base/text.h"
 #include "guard/guard.h"
 #include "session.h"
+#include "write_set/mixed.h"
 
 #include <sys/socket.h>
 
@@ -86,6 +88,10 @@ void notices_send_suspects(struct provider *p) {
 void notices_send_facts(struct provider *p) {
     struct text facts = {0};
     guard_add_facts(&facts);
+    // A guard takes a node whose facts lack its own for an older one, so MySQL tells nothing beside MariaDB.
+    if (has_plugin() ? !p->mixed->is_on : facts.length > 0) {
+        text_format(&facts, " " SCHEDULER_FACT "=%d", scheduler_role.shown == SCHEDULER_ON);
+    }
     struct frame_out out;
     frame_begin(&out, FRAME_FACTS, 0);
     frame_put_str(&out, facts.at ? facts.at : "", facts.length);

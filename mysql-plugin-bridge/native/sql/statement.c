@@ -114,15 +114,6 @@ bool statement_schedules_event(const struct statement *statement) {
     return statement_begins_with(statement, "CREATE ALTER ") && token_is(at_object(statement).token, "EVENT ");
 }
 
-bool statement_disables_on_replicas(const struct statement *statement) {
-    for (struct lexer lexer = lexer_begin(statement); lexer_advance(&lexer);) {
-        if (token_is(lexer.before, "DISABLE ") && token_is(lexer.token, "ON ")) {
-            return true;
-        }
-    }
-    return false;
-}
-
 struct token statement_object(const struct statement *statement) {
     const struct lexer lexer = lexer_begin(statement);
     return token_is(lexer.token, "TRUNCATE ") ? (struct token){TOKEN_WORD, "TABLE", strlen("TABLE")} : at_object(statement).token;

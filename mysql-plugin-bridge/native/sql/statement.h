@@ -24,8 +24,6 @@ bool statement_changes_gtids(const struct statement *statement);
 // An applier has no session of the client to ask for the statement's kind, and needs these two.
 bool statement_is_maintenance(const struct statement *statement);
 bool statement_schedules_event(const struct statement *statement);
-// As a dump has the events that another node runs.
-bool statement_disables_on_replicas(const struct statement *statement);
 // The word by which DDL says what it is about, such as TABLE or PROCEDURE.
 struct token statement_object(const struct statement *statement);
 // Whether only a versioned comment parts two of its words, as in INSERT/*!INTO*/t.

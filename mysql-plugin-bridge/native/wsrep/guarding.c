@@ -6,6 +6,7 @@
 #include "copy_source.h"
 #include "created_check.h"
 #include "ddl_notes.h"
+#include "event_scheduler.h"
 #include "guard/guard.h"
 #include "order/trx.h"
 #include "pause.h"
@@ -29,5 +30,5 @@ static bool keeps_undone_rows(struct provider *p, uint64_t transaction, uint64_t
 
 void guarding_start(struct provider *p) {
     guard_start((struct guard_host){p, pause_catch_up, keeps_undone_rows, ddl_keep_applier_error, copy_source_statement_begins,
-                                    copy_source_statement_ends, created_check_end});
+                                    copy_source_statement_ends, created_check_end, event_scheduler_judge_run});
 }

@@ -3,6 +3,7 @@
 
 #include "key_step.h"
 
+#include "base/led_variable.h"
 #include "base/protections.h"
 #include "base/provider.h"
 #include "base/symbols.h"
@@ -13,9 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-// A view has the least proto_ver of its members. MariaDB itself knows the first of these, and the plugin for MySQL those between.
-enum { PROTOCOL_OF_MARIADB = 4, PROTOCOL_WITH_KEY_RULES = 7 };
-enum { VARIABLE_WORDS = 48 };
+// MariaDB itself knows this proto_ver, and the plugin for MySQL those below PROTOCOL_WITH_KEY_RULES.
+enum { PROTOCOL_OF_MARIADB = 4 };
 
 static bool follows_rules;
 static _Atomic bool is_per_member = true;
@@ -25,48 +25,36 @@ static _Atomic bool is_per_member = true;
 // that endpoint keep the step that a session's driver has read.
 static struct {
     pthread_mutex_t *lock;
-    char *globals;
     char *in_force;
     char shown;
-    intptr_t *distance; // of the system variable's value from `globals`
+    struct led_variable variable;
     unsigned long *step, *offset;
     unsigned long configured_step, configured_offset;
 } control;
 
-static void *find_variable(const char *name) {
-    void *(*find)(const char *name, size_t length) = symbol_address(SYMBOL_INTERN_FIND_SYS_VAR);
-    return find(name, strlen(name));
-}
-
 static unsigned long *global_value(const char *name) {
     unsigned long *(*value_of)(void *variable, void *session, const void *base) = symbol_address(SYMBOL_SYS_VAR_GLOBAL_VALUE);
-    void *variable = find_variable(name);
+    void *(*find)(const char *name, size_t length) = symbol_address(SYMBOL_INTERN_FIND_SYS_VAR);
+    void *variable = find(name, strlen(name));
     return variable ? value_of(variable, NULL, NULL) : NULL;
 }
 
-static intptr_t distance_of(const char *value) { return (intptr_t)value - (intptr_t)control.globals; }
-
 static bool find_control(void) {
     control.lock = symbol_address(SYMBOL_LOCK_GLOBAL_SYSTEM_VARIABLES);
-    control.globals = symbol_address(SYMBOL_GLOBAL_SYSTEM_VARIABLES);
     control.in_force = symbol_address(SYMBOL_WSREP_AUTO_INCREMENT_CONTROL);
     control.step = global_value("auto_increment_increment");
     control.offset = global_value("auto_increment_offset");
-    intptr_t *variable = control.step && control.offset ? find_variable("wsrep_auto_increment_control") : NULL;
-    for (size_t word = 0; variable && word < VARIABLE_WORDS; word++) {
-        if (variable[word] == distance_of(control.in_force)) {
-            control.configured_step = *control.step;
-            control.configured_offset = *control.offset;
-            control.distance = &variable[word];
-            return true;
-        }
+    if (!control.step || !control.offset || !led_variable_find(&control.variable, "wsrep_auto_increment_control", control.in_force)) {
+        return false;
     }
-    return false;
+    control.configured_step = *control.step;
+    control.configured_offset = *control.offset;
+    return true;
 }
 
 // Open sessions keep their values when the control ends, since their drivers may have read the step.
 static void set_per_member(bool is) {
-    if (atomic_exchange(&is_per_member, is) == is || !control.distance) {
+    if (atomic_exchange(&is_per_member, is) == is || !control.variable.distance) {
         return;
     }
     pthread_mutex_lock(control.lock);
@@ -80,7 +68,7 @@ static void set_per_member(bool is) {
         *control.step = control.configured_step;
         *control.offset = control.configured_offset;
     }
-    *control.distance = distance_of(is ? control.in_force : &control.shown);
+    led_variable_lead(control.variable, is ? control.in_force : &control.shown);
     pthread_mutex_unlock(control.lock);
 }
 
@@ -89,7 +77,7 @@ void key_step_start(struct provider *p) {
     if (!key_handlers_prepare(p) || getenv("CARILLON_TEST_WITH_OFFSETS")) {
         return;
     }
-    if (!has_plugin() && !control.distance && !find_control()) {
+    if (!has_plugin() && !control.variable.distance && !find_control()) {
         protection_turn_off(PROTECTION_GENERATED_KEYS);
         return;
     }

@@ -8,6 +8,9 @@
 
 #include "base/wsrep_abi.h"
 
+// A view has the least proto_ver of its members.
+enum { PROTOCOL_WITH_KEY_RULES = 7 };
+
 struct provider;
 
 // Call it before the sidecar hears of the server. It raises the provider's proto_ver if this server can follow the rules.

@@ -14,6 +14,7 @@
 #include "base/symbols.h"
 #include "base/wait_chain.h"
 #include "ddl_repeat.h"
+#include "event_scheduler.h"
 #include "guard/guard.h"
 #include "guarding.h"
 #include "key_handlers.h"
@@ -132,6 +133,7 @@ static struct provider *allocate(void) {
 static char *copy(const char *text) { return strdup(text ? text : ""); }
 
 void provider_destroy(struct provider *p) {
+    event_scheduler_stop(p);
     stall_check_stop(p);
     guard_stop(p);
     sequences_stop(p);
@@ -254,6 +256,7 @@ wsrep_status_t provider_init(wsrep_t *w, const struct wsrep_init_args *args) {
     guarding_start(p);
     sequences_start(p);
     key_step_start(p);
+    event_scheduler_start(p);
     if (!server_may_be_node(p)) {
         w->ctx = NULL;
         provider_destroy(p);
@@ -280,6 +283,8 @@ void provider_free(wsrep_t *w) {
     if (p) {
         startup_stop(p);
         atomic_store(&p->closing, true);
+        event_scheduler_stop(p);
+        event_scheduler_leave_mark(p);
         stall_check_stop(p);
         watch_stop(p);
         kept_session_end();

@@ -71,6 +71,14 @@ void pause_catch_up(struct provider *p) {
     waiting_client_end(&client);
 }
 
+bool pause_has_heard_all(struct provider *p) { return sync_point(p, deadline_after(p, -1), &(int64_t){0}) == WSREP_OK; }
+
+bool pause_has_caught_up(struct provider *p) {
+    const int64_t deadline = now_ns() + SECOND;
+    int64_t seqno = WSREP_SEQNO_UNDEFINED;
+    return sync_point(p, deadline, &seqno) == WSREP_OK && monitor_wait(&p->apply, &(struct waiter){0}, seqno, deadline) == MONITOR_ENTERED;
+}
+
 bool pause_take_kill(void) {
     const bool is_killed = is_catching_up_killed;
     is_catching_up_killed = false;

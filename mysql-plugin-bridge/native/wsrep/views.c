@@ -7,6 +7,7 @@
 #include "base/frames.h"
 #include "base/provider.h"
 #include "ddl_repeat.h"
+#include "event_scheduler.h"
 #include "key_step.h"
 #include "order/event.h"
 #include "order/feed.h"
@@ -54,6 +55,7 @@ wsrep_status_t views_handle(struct provider *p, struct event *event, void *recv_
         debug_sync(&p->debug_sync, DEBUG_SYNC_PROCESS_PRIMARY_CONFIGURATION);
         short_uuids_follow(view);
         key_step_follow(view);
+        event_scheduler_follow(view);
     }
     event->view->proto_ver = key_step_protocol_for_server(p, view->proto_ver);
     if (event->view_flags & FRAME_VIEW_CONNECTED) {
@@ -77,6 +79,7 @@ wsrep_status_t views_handle(struct provider *p, struct event *event, void *recv_
     if (event->starts) {
         ddl_repeat_begin_at(p, &position);
         uncompared_load(p);
+        event_scheduler_begin_at(p, &position);
     }
     const wsrep_status_t result = give_to_server(p, event, recv_ctx);
     if (event->starts && !atomic_load(&p->inconsistent)) {

@@ -4,6 +4,7 @@
 #include "admission.h"
 
 #include "base/park.h"
+#include "base/scheduler_role.h"
 #include "base/suspects.h"
 #include "confirmation.h"
 #include "dumped_gtids.h"
@@ -16,6 +17,7 @@
 #include "mysql/commit/ddl_session.h"
 #include "mysql/commit/evaluation.h"
 #include "mysql/node/backup_locks.h"
+#include "mysql/node/event_runs.h"
 #include "mysql/node/node.h"
 #include "mysql/replica/channels.h"
 #include "mysql/replica/replica_threads.h"
@@ -248,9 +250,6 @@ static bool admit_text(THD *thread, const struct audit_query *query, enum statem
         !strict_allows("Each node would compute its own schedule for this event. Write the schedule with constants and NOW()")) {
         return false;
     }
-    if (kind == STATEMENT_EVENT && statement_disables_on_replicas(statement)) {
-        strict_warn("This event runs on no node. Run ALTER EVENT ... ENABLE on the node that shall run it");
-    }
     return is_logged_whole(kind, statement) && prepared_allows(thread, query, statement) && admit_ddl(thread, query, kind, statement);
 }
 
@@ -319,6 +318,7 @@ int admission_command(THD *thread, const struct audit_command *command) {
         return 0;
     }
     *session_value(thread, SESSION_ID) = command->thread_id;
+    event_runs_note_command();
     prepared_command_begins(thread, command);
     return command->command == COMMAND_FIELD_LIST && !opening_allows_preparing(thread, NULL);
 }
@@ -370,6 +370,7 @@ int admission_audit(THD *thread, int event_class, const void *event) {
         }
         if (kind == STATEMENT_SET) {
             local_work_follow(thread);
+            scheduler_role_follow_set();
         }
         const bool was_overtaken = opening_was_overtaken(thread);
         if (was_overtaken && kind == STATEMENT_ROWS && query->status == 0 && query->text) {
@@ -390,7 +391,8 @@ int admission_audit(THD *thread, int event_class, const void *event) {
         return 0;
     }
     *session_value(thread, SESSION_DEFINES_OTHER_ENGINE) = false; // the server may commit such DDL after it has announced its end
-    if (query->text && !admit(thread, query, kind)) {
+    if (!event_runs_allow_statement(thread, query->subclass != AUDIT_OUTERMOST_START) ||
+        (query->text && !admit(thread, query, kind))) {
         return 1;
     }
     evaluation_statement_begins(thread, kind, query->subclass == AUDIT_OUTERMOST_START);

@@ -82,7 +82,7 @@ static bool run_once(struct sql *sql, const struct query *query, const struct te
     }
     const struct statement statement = definition_statement(query);
     struct text text = {0};
-    if (statement_schedules_event(&statement)) {
+    if (statement_schedules_event(&statement) && !annotation_value(annotation, "event_status")) {
         statement_add_disabled_event(&statement, &text);
     } else if (annotation_value(annotation, "empty_passwords")) {
         account_ddl_add_with_empty_hashes(&statement, &text);

@@ -3,6 +3,7 @@
 
 #include "changes.h"
 
+#include "base/scheduler_role.h"
 #include "base/suspects.h"
 #include "catalog.h"
 #include "ddl_session.h"
@@ -137,6 +138,10 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
     const char *database = query->database;
     if (changes->keys.is_mixed) {
         refuse(changes, ER_NOT_SUPPORTED_YET, MIXED_NO_DEFINITIONS);
+        return;
+    }
+    if (scheduler_run_is_refused) {
+        refuse(changes, ER_ERROR_DURING_COMMIT, SCHEDULER_REFUSAL);
         return;
     }
     if (kind == STATEMENT_TABLE && table_ddl_read(statement).opens_transaction && !table_ddl_has_visible_column(statement)) {

@@ -3,6 +3,7 @@
 
 #include "rewriting.h"
 
+#include "base/scheduler_role.h"
 #include "copied_columns.h"
 #include "mysql/admission/strict.h"
 #include "mysql/apply/annotation.h"
@@ -149,6 +150,9 @@ void rewriting_correct(THD *thread, enum statement_kind kind, struct bytes event
     }
     if (kind == STATEMENT_EVENT && text.at[text.length] == ';') { // the origin keeps it in the body, but does not log it
         annotation_add(fields, "semicolon", "ON");
+    }
+    if (kind == STATEMENT_EVENT && scheduler_role.is_shared && !server.is_replica_thread(thread)) { // a source's events stay off
+        annotation_add(fields, "event_status", "shared");
     }
     struct query query;
     if (!binlog_read_query(event, &query) || are_equal(query.text, sent)) {

@@ -6,6 +6,7 @@
 #include "addresses.h"
 #include "base/frames.h"
 #include "common_settings.h"
+#include "event_runs.h"
 #include "keyring.h"
 #include "membership.h"
 #include "mysql/admission/other_engines.h"
@@ -65,6 +66,7 @@ static bool start_provider(struct sql *sql) {
                                                   .sst_donate_cb = snapshot_donate};
         plugin_traits.health = health;
         plugin_traits.show_options = show_options;
+        plugin_traits.run_as_client = event_runs_run_as_client;
         keyring_load_log_keys();
         ok = provider_init(node_wsrep(), &arguments) == WSREP_OK;
     }

@@ -145,17 +145,6 @@ static int64_t wall_clock_ms(void) {
     return now.tv_sec * 1000 + now.tv_nsec / MS;
 }
 
-// Read-only schemas are writable meanwhile. With a later time in the file the clone counts as incomplete, so a crash costs another one.
-static bool settle_clone(struct sql *sql) {
-    struct voucher unsettled = voucher;
-    unsettled.cloned_at = wall_clock_ms();
-    if (!save(&unsettled)) {
-        snprintf(sql->message, sizeof sql->message, "it cannot note that it has its snapshot");
-        return false;
-    }
-    return snapshot_settle_events(sql, directory);
-}
-
 bool position_find(struct sql *sql, const char *data_directory, wsrep_gtid_t *position) {
     this_boot();
     snprintf(directory, sizeof directory, "%s", data_directory);
@@ -165,7 +154,6 @@ bool position_find(struct sql *sql, const char *data_directory, wsrep_gtid_t *po
     int64_t end;
     if (!adopt_copy(sql) || !snapshot_check(sql, *voucher.cloned ? voucher.cloned_at : 0, &is_cloned) ||
         (is_cloned && !snapshot_compare(sql, directory, &is_cloned)) || !snapshot_drop_accounts(sql) ||
-        (is_cloned && !settle_clone(sql)) ||
         !observe(sql, is_cloned ? voucher.cloned : voucher.history, &seen, &end)) {
         node_fail("%s", sql->message);
         return false;
@@ -321,11 +309,7 @@ void position_keep(struct sql *sql) {
     }
 }
 
-bool position_clones(struct sql *sql, const wsrep_uuid_t *history) {
-    bool is_member;
-    if (!*current(&is_member).cloned && !snapshot_note_events(sql, directory)) { // half of a snapshot has lost its events
-        return false;
-    }
+bool position_clones(const wsrep_uuid_t *history) {
     pthread_mutex_lock(&lock);
     struct voucher next = before_clone = voucher;
     uuid_to_text(history, next.cloned);

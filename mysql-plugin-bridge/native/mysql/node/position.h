@@ -15,7 +15,7 @@ bool position_enter(struct sql *sql, const wsrep_uuid_t *history);
 // Once a second: keeps carillon.state true, and commits empty transactions for seqnos that no applier was given.
 void position_keep(struct sql *sql);
 // The clone plugin is about to replace the data. False: see sql->error, or else the log.
-bool position_clones(struct sql *sql, const wsrep_uuid_t *history);
+bool position_clones(const wsrep_uuid_t *history);
 // When that was, in milliseconds since 1970.
 int64_t position_clone_began(void);
 // That clone has not touched the data.

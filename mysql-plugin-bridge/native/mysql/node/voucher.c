@@ -15,7 +15,6 @@
 
 static const char NAME[] = "carillon.state";
 static const char GRASTATE[] = "grastate.dat";
-static const char EVENTS[] = "carillon.events";
 static const char NONE[] = "none";
 
 static void read_none(char *text) {
@@ -82,18 +81,4 @@ bool voucher_write_grastate(const char *directory, const char *history) {
     snprintf(content, sizeof content, "# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   -1\nsafe_to_bootstrap: 0\n",
              history ? history : "");
     return whole_file_replace(directory, GRASTATE, history ? content : NULL);
-}
-
-bool voucher_write_events(const char *directory, const char *lines) { return whole_file_replace(directory, EVENTS, lines); }
-
-void voucher_read_events(const char *directory, struct text *lines) {
-    char path[PATH_MAX];
-    snprintf(path, sizeof path, "%s/%s", directory, EVENTS);
-    FILE *file = fopen(path, "re");
-    for (char line[33]; file && fscanf(file, " %32[0-9a-f]", line) == 1;) {
-        text_format(lines, "%s\n", line);
-    }
-    if (file) {
-        fclose(file);
-    }
 }

@@ -25,9 +25,5 @@ int64_t voucher_read_copied(const char *directory, char history[UUID_TEXT_BYTES]
 bool voucher_write(const char *directory, const struct voucher *voucher);
 // The same for a grastate.dat that names `history` and no seqno. NULL removes the file.
 bool voucher_write_grastate(const char *directory, const char *history);
-// The same for carillon.events, which has a line of hexadecimal digits for each event that the node ran before a clone.
-bool voucher_write_events(const char *directory, const char *lines);
-// Adds these lines, and nothing else that the file may have.
-void voucher_read_events(const char *directory, struct text *lines);
 
 #endif

@@ -288,6 +288,12 @@ char *sql_value(struct sql *sql, const char *format, ...) {
 
 bool sql_is_own_thread(void) { return is_own_thread; }
 
+bool sql_become_client(struct sql *sql) {
+    sql->has_been_client = sql->session || open_session(sql);
+    is_own_thread = !sql->has_been_client;
+    return sql->has_been_client;
+}
+
 // The server counts thread_stack from where this runs, and an applier needs as much of it as the client at the origin had.
 static void register_thread(void *context) {
     (void)context;

@@ -17,6 +17,7 @@ struct sql {
     void *session;
     _Atomic uint32_t id; // as in the process list
     unsigned error;      // of the latest statement
+    bool has_been_client;
     char message[512];
     struct text statement;
     struct text own_variables;     // of an applier's session, once DDL has needed them: see annotation.c
@@ -39,6 +40,8 @@ bool sql_thread_start(struct sql_thread *thread, void (*run)(struct sql *, void 
 void sql_thread_join(struct sql_thread *thread);
 // The observers let such threads pass.
 bool sql_is_own_thread(void);
+// From now on they treat the calling thread as a client's, so its statements are replicated. False: it has no session.
+bool sql_become_client(struct sql *sql);
 
 // The first statement opens the session, and so does the first one after it was killed. All return false where `error` is set.
 bool sql_run_text(struct sql *sql, const char *text, size_t length);

@@ -180,7 +180,7 @@ static bool take_snapshot(struct sql *sql, int fd, const char *word) {
     const wsrep_uuid_t history = membership_now().state.uuid;
     server_log(WSREP_LOG_INFO, "Cloning the donor at %s", cloning.donor.text);
     struct text schemas = {0};
-    if (!position_clones(sql, &history) || !snapshot_unlock_schemas(sql, &schemas) ||
+    if (!position_clones(&history) || !snapshot_unlock_schemas(sql, &schemas) ||
         !sql_thread_start(&cloning.thread, run_clone, &cloning)) {
         node_fail("it cannot begin the snapshot: %s", sql->error ? sql->message : "see the reason above");
         text_free(&schemas);

@@ -43,10 +43,6 @@ bool snapshot_unlock_schemas(struct sql *sql, struct text *undo);
 bool snapshot_relock_schemas(struct sql *sql, const struct text *undo);
 // Drops the users' schemas, after the clone plugin has begun to do so and failed. It cannot quote a name that has a backtick.
 bool snapshot_drop_schemas(struct sql *sql);
-// Before a clone: notes in the data directory which events this node runs.
-bool snapshot_note_events(struct sql *sql, const char *directory);
-// After a clone: the node runs the events that it has noted, and none of the donor's.
-bool snapshot_settle_events(struct sql *sql, const char *directory);
 
 // ---- snapshot_catalog.c. False: see sql->message.
 // Adds the server's catalog, as base/copy_catalog.h describes it.

@@ -138,10 +138,10 @@ static void positions(void) {
 
 static void snapshots(void) {
     wsrep_uuid_t history;
-    CHECK(uuid_from_text(HISTORY, &history) && position_clones(&sql, &history) && *voucher_read(directory).cloned);
+    CHECK(uuid_from_text(HISTORY, &history) && position_clones(&history) && *voucher_read(directory).cloned);
     CHECK(position_clone_refused() && !*voucher_read(directory).cloned);
-    CHECK(position_clones(&sql, &history) && position() == -1);
-    CHECK(position_clones(&sql, &history) && position_clone_refused() && *voucher_read(directory).cloned); // the first one has touched it
+    CHECK(position_clones(&history) && position() == -1);
+    CHECK(position_clones(&history) && position_clone_refused() && *voucher_read(directory).cloned); // the first one has touched it
     settings.new_cluster = true;
     CHECK(shutdowns == 0 && position() == -2 && shutdowns == 1); // half of a snapshot begins no cluster
     settings.new_cluster = false;

@@ -211,6 +211,7 @@ final class LocalStateAnnouncer {
         if (self != null && node.isActive()) {
             announceServing(self);
         }
+        node.tellWhoRunsEvents();
         if (node.handover != null) {
             node.handover.step();
         }

@@ -116,6 +116,12 @@ public final class ReplicatorContext {
         return lifecycle.primary && lifecycle.is(NodePhase.FEEDING);
     }
 
+    void tellWhoRunsEvents() {
+        if (application != null) {
+            application.runsEvents(isActive() && state.eventRunner().equals(self()));
+        }
+    }
+
     /** The application may do nothing more before it is started anew, and the node leaves. */
     void stop(final String why) {
         final boolean leaves = !lifecycle.isDeparting();

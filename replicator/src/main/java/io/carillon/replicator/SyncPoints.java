@@ -78,6 +78,7 @@ final class SyncPoints {
             return;
         }
         final long seqno = entry.seqno;
+        node.tellWhoRunsEvents();
         for (int i = 0; i < known.size();) {
             if (known.get(i).index <= node.progress.stateCursor) {
                 answer(known.remove(i).calls, seqno);

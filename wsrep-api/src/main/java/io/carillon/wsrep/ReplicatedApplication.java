@@ -107,6 +107,11 @@ public interface ReplicatedApplication {
         // Only an application that generates keys needs this.
     }
 
+    /** Whether this member is the one that runs scheduled events. It is called after each pass of the engine, and before a barrier ends. */
+    default void runsEvents(final boolean isNamed) {
+        // Only an application with a scheduler needs this.
+    }
+
     /** What the application makes of a view. */
     enum ViewUse {
         /** A change of the configuration, in order. */

@@ -89,6 +89,7 @@ public final class Frames {
     public static final int ROOM = 90;
     public static final int RETRY = 91;
     public static final int TAKEOVER = 92;
+    public static final int RUNS_EVENTS = 93;
 
     /** HELLO flag: the server was asked for its request, and waits for a snapshot. */
     public static final int HELLO_AWAITS_SNAPSHOT = 1;
@@ -114,7 +115,7 @@ public final class Frames {
     public static final int SERVER_REPORTS_OUTCOMES = 16;
     /** SERVER flag: the provider knows ROOM. */
     public static final int SERVER_TAKES_ROOM = 128;
-    /** SERVER flag: the provider knows TAKEOVER. */
+    /** SERVER flag: the provider knows TAKEOVER and RUNS_EVENTS. */
     public static final int SERVER_TAKES_TAKEOVER = 256;
     /** CONNECT flag: the connection broke, and the server takes itself for a member still. */
     public static final int CONNECT_AGAIN = 1;

@@ -36,6 +36,7 @@ final class ProviderFeed implements ReplicatedApplication {
     private boolean takesVersions;
     private boolean takesRoom;
     private boolean takesTakeover;
+    private boolean runsEvents;
     private DdlInGroup ddl = DdlInGroup.NONE;
     /** Of the next write set; a length of -1: it has none. */
     private final ExpandableArrayBuffer names = new ExpandableArrayBuffer();
@@ -202,6 +203,14 @@ final class ProviderFeed implements ReplicatedApplication {
     public void onTakeover() {
         if (takesTakeover) {
             out.begin(Frames.TAKEOVER, 0, 0).end();
+        }
+    }
+
+    @Override
+    public void runsEvents(final boolean isNamed) {
+        if (takesTakeover && isNamed != runsEvents) {
+            runsEvents = isNamed;
+            out.begin(Frames.RUNS_EVENTS, 0, 0).u8(isNamed ? 1 : 0).end();
         }
     }
 

@@ -33,6 +33,7 @@ public final class GroupState implements TransferMembers {
     private RingView view;
     private List<MemberState> members = List.of();
     private MemberId writer = MemberId.NONE;
+    private MemberId eventRunner = MemberId.NONE;
     /** Of the entry that is being taken. */
     private long index;
     private long lastViewEntry;
@@ -50,6 +51,7 @@ public final class GroupState implements TransferMembers {
     private void changed() {
         changes++;
         writer = WriterRule.writer(writer, members);
+        eventRunner = WriterRule.eventRunner(writer, members);
         addresses.changed(member(writer), members);
     }
 
@@ -325,6 +327,10 @@ public final class GroupState implements TransferMembers {
     /** To whom all endpoints send writes; {@link MemberId#NONE}: nobody can take them. */
     public MemberId writer() {
         return writer;
+    }
+
+    public MemberId eventRunner() {
+        return eventRunner;
     }
 
     public void position(final MemberId member, final long released) {

@@ -36,6 +36,11 @@ final class WriterRule {
         return candidates.stream().min(BEST).map(MemberState::id).orElse(MemberId.NONE);
     }
 
+    /** Who runs the scheduler's events: the writer. During a move to MySQL only the members with MariaDB have the events. */
+    static MemberId eventRunner(final MemberId writer, final List<MemberState> members) {
+        return writer(writer, preferring(member -> isFit(member) && !member.isStockMySql(), members));
+    }
+
     private static List<MemberState> preferring(final Predicate<MemberState> wanted, final List<MemberState> members) {
         return members.stream().anyMatch(wanted) ? members.stream().filter(wanted).toList() : members;
     }
