@@ -6,4 +6,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-bool restore_marker_forbids_start(void) { return access("carillon.restore", F_OK) == 0 && !getenv("CARILLON_SERVER_OF_RESTORE"); }
+bool restore_marker_is_own(void) { return getenv("CARILLON_SERVER_OF_RESTORE") != NULL; }
+
+bool restore_marker_forbids_start(void) { return access("carillon.restore", F_OK) == 0 && !restore_marker_is_own(); }

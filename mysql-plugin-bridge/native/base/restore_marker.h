@@ -7,6 +7,8 @@
 
 #include <stdbool.h>
 
+// Whether a restore has started this server.
+bool restore_marker_is_own(void);
 // A server works in its data directory, so the marker is looked for there. The restore's own server passes.
 bool restore_marker_forbids_start(void);
 

@@ -7,6 +7,7 @@
 #include "base/led_variable.h"
 #include "base/park.h"
 #include "base/protections.h"
+#include "base/restore_marker.h"
 #include "base/scheduler_role.h"
 #include "base/symbols.h"
 #include "base/uuid.h"
@@ -158,12 +159,14 @@ static void *keep(void *argument) {
     return NULL;
 }
 
+// The server of a restore runs no events, and must send no statement. One whose scheduler is DISABLED could not run them as the writer.
 void event_scheduler_start(struct provider *p) {
-    const bool can_share = p->args.proto_ver == PROTOCOL_WITH_KEY_RULES && !protection_is_off(PROTECTION_EVENTS) &&
+    const bool has_hooks = p->args.proto_ver == PROTOCOL_WITH_KEY_RULES && !protection_is_off(PROTECTION_EVENTS) &&
                            !protection_is_off(PROTECTION_GUARD);
-    if (!has_plugin() && (!server_is_mariadb() || !can_share || !event_scheduler_take_switch())) {
+    if (restore_marker_is_own() || (!has_plugin() && (!server_is_mariadb() || !has_hooks || !event_scheduler_take_switch()))) {
         return;
     }
+    const bool can_share = has_hooks && scheduler.at_start != SCHEDULER_DISABLED;
     pthread_mutex_lock(&keeper.lock);
     keeper.provider = scheduler.in_force ? p : NULL;
     if (keeper.provider && thread_start(&keeper.thread, keep, p) != 0) {
