@@ -57,9 +57,7 @@ REFUSED = {
     'computed-in-a-time-zone': ('create table t (id int primary key, at timestamp, d date as (date(at)) stored); '
                                 'insert into t (id, at) values (1, now())', DELETE, '', 'table'),
     'no-key': ('create table t (n int)', 'insert into t values (1)', '', 'table'),
-} | ({
-    'partial-images': (f'{PLAIN}; alter table t add b blob', 'set binlog_row_image = noblob; update t set n = 0', '', 'events'),
-} if IS_MYSQL else {
+} | ({} if IS_MYSQL else {
     'hashed-unique': ("create table t (id int primary key, n text unique); insert t values (1, 'a')", DELETE, "insert t values (2, 'a')",
                       'constraint'),
     'hashed-unique-updated': ("create table t (id int primary key, n text unique); insert t values (1, 'a')", "update t set n = 'b'",

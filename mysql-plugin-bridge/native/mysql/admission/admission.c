@@ -38,6 +38,7 @@
 #include "turns.h"
 #include "upgrade.h"
 #include "virtual_indexes.h"
+#include "whole_rows.h"
 #include "write_set/mixed.h"
 #include "wsrep/api.h"
 #include "wsrep/rivals.h"
@@ -319,6 +320,7 @@ int admission_command(THD *thread, const struct audit_command *command) {
     }
     *session_value(thread, SESSION_ID) = command->thread_id;
     event_runs_note_command();
+    whole_rows_command_begins(thread);
     prepared_command_begins(thread, command);
     return command->command == COMMAND_FIELD_LIST && !opening_allows_preparing(thread, NULL);
 }
@@ -387,12 +389,13 @@ int admission_audit(THD *thread, int event_class, const void *event) {
         if (kind == STATEMENT_TABLE || kind == STATEMENT_PREPARE) {
             forget_table_ddl(thread);
         }
+        whole_rows_statement_ends(thread, query);
         confirmation_await(thread, query, kind);
         return 0;
     }
     *session_value(thread, SESSION_DEFINES_OTHER_ENGINE) = false; // the server may commit such DDL after it has announced its end
     if (!event_runs_allow_statement(thread, query->subclass != AUDIT_OUTERMOST_START) ||
-        (query->text && !admit(thread, query, kind))) {
+        !whole_rows_statement_begins(thread, query, kind) || (query->text && !admit(thread, query, kind))) {
         return 1;
     }
     evaluation_statement_begins(thread, kind, query->subclass == AUDIT_OUTERMOST_START);

@@ -45,6 +45,7 @@ struct session_variable session_variables[SESSION_VALUES] = {
     [SESSION_TABLE_GLOBALS] = REMEMBERED("table_globals"),
     [SESSION_OWN_DEFAULT_ENGINE] = REMEMBERED("own_default_engine"),
     [SESSION_DEFINES_OTHER_ENGINE] = REMEMBERED("defines_other_engine"),
+    [SESSION_OWN_LOG_SETTINGS] = REMEMBERED("own_log_settings"),
     [SESSION_PREPARES_AS] = REMEMBERED("prepares_as"),
     [SESSION_RUNS_PREPARED] = REMEMBERED("runs_prepared"),
     [SESSION_UNUSUAL_SETTINGS] = REMEMBERED("unusual_settings"),

@@ -50,6 +50,7 @@ enum session_value {
     SESSION_TABLE_GLOBALS,      // not 0: its DDL has begun with these; see ddl_session.c
     SESSION_OWN_DEFAULT_ENGINE, // not 0: InnoDB stands in for this default_storage_engine while its DDL runs
     SESSION_DEFINES_OTHER_ENGINE, // its latest statement names a table that is not InnoDB
+    SESSION_OWN_LOG_SETTINGS,   // see whole_rows.c
     SESSION_PREPARES_AS,        // its id while it prepares a statement, else 0
     SESSION_RUNS_PREPARED,
     SESSION_UNUSUAL_SETTINGS,   // those of opening.c with which its command may have opened tables
