@@ -16,6 +16,7 @@
 #include "mysql/commit/ddl_outcome.h"
 #include "mysql/commit/ddl_session.h"
 #include "mysql/commit/evaluation.h"
+#include "mysql/commit/failed_statements.h"
 #include "mysql/node/backup_locks.h"
 #include "mysql/node/event_runs.h"
 #include "mysql/node/node.h"
@@ -385,6 +386,7 @@ int admission_audit(THD *thread, int event_class, const void *event) {
             unlogged_writes++;
         }
         evaluation_statement_ends(thread, kind);
+        failed_statements_ends(thread, query, kind);
         opening_statement_ends(thread, query, was_overtaken);
         if (kind == STATEMENT_TABLE || kind == STATEMENT_PREPARE) {
             forget_table_ddl(thread);
@@ -394,6 +396,7 @@ int admission_audit(THD *thread, int event_class, const void *event) {
         return 0;
     }
     *session_value(thread, SESSION_DEFINES_OTHER_ENGINE) = false; // the server may commit such DDL after it has announced its end
+    failed_statements_begins(thread, query, kind);
     if (!event_runs_allow_statement(thread, query->subclass != AUDIT_OUTERMOST_START) ||
         !whole_rows_statement_begins(thread, query, kind) || (query->text && !admit(thread, query, kind))) {
         return 1;

@@ -7,6 +7,7 @@
 #include "base/suspects.h"
 #include "catalog.h"
 #include "ddl_session.h"
+#include "failed_statements.h"
 #include "mysql/admission/leased_names.h"
 #include "mysql/admission/long_keys.h"
 #include "mysql/admission/other_engines.h"
@@ -313,7 +314,9 @@ static void read_cache(struct changes *changes, char *cache, bool is_transaction
         }
         struct bytes rest = continues ? (struct bytes){(const uint8_t *)begun.at, begun.length} : (struct bytes){at, length};
         for (struct bytes event; !changes->error && !changes->keys.failed && binlog_next(&rest, &event);) {
-            add_event(changes, event, is_transactional, is_definition);
+            if (!is_transactional || !failed_statements_include(server.current_thread(), changes->position)) {
+                add_event(changes, event, is_transactional, is_definition);
+            }
             changes->position += event.length;
         }
         if (!continues && rest.length > 0) {
@@ -361,6 +364,10 @@ void changes_collect(struct changes *changes, const struct observed *observed) {
     const struct observed_caches *caches = observed_caches(observed);
     if (observed_gtid(observed)->kind != GTID_AUTOMATIC) {
         add_source_gtid(changes, server.current_thread());
+    }
+    if (!failed_statements_are_known(server.current_thread())) {
+        refuse(changes, ER_NOT_SUPPORTED_YET, "A statement of a procedure has failed after its function had created or dropped a temporary "
+               "table, and the server would still log its rows. Make that table before the statement");
     }
     if (changes->error) {
         return;

@@ -10,6 +10,7 @@
 #include "commit_order.h"
 #include "ddl_outcome.h"
 #include "evaluation.h"
+#include "failed_statements.h"
 #include "mysql/admission/opening.h"
 #include "mysql/admission/other_engines.h"
 #include "mysql/admission/turns.h"
@@ -157,6 +158,7 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     }
     changes_collect(&changes, observed);
     evaluation_transaction_ends(thread);
+    failed_statements_forget(thread);
     if (changes.error && *changes.reason) {
         server_raise(changes.error, "%s", changes.reason);
     }
@@ -317,6 +319,7 @@ int commits_rolled_back(struct observed *observed) {
     }
     if (observed->flags & OBSERVED_WHOLE) {
         evaluation_transaction_ends(server.current_thread());
+        failed_statements_forget(server.current_thread());
     }
     struct commit *commit = commits_take(observed->thread_id);
     if (commit) {

@@ -299,6 +299,6 @@ void server_learn_cache(THD *thread, const struct observed *observed) {
 }
 
 uint64_t server_cache_position(THD *thread) {
-    const char *data = binlog_data(thread);
-    return data && cache_offset >= 0 ? server.cache_length(data + cache_offset + CACHE_STORAGE_OFFSET) : 0;
+    const char *data = cache_offset >= 0 ? binlog_data(thread) : NULL; // a server runs statements before it has its binary log
+    return data ? server.cache_length(data + cache_offset + CACHE_STORAGE_OFFSET) : 0;
 }

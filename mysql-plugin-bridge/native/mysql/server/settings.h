@@ -55,6 +55,10 @@ enum session_value {
     SESSION_RUNS_PREPARED,
     SESSION_UNUSUAL_SETTINGS,   // those of opening.c with which its command may have opened tables
     SESSION_OPENS_SINCE,        // catalog_changes() when that was allowed
+    SESSION_STATEMENT_BEGAN_AT, // failed_statements.c keeps these four
+    SESSION_STATEMENT_FATE,
+    SESSION_HAS_UNKNOWN_ROWS,
+    SESSION_FAILED_RANGES,
     SESSION_RUNNING_STATEMENTS, // evaluation.c keeps the rest
     SESSION_STATEMENT_WRITES,
     SESSION_MODES_THAT_ONLY_WARN,
