@@ -12,6 +12,7 @@
 #include <stdatomic.h>
 
 enum { KEY_PARTS_MAX = 33 }; // MariaDB's 32, and the end of a row's version
+enum { KEY_COLUMNS_BYTES = 5 * KEY_PARTS_MAX };
 // The first byte of a row's key, beside those of mixed.h and the numbers of MariaDB's indexes.
 enum { KEY_OF_COUNTER = 0xF9 };
 enum { KEY_OF_CASCADES = 0xFA, KEY_OF_ALL_ROWS = 0xFB, KEY_OF_VALUES = 0xFC, KEY_OF_TURN = 0xFE, KEY_OF_FOREIGN = 0xFF };
@@ -81,6 +82,8 @@ struct table {
     bool has_functional_index;
     bool needs_time_zone;     // a generated column or functional index may depend on it
     unsigned finds_rows_by;   // the variables of its identity and indexes: see dependence.h
+    unsigned is_searched_by;  // those of them under which an applier may miss a row that was written with other values
+    char key_columns[KEY_COLUMNS_BYTES]; // not empty: it misses none if its old rows have only these columns
     unsigned computes_by;     // the variables of all its generated columns, indexes and checks
     bool has_document_ids;    // InnoDB takes a value of FTS_DOC_ID only if it is above all that were committed
     struct text changed_words; // of its expressions, as in series.h

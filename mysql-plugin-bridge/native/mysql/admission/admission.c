@@ -38,7 +38,6 @@
 #include "table_hazards.h"
 #include "turns.h"
 #include "upgrade.h"
-#include "virtual_indexes.h"
 #include "whole_rows.h"
 #include "write_set/mixed.h"
 #include "wsrep/api.h"
@@ -111,7 +110,7 @@ static bool may_write(THD *thread, const struct observed *observed) {
         server.roll_back_all(thread, 1);
         return false;
     }
-    return virtual_indexes_allow(thread, observed);
+    return true;
 }
 
 // The server tells the names of the statement's tables, but neither their databases nor which of them it only reads.

@@ -5,6 +5,7 @@
 
 #include "engine_choice.h"
 #include "long_keys.h"
+#include "mysql/apply/bare_keys.h"
 #include "mysql/commit/dependence.h"
 #include "mysql/commit/evaluation.h"
 #include "mysql/node/common_settings.h"
@@ -271,8 +272,18 @@ static bool inquire(struct sql *sql, void *context) {
     return dependence_read(sql, inquiry->database, inquiry->table, inquiry->statement, &inquiry->found);
 }
 
-// DDL that builds a table or an index computes expressions as a write does, and the same rule holds: see guidance.c. The definition that
-// will result is not known yet, so a change of keys or a new virtual value counts as a use of every expression.
+// The variables under which appliers could miss the rows that the statement leaves, since `added` are those of its expressions.
+static unsigned variables_of_search(const struct statement *statement, const struct table_ddl *ddl, const struct dependence *found,
+                                    unsigned added) {
+    if (ddl->creates ? ddl->has_key : found->has_identity && !statement_has(statement, "PRIMARY ")) {
+        return found->is_found_by_bare_key && bare_keys_are_possible() ? 0 : found->of_search;
+    }
+    const bool adds_column = statement_has_pair(statement, "AS ", "( ");
+    return adds_column ? found->of_columns | added : ddl->changes_keys ? found->of_columns : found->of_search;
+}
+
+// DDL that builds a table or an index computes expressions as a write does, and the same rules hold: see guidance.c. The definition that
+// will result is not known yet, so between nodes that differ a change of keys or a new virtual value counts as a use of every expression.
 static bool allows_variables(THD *thread, const struct statement *statement, const struct table_ddl *ddl, const struct text *tables) {
     const struct evaluation evaluation = evaluation_of_session(thread);
     struct inquiry inquiry = {.statement = statement};
@@ -288,8 +299,8 @@ static bool allows_variables(THD *thread, const struct statement *statement, con
         const struct dependence *found = &inquiry.found;
         const unsigned added = !ddl->has_expressions ? 0 : found->of_statement | (ddl->selects ? 1U << VARIABLE_TIME_ZONE : 0);
         const bool keeps_ways = !ddl->has_virtual_values && (ddl->creates ? ddl->has_key : found->has_identity && !ddl->changes_keys);
-        const unsigned variables = keeps_ways ? found->of_indexes | found->of_identity : found->of_all | added;
-        const char *own = evaluation_unlike_server(&evaluation, variables);
+        const unsigned variables = keeps_ways ? found->of_indexes | found->of_search : found->of_all | added;
+        const char *own = evaluation_unlike_server(&evaluation, variables_of_search(statement, ddl, found, added));
         if (own && !strict_allows("The nodes may find the rows of %s.%s by an expression that depends on %s, so this statement needs the "
                                   "global value of that. Set it", inquiry.database, inquiry.table, own)) {
             return false;

@@ -4,6 +4,7 @@
 #include "replay.h"
 
 #include "annotation.h"
+#include "bare_keys.h"
 #include "definition.h"
 #include "digest/outcome.h"
 #include "globals.h"
@@ -117,6 +118,16 @@ static bool add_rows(struct replayer *replayer, struct sql *sql, struct bytes ev
     return piece->length < PIECE_BYTES || end_piece(replayer, sql);
 }
 
+static bool add_rows_by_key(struct replayer *replayer, struct sql *sql, struct bytes event, const char *key_columns) {
+    struct text bare = {0};
+    const struct bytes maps = {(const uint8_t *)replayer->maps.at, replayer->maps.length};
+    const bool ok = bare_keys_add_event(event, maps, key_columns, &bare)
+                        ? add_rows(replayer, sql, (struct bytes){(const uint8_t *)bare.at, bare.length})
+                        : fail(sql, "its rows lack their keys, or memory ran out");
+    text_free(&bare);
+    return ok;
+}
+
 static bool imitate_annotation(struct replayer *replayer, struct sql *sql) {
     const char *mode = annotation_value(&replayer->annotation, "rbr_exec_mode");
     replayer->tolerates = mode ? strcmp(mode, "IDEMPOTENT") == 0 : replayer->tolerates;
@@ -147,6 +158,7 @@ static bool logs_statement_texts(void) { return *(const bool *)server.global_pla
 
 static bool run_rows(struct replayer *replayer, struct sql *sql, struct bytes events, int64_t seqno) {
     bool ok = true;
+    const char *key_columns = NULL;
     for (struct bytes event; ok && binlog_next(&events, &event);) {
         if (binlog_type(event) == BINLOG_TABLE_MAP) {
             text_add(&replayer->maps, event.at, event.length);
@@ -154,12 +166,14 @@ static bool run_rows(struct replayer *replayer, struct sql *sql, struct bytes ev
                 text_add(&replayer->piece, event.at, event.length);
             }
         } else if (binlog_is_rows(event) || binlog_is_rows_v1(event)) {
-            ok = add_rows(replayer, sql, event);
+            ok = key_columns ? add_rows_by_key(replayer, sql, event, key_columns) : add_rows(replayer, sql, event);
+            key_columns = NULL;
         } else if (logs_statement_texts() && statement_text_unpack(event, &replayer->next_text)) {
             ok = end_piece(replayer, sql);
         } else if (annotation_read(event, &replayer->annotation)) {
             ok = end_piece(replayer, sql) && other_series_may_compute(sql, &replayer->annotation, seqno) &&
                  imitate_annotation(replayer, sql);
+            key_columns = annotation_value(&replayer->annotation, BARE_KEYS_FIELD);
         } else if (!binlog_is_remark(event)) {
             ok = fail(sql, "it has an event of unknown type");
         }

@@ -133,18 +133,40 @@ static void on_column(void *context, const char *const *fields) {
     reading->found->has_identity |= column.is_in_identity;
 }
 
+// The dictionary writes each name in backticks.
+static bool uses_column_beside_identity(const struct reading *reading, const char *escaped) {
+    struct text text = unescaped(escaped);
+    const struct statement expression = {text.at, text.failed ? 0 : text.length, 0, server.version};
+    bool uses = false;
+    for (struct lexer lexer = lexer_begin(&expression); lexer.token.kind != TOKEN_END; lexer_advance(&lexer)) {
+        for (size_t i = 0; *lexer.token.at == '`' && i < column_count(reading); i++) {
+            uses |= !column_at(reading, i)->is_in_identity && token_spells(lexer.token, column_at(reading, i)->name);
+        }
+    }
+    text_free(&text);
+    return uses;
+}
+
 // An expression may use any ordinary column, but only the generated ones before it.
 static void follow_expressions(const struct reading *reading) {
     struct dependence *found = reading->found;
+    found->is_found_by_bare_key = found->has_identity;
     for (size_t i = 0; i < column_count(reading); i++) {
         struct column_use *column = column_at(reading, i);
         if (column->expression) {
             column->variables |= variables_of_text(reading, column->expression);
             found->has_expressions = true;
-            found->of_all |= column->variables;
-            found->of_identity |= column->is_stored && (column->is_in_identity || !found->has_identity) ? column->variables : 0;
+            found->of_columns |= column->variables;
+            found->of_search |= column->is_stored && (column->is_in_identity || !found->has_identity) ? column->variables : 0;
+        }
+        if (column->is_in_identity) {
+            const size_t length = strlen(found->key_columns);
+            snprintf(found->key_columns + length, sizeof found->key_columns - length, "%zu ", i);
+            found->is_found_by_bare_key &=
+                !column->expression || !column->variables || uses_column_beside_identity(reading, column->expression);
         }
     }
+    found->of_all = found->of_columns;
 }
 
 // Fields: the column of an index, or else its expression.
@@ -157,6 +179,7 @@ static void on_indexed(void *context, const char *const *fields) {
     }
     reading->found->has_expressions |= !*fields[0];
     reading->found->of_indexes |= variables;
+    reading->found->of_search |= *fields[0] && !reading->found->has_identity ? variables : 0;
     reading->found->of_all |= variables;
 }
 

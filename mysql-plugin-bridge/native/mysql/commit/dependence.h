@@ -6,6 +6,7 @@
 #define CARILLON_MYSQL_DEPENDENCE_H
 
 #include "base/lexer.h"
+#include "keys/table.h"
 #include "mysql/server/sql.h"
 
 struct dependence {
@@ -13,10 +14,15 @@ struct dependence {
     bool has_checks;
     bool has_identity;
     unsigned of_all;
+    unsigned of_columns;
     // InnoDB computes an indexed virtual value anew to find the entry of a row, and misses one that was stored under other values.
     unsigned of_indexes;
-    // An applier computes stored columns anew also for the old row, and looks for that by its identity, or else by all its columns.
-    unsigned of_identity;
+    // An applier computes stored columns anew also for the old row. It looks for that by its identity; or else by all its columns, and
+    // through any index on columns.
+    unsigned of_search;
+    // It leaves a column of the identity as it is if the event lacks a column of its expression. This says that each has such a one.
+    bool is_found_by_bare_key;
+    char key_columns[KEY_COLUMNS_BYTES]; // the numbers of the identity's columns, each with a blank behind it
     unsigned of_checks;
     unsigned of_statement; // of the expressions that the DDL may add
 };

@@ -253,7 +253,11 @@ static void read_expressions(struct describing *d) {
     d->failed = d->failed || !dependence_read(d->sql, table->database, table->name, NULL, &d->dependence);
     table->has_expressions = d->dependence.has_expressions;
     table->needs_time_zone = d->dependence.of_all >> VARIABLE_TIME_ZONE & 1;
-    table->finds_rows_by = d->dependence.of_indexes | d->dependence.of_identity;
+    table->finds_rows_by = d->dependence.of_indexes | d->dependence.of_search;
+    table->is_searched_by = d->dependence.of_search;
+    if (d->dependence.of_search && d->dependence.is_found_by_bare_key) {
+        memcpy(table->key_columns, d->dependence.key_columns, sizeof table->key_columns);
+    }
     if (table->has_expressions) {
         select_by_table(d, table->database, table->name, on_functional_key, "SELECT 1 FROM information_schema.statistics",
                         "AND column_name IS NULL");

@@ -7,6 +7,7 @@
 #include "mysql/apply/annotation.h"
 #include "mysql/server/settings.h"
 
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -79,7 +80,7 @@ static void end_period(THD *thread, struct period period) {
     if (periods) {
         text_add(periods, &period, sizeof period);
     }
-    *session_value(thread, SESSION_EVALUATION_IS_UNKNOWN) |= !periods || periods->failed;
+    *session_value(thread, SESSION_UNKNOWN_VARIABLES) |= !periods || periods->failed ? UINT_MAX : 0;
 }
 
 // IGNORE is among a statement's first three words, unless common table expressions come first. LOAD DATA LOCAL implies it.
@@ -108,12 +109,12 @@ static void note(THD *thread) {
     const struct evaluation before = latest(thread);
     const bool has_changed = memcmp(&now, &before, sizeof now) != 0;
     struct text *periods = periods_of(thread);
-    if (!has_changed && !periods && !*session_value(thread, SESSION_EVALUATION_IS_UNKNOWN)) {
+    if (!has_changed && !periods && !*session_value(thread, SESSION_UNKNOWN_VARIABLES)) {
         return;
     }
     const uint64_t position = server_cache_position(thread);
     if (position == 0) { // a transaction that has logged nothing ends without a hook
-        *session_value(thread, SESSION_EVALUATION_IS_UNKNOWN) = false;
+        *session_value(thread, SESSION_UNKNOWN_VARIABLES) = 0;
     }
     // ROLLBACK TO SAVEPOINT shortens the cache.
     for (size_t i = period_count(periods); i > 0 && ((struct period *)periods->at)[i - 1].end > position; i--) {
@@ -137,10 +138,13 @@ static void compare(THD *thread) {
     struct evaluation noted = latest(thread);
     uint64_t *only_warn = session_value(thread, SESSION_MODES_THAT_ONLY_WARN);
     *only_warn |= modes_that_only_warn(thread);
-    *session_value(thread, SESSION_EVALUATION_IS_UNKNOWN) |= (*only_warn & ~noted.values[VARIABLE_SQL_MODE]) != 0;
+    uint64_t *unknown = session_value(thread, SESSION_UNKNOWN_VARIABLES);
+    *unknown |= *only_warn & ~noted.values[VARIABLE_SQL_MODE] ? 1U << VARIABLE_SQL_MODE : 0;
     now.values[VARIABLE_SQL_MODE] &= MODES_OF_VALUES;
     noted.values[VARIABLE_SQL_MODE] &= MODES_OF_VALUES;
-    *session_value(thread, SESSION_EVALUATION_IS_UNKNOWN) |= memcmp(&now, &noted, sizeof now) != 0;
+    for (size_t i = 0; i < EVALUATION_VARIABLES; i++) {
+        *unknown |= (unsigned)(now.values[i] != noted.values[i]) << i;
+    }
 }
 
 void evaluation_statement_begins(THD *thread, enum statement_kind kind, bool is_outermost) {
@@ -177,10 +181,10 @@ void evaluation_transaction_ends(THD *thread) {
         free(periods);
         *session_value(thread, SESSION_EARLIER_EVALUATIONS) = 0;
     }
-    *session_value(thread, SESSION_EVALUATION_IS_UNKNOWN) = false;
+    *session_value(thread, SESSION_UNKNOWN_VARIABLES) = 0;
 }
 
-bool evaluation_at(THD *thread, uint64_t position, struct evaluation *found) {
+unsigned evaluation_at(THD *thread, uint64_t position, struct evaluation *found) {
     const struct text *periods = periods_of(thread);
     size_t first = 0;
     for (size_t last = period_count(periods); first < last;) {
@@ -195,7 +199,7 @@ bool evaluation_at(THD *thread, uint64_t position, struct evaluation *found) {
     if (!found->values[VARIABLE_TIME_ZONE]) { // no statement has said that it writes
         *found = read_values(thread);
     }
-    return !*session_value(thread, SESSION_EVALUATION_IS_UNKNOWN);
+    return (unsigned)*session_value(thread, SESSION_UNKNOWN_VARIABLES);
 }
 
 void evaluation_annotate(const struct evaluation *evaluation, struct text *fields) {

@@ -27,9 +27,9 @@ void evaluation_statement_ends(THD *thread, enum statement_kind kind);
 void evaluation_statement_writes(THD *thread);
 void evaluation_transaction_ends(THD *thread);
 
-// Of the event at that position of the transaction's cache. False: that is not known, since a trigger or function had other values than
-// the statement that ran it.
-bool evaluation_at(THD *thread, uint64_t position, struct evaluation *found);
+// Of the event at that position of the transaction's cache. Returns a bit for each variable that is not known, since a trigger or function
+// had another value than the statement that ran it.
+unsigned evaluation_at(THD *thread, uint64_t position, struct evaluation *found);
 // Adds them as the fields of an annotation.
 void evaluation_annotate(const struct evaluation *evaluation, struct text *fields);
 

@@ -8,6 +8,7 @@
 #include "mysql/admission/strict.h"
 #include "mysql/admission/upgrade.h"
 #include "mysql/apply/annotation.h"
+#include "mysql/apply/bare_keys.h"
 #include "mysql/node/common_settings.h"
 #include "sql/statement.h"
 
@@ -156,18 +157,30 @@ static void annotate_changed_words(struct guidance *guidance, const struct table
     text_free(&fields);
 }
 
+// Any of the old rows may have been written with other values of the variables than the session has.
+static void annotate_key(struct guidance *guidance, const struct table *table) {
+    struct text fields = {0};
+    annotation_add(&fields, BARE_KEYS_FIELD, table->key_columns);
+    annotation_add_event(&fields, &guidance->events);
+    text_free(&fields);
+}
+
+// The words of an expression do not show whether it depends on these.
+#define UNTRACED_VARIABLES (1U << VARIABLE_DIVISION_DIGITS | 1U << VARIABLE_WEEK_FORMAT | 1U << VARIABLE_PACKET_LIMIT)
+
 bool guidance_add_rows(struct guidance *guidance, const struct table *table, struct bytes event, struct reference_changes changes,
                        uint64_t position) {
     text_clear(&guidance->events);
     struct evaluation evaluation = {0};
-    const bool is_known = !guidance->has_expressions || evaluation_at(server.current_thread(), position, &evaluation);
-    if (table->has_expressions && !is_known &&
+    const unsigned unknown = guidance->has_expressions ? evaluation_at(server.current_thread(), position, &evaluation) : 0;
+    if (table->has_expressions && unknown & (table->computes_by | UNTRACED_VARIABLES) &&
         !strict_allows("A trigger or function of this transaction has run with another time_zone, sql_mode or similar variable than its "
                        "statement, so the other nodes cannot compute the expressions of %s.%s alike. Set the variable before the statement",
                        table->database, table->name)) {
         return false;
     }
-    const char *own = table->finds_rows_by ? evaluation_unlike_server(&evaluation, table->finds_rows_by) : NULL;
+    const bool has_bare_key = *table->key_columns && bare_keys_are_possible();
+    const char *own = table->is_searched_by && !has_bare_key ? evaluation_unlike_server(&evaluation, table->is_searched_by) : NULL;
     if (own && !strict_allows("The other nodes find the rows of %s.%s by a generated column that may depend on %s, so all its writers need "
                               "the global value of that. Set it, or give the table a primary key of ordinary columns. Make dumps with "
                               "--skip-tz-utc", table->database, table->name, own)) {
@@ -196,6 +209,9 @@ bool guidance_add_rows(struct guidance *guidance, const struct table *table, str
         annotate(guidance, &evaluation, is_gone || is_of_each_server(table));
     } else if (!allows_in_mixed_group(table, &evaluation)) {
         return false;
+    }
+    if (has_bare_key && binlog_type(event) != BINLOG_INSERT) {
+        annotate_key(guidance, table);
     }
     if (keyless_depends_on_order(table, event)) {
         keyless_add_row_by_row(table, event, &guidance->events);

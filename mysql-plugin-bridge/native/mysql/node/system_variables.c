@@ -139,7 +139,7 @@ void *settings_variables[] = {
     &session_variables[SESSION_RUNNING_STATEMENTS],
     &session_variables[SESSION_STATEMENT_WRITES],
     &session_variables[SESSION_MODES_THAT_ONLY_WARN],
-    &session_variables[SESSION_EVALUATION_IS_UNKNOWN],
+    &session_variables[SESSION_UNKNOWN_VARIABLES],
     &session_variables[SESSION_EARLIER_EVALUATIONS],
     &session_variables[SESSION_EVALUATION + VARIABLE_TIME_ZONE],
     &session_variables[SESSION_EVALUATION + VARIABLE_SQL_MODE],

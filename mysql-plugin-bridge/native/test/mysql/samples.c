@@ -69,6 +69,7 @@ static const struct definition {
     {"heap", "ii", "", "", ""},
     {"nullable", "ii", "1|b||0", "", ""},
     {"computed", "ig", "1|a||1", "", ""},
+    {"dated", "ig", "1|a||1", "", ""},
     {"virtual", "iu", "1|a||1;1|b||0", "", ""},
     {"functional", "ii", "1|a||1;1|||0", "", ""},
     {"parent", "ii", "1|a||1", "", "d|child|fk|RESTRICT|RESTRICT"},
@@ -116,7 +117,8 @@ void schema_script(void) {
         }
         script_view("columns", table->name, "*", columns[i]);
         script_view("columns", table->name, "*ordinal_position, 1",
-                    strpbrk(table->types, "gu") ? "a|int|||PRI;b|int|STORED GENERATED|`a`" : "");
+                    strcmp(table->name, "dated") == 0 ? "a|int|||PRI;b|int|STORED GENERATED|hour(from_unixtime(`a`))"
+                    : strpbrk(table->types, "gu")     ? "a|int|||PRI;b|int|STORED GENERATED|`a`" : "");
         script_view("statistics", table->name, "*", table->unique);
         script_view("statistics", table->name, "*ORDER BY column_name", strcmp(table->name, "functional") == 0 ? "|`a` + 1" : "");
         script_view("referential_constraints", table->name, "*", table->children);

@@ -202,6 +202,12 @@ static void sessions_of_rows(void) {
     begin_statement(&events, false, false); // a trigger
     add_change(&events, "+computed 1|a");
     client.transaction.rest = bytes_of(&events);
+    CHECK(data_is("time_zone=SYSTEM * any_time_zone=ON rows. "));
+    text_clear(&events);
+    begin_statement(&events, true, true);
+    begin_statement(&events, false, false);
+    add_change(&events, "+dated 1|a");
+    client.transaction.rest = bytes_of(&events);
     CHECK(data_is(NULL));
     text_free(&events);
     CHECK(conflict("+virtual 1|a", "+virtual 2|b") && !conflict("+computed 1|a", "+computed 2|b"));
