@@ -12,6 +12,7 @@
 #include "extensions.h"
 #include "leased_names.h"
 #include "local_work.h"
+#include "logged_definitions.h"
 #include "mysql/apply/blockers.h"
 #include "mysql/commit/ddl_outcome.h"
 #include "mysql/commit/ddl_session.h"
@@ -157,6 +158,7 @@ static bool admit_building(THD *thread, const struct statement *statement, const
 static void forget_table_ddl(THD *thread) {
     numbered_rows_forget(thread);
     engine_choice_restore_default(thread);
+    logged_definitions_restore(thread);
 }
 
 // What a table holds is judged within the turn, when all DDL before it has been applied.

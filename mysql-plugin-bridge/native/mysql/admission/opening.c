@@ -175,7 +175,7 @@ static bool allows(THD *thread, size_t hazard, const struct statement *statement
         return allows_names(thread, hazard, NULL);
     }
     const struct table_ddl ddl = table_ddl_read(statement);
-    if (ddl.selects && ddl.has_expressions) { // the new table stays open
+    if (ddl.selects && ddl.has_expressions && may_add_expression(&HAZARDS[hazard], statement)) { // the new table stays open
         return strict_allows("This session's %s is not the server's, so the nodes could compute the new table's expressions differently. "
                              "Give the session the global value", HAZARDS[hazard].setting);
     }

@@ -3,8 +3,11 @@
 
 #include "table_hazards.h"
 
+#include "base/symbols.h"
 #include "engine_choice.h"
+#include "logged_definitions.h"
 #include "long_keys.h"
+#include "mariadb/vtable.h"
 #include "mysql/apply/bare_keys.h"
 #include "mysql/commit/dependence.h"
 #include "mysql/commit/evaluation.h"
@@ -144,19 +147,41 @@ static bool allows_other_engines(THD *thread, const struct text *tables) {
     return true;
 }
 
-static bool allows_model(THD *thread, const struct statement *statement, const char *database) {
+// No statement can give a copy another engine than that of its model.
+static bool allows_foreign_model(THD *thread, const struct facts *model, const struct text *tables) {
+    const char *database = NULL;
+    const char *table = NULL;
+    if (names_next(tables, &database, &table) && other_engines_is_local(database, table)) {
+        return other_engines_allow_ddl(thread);
+    }
+    server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and %s.%s is %s: write out the columns, or name the new table in "
+                 "carillon.local_tables. With wsrep_on=OFF the statement runs on this server alone", model->database, model->table,
+                 model->engine);
+    return false;
+}
+
+static bool allows_temporary_model(const struct open_table *temporary, const struct facts *model) {
+    if (!temporary || *temporary->handler != vtable_methods(SYMBOL_HANDLER_VTABLE)) {
+        server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and a copy of %s.%s may get another engine. Write out the "
+                     "definition that SHOW CREATE TABLE gives, or use CREATE TABLE ... SELECT", model->database, model->table);
+        return false;
+    }
+    return !node_has_older_peer() ||
+           strict_allows("A member with Carillon 1.0.0 could give a copy of temporary table %s.%s other defaults. Write out the definition "
+                         "that SHOW CREATE TABLE gives", model->database, model->table);
+}
+
+static bool allows_model(THD *thread, const struct statement *statement, const char *database, const struct text *tables) {
     struct text model = {0};
     statement_add_model(statement, database, &model);
     names_fold(&model);
     struct facts facts;
     bool ok = find_facts_of_first(&model, &facts);
-    if (ok && (server.find_temporary(thread, facts.database, facts.table) || strcasecmp(facts.database, "information_schema") == 0)) {
-        ok = strict_allows("The other nodes do not have %s.%s, and the server does not log its engine and character set. Write out the "
-                           "definition that SHOW CREATE TABLE gives, or use CREATE TABLE ... SELECT", facts.database, facts.table);
+    const struct open_table *temporary = ok ? server.find_temporary(thread, facts.database, facts.table) : NULL;
+    if (temporary || (ok && strcasecmp(facts.database, "information_schema") == 0)) {
+        ok = allows_temporary_model(temporary, &facts);
     } else if (ok && is_foreign(facts.engine)) {
-        server_raise(ER_NOT_SUPPORTED_YET, "Carillon replicates InnoDB only, and %s.%s is %s: write out the columns, with ENGINE=InnoDB. "
-                     "With wsrep_on=OFF the statement runs on this server alone", facts.database, facts.table, facts.engine);
-        ok = false;
+        ok = allows_foreign_model(thread, &facts, tables);
     }
     text_free(&model);
     return ok;
@@ -358,7 +383,7 @@ bool table_hazards_allow(THD *thread, const struct statement *statement, const c
     names_of_ddl(STATEMENT_TABLE, statement, database, &tables);
     bool ok = allows_engine(thread, &ddl, &tables) && allows_text(thread, &ddl) &&
               (ddl.creates || statement_is_maintenance(statement) || allows_other_engines(thread, &tables)) &&
-              (!ddl.copies || allows_model(thread, statement, database)) &&
+              (!ddl.copies || allows_model(thread, statement, database, &tables)) &&
               (!statement_begins_with(statement, "RENAME ") || allows_renaming(&tables)) &&
               (ddl.numbered.kind == TOKEN_END || (allows_insert_id(thread) && allows_numbering(thread, statement, &ddl, &tables))) &&
               allows_variables(thread, statement, &ddl, &tables) && allows_system_tables(statement, &ddl, &tables) &&
@@ -368,6 +393,9 @@ bool table_hazards_allow(THD *thread, const struct statement *statement, const c
                     "other nodes scan it for the rows");
     }
     ok = ok && long_keys_watch(thread, &ddl, &tables);
+    if (ok && (ddl.selects || ddl.copies)) {
+        logged_definitions_make_plain(thread);
+    }
     text_free(&tables);
     return ok;
 }

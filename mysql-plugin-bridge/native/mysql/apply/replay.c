@@ -230,9 +230,10 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
         replay_undo(replayer, sql);
         return replay(replayer, sql, (struct bytes){0}, seqno);
     }
-    const bool is_open = statement_is_about(&statement, "TABLE ") && table_ddl_read(&statement).opens_transaction;
+    const bool is_on_table = statement_is_about(&statement, "TABLE ");
+    const bool is_open = is_on_table && table_ddl_read(&statement).opens_transaction;
     return run_rows(replayer, sql, rows, seqno) && (!is_open || sql_run(sql, "COMMIT")) && sql_run(sql, "SET gtid_next = AUTOMATIC") &&
-           (!is_open || definition_drop_implied_defaults(sql, &query, &replayer->annotation)) &&
+           (!is_on_table || definition_drop_implied_defaults(sql, &query, &replayer->annotation)) &&
            numbering_finish(sql, &replayer->annotation) && sql_reset(sql) && sql_set_database(sql, "") &&
            forget_annotation(replayer, sql) && definition_grant_to_creator(sql, &replayer->annotation);
 }

@@ -7,13 +7,16 @@
 #include "copied_columns.h"
 #include "mysql/admission/strict.h"
 #include "mysql/apply/annotation.h"
+#include "mysql/server/errand.h"
 #include "mysql/statements/names.h"
 #include "sql/account_ddl.h"
 #include "sql/editing.h"
 #include "sql/routine_ddl.h"
 #include "sql/table_ddl.h"
+#include "sql/template.h"
 
 #include <endian.h>
+#include <stdlib.h>
 #include <string.h>
 
 static bool are_equal(struct bytes one, struct bytes other) {
@@ -92,28 +95,114 @@ static bool add_with_generated_key(const struct texts *texts, struct text *corre
     return behind != NULL;
 }
 
-// The server writes the definition as SHOW CREATE TABLE does under the session's sql_mode, but always escapes by backslashes.
-static bool is_definition_whole(THD *thread, const struct statement *logged, const struct statement *sent) {
-    if (server_flag(thread, VARIABLE_VERBOSE_DEFINITIONS)) {
-        return strict_allows("The server would log this table with a ROW_FORMAT that it does not have here. Run SET "
-                             "show_create_table_verbosity = OFF");
+static struct statement with_text(struct statement statement, const struct text *text) {
+    if (text->length > 0 && !text->failed) {
+        statement.text = text->at;
+        statement.length = text->length;
     }
-    if (logged->sql_mode & MODE_ANSI && table_ddl_read(sent).has_options) {
-        return strict_allows("Under sql_mode ANSI the server would log this table without its options, such as its character set. Take "
-                             "ANSI out of sql_mode for this statement; ANSI_QUOTES may stay");
-    }
-    return !(logged->sql_mode & MODE_NO_BACKSLASH_ESCAPES) || !memchr(logged->text, '\\', logged->length) ||
-           strict_allows("The server would log this table's strings with backslashes, which the other nodes would not read as escapes. "
-                         "Take NO_BACKSLASH_ESCAPES out of sql_mode for this statement");
+    return statement;
 }
 
+// The server escapes by backslashes under any sql_mode. In an expression it may have doubled them when it opened the new table.
+static bool add_without_escapes(const struct statement *logged, struct text *to) {
+    struct statement escaped = *logged;
+    escaped.sql_mode &= ~(uint64_t)MODE_NO_BACKSLASH_ESCAPES;
+    struct edit edit = {logged, to, 0};
+    int depth = 0;
+    bool is_in_members = false;
+    bool is_in_expression = false;
+    for (struct lexer lexer = lexer_begin(&escaped); lexer_advance(&lexer);) {
+        const struct token token = lexer.token;
+        depth += token_is(token, "( ") - token_is(token, ") ");
+        is_in_members = token_is(token, "( ") ? token_is(lexer.before, "ENUM SET ") : is_in_members;
+        if (token.kind == TOKEN_QUOTED && *token.at == '\'' && memchr(token.at, '\\', token.length)) {
+            struct text value = {0};
+            edit_add_value(token, escaped.sql_mode, &value);
+            edit_add_string(value.at, value.failed ? 0 : value.length, logged->sql_mode, edit_replace(&edit, token.at, token_end(token)));
+            to->failed |= value.failed;
+            text_free(&value);
+            is_in_expression |= depth > 1 && !is_in_members;
+        }
+    }
+    edit_finish(&edit);
+    return !is_in_expression || strict_allows("The server would not log the strings in this table's expressions exactly. Take "
+                                              "NO_BACKSLASH_ESCAPES out of sql_mode for this statement");
+}
+
+struct new_table {
+    const char *database;
+    const char *name;
+    char *collation;
+};
+
+// The client has not committed the table yet.
+static bool read_collation(struct sql *sql, void *context) {
+    struct new_table *table = context;
+    struct text query = {0};
+    template_fill("SELECT table_collation FROM information_schema.tables WHERE table_schema = %d AND table_name = %n", table->database,
+                  table->name, &query);
+    table->collation = !query.failed && sql_run(sql, "SET transaction_isolation = 0") ? sql_value(sql, "%s", query.at) : NULL;
+    text_free(&query);
+    if (!sql_reset(sql)) {
+        sql_close(sql);
+    }
+    return table->collation && *table->collation;
+}
+
+// From the parenthesis before the columns to the one behind them. A column that only inherits its collation is printed with that, but
+// without its character set. Read again, it would have a collation of its own.
+static void inherit_collations(struct lexer *lexer, struct edit *edit) {
+    bool has_character_set = false;
+    while (lexer_advance(lexer) && !token_is(lexer->token, ") ")) {
+        has_character_set = token_is(lexer->token, "CHARACTER ") || (has_character_set && !token_is(lexer->token, ", "));
+        if (token_is(lexer->token, "( ")) {
+            lexer_pass_parentheses(lexer);
+        } else if (token_is(lexer->before, "COLLATE ") && !has_character_set) {
+            edit_replace(edit, lexer->before.at, token_end(lexer->token));
+        }
+    }
+}
+
+// The copy of a temporary table is logged without its collation.
+static bool add_with_collation(const struct statement *logged, const struct statement *sent, const char *database, struct text *to) {
+    struct text names = {0};
+    names_of_ddl(STATEMENT_TABLE, sent, database, &names);
+    struct new_table table = {0};
+    const bool ok = names_next(&names, &table.database, &table.name) && errand_run(read_collation, &table);
+    if (ok) {
+        struct lexer lexer = at_first_parenthesis(logged);
+        struct edit edit = {logged, to, 0};
+        inherit_collations(&lexer, &edit);
+        text_format(edit_replace(&edit, token_end(lexer.token), token_end(lexer.token)), " COLLATE=%s", table.collation);
+        edit_finish(&edit);
+    } else {
+        server_raise(ER_ERROR_DURING_COMMIT, "Cannot read the collation of the new table, which the other nodes need");
+    }
+    free(table.collation);
+    text_free(&names);
+    return ok;
+}
+
+// The server writes the definition as SHOW CREATE TABLE does: see logged_definitions.h.
 static bool correct_table(THD *thread, const struct texts *texts, const char *database, struct text *fields, struct text *corrected) {
     if (add_with_generated_key(texts, corrected)) {
         return true;
     }
     annotation_add(fields, "rewritten", "ON");
-    return is_definition_whole(thread, &texts->logged, &texts->readable) &&
-           copied_columns_add_exact(thread, &texts->logged, &texts->readable, database, corrected);
+    struct text unescaped = {0};
+    struct text collated = {0};
+    bool ok = !(texts->logged.sql_mode & MODE_NO_BACKSLASH_ESCAPES) || add_without_escapes(&texts->logged, &unescaped);
+    struct statement logged = with_text(texts->logged, &unescaped);
+    ok = ok && (!table_ddl_read(&texts->readable).copies || add_with_collation(&logged, &texts->readable, database, &collated));
+    logged = with_text(logged, &collated);
+    ok = ok && copied_columns_add_exact(thread, &logged, &texts->readable, database, corrected);
+    if (corrected->length == 0 && logged.text != texts->logged.text) {
+        text_add(corrected, logged.text, logged.length);
+    }
+    corrected->failed |= unescaped.failed || collated.failed;
+    text_free(&collated);
+    text_free(&unescaped);
+    return ok;
 }
 
 // The server's words are in UTF-8, although the event names the client's character set.

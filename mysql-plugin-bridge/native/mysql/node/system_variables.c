@@ -126,6 +126,7 @@ void *settings_variables[] = {
     &session_variables[SESSION_LOCKED_WITH],
     &session_variables[SESSION_TABLE_GLOBALS],
     &session_variables[SESSION_OWN_DEFAULT_ENGINE],
+    &session_variables[SESSION_OWN_PRINTING],
     &session_variables[SESSION_DEFINES_OTHER_ENGINE],
     &session_variables[SESSION_OWN_LOG_SETTINGS],
     &session_variables[SESSION_PREPARES_AS],

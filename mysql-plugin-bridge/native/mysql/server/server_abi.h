@@ -324,6 +324,12 @@ struct server_charset {
 
 enum { COLLATION_BINARY = 63, COLLATION_UTF8MB4 = 255 };
 
+// ---- the beginning of a table that a session has open
+struct open_table {
+    const void *share;
+    void *const *const *handler; // which begins with the methods of its engine
+};
+
 // ---- facts of a session
 enum { BINLOG_FORMAT_ROW = 2, BINLOG_OFF = 3, ROW_IMAGE_FULL = 2, ISOLATION_REPEATABLE_READ = 2 };
 enum { OPTION_BINARY_LOG = 1 << 18, OPTION_BEGIN = 1 << 20, OPTION_IN_TRANSACTION = 1 << 19 | OPTION_BEGIN };

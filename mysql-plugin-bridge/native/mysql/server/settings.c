@@ -44,6 +44,7 @@ struct session_variable session_variables[SESSION_VALUES] = {
     [SESSION_LOCKED_WITH] = REMEMBERED("locked_with"),
     [SESSION_TABLE_GLOBALS] = REMEMBERED("table_globals"),
     [SESSION_OWN_DEFAULT_ENGINE] = REMEMBERED("own_default_engine"),
+    [SESSION_OWN_PRINTING] = REMEMBERED("own_printing"),
     [SESSION_DEFINES_OTHER_ENGINE] = REMEMBERED("defines_other_engine"),
     [SESSION_OWN_LOG_SETTINGS] = REMEMBERED("own_log_settings"),
     [SESSION_PREPARES_AS] = REMEMBERED("prepares_as"),

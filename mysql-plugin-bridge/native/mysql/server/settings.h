@@ -49,6 +49,7 @@ enum session_value {
     SESSION_LOCKED_WITH,        // it is under LOCK TABLES: see opening.c
     SESSION_TABLE_GLOBALS,      // not 0: its DDL has begun with these; see ddl_session.c
     SESSION_OWN_DEFAULT_ENGINE, // not 0: InnoDB stands in for this default_storage_engine while its DDL runs
+    SESSION_OWN_PRINTING,       // see logged_definitions.c
     SESSION_DEFINES_OTHER_ENGINE, // its latest statement names a table that is not InnoDB
     SESSION_OWN_LOG_SETTINGS,   // see whole_rows.c
     SESSION_PREPARES_AS,        // its id while it prepares a statement, else 0
