@@ -258,9 +258,9 @@ def test_tables_keep_their_letters_from_a_latin1_client(shared_mysql_group):
     script = ("create table d.`ä` select 'é' as `ö`; set sql_generate_invisible_primary_key = ON; create table d.`ü` (`ß` int); "
               "create view d.v as select 'é' as e; create view d.`ç` as select 1;")
     done = group.client('mysql', 1, '--default-character-set=latin1', given=script.encode('latin-1'))
-    assert b'SET NAMES utf8mb4' in done.stderr
+    assert done.returncode == 0, done.stderr
     query = "select concat(table_name, column_name) from information_schema.columns where table_schema = 'd' order by binary table_name, 1"
-    assert column_on_all(group, query) == [['ve', 'äö', 'ümy_row_id', 'üß']] * 3
+    assert column_on_all(group, query) == [['ve', 'äö', 'ç1', 'ümy_row_id', 'üß']] * 3
 
 
 def test_routine_is_the_same_after_another_node_has_altered_its_database(shared_mysql_group):

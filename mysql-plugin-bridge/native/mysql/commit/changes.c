@@ -134,6 +134,14 @@ static void suspect(const struct text *names) {
     }
 }
 
+// Only the corrected event of a view or stored program has its names in the client's character set.
+static struct statement statement_of(const struct text *corrected, struct statement otherwise, struct text *converted) {
+    struct query query;
+    return corrected->length > 0 && !corrected->failed && binlog_read_query(bytes_of_text(corrected), &query)
+               ? names_readable(query.text, server.charset(query.client_charset, 0), query.sql_mode, converted)
+               : otherwise;
+}
+
 static void add_ddl(struct changes *changes, enum statement_kind kind, const struct statement *statement, const struct query *query,
                     struct bytes event) {
     const char *database = query->database;
@@ -158,14 +166,16 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
     struct text fields = {0};
     struct text annotation = {0};
     struct text corrected = {0};
-    names_of_ddl(kind, statement, database, &names);
-    ddl_session_annotate(server.current_thread(), changes->thread_id, kind, statement, query, &fields);
+    struct text converted = {0};
     rewriting_correct(server.current_thread(), kind, event, &fields, &corrected);
+    const struct statement named = kind_has_body(kind) ? statement_of(&corrected, *statement, &converted) : *statement;
+    names_of_ddl(kind, &named, database, &names);
+    ddl_session_annotate(server.current_thread(), changes->thread_id, kind, &named, query, &fields);
     upgrade_add_version(&fields);
     if (fields.length > 0) {
         annotation_add_event(&fields, &annotation);
     }
-    if (names.failed || fields.failed || annotation.failed) {
+    if (names.failed || converted.failed || fields.failed || annotation.failed) {
         refuse(changes, ER_ERROR_DURING_COMMIT, "Cannot find what the statement touches: the server shuts down, or memory ran out");
     } else if (!leased_names_allow(statement, &names)) { // the lease may have begun while the statement ran
         changes->error = ER_ERROR_DURING_COMMIT;
@@ -178,6 +188,7 @@ static void add_ddl(struct changes *changes, enum statement_kind kind, const str
         }
         add_data(changes, corrected.length > 0 ? bytes_of_text(&corrected) : event);
     }
+    text_free(&converted);
     text_free(&corrected);
     text_free(&names);
     text_free(&fields);

@@ -205,18 +205,47 @@ static bool correct_table(THD *thread, const struct texts *texts, const char *da
     return ok;
 }
 
-// The server's words are in UTF-8, although the event names the client's character set.
+// Whether the server has written the token at which the lexer stands, or has taken it from the client's text.
+static bool is_in_head(const struct lexer *lexer, enum statement_kind kind, struct token object) {
+    if (lexer->token.at < object.at) {
+        return true;
+    }
+    return kind == STATEMENT_VIEW ? !token_is(lexer->token, "AS ") : kind == STATEMENT_NEW_ROUTINE && !token_is(lexer->token, "( ");
+}
+
+// The server writes the definer and the names before a body in UTF-8, although the event names the client's character set.
+static bool add_in_one_charset(enum statement_kind kind, const struct statement *logged, const CHARSET *charset, struct text *to) {
+    const struct token object = statement_object(logged);
+    struct edit edit = {logged, to, 0};
+    unsigned errors = 0;
+    for (struct lexer lexer = lexer_begin(logged); !errors && lexer_advance(&lexer) && is_in_head(&lexer, kind, object);) {
+        char name[4 * NAME_BYTES];
+        const size_t length =
+            server.convert(name, sizeof name, charset, lexer.token.at, lexer.token.length, server.charset(COLLATION_UTF8MB4, 0), &errors);
+        text_add(edit_replace(&edit, lexer.token.at, token_end(lexer.token)), name, length);
+    }
+    edit_finish(&edit);
+    return !errors || strict_allows("The client's character set lacks a letter of the definer or the name, so the other nodes would read "
+                                    "other names. Run SET NAMES utf8mb4");
+}
+
 static bool correct_program(enum statement_kind kind, const struct texts *texts, struct query query, struct text *corrected) {
+    struct text with_strings = {0};
     if (kind == STATEMENT_NEW_ROUTINE && !token_is(statement_object(&texts->logged), "LIBRARY ")) {
-        routine_ddl_add_with_sent_strings(&texts->logged, &texts->sent, corrected);
+        routine_ddl_add_with_sent_strings(&texts->logged, &texts->sent, &with_strings);
     }
-    if (corrected->length > 0) {
-        query.text = (struct bytes){(const uint8_t *)corrected->at, corrected->length};
+    const struct statement logged = with_text(texts->logged, &with_strings);
+    query.text = (struct bytes){(const uint8_t *)logged.text, logged.length};
+    const bool has_head = statement_begins_with(&logged, kind == STATEMENT_VIEW ? "CREATE ALTER " : "CREATE ");
+    bool ok = true;
+    if (has_head && !is_read_as_utf8(&query)) {
+        ok = add_in_one_charset(kind, &logged, server.charset(query.client_charset, 0), corrected);
+    } else if (with_strings.length > 0) {
+        text_add(corrected, logged.text, logged.length);
     }
-    const struct statement logged = {.text = (const char *)query.text.at, .length = query.text.length};
-    return is_read_as_utf8(&query) || !statement_has_new_letters(&logged, &texts->sent) ||
-           strict_allows("The server would log the definer or the name in UTF-8, and the rest of this statement in the client's character "
-                         "set, so the other nodes would read other names. Run SET NAMES utf8mb4");
+    corrected->failed |= with_strings.failed;
+    text_free(&with_strings);
+    return ok;
 }
 
 // The text is the last part of the event.
