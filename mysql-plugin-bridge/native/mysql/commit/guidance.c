@@ -199,8 +199,8 @@ bool guidance_add_rows(struct guidance *guidance, const struct table *table, str
         return false;
     }
     const bool is_gone = may_be_gone(guidance, table, event);
-    if (is_gone && (!table->has_identity || guidance->is_mixed) &&
-        !strict_allows("One statement deletes rows of %s.%s and of a parent that cascades to them, so the other nodes may not find the "
+    if (is_gone && guidance->is_mixed &&
+        !strict_allows("One statement deletes rows of %s.%s and of a parent that cascades to them, so MariaDB may not find the "
                        "rows. Delete from the child first, by a statement of its own", table->database, table->name)) {
         return false;
     }
@@ -213,7 +213,7 @@ bool guidance_add_rows(struct guidance *guidance, const struct table *table, str
     if (has_bare_key && binlog_type(event) != BINLOG_INSERT) {
         annotate_key(guidance, table);
     }
-    if (keyless_depends_on_order(table, event)) {
+    if (keyless_depends_on_order(table, event) || (is_gone && !table->has_identity)) { // a missing row would end the search for others
         keyless_add_row_by_row(table, event, &guidance->events);
     } else if (guidance->events.length > 0) {
         text_add(&guidance->events, event.at, event.length);
