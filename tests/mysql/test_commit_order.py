@@ -3,9 +3,10 @@
 """Each MySQL node commits in the group's order, and neither locks nor table maintenance make it hang for that."""
 import random
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from functools import partial
 from itertools import pairwise
+from threading import Event
 
 import pytest
 
@@ -58,9 +59,30 @@ def test_small_commits_of_appliers_and_clients_do_not_overtake_a_large_one(group
             assert not group.sql(2, 'select batch from o.complete where batch not in (select batch from o.items)')
 
 
-def test_lock_in_the_way_is_found_after_a_third_session_has_split_its_page(group):
+@contextmanager
+def transactions_are_watched(group, node):
+    """InnoDB renews its list of transactions only after 100 ms without a reader."""
+    is_over = Event()
+
+    def watch(monitor):
+        while not is_over.wait(0.01):
+            run(monitor, 'select count(*) from information_schema.innodb_trx')
+
+    with group.connect(node) as monitor, ThreadPoolExecutor(1) as background:
+        run(monitor, 'select count(*) from information_schema.innodb_trx')
+        watching = background.submit(watch, monitor)
+        try:
+            yield
+        finally:
+            is_over.set()
+        watching.result()
+
+
+@pytest.mark.parametrize('is_watched', [False, True], ids=['alone', 'beside a monitor'])
+def test_lock_in_the_way_is_found_after_a_third_session_has_split_its_page(group, is_watched):
     fresh(group, 'o', 'create table t (id int primary key, filling char(200) not null default "")')
-    with group.connect(2, database='o') as holder, group.connect(2, database='o') as splitter:
+    with (transactions_are_watched(group, 2) if is_watched else nullcontext(), group.connect(2, database='o') as holder,
+          group.connect(2, database='o') as splitter):
         run(holder, 'begin', 'insert into t (id) values (0)')
         group.sql(1, 'insert into o.t (id) values (0)')
         await_lock_waits(group, 2, 1)

@@ -6,16 +6,18 @@
 #ifndef CARILLON_MYSQL_LOCK_QUERIES_H
 #define CARILLON_MYSQL_LOCK_QUERIES_H
 
-// A lock shows the thread that has made its record. That is the waiting thread for a row that was locked by writing it, and any thread that
-// has split the row's page since. So the numbers of the transactions go first, although their list can be out of date.
+// A row lock shows the thread that has made its record. That is the waiting thread for a row that was locked by writing it, and any thread
+// that has split the row's page since. So the number of a transaction leads to its session: by InnoDB's list, or else by a lock on a table,
+// which is slow for a large transaction. That list stays out of date while others read it more often than every 100 ms.
+#define SESSION_OF(listed, transaction)                                                                                                    \
+    "IFNULL(" listed ".trx_mysql_thread_id, (SELECT processlist_id FROM performance_schema.threads WHERE thread_id = (SELECT thread_id "   \
+    "FROM performance_schema.data_locks WHERE engine_transaction_id = " transaction " AND lock_type = 'TABLE' LIMIT 1)))"
 static const char ROW_LOCKS[] =
-    "SELECT IFNULL(r.trx_mysql_thread_id, a.processlist_id), IFNULL(t.trx_mysql_thread_id, b.processlist_id), t.trx_state = 'LOCK WAIT' "
+    "SELECT " SESSION_OF("r", "w.requesting_engine_transaction_id") " AS waiting, " SESSION_OF("t", "w.blocking_engine_transaction_id")
+    ", EXISTS (SELECT 1 FROM performance_schema.data_lock_waits WHERE requesting_engine_transaction_id = w.blocking_engine_transaction_id) "
     "FROM performance_schema.data_lock_waits w "
-    "LEFT JOIN performance_schema.threads a ON a.thread_id = w.requesting_thread_id "
-    "LEFT JOIN performance_schema.threads b ON b.thread_id = w.blocking_thread_id AND b.thread_id <> w.requesting_thread_id "
     "LEFT JOIN information_schema.innodb_trx r ON r.trx_id = w.requesting_engine_transaction_id "
-    "LEFT JOIN information_schema.innodb_trx t ON t.trx_id = w.blocking_engine_transaction_id "
-    "WHERE IFNULL(r.trx_mysql_thread_id, a.processlist_id) IN";
+    "LEFT JOIN information_schema.innodb_trx t ON t.trx_id = w.blocking_engine_transaction_id HAVING waiting IN";
 
 // A backup stops the whole node on purpose, and may.
 #define OF_BACKUPS "('GLOBAL', 'COMMIT', 'BACKUP LOCK')"
