@@ -157,11 +157,13 @@ void evaluation_statement_begins(THD *thread, enum statement_kind kind, bool is_
     }
 }
 
+// The server tells no end of a statement that a trigger or function runs, so all have ended now.
 void evaluation_statement_ends(THD *thread, enum statement_kind kind) {
     uint64_t *running = session_value(thread, SESSION_RUNNING_STATEMENTS);
-    if (kind != STATEMENT_CONTAINER && *running > 0 && --*running > 0 && *session_value(thread, SESSION_STATEMENT_WRITES)) {
+    if (kind != STATEMENT_CONTAINER && *running > 1 && *session_value(thread, SESSION_STATEMENT_WRITES)) {
         compare(thread);
     }
+    *running = 0;
 }
 
 void evaluation_statement_writes(THD *thread) {
