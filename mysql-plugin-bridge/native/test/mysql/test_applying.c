@@ -10,6 +10,7 @@
 #include "mysql/node/position.h"
 #include "mysql/node/voucher.h"
 #include "mysql/replica/source_gtid.h"
+#include "mysql/server/error_hook.h"
 #include "mysql/server/settings.h"
 
 #define TAKES "SET gtid_next = '" HISTORY ":9'; "
@@ -225,6 +226,48 @@ static void failures(void) {
     CHECK(replays() && ran(RESET FORMAT TAKES "BEGIN; BINLOG map heap rows.; COMMIT; "));
 }
 
+static unsigned handled_error;
+static int rollbacks;
+
+static void handle_error(unsigned error, const char *message, int flags) {
+    (void)message, (void)flags;
+    handled_error = error;
+}
+
+static unsigned long id_of_client(const THD *thread) { return thread->observed.thread_id; }
+
+static void roll_back_all(THD *thread, int all) {
+    (void)thread;
+    rollbacks += all;
+}
+
+static unsigned error_for(unsigned error) {
+    (*server.error_handler)(error, "", 0);
+    return handled_error;
+}
+
+// The server reports a KILL QUERY that comes just before the commit as a failed observer. No client of a real server can aim at that.
+static void aborted_clients(void) {
+    static THD client;
+    THD *before = server.current_thread();
+    server.thread_id = id_of_client;
+    server.roll_back_all = roll_back_all;
+    *server.error_handler = handle_error;
+    error_hook_install();
+    client_begin(&client, (struct bytes){0});
+    static const unsigned errors[] = {ER_QUERY_INTERRUPTED, ER_RUN_HOOK_ERROR};
+    for (size_t i = 0; i < COUNT(errors); i++) {
+        rollbacks = 0;
+        CHECK(error_for(errors[i]) == errors[i] && rollbacks == 0);
+        CHECK(error_hook_abort(&sql, client.observed.thread_id) && ran("*KILL QUERY*"));
+        client_resume(&client);
+        CHECK(error_for(ER_DUP_ENTRY) == ER_DUP_ENTRY && error_for(errors[i]) == ER_LOCK_DEADLOCK && rollbacks == 1);
+        CHECK(error_for(errors[i]) == errors[i]);
+    }
+    error_hook_remove();
+    client_resume(before);
+}
+
 static void definitions(void) {
     text_add(&events, sample(SAMPLE_ALTER).at, sample(SAMPLE_ALTER).length);
     CHECK(replays() && replayer.has_defined);
@@ -333,6 +376,7 @@ int main(void) {
     annotations();
     origins_globals();
     statement_texts();
+    aborted_clients();
     replay_free(&replayer);
     sql_close(&sql);
     directory_empty(directory);
