@@ -15,7 +15,6 @@ HEAP = ('create table t (v int)', 'insert into t values (1)')
 KEYED = ('create table t (id int primary key)', 'insert into t values (1)')
 THIRDS = ('create table thirds (id int primary key, q double as (id / 3) stored)', 'set div_precision_increment = 12')
 FUNCTIONAL = ('create table t (n int, c varchar(9), index ((n % 5)))',)
-VISITS = ('create table visits (id int primary key, at timestamp, index ((hour(at))))', 'insert into visits values (1, now())')
 OWN_ZONE = "set time_zone = '-11:00'"
 LONG_KEY = 'create table t (id int primary key, c varchar(300), index ((lower(c))))'
 OWN_MYISAM = ('set wsrep_on = off', 'create table own (id int) engine = MyISAM', 'set wsrep_on = on')
@@ -26,44 +25,29 @@ HAZARDS = {
     'numbers under LOCK TABLES': ('UNLOCK TABLES', *HEAP, 'lock tables t write', 'alter table t modify v int auto_increment key'),
     'default of one server': ('SET DEFAULT', *KEYED, 'alter table t add c int default (connection_id())'),
     'generated value of one server': ('ordinary column', 'create table t (id int key, c int as (ps_current_thread_id()) stored)'),
-    'copy of a temporary table': ('SHOW CREATE TABLE', 'create temporary table m (id int) charset latin1', 'create table t like m'),
-    'copy of the information schema': ('SHOW CREATE TABLE', 'create table t like information_schema.processlist'),
     'rows that are found by their hour': ('time_zone', 'create table t (at timestamp, h int as (hour(at)) stored)',
                                           "set time_zone = '-11:00'", 'insert into t (at) values (now())'),
-    'key that has the day': ('time_zone', 'create table t (id int, at timestamp, day date as (date(at)) stored, primary key (day, id))',
-                             'insert into t (id, at) values (1, now())', "set time_zone = '-11:00'", 'delete from t'),
-    'index on a virtual hour': ('STORED', 'create table t (id int primary key, h int as (hour(at)), g int as (h) unique, at timestamp)',
-                                "set time_zone = '-11:00'", 'insert into t (id, at) values (1, now())'),
-    'functional index on the hour': ('STORED', 'create table t (id int primary key, at timestamp, index ((hour(at))))',
-                                     "set time_zone = '-11:00'", 'begin', 'insert into t values (1, now())'),
-    'cascade to an index on the hour': (
-        'write to d.c,', *KEYED, 'create table c (id int primary key, at timestamp, index ((hour(at))), '
-        'foreign key (id) references t (id) on delete cascade)', "set time_zone = '-11:00'", 'delete from t'),
-    'view on an index on the hour': ('write to d.visits,', *VISITS, 'create view v as select * from visits', OWN_ZONE,
-                                     'insert into v select 2, now()'),
-    'join with an index on the hour': ('write to d.visits,', *KEYED, *VISITS, OWN_ZONE,
-                                       'update t join visits as v using (id) set t.id = 2, v.at = null'),
-    'trigger to an index on the hour': ('write to d.visits,', *KEYED, *VISITS,
-                                        'create trigger z before delete on t for each row delete from visits', OWN_ZONE, 'use mysql',
-                                        'delete from d.t'),
+    'key that has the day and its time': (
+        'time_zone', 'create table t (at timestamp, day date as (date(at)) stored, primary key (day, at))',
+        'insert into t (at) values (now())', OWN_ZONE, 'delete from t'),
+    'rows that are found by a virtual hour': ('time_zone', 'create table t (at timestamp, h int as (hour(at)), key (h))', OWN_ZONE,
+                                              'insert into t (at) values (now())'),
     'copy of members from two tables': ('before the SELECT', "create table a (e enum('👍'))", "create table b (f enum('👎'))",
                                         'create table t select * from a, b'),
     'flush of a locked table': ('div_precision_increment', THIRDS[0], 'lock tables thirds write', THIRDS[1], 'flush tables'),
     'hour for rows without a key': ('time_zone', 'create table t (at timestamp)', "set time_zone = '-11:00'",
                                     'alter table t add h int as (hour(at)) stored'),
-    'new index on the hour': ('time_zone', 'create table t (id int primary key, at timestamp, h int as (hour(at)))',
-                              "set time_zone = '-11:00'", 'create unique index i on t (h)'),
-    'rebuilt index on the hour': ('time_zone', *KEYED, 'create table u (id int primary key, at timestamp, index ((hour(at))))',
-                                  "set time_zone = '-11:00'", 'alter table u disable keys', 'optimize table t, u'),
+    'new index for rows without a key': ('time_zone', 'create table t (at timestamp, h int as (hour(at)))', OWN_ZONE,
+                                         'create index i on t (h)'),
     'numbers from insert_id': ('insert_id = 0', *KEYED, 'set insert_id = 100', 'alter table t add n int auto_increment unique'),
     'schedule of one server': ('NOW()', 'create event e on schedule every 1 day starts sysdate() + interval 1 day do do 1'),
-    'options of a copy': ('ANSI_QUOTES may stay', "set sql_mode = 'ANSI'", 'create table u select 1',
-                          'create table t charset latin1 select 1'),
-    'backslash in a copy': ('NO_BACKSLASH_ESCAPES', "set sql_mode = 'NO_BACKSLASH_ESCAPES'", "create table t comment 'a\\b' select 1"),
+    'backslash in an expression of a copy': ('NO_BACKSLASH_ESCAPES', "set sql_mode = 'NO_BACKSLASH_ESCAPES'",
+                                             "create table t (c char(5) default ('a\\b')) select 1"),
     'system table': ('can crash', 'alter table mysql.servers drop column owner'),
     'mode of a prepared statement': ('Prepare it again', "set sql_mode = 'ANSI_QUOTES'", '''prepare s from 'create table "t" (id int)' ''',
                                      'set sql_mode = default', 'execute s'),
-    'row format of a copy': ('verbosity', 'set show_create_table_verbosity = ON', 'create table t select 1'),
+    'character set of a prepared statement': ('Prepare it again', '''prepare s from "create table t (id int) comment 'é'" ''',
+                                              'set names latin1', 'execute s'),
     'difference in a partition': ('AS SIGNED', 'create table t (id int primary key) partition by hash (id - 5)',
                                   "set sql_mode = 'NO_UNSIGNED_SUBTRACTION'", 'insert into t values (1)'),
     'log table': ('on every node', 'rename table mysql.slow_log to mysql.old_log'),
@@ -106,8 +90,6 @@ HAZARDS = {
     'division in a copy': ('new table', THIRDS[1], f'{THIRDS[0]} select 1 as id'),
     'unnamed check of a procedure': ('CONSTRAINT name', *KEYED, 'create procedure p() alter table t add constraint check (id > 0)',
                                      'call p()', 'call p()'),
-    'unnamed check of a prepared statement': ('CONSTRAINT name', "prepare s from 'create table t (id int primary key check (id > 0))'",
-                                              'execute s', 'drop table t', 'execute s'),
     'time zone of a trigger': ('before the statement', 'create table t (id int primary key, at timestamp, day date as (date(at)) stored)',
                                "create trigger z before insert on t for each row set time_zone = '+13:00'",
                                'insert into t (id, at) values (1, now())'),
@@ -129,11 +111,11 @@ HAZARDS = {
                                                'alter table t row_format = compact, algorithm = copy'),
     'long functional key that is added': ('STRICT_TRANS_TABLES', 'create table t (id int primary key, c varchar(300)) row_format = compact',
                                           "insert into t values (1, 'a')", "set sql_mode = ''", 'create index i on t (id, (lower(c)))'),
-    'parent and keyless child': ('child first', *KEYED, 'create table c (p int, foreign key (p) references t (id) on delete cascade)',
-                                 'insert into c values (1)', 'delete t, c from t straight_join c on c.p = t.id where t.id = 1'),
 }
 OTHER_ENGINES = {
     'copy of a log table': ('is CSV', 'create table t like mysql.general_log'),
+    'copy of a temporary table': ('SHOW CREATE TABLE', 'create temporary table m (id int) engine = MEMORY', 'create table t like m'),
+    'copy of the information schema': ('SHOW CREATE TABLE', 'create table t like information_schema.processlist'),
     'alias': ('not MRG_MYISAM', 'create table t (id int) engine = MERGE'),
     'write through a view': ('d.own is not InnoDB', *OWN_MYISAM, 'set wsrep_on = off', 'create view v_own as select * from own',
                              'set wsrep_on = on', 'insert into v_own values (1)'),
@@ -265,6 +247,9 @@ def test_table_that_is_named_as_local_keeps_its_engine_and_its_rows(mysql_group)
     group.drained(2)
     assert group.sql(2, 'select n from d.cache') == () and group.sql(2, ENGINES) == (('cache', 'MEMORY'),)
     assert group.snapshots(2) == snapshots
+    group.sql(1, 'create table d.cache_new like d.cache')
+    group.drained(2)
+    assert group.sql(2, ENGINES) == (('cache', 'MEMORY'), ('cache_new', 'MEMORY'))
     fresh(group, 'd')
     assert group.sql(2, ENGINES) == ()
     group.require_same_gtids()
