@@ -82,21 +82,14 @@ REFUSALS = {
                   'insert into t (id) values (1)', 'div_precision_increment'),
     'stored quotient': (VIRTUAL.format('v text as (n / 7) stored') + '; set div_precision_increment = 0; replace into t (id) values (1)',
                         'div_precision_increment'),
-    'time zone': (VIRTUAL.format('v date as (date(at)), key (v)') + "; set time_zone = '+13:00'; insert into t (id) values (1)",
-                  'time_zone'),
-    'stale day': (STALE.format('v date as (date(at)) stored') + '; insert into t (id) values (1) on duplicate key update n = 1', 'anew'),
-    'stored day in another zone': (VIRTUAL.format('v int as (day(at)) stored') + "; set time_zone = '+13:00'; insert into t (id) value (1)",
-                                   'global value'),
-    'stale day by way of a virtual one': (STALE.format('v date as (date(at)), add w int as (day(v)) stored') +
-                                          '; replace into t (id) values (1)', 'anew'),
-    'stale day and a hash': (STALE.format('v date as (date(at)) stored, add b text unique') + '; insert into t (id) values (2)', 'anew'),
-    'stale day after an upsert': (STALE.format('c int') + '; alter table t add v date as (date(at)) stored; replace t (id) values (2); '
-                                  "set statement time_zone = '+13:00' for alter table t force, algorithm = copy; replace t (id) values (1)",
-                                  'anew'),
+    'two time zones': (VIRTUAL.format('v date as (date(at)), key (v)') + "; begin; insert into t (id) values (1); set time_zone = '+13:00'; "
+                       'insert into t (id) values (2); commit', 'time_zone'),
+    'versions with a stored day': (VIRTUAL.format('v int as (day(at)) stored') + " with system versioning; set time_zone = '+13:00'; "
+                                   'insert into t (id) value (1)', 'global value'),
     'row found by a virtual quotient': (f'{KEYLESS}; alter table t add v double as (n / 7); set div_precision_increment = 0; '
                                         'update t set id = 2', 'Add a primary key'),
-    'row found by a virtual day': (f"{KEYLESS}; alter table t add at timestamp null, add v date as (date(at)); set time_zone = '+13:00'; "
-                                   'insert into t (id) values (3); delete from t', 'Add a primary key'),
+    'row found by a virtual day': (f"{KEYLESS}; alter table t add at timestamp null, add v date as (date(at)); begin; "
+                                   "insert into t (id) values (3); set time_zone = '+13:00'; delete from t; commit", 'Add a primary key'),
     'row found by chance': (f'{KEYLESS}; alter table t add v double as (rand()); delete from t', 'Add a primary key'),
     'load without checks for one statement': ('create table t (id int primary key); set statement unique_checks = 0, '
                                               'foreign_key_checks = 0 for insert ignore into t values (1), (1)', 'unique_checks'),
@@ -105,14 +98,12 @@ REFUSALS = {
                                             'begin call p();return 1;end; create table u select f()', 'then fill it'),
     'default role with an apostrophe': (f"{APP}; create or replace role `it's`; grant `it's` to app@localhost; "
                                         "set default role `it's` for app@localhost", 'apostrophe'),
-    'stale day and a trigger': (STALE.format('v date as (date(at)) stored') + '; create table u (id int primary key); create trigger z '
-                                'after insert on u for each row replace t (id) values (1); insert into u values (1)', 'anew'),
     'trigger behind a temporary table': (f'{ROWS}; create trigger z after insert on t for each row do 1; create temporary table t (n int); '
                                          'drop trigger z', 'temporary table t first'),
     'row found by a week': (f'{KEYLESS}; alter table t add d date, add v int as (week(d)); delete from t', 'Add a primary key'),
     'tablespace under a lock': (f'{ROWS}; lock tables t write; alter table t discard tablespace', 'wsrep_on=OFF'),
-    'time zone under a lock': (VIRTUAL.format('v date as (date(at)), key (v)') + "; lock tables t write; set time_zone = '+13:00'; "
-                               'insert into t (id) values (1)', 'time_zone'),
+    'precision under a lock': (VIRTUAL.format('v double as (n / 7), key (v)') + '; lock tables t write; set div_precision_increment = 0; '
+                               'insert into t (id) values (1)', 'div_precision_increment'),
     'options of a copy under ANSI': ("set sql_mode = 'ANSI'; create table t (id int primary key) charset utf8mb3 select 1 id", 'sql_mode'),
     'attribute of a copy under ORACLE': ("create table t (id int primary key, at timestamp on update now()); set sql_mode = 'ORACLE'; "
                                          'create table u as select * from t', 'sql_mode'),
@@ -399,10 +390,11 @@ def test_replacement_is_refused_behind_another_statement_of_the_request(nodes):
 
 
 @pytest.mark.full
-@pytest.mark.parametrize(('setting', 'remedy'), (('binlog_format = STATEMENT', 'binlog_format=ROW'), ("time_zone = '+13:00'", 'time_zone')))
+@pytest.mark.parametrize(('setting', 'remedy'), (('binlog_format = STATEMENT', 'binlog_format=ROW'),
+                                                 ('div_precision_increment = 0', 'div_precision_increment')))
 def test_write_under_a_lock_is_judged_behind_another_statement_of_the_request(nodes, setting, remedy):
     with nodes.connect(1, database='shop', client_flag=CLIENT.MULTI_STATEMENTS) as connection, connection.cursor() as cursor:
-        cursor.execute(VIRTUAL.format('v date as (date(at)), key (v)'))
+        cursor.execute(VIRTUAL.format('v double as (n / 7), key (v)'))
         cursor.execute(f'lock tables t write; set {setting}; insert into t (id, n, at) values (1, crc32(uuid()) div 4, now())')
         with pytest.raises(pymysql.MySQLError, match=remedy):
             while cursor.nextset():

@@ -9,6 +9,7 @@
 #include "deadlock_weight.h"
 #include "lock_timeouts.h"
 #include "notes.h"
+#include "row_time_zone.h"
 #include "server.h"
 #include "sql/statement.h"
 #include "statement_timer.h"
@@ -34,6 +35,7 @@ static _Thread_local struct override {
     size_t bytes;
 } overrides[OVERRIDES_MAX];
 static _Thread_local size_t override_count;
+static _Thread_local bool has_zone_of_rows;
 
 static void find_variables(void) {
     variables.metadata_lock_timeout = mariadb_variable("lock_wait_timeout");
@@ -53,9 +55,14 @@ void applier_settings_correct(void *session) {
         raise_to(mariadb.plugin_value(variables.row_lock_timeout, session, SCOPE_SESSION), ROW_LOCK_SECONDS);
     }
     if (!mariadb.is_isolated(session)) {
-        common_globals_give_agreed(session);
+        common_globals_give_agreed(session, GLOBAL_PRECISION);
+        if (!has_zone_of_rows) {
+            common_globals_give_agreed(session, GLOBAL_TIME_ZONE);
+        }
     }
 }
+
+void applier_settings_follow_rows(struct bytes events) { has_zone_of_rows = row_time_zone_is_in(events); }
 
 static void override(void *session, const char *name, uint64_t value, size_t bytes) {
     void *variable = mariadb_variable(name);
@@ -134,6 +141,7 @@ void applier_settings_take_no_defaults(void *session) {
 }
 
 void applier_settings_restore(void) {
+    has_zone_of_rows = false;
     while (override_count > 0) {
         const struct override *it = &overrides[--override_count];
         memcpy(it->place, &it->former, it->bytes);

@@ -17,6 +17,8 @@ void applier_settings_add_notes(void *session, struct text *notes);
 
 // The following three change an applier's session until applier_settings_restore().
 
+// The session keeps the time zone with which these events begin, if they have one.
+void applier_settings_follow_rows(struct bytes events);
 void applier_settings_take_notes(void *session, const struct query_event *found);
 void applier_settings_take_charsets(void *session, const struct query *query);
 // For CREATE TABLE ... SELECT, which travels among rows. Its text has all options of the origin's table except the engine, and the origin

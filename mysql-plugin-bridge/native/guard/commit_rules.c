@@ -3,9 +3,11 @@
 
 #include "commit_rules.h"
 
+#include "common_globals.h"
 #include "created_table.h"
 #include "mariadb/query_event.h"
 #include "printed_table.h"
+#include "row_time_zone.h"
 #include "server.h"
 #include "sql/statement.h"
 #include "strict.h"
@@ -85,20 +87,21 @@ static bool looks_for_rows(struct bytes events, struct bytes table_map) {
     return false;
 }
 
-static bool has_other_virtual_values(void *session, struct object_name table) {
+static bool has_other_virtual_values(void *session, struct object_name table, bool has_lost_zone) {
     const int dependence = table_facts_dependence(table);
     return dependence & FINDS_ROWS_BY_VARYING ||
-           (dependence & FINDS_ROWS_BY_PRECISION && write_rules_is_unlike(session, GLOBAL_PRECISION)) ||
-           (dependence & FINDS_ROWS_BY_TIME_ZONE && write_rules_is_unlike(session, GLOBAL_TIME_ZONE));
+           (dependence & FINDS_ROWS_BY_PRECISION && write_rules_has_other_precision(session)) ||
+           (dependence & FINDS_ROWS_BY_TIME_ZONE && (has_lost_zone || common_globals_differ(GLOBAL_TIME_ZONE)));
 }
 
 // Without a primary key an applier finds a row by all its values, and computes the virtual ones itself. The server forbids parallel
 // applying for each update or delete in such a table.
-static bool would_miss_rows(void *session, struct bytes events, uint32_t flags) {
+static bool would_miss_rows(void *session, struct bytes events, uint32_t flags, bool has_lost_zone) {
     struct table_map map;
     for (struct bytes event; flags & WSREP_FLAG_PA_UNSAFE && binlog_next(&events, &event);) {
         if (binlog_type(event) == BINLOG_TABLE_MAP && binlog_read_table_map(event, &map) &&
-            has_other_virtual_values(session, (struct object_name){map.database, map.name}) && looks_for_rows(events, event)) {
+            has_other_virtual_values(session, (struct object_name){map.database, map.name}, has_lost_zone) &&
+            looks_for_rows(events, event)) {
             return true;
         }
     }
@@ -114,7 +117,8 @@ static bool refuse_rows(const struct provider *p, const char *reason, uint32_t f
     return false;
 }
 
-bool commit_rules_admit(const struct provider *p, void *session, const struct write_set *ws, uint32_t flags) {
+bool commit_rules_admit(const struct provider *p, void *session, const struct write_set *ws, const struct row_time_zone *zone,
+                        uint32_t flags) {
     const struct bytes events = {ws->data.at, ws->data.length};
     if (has_rows_without_table(events)) {
         return refuse_rows(p, "the other nodes could not apply the rows of this transaction. Use no savepoint in a trigger or function "
@@ -139,7 +143,12 @@ bool commit_rules_admit(const struct provider *p, void *session, const struct wr
         return refuse_rows(p, "a foreign key has cascaded into a system-versioned table, and each node would give other times to the "
                               "versions. Change the child's rows first, or use RESTRICT", flags);
     }
-    if (session && would_miss_rows(session, events, flags)) {
+    const bool has_lost_zone = row_time_zone_is_lost(zone, events);
+    if (session && has_lost_zone && row_time_zone_matters(session, (struct bytes){ws->names.at, ws->names.length})) {
+        return refuse_rows(p, "a generated column depends on time_zone, and the other nodes cannot use the session's for this "
+                              "transaction. Give the session the global value", flags);
+    }
+    if (session && would_miss_rows(session, events, flags, has_lost_zone)) {
         return refuse_rows(p, "another node would compute other values for a virtual column, and would not find the changed rows of a "
                               "table without a primary key. Add a primary key", flags);
     }

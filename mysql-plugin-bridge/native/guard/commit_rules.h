@@ -7,9 +7,11 @@
 
 #include "base/provider.h"
 
+struct row_time_zone;
 struct write_set;
 
 // False: the client has the reason, or for a fragment the log has it.
-bool commit_rules_admit(const struct provider *p, void *session, const struct write_set *ws, uint32_t flags);
+bool commit_rules_admit(const struct provider *p, void *session, const struct write_set *ws, const struct row_time_zone *zone,
+                        uint32_t flags);
 
 #endif

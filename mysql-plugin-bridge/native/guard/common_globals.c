@@ -30,7 +30,6 @@ static struct known {
     _Atomic uint64_t seen;   // as the server stores the value; a time zone is a pointer, which stays valid
     _Atomic uint64_t agreed; // likewise
     _Atomic bool is_calm;    // all nodes have `seen`, and know that
-    _Atomic uint64_t changes;
     bool differs;
     int64_t spread_at;
 } known[COMMON_GLOBALS];
@@ -72,7 +71,6 @@ static void look_at(enum common_global global, char value[VALUE_BYTES]) {
     }
     it->differs = differs;
     it->is_calm = !differs && now_ns() >= it->spread_at;
-    it->changes += stored != it->seen;
     it->seen = stored;
 }
 
@@ -128,13 +126,10 @@ bool common_globals_differ(enum common_global global) {
     return false;
 }
 
-uint64_t common_globals_count_changes(enum common_global global) { return known[global].changes; }
-
-void common_globals_give_agreed(void *session) {
+void common_globals_give_agreed(void *session, enum common_global global) {
     close_stale_tables();
-    const enum common_global given[] = {GLOBAL_TIME_ZONE, GLOBAL_PRECISION};
-    for (size_t i = 0; has_begun && i < sizeof given / sizeof *given; i++) {
-        const uint64_t value = known[given[i]].agreed;
-        memcpy(mariadb.session_value(known[given[i]].variable, session, NULL), &value, bytes_of(given[i]));
+    if (has_begun) {
+        const uint64_t value = known[global].agreed;
+        memcpy(mariadb.session_value(known[global].variable, session, NULL), &value, bytes_of(global));
     }
 }

@@ -18,10 +18,8 @@ void common_globals_add_facts(struct text *facts);
 bool common_globals_may_differ(enum common_global global);
 // Whether another node has another value. After a change on any node it first waits a moment, until all nodes have heard of that.
 bool common_globals_differ(enum common_global global);
-// How often this node has seen its value change.
-uint64_t common_globals_count_changes(enum common_global global);
-// For an applier. Gives the session the time zone and the precision on which the nodes have last agreed. After SET GLOBAL on this node,
-// the other nodes go on writing with the former values until they hear of it.
-void common_globals_give_agreed(void *session);
+// For an applier. Gives the session the value on which the nodes have last agreed. After SET GLOBAL on this node, the other nodes go on
+// writing with the former value until they hear of it.
+void common_globals_give_agreed(void *session, enum common_global global);
 
 #endif

@@ -23,12 +23,14 @@
 #include "printed_table.h"
 #include "proxy_grants.h"
 #include "routine_grants.h"
+#include "row_time_zone.h"
 #include "rows_elsewhere.h"
 #include "scheduled_events.h"
 #include "server.h"
 #include "statement_rules.h"
 #include "strict.h"
 #include "table_facts.h"
+#include "write_set/write_set.h"
 
 static struct guard_host host;
 static _Atomic bool is_on;
@@ -118,9 +120,10 @@ void guard_end_own_statement(void) {
     }
 }
 
-void guard_begin_replay(void) {
+void guard_begin_replay(struct bytes events) {
     void *session = guarded_session();
     if (session && mariadb.is_applier(session)) {
+        applier_settings_follow_rows(events);
         applier_settings_correct(session);
     }
 }
@@ -146,6 +149,7 @@ bool guard_begin_applying(struct bytes events, uint32_t flags, bool is_repeated,
     if (!session) {
         return false;
     }
+    applier_settings_follow_rows(events);
     applier_settings_correct(session);
     if (flags & WSREP_FLAG_ISOLATION) {
         return begin_applied_statement(session, events, adapted);
@@ -176,8 +180,22 @@ bool guard_runs_statement(void) {
     return session && mariadb.is_isolated(session);
 }
 
-bool guard_admits_rows(const struct write_set *ws, uint32_t flags) {
-    return !is_on || commit_rules_admit(host.provider, mariadb.session(), ws, flags);
+void guard_note_row(struct row_time_zone *zone) {
+    void *session = guarded_session();
+    if (session) {
+        row_time_zone_note(session, zone);
+    }
+}
+
+void guard_add_first_events(const struct write_set *ws, struct row_time_zone *zone, struct text *events) {
+    void *session = guarded_session();
+    if (session) {
+        row_time_zone_add_event(session, zone, (struct bytes){ws->names.at, ws->names.length}, events);
+    }
+}
+
+bool guard_admits_rows(const struct write_set *ws, const struct row_time_zone *zone, uint32_t flags) {
+    return !is_on || commit_rules_admit(host.provider, mariadb.session(), ws, zone, flags);
 }
 
 int64_t guard_lacks_gap_locks_since(void) {
@@ -220,6 +238,7 @@ void guard_add_facts(struct text *facts) {
         rows_elsewhere_add_facts(facts);
         text_format(facts, " reserves_values=%d", !protection_is_off(PROTECTION_SEQUENCES));
         equal_values_add_facts(facts);
+        node_facts_add_level(facts);
     }
 }
 

@@ -9,6 +9,7 @@
 #include "base/provider.h"
 #include "write_set/binlog.h"
 
+struct row_time_zone;
 struct write_set;
 
 // What the guard needs of the parts above it.
@@ -44,7 +45,7 @@ bool guard_finds_statement_outdated(struct bytes events);
 void guard_begin_own_statement(void);
 void guard_end_own_statement(void);
 // The calling thread has a new session, in which it is about to replay its client's transaction.
-void guard_begin_replay(void);
+void guard_begin_replay(struct bytes events);
 // The calling thread is an applier, and is about to apply a write set. `is_repeated`: a try has failed for a reason of this node. False:
 // it takes `events` as they are, and not `adapted`.
 bool guard_begin_applying(struct bytes events, uint32_t flags, bool is_repeated, struct text *adapted);
@@ -52,8 +53,12 @@ void guard_end_applying(uint32_t flags);
 // Whether the calling thread runs a statement in total order.
 bool guard_runs_statement(void);
 
+// The calling thread's transaction has got the key of a row. See row_time_zone.h.
+void guard_note_row(struct row_time_zone *zone);
+// Its write set has all keys, and no event yet. Adds those that must come before the server's.
+void guard_add_first_events(const struct write_set *ws, struct row_time_zone *zone, struct text *events);
 // A transaction or a fragment is about to be sent. False: other nodes could not apply it, or would get other rows.
-bool guard_admits_rows(const struct write_set *ws, uint32_t flags);
+bool guard_admits_rows(const struct write_set *ws, const struct row_time_zone *zone, uint32_t flags);
 // Whether the calling thread runs a statement for which InnoDB may fill an empty table in bulk.
 bool guard_inserts_in_bulk(void);
 // The id of the calling thread's statement if its transaction locks no gaps where it looks for children, and else INT64_MAX.

@@ -52,6 +52,10 @@ bool node_facts_lack(const char *name, const char *value) {
     return lack;
 }
 
+void node_facts_add_level(struct text *facts) { text_format(facts, " guard_level=2"); }
+
+bool node_facts_tell_of_first_release(void) { return node_facts_lack("guard_level", "2"); }
+
 void node_facts_add_values(const char *name, struct text *values) {
     pthread_mutex_lock(&lock);
     for (const char *at = heard.at; heard.length > 0 && (at = next_value(at, heard.at + heard.length, name));) {

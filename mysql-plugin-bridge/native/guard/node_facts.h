@@ -14,6 +14,10 @@
 void node_facts_hear(const char *lines, size_t length);
 // Whether some other node says nothing with that name and value.
 bool node_facts_lack(const char *name, const char *value);
+// Adds the word by which a guard says that it is later than release 1.0.0.
+void node_facts_add_level(struct text *facts);
+// Whether some other node lacks that word.
+bool node_facts_tell_of_first_release(void);
 // Adds the values that other nodes have for that name, each with a zero behind it.
 void node_facts_add_values(const char *name, struct text *values);
 // Sleeps until new lines have come, at most until that time of now_ns().

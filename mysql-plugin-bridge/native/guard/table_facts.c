@@ -25,7 +25,6 @@ enum { FACTS = 0x3FFFF, SLOTS = 1 << 14 };
 
 static struct slot {
     _Atomic uint64_t table;
-    _Atomic uint64_t mark; // added to the hash of the table's name
     _Atomic int changes; // how many ALTER TABLE run on tables of this slot
 } slots[SLOTS];
 
@@ -104,13 +103,13 @@ struct table_facts table_facts_of(struct object_name table) {
 }
 
 // The server lets no other function of the session into an index. A virtual column that another one uses counts as indexed, too.
-// A stored column can differ as well: ON DUPLICATE KEY UPDATE computes it anew in both images of the row, so only appliers write it.
+// A stored column can differ as well: appliers compute it anew beside a key USING HASH, and those of series 11.8 always.
 // A TIMESTAMP needs no time zone to be tested for NULL, or to be given in seconds.
 static const char DEPENDENCE[] =
     "WITH c AS (SELECT column_name AS name, CONCAT('`', REPLACE(column_name, '`', '``'), '`') AS quoted, data_type AS type, "
     "extra LIKE 'STORED%%' AS is_stored, generation_expression AS expression, column_key = 'PRI' AS is_key "
     "FROM information_schema.columns WHERE table_schema = %d AND table_name = %n), "
-    "k AS (SELECT column_name AS name, index_type AS type FROM information_schema.statistics WHERE table_schema = %d AND table_name = %n), "
+    "k AS (SELECT column_name AS name FROM information_schema.statistics WHERE table_schema = %d AND table_name = %n), "
     "kept AS (SELECT *, is_stored AS for_stored FROM c WHERE expression IS NOT NULL AND (is_stored OR name IN (SELECT name FROM k))), "
     "v AS (SELECT * FROM kept UNION SELECT used.*, kept.for_stored FROM kept, c used, c user "
     "WHERE used.expression IS NOT NULL AND NOT used.is_stored AND INSTR(user.expression, used.quoted) "
@@ -121,7 +120,7 @@ static const char DEPENDENCE[] =
     "found_by AS (SELECT expression AS expression_of_found FROM c WHERE expression IS NOT NULL AND NOT is_stored "
     "AND NOT EXISTS (SELECT 1 FROM c WHERE is_key)) "
     "SELECT EXISTS (SELECT 1 FROM v WHERE INSTR(expression, '/')) + 2 * EXISTS (SELECT 1 FROM zoned WHERE NOT for_stored) "
-    "+ 4 * EXISTS (SELECT 1 FROM zoned WHERE for_stored) + 8 * EXISTS (SELECT 1 FROM k WHERE type = 'HASH') "
+    "+ 4 * EXISTS (SELECT 1 FROM zoned WHERE for_stored) "
     "+ 16 * EXISTS (SELECT 1 FROM found_by WHERE INSTR(expression_of_found, '/')) "
     "+ 32 * EXISTS (SELECT 1 FROM found_by, c WHERE c.type = 'timestamp' AND INSTR(expression_of_found, c.quoted) "
     "OR expression_of_found RLIKE '(unix_?time(stamp)?|cur(date|time)|current_timestamp)[(]') "
@@ -149,20 +148,9 @@ bool table_facts_is_versioned(struct object_name table) {
     return (known ? known : read_facts(table)) & VERSIONED;
 }
 
-void table_facts_set_mark(struct object_name table, uint64_t mark) {
-    const uint64_t hash = hash_of(table);
-    slots[hash % SLOTS].mark = hash + mark;
-}
-
-bool table_facts_has_mark(struct object_name table, uint64_t mark) {
-    const uint64_t hash = hash_of(table);
-    return slots[hash % SLOTS].changes == 0 && slots[hash % SLOTS].mark == hash + mark;
-}
-
 void table_facts_forget(struct object_name table) {
     struct slot *slot = &slots[hash_of(table) % SLOTS];
     slot->table = 0;
-    slot->mark = 0;
     catalog_forget();
 }
 
@@ -176,7 +164,6 @@ void table_facts_end_change(void) {
     if (changing) {
         catalog_forget();
         changing->table = 0;
-        changing->mark = 0;
         changing->changes--;
         changing = NULL;
     }

@@ -14,8 +14,8 @@
 enum engine { ENGINE_NONE = 0, ENGINE_MEMORY = 6, ENGINE_MYISAM = 9, ENGINE_INNODB = 12, ENGINE_BLACKHOLE = 19, ENGINE_ARIA = 42 };
 // The settings of a session that can change the value of a generated column in a way that matters.
 enum { DEPENDS_ON_PRECISION = 1, DEPENDS_ON_TIME_ZONE = 2 };
-// Beside those: a stored column depends on the time zone. The table has a unique key that the server keeps as a hash.
-enum { STORES_LOCAL_TIME = 4, HAS_HASHED_KEY = 8 };
+// The second one is about indexed virtual columns, and this one about stored columns.
+enum { STORES_LOCAL_TIME = 4, KEEPS_LOCAL_TIME = DEPENDS_ON_TIME_ZONE | STORES_LOCAL_TIME };
 // The table has no primary key, and a virtual column depends on that setting, or on anything else that an applier does not know.
 enum { FINDS_ROWS_BY_PRECISION = 16, FINDS_ROWS_BY_TIME_ZONE = 32, FINDS_ROWS_BY_VARYING = 64 };
 
@@ -31,9 +31,6 @@ int table_facts_dependence(struct object_name table);
 int table_facts_read_engine(struct object_name table);
 // Nor does this one.
 bool table_facts_is_versioned(struct object_name table);
-// A number that stays with the table until DDL names it, or another table takes its place in the guard's memory.
-void table_facts_set_mark(struct object_name table, uint64_t mark);
-bool table_facts_has_mark(struct object_name table, uint64_t mark);
 // The table is created, dropped or renamed, under a lock that keeps all other sessions away.
 void table_facts_forget(struct object_name table);
 // The server announces ALTER TABLE long before it changes the table. So nothing is remembered of it between these two calls of one thread.

@@ -5,6 +5,7 @@
 
 #include "base/suspects.h"
 #include "client_statement.h"
+#include "common_globals.h"
 #include "equal_values.h"
 #include "local_tables.h"
 #include "mariadb/server_locks.h"
@@ -36,7 +37,7 @@ _Atomic uint64_t writes_with_wsrep_off;
 _Atomic uint64_t writes_to_local_tables;
 
 static struct {
-    void *row_image, *precision, *time_zone;
+    void *row_image, *precision;
 } variables;
 
 static _Thread_local bool has_spoiled_table;
@@ -45,37 +46,25 @@ static _Thread_local bool has_locked_table;
 bool write_rules_prepare(void) {
     variables.row_image = mariadb_variable("binlog_row_image");
     variables.precision = mariadb_variable("div_precision_increment");
-    variables.time_zone = mariadb_variable("time_zone");
-    return variables.row_image && variables.precision && variables.time_zone;
+    return variables.row_image && variables.precision && stored_times_install();
 }
 
-// Of a number or a pointer. The low half tells in both, and some series have only that half.
-static bool has_own_value(void *variable, void *session) {
-    return memcmp(mariadb.session_value(variable, session, NULL), mariadb.global_value(variable, session, NULL), sizeof(int)) != 0;
+// The low half tells, and some series have only that half.
+static bool has_own_precision(void *session) {
+    return memcmp(mariadb.session_value(variables.precision, session, NULL), mariadb.global_value(variables.precision, session, NULL),
+                  sizeof(int)) != 0;
 }
 
-static bool is_in_utc(void *session, int scope) {
-    const char *zone = mariadb_text_of(variables.time_zone, session, scope);
-    zone = strcmp(zone, "SYSTEM") == 0 ? mariadb.system_time_zone : zone;
-    return strcmp(zone, "+00:00") == 0 || strcmp(zone, "UTC") == 0;
+bool write_rules_has_other_precision(void *session) {
+    return variables.precision && (has_own_precision(session) || common_globals_differ(GLOBAL_PRECISION)); // or the audit plugin is off
 }
 
-static bool has_own_time_zone(void *session) {
-    return has_own_value(variables.time_zone, session) && !(is_in_utc(session, SCOPE_SESSION) && is_in_utc(session, SCOPE_GLOBAL));
-}
-
-bool write_rules_is_unlike(void *session, enum common_global global) {
-    if (!variables.time_zone) { // the audit plugin is off
+bool write_rules_create_plain_table(void *session) {
+    if (!mariadb_runs(session, "create_table ")) {
         return false;
     }
-    const bool is_own = global == GLOBAL_TIME_ZONE ? has_own_time_zone(session) : has_own_value(variables.precision, session);
-    return is_own || common_globals_differ(global);
-}
-
-// The catalog does not show a table while CREATE TABLE ... SELECT fills it.
-static bool creates_plain_table(void *session) {
     const struct statement statement = mariadb_statement(session);
-    return mariadb_runs(session, "create_table ") && !table_ddl_read(&statement).has_expressions;
+    return !table_ddl_read(&statement).has_expressions;
 }
 
 // Its write set names no parent, and has no key of a parent's row either. So it conflicts with no delete there, which misses the cascade.
@@ -85,12 +74,8 @@ static bool creates_unchecked_child(void *session) {
            statement_has(&statement, "REFERENCES ");
 }
 
-static const char *setting_of_index(void *session, struct object_name table) {
-    if (has_own_value(variables.precision, session) && table_facts_dependence(table) & DEPENDS_ON_PRECISION) {
-        return "div_precision_increment";
-    }
-    // Appliers of series 11.8 compute stored columns anew, too.
-    return has_own_time_zone(session) && table_facts_dependence(table) & (DEPENDS_ON_TIME_ZONE | STORES_LOCAL_TIME) ? "time_zone" : NULL;
+static bool depends_on_own_precision(void *session, struct object_name table) {
+    return has_own_precision(session) && table_facts_dependence(table) & DEPENDS_ON_PRECISION;
 }
 
 static bool depends_on_differing(enum common_global global, struct object_name table, int dependence) {
@@ -98,44 +83,25 @@ static bool depends_on_differing(enum common_global global, struct object_name t
 }
 
 static const char *differing_global_of_columns(struct object_name table) {
-    return depends_on_differing(GLOBAL_PRECISION, table, DEPENDS_ON_PRECISION)                       ? "div_precision_increment"
-           : depends_on_differing(GLOBAL_TIME_ZONE, table, DEPENDS_ON_TIME_ZONE | STORES_LOCAL_TIME) ? "time_zone"
-                                                                                                     : NULL;
+    return depends_on_differing(GLOBAL_PRECISION, table, DEPENDS_ON_PRECISION) ? "div_precision_increment"
+           : depends_on_differing(GLOBAL_TIME_ZONE, table, KEEPS_LOCAL_TIME)   ? "time_zone"
+                                                                               : NULL;
 }
 
 // The name of a global setting in which the nodes differ, and by which each would compute its own result. NULL if there is none.
 static const char *differing_global(void *session, struct object_name table) {
-    const bool creates = mariadb_runs(session, "create_table ");
-    if (creates) {
+    if (mariadb_runs(session, "create_table ")) {
         const struct statement statement = mariadb_statement(session);
         if (!statement_has(&statement, "ROW_FORMAT ") && common_globals_differ(GLOBAL_ROW_FORMAT)) {
             return "innodb_default_row_format";
         }
     }
-    return creates && creates_plain_table(session) ? NULL : differing_global_of_columns(table);
+    return write_rules_create_plain_table(session) ? NULL : differing_global_of_columns(table);
 }
 
 static bool only_locks_rows(void *session) {
     const struct statement statement = mariadb_statement(session);
     return mariadb_runs(session, "select ") && statement_has_pair(&statement, "FOR ", "UPDATE ");
-}
-
-static bool replaces_rows(void *session) {
-    const struct statement statement = mariadb_statement(session);
-    return mariadb_runs(session, "replace replace_select ") || statement_has_pair(&statement, "DUPLICATE ", "KEY ") ||
-           statement_has_pair(&statement, "REPLACE ", "INTO ");
-}
-
-// See stored_times.h.
-static bool may_meet_stale_time(void *session, struct object_name table) {
-    const int dependence = table_facts_dependence(table);
-    return dependence & STORES_LOCAL_TIME && !mariadb_runs(session, "delete delete_multi ") && !only_locks_rows(session) &&
-           (dependence & HAS_HASHED_KEY || replaces_rows(session)) && !stored_times_are_current(table);
-}
-
-static void refuse_stale_time(struct provider *p, void *session, struct object_name table) {
-    strict_allows_write(p, session, "a stored column of %s.%s may have values from another time_zone, which only this node would keep. "
-                        "Compute them anew by ALTER TABLE ... FORCE, ALGORITHM=COPY", table.database, table.name);
 }
 
 static void refuse_tablespace(struct provider *p, void *session) {
@@ -148,35 +114,31 @@ static void refuse_differing(struct provider *p, void *session, struct object_na
                         "same value", global, table.database, table.name);
 }
 
-static void refuse_setting(struct provider *p, void *session, struct object_name table, const char *setting) {
-    strict_allows_write(p, session, "a generated column of %s.%s depends on %s, and the other nodes have the global value. Give the "
-                        "session that value", table.database, table.name, setting);
+static void refuse_precision(struct provider *p, void *session, struct object_name table) {
+    strict_allows_write(p, session, "a generated column of %s.%s depends on div_precision_increment, and the other nodes have the global "
+                        "value. Give the session that value", table.database, table.name);
 }
 
-static void look_again(struct provider *p, void *session, struct object_name table, bool replaces) {
+static void look_again(struct provider *p, void *session, struct object_name table) {
     if (p->options.strictness == STRICTNESS_OFF || table_facts_of(table).engine != ENGINE_INNODB) {
         return;
     }
     *mariadb_choice_of(variables.row_image, session) = IMAGE_FULL;
     const char *differing = differing_global_of_columns(table);
-    const char *setting = setting_of_index(session, table);
     if (differing) {
         refuse_differing(p, session, table, differing);
-    } else if (setting) {
-        refuse_setting(p, session, table, setting);
-    } else if (replaces && table_facts_dependence(table) & STORES_LOCAL_TIME && !stored_times_are_current(table)) {
-        refuse_stale_time(p, session, table);
+    } else if (depends_on_own_precision(session, table)) {
+        refuse_precision(p, session, table);
     }
 }
 
 void write_rules_look_again(struct provider *p, void *session, struct statement statement) {
-    const bool replaces = statement_begins_with(&statement, "REPLACE ") || statement_has_pair(&statement, "DUPLICATE ", "KEY ");
     const char *current = mariadb.database(session)->at;
     struct text names = {0};
     written_tables_add(&statement, current ? current : "", &names);
     for (struct object_name table = {0}; names_next(&names, &table.database, &table.name);) {
         if (server_holds_any_table_lock(table.database, table.name)) {
-            look_again(p, session, table, replaces);
+            look_again(p, session, table);
         }
     }
     text_free(&names);
@@ -213,11 +175,13 @@ static void write_other_engine(struct provider *p, void *session, struct object_
 static void write_innodb(struct provider *p, void *session, struct object_name table, bool is_partitioned) {
     // An applier keeps the old values of columns that a REPLACE has left out of its row.
     *mariadb_choice_of(variables.row_image, session) = IMAGE_FULL;
-    const char *setting = setting_of_index(session, table);
-    setting = setting && creates_plain_table(session) ? NULL : setting;
+    if (!mariadb_runs(session, "create_table ") && table_facts_dependence(table) & STORES_LOCAL_TIME) {
+        stored_times_watch();
+    }
+    const bool is_imprecise = depends_on_own_precision(session, table) && !write_rules_create_plain_table(session);
     const bool is_filtered = !mariadb.passes(*mariadb.binlog_filter, table.database) && local_tables_locality(p, table) != LOCALITY_NAMED;
     const char *differing = p->options.strictness != STRICTNESS_OFF ? differing_global(session, table) : NULL;
-    if ((setting || differing || is_filtered) && only_locks_rows(session)) {
+    if ((is_imprecise || differing || is_filtered) && only_locks_rows(session)) {
         return;
     }
     if (is_filtered) {
@@ -227,10 +191,8 @@ static void write_innodb(struct provider *p, void *session, struct object_name t
         refuse_tablespace(p, session);
     } else if (differing) {
         refuse_differing(p, session, table, differing);
-    } else if (setting) {
-        refuse_setting(p, session, table, setting);
-    } else if (p->options.strictness != STRICTNESS_OFF && may_meet_stale_time(session, table)) {
-        refuse_stale_time(p, session, table);
+    } else if (is_imprecise) {
+        refuse_precision(p, session, table);
     } else if (is_partitioned && mariadb_runs(session, "create_table ")) {
         strict_allows_write(p, session, "the server does not replicate CREATE TABLE ... SELECT with partitions. Create the table first, "
                             "and then fill it");
@@ -282,7 +244,7 @@ static void count_write_with_wsrep_off(const struct provider *p, struct object_n
 
 void write_rules_lock(struct provider *p, void *session, struct object_name table, bool is_for_writing) {
     // An open table keeps the precision of the session that has opened it, and then goes to the next session.
-    has_spoiled_table |= has_own_value(variables.precision, session) &&
+    has_spoiled_table |= has_own_precision(session) &&
                          table_facts_dependence(table) & (DEPENDS_ON_PRECISION | FINDS_ROWS_BY_PRECISION);
     has_locked_table = true;
     if (!is_for_writing) {
@@ -320,7 +282,7 @@ void write_rules_lock(struct provider *p, void *session, struct object_name tabl
 
 // A statement that fails, is prepared, or only describes a table can open that table without a lock.
 void write_rules_close_spoiled_tables(void *session, bool has_failed) {
-    if (has_spoiled_table || (has_own_value(variables.precision, session) &&
+    if (has_spoiled_table || (has_own_precision(session) &&
                               (has_failed || !(has_locked_table || mariadb_runs(session, "begin commit rollback set_option "))))) {
         mariadb.close_unused_tables();
     }

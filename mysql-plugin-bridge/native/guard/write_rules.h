@@ -8,7 +8,6 @@
 
 #include "base/lexer.h"
 #include "catalog.h"
-#include "common_globals.h"
 
 #include <stdint.h>
 
@@ -25,7 +24,9 @@ void write_rules_lock(struct provider *p, void *session, struct object_name tabl
 void write_rules_close_spoiled_tables(void *session, bool has_failed);
 // That statement is about to run, and will get no lock of its own. The rules that depend on its text or on settings must look again.
 void write_rules_look_again(struct provider *p, void *session, struct statement statement);
-// Whether some applier has another time zone or precision than the session.
-bool write_rules_is_unlike(void *session, enum common_global global);
+// Whether some applier has another div_precision_increment than the session.
+bool write_rules_has_other_precision(void *session);
+// Whether the session runs CREATE TABLE ... SELECT without generated columns. The catalog does not show a table while that fills it.
+bool write_rules_create_plain_table(void *session);
 
 #endif

@@ -15,6 +15,7 @@
 
 // Places in the file's header, in its form, and in the records of a column, a key, a key's part and an expression.
 enum { HEADER_VERSION = 2, HEADER_EXTRAS_LENGTH = 4, HEADER_KEYS = 6, HEADER_ROW_FORMAT = 40, HEADER_BYTES = 64 };
+enum { HEADER_RECORD_LENGTH = 16, HEADER_OPTIONS = 30, OPTION_PACKS_RECORD = 1 };
 enum { FORM_COLUMNS = 258, FORM_SCREENS_LENGTH = 260, FORM_NAMES_LENGTH = 268, FORM_MEMBERS_LENGTH = 274, FORM_COMMENTS_LENGTH = 284 };
 enum { FORM_EXPRESSIONS_LENGTH = 286, FORM_BYTES = 288 };
 enum { COLUMN_LENGTH = 3, COLUMN_FLAGS = 8, COLUMN_COLLATION_HIGH = 11, COLUMN_TYPE = 13, COLUMN_COLLATION_LOW = 14, COLUMN_BYTES = 17 };
@@ -26,6 +27,7 @@ enum { EXPRESSIONS_HEAD_BYTES = 16, EXPRESSION_COLUMN = 1, EXPRESSION_LENGTH = 3
 enum { MAGIC = 0x01FE, VERSION_OLDEST = 9, VERSION_WITH_EXPRESSIONS = 11, ROW_FORMAT_REDUNDANT = 4, NAME_SEPARATOR = 0xFF };
 enum { COLUMN_IS_NULLABLE = 0x8000, COLLATION_BINARY = 63, KEY_IS_NOT_UNIQUE = 1, ALGORITHM_HASH = 5, PART_COLUMN_BITS = 0x3FFF };
 enum { EXTRA_PERIOD = 3, EXTRA_VERSIONS = 4, EXTRA_PLUGIN_TYPES = 130, EXTRA_PERIOD_KEYS = 131, EXPRESSION_IS_VIRTUAL = 0 };
+enum { EXPRESSION_IS_STORED = 1 };
 enum { TYPE_FLOAT = 4, TYPE_DOUBLE = 5, TYPE_OLD_TIMESTAMP = 7, TYPE_OLD_TIME = 11, TYPE_OLD_DATETIME = 12, TYPE_VARCHAR = 15 };
 enum { TYPE_TINY_BLOB = 249, TYPE_BLOB = 252, TYPE_CHAR = 254, TYPE_GEOMETRY = 255, WHOLE_TIME = 10, WHOLE_DATETIME = 19 };
 
@@ -108,8 +110,11 @@ static void read_expressions(struct parser *in, struct span expressions) {
         return;
     }
     for (size_t at = expressions.begin + EXPRESSIONS_HEAD_BYTES; at < expressions.end && !in->failed;) {
-        if (number_at(in, at, 1) == EXPRESSION_IS_VIRTUAL) {
-            frm->columns[column_number(in, number_at(in, at + EXPRESSION_COLUMN, 2))].is_virtual = true;
+        const size_t kind = number_at(in, at, 1);
+        if (kind == EXPRESSION_IS_VIRTUAL || kind == EXPRESSION_IS_STORED) {
+            struct frm_column *column = &frm->columns[column_number(in, number_at(in, at + EXPRESSION_COLUMN, 2))];
+            column->is_virtual = kind == EXPRESSION_IS_VIRTUAL;
+            column->is_stored_expression = kind == EXPRESSION_IS_STORED;
         }
         at += EXPRESSION_BYTES + number_at(in, at + EXPRESSION_LENGTH, 2) + number_at(in, at + EXPRESSION_NAME_LENGTH, 1);
     }
@@ -217,6 +222,8 @@ bool frm_parse(struct frm *frm) {
         return false;
     }
     frm->is_redundant = number_at(&in, HEADER_ROW_FORMAT, 1) == ROW_FORMAT_REDUNDANT;
+    frm->record_bytes = number_at(&in, HEADER_RECORD_LENGTH, 2);
+    frm->first_null_bit = !(number_at(&in, HEADER_OPTIONS, 2) & OPTION_PACKS_RECORD);
     read_columns(&in);
     read_keys(&in);
     read_periods(&in);

@@ -21,6 +21,7 @@ struct frm_column {
     bool is_real;
     bool is_char; // or BINARY
     bool is_virtual;
+    bool is_stored_expression;
     bool is_counter; // AUTO_INCREMENT
     bool has_plugin_type;  // such as UUID
     bool has_unknown_size; // a time with a fraction in the format of MariaDB 5.3, whose size no event tells
@@ -47,6 +48,8 @@ struct frm {
     bool is_redundant;    // its ROW_FORMAT
     size_t period[2];     // columns, or FRM_NO_COLUMN
     size_t version_end;
+    size_t record_bytes;
+    size_t first_null_bit; // in a record of InnoDB, where each column that may be NULL has the next one
 };
 
 // False: the file is missing or cannot be read. Call frm_free in both cases.

@@ -6,6 +6,7 @@
 #include "frm.h"
 #include "hidden_members.h"
 #include "server_classes.h"
+#include "table_share.h"
 #include "vtable.h"
 
 #include <fcntl.h>
@@ -13,7 +14,7 @@
 #include <time.h>
 
 enum { METHODS_MAX = 512 }; // of a handler
-enum { STAND_IN_BYTES = 8192, SHARE_WORDS = 128, CALL_WORDS = 64, TABLE_ID_BYTES = 6, ER_CANT_OPEN_FILE = 1016 };
+enum { STAND_IN_BYTES = 8192, CALL_WORDS = 64, TABLE_ID_BYTES = 6, ER_CANT_OPEN_FILE = 1016 };
 enum { TYPE_TINYINT = 1, TYPE_SMALLINT = 2, TYPE_INT = 3, TYPE_MEDIUMINT = 9 };
 
 struct counted_name {
@@ -67,17 +68,9 @@ static struct sequence_state *state_of(const struct sequence *sequence) {
 
 static bool is_of_innodb(struct sequence_handler *handler) { return strcmp(server.engine(handler)->at, "InnoDB") == 0; }
 
-// A share has the key "database 0 name 0", and behind it the two names, which point into that key. A temporary table's key is longer.
 static bool find_sequence(struct sequence_handler *handler, struct sequence *sequence) {
-    for (size_t word = 0; word < SHARE_WORDS; word++) {
-        struct counted_name key[3];
-        memcpy(key, (void *const *)handler->share + word, sizeof key);
-        if (key[0].at && key[1].at == key[0].at && (uintptr_t)key[2].at == (uintptr_t)key[1].at + key[1].length + 1) {
-            *sequence = (struct sequence){handler, key[1].at, key[2].at};
-            return key[0].length == key[1].length + key[2].length + 2 && is_of_innodb(handler);
-        }
-    }
-    return false;
+    sequence->handler = handler;
+    return table_share_read_names(handler->share, &sequence->database, &sequence->name) && is_of_innodb(handler);
 }
 
 // The server would map the table for each statement that may draw a value, and would keep that map for a later transaction.

@@ -100,6 +100,7 @@ struct trx *trx_new(struct provider *p, uint64_t id, bool listed) {
     atomic_store_explicit(&trx->table_bits, 0, memory_order_relaxed);
     trx->previous_seqno = WSREP_SEQNO_UNDEFINED;
     trx->seen_at_most = INT64_MAX;
+    trx->time_zone = (struct row_time_zone){0};
     trx->drew_keys_after = INT64_MAX;
     trx->has_counter_key = false;
     trx->is_unshielded = false;

@@ -6,6 +6,7 @@
 #define CARILLON_TRX_H
 
 #include "base/monitors.h"
+#include "guard/row_time_zone.h"
 #include "session/calls.h"
 #include "write_set/write_set.h"
 
@@ -68,6 +69,7 @@ struct trx {
     bool fills_in_bulk;          // InnoDB fills an empty table without undo records for its rows
     uint64_t fragment_query_id;  // statements with lower ids began before its latest fragment
     uint64_t ticket;
+    struct row_time_zone time_zone;
     struct call call;
     struct waiter commit_waiter;
     struct write_set ws;

@@ -34,6 +34,7 @@ wsrep_status_t provider_append_key(wsrep_t *w, wsrep_ws_handle_t *handle, const 
     trx->fills_in_bulk |= is_bulk;
     if (is_bulk || (count > 0 && keys[0].key_parts_num == WS_KEY_PARTS_MAX)) {
         binlog_cache_follow_rollbacks();
+        guard_note_row(&trx->time_zone);
     }
     if (trx->ws.key_count == 0 && trx->lacks_gap_locks_since == INT64_MAX) {
         trx->lacks_gap_locks_since = guard_lacks_gap_locks_since();
@@ -56,6 +57,17 @@ wsrep_status_t provider_append_key(wsrep_t *w, wsrep_ws_handle_t *handle, const 
     return WSREP_OK;
 }
 
+static bool append_events(struct provider *p, struct trx *trx, wsrep_buf_t events) {
+    struct text first = {0};
+    if (trx->ws.data.length == 0) {
+        guard_add_first_events(&trx->ws, &trx->time_zone, &first);
+    }
+    const bool ok = !first.failed && (first.length == 0 || ws_append_data(&trx->ws, p->spills, first.at, first.length)) &&
+                    ws_append_data(&trx->ws, p->spills, events.ptr, events.len);
+    text_free(&first);
+    return ok;
+}
+
 wsrep_status_t provider_append_data(wsrep_t *w, wsrep_ws_handle_t *handle, const wsrep_buf_t *data, size_t count, wsrep_data_type_t type,
                                     wsrep_bool_t copy) {
     (void)copy;
@@ -67,7 +79,7 @@ wsrep_status_t provider_append_data(wsrep_t *w, wsrep_ws_handle_t *handle, const
     for (size_t i = 0; i < count; i++) {
         bool ok = true;
         switch (type) {
-        case WSREP_DATA_ORDERED: ok = ws_append_data(&trx->ws, p->spills, data[i].ptr, data[i].len); break;
+        case WSREP_DATA_ORDERED: ok = append_events(p, trx, data[i]); break;
         case WSREP_DATA_UNORDERED: break; // nobody takes it: no server gives a call-back for it
         case WSREP_DATA_ANNOTATION: ok = ws_append_annotation(&trx->ws, data[i].ptr, data[i].len); break;
         }

@@ -53,7 +53,7 @@ wsrep_status_t provider_replay_trx(wsrep_t *w, const wsrep_ws_handle_t *handle, 
     struct applier replayer = {.task_bytes = data.len};
     watch_enter(p, &replayer);
     atomic_store(&replayer.seqno, trx->seqno);
-    guard_begin_replay();
+    guard_begin_replay((struct bytes){data.ptr, data.len});
     const wsrep_cb_status_t result = p->args.apply_cb(trx_ctx, &own, trx->flags, &data, &meta, &exit_loop);
     watch_leave(p, &replayer);
     if (trx->has_unchecked_rows) {

@@ -355,7 +355,7 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
     if (p->mixed->is_on && !has_plugin() && !mixed_admit(p, &trx->ws, flags)) {
         return WSREP_SIZE_EXCEEDED; // the server takes that for final, and leaves the client the reason
     }
-    if (!(flags & (WSREP_FLAG_ISOLATION | WSREP_FLAG_ROLLBACK)) && !guard_admits_rows(&trx->ws, servers_flags)) {
+    if (!(flags & (WSREP_FLAG_ISOLATION | WSREP_FLAG_ROLLBACK)) && !guard_admits_rows(&trx->ws, &trx->time_zone, servers_flags)) {
         return WSREP_SIZE_EXCEEDED;
     }
     if (!has_plugin() && !(flags & WSREP_FLAG_ISOLATION)) {
