@@ -34,7 +34,6 @@ EACH_UNLESS_EXISTS = '; '.join(f'create {kind} if not exists {rest}' for kind, r
 REFUSALS = {
     'default of a session': (f'{ROWS}; alter table t add u int default connection_id()', 'without its default'),
     'default within a function': (f"{ROWS}; alter table t add column if not exists u text default concat('a', @@port)", 'its default'),
-    'default from a sequence': (f'{ROWS}; create sequence s increment 0; alter table t add u int default next value for s', 'its default'),
     'default in a comment for MariaDB': (f'{ROWS}; alter table t /*M!100500 add u int default @@port */', 'its default'),
     'table in latin1': ("create table `ä` (id int primary key); insert into `ä` values (1); set names latin1; "
                         "execute immediate _latin1 x'" + 'alter table ä add u int default @@port'.encode('latin1').hex() + "'",
@@ -46,8 +45,6 @@ REFUSALS = {
     'versions for a cascade': (f'{ROWS}; create table c (p int references t (id) on update set null); alter table c add system versioning',
                                'RESTRICT'),
     'dropped routine': (f'{APP}; grant execute on procedure shop.missing to app@localhost', 'does not exist'),
-    'definer of a view': (f'{APP}; create definer = app@localhost view v as select 1; alter view v as select 2', 'Name them'),
-    'security of a view': ('create sql security invoker view v as select 1; alter view v as select 2', 'Name them'),
     'schedule': ('set @at = now(); create event e on schedule at @at + interval 1 year do do 1', 'schedule'),
     'new table under a lock': (f'{ROWS}; lock tables t write; create table u (id int primary key)', 'UNLOCK TABLES'),
     'change under a read lock': (f'{ROWS}; lock tables t read; alter table t add c int', 'UNLOCK TABLES'),
@@ -55,12 +52,13 @@ REFUSALS = {
                                   'UNLOCK TABLES'),
     'exchange under a lock': (f'{ROWS}; create table p (id int primary key, n int) partition by hash (id) partitions 1; '
                               'lock tables p write; alter table p exchange partition p0 with table t', 'UNLOCK TABLES'),
-    'temporary table in a swap': (f'{ROWS}; create temporary table u like t; rename table t to old, u to t', 'ALTER TABLE'),
-    'temporary table that hides one': (f'{ROWS}; create temporary table t (id int); rename table t to u', 'ALTER TABLE'),
     'role of a session that only reads': ('set session transaction read only; create role readers', 'READ WRITE'),
     'account under a lock': (f'{ROWS}; lock tables t write; create user bob', 'UNLOCK TABLES'),
-    'replacement': (f'{ROWS}; create or replace table t (primary key (n)) select 1 n union all select 1', 'DROP TABLE first'),
-    'partitions with rows': ('create table p (primary key (id)) partition by hash (id) partitions 2 select 1 id', 'then fill it'),
+    'replacement under a lock': (f'{ROWS}; lock tables t write; create or replace table t select 1 id', 'UNLOCK TABLES'),
+    'temporary tables in a swap': (f'{ROWS}; create temporary table u like t; create temporary table v like t; '
+                                   'rename table t to old, u to v', 'ALTER TABLE'),
+    'last value of a sequence': (f'{ROWS}; create sequence s; alter table t add u int default lastval(s)', 'its default'),
+    'row of a sequence from a query': ('create sequence s; create sequence r; insert into s select * from r', 'SETVAL'),
     'unchecked child with rows': (f'{ROWS}; set foreign_key_checks = 0; create table c {CHILD} select 1 id', 'foreign_key_checks=1'),
     'tablespace': (f'{ROWS}; alter table t discard tablespace', 'wsrep_on=OFF'),
     'memory': (f'{ENGINES}; insert ignore into m values (1)', 'shop.m'),
@@ -72,18 +70,12 @@ REFUSALS = {
                         'insert into t values (3, 3)', 'Run ALTER TABLE `shop`.`t` ENGINE=InnoDB'),
     'conversion of local rows': (f'{ENGINES}; set wsrep_on = off; insert into i values (1); set wsrep_on = on; '
                                  "alter table i engine = 'InnoDB'", 'its own rows'),
-    'glued words': ('create table t (id int primary key); create trigger z before insert on t for each row delete/*!from*/u', 'blanks'),
-    'ignored primary key in a new table': ('create table t (id int primary key) ignore select 1 id union all select 2 union all select 1',
-                                           'INSERT IGNORE'),
-    'ignored unique key in a new table': ('create table t (id int not null unique) ignore select 1 id union all select 1', 'INSERT IGNORE'),
-    'ignored in silence': ("set old_mode = 'NO_DUP_KEY_WARNINGS_WITH_IGNORE'; create table t (id int primary key) ignore select 1 id",
-                           'INSERT IGNORE'),
     'precision': (VIRTUAL.format('v decimal(20, 9) as (n / 3), key (v)') + '; set div_precision_increment = 0; '
                   'insert into t (id) values (1)', 'div_precision_increment'),
     'stored quotient': (VIRTUAL.format('v text as (n / 7) stored') + '; set div_precision_increment = 0; replace into t (id) values (1)',
                         'div_precision_increment'),
-    'two time zones': (VIRTUAL.format('v date as (date(at)), key (v)') + "; begin; insert into t (id) values (1); set time_zone = '+13:00'; "
-                       'insert into t (id) values (2); commit', 'time_zone'),
+    'two time zones': (VIRTUAL.format('v date as (date(at)), key (v)') + '; begin; insert into t (id) values (1); '
+                       "set time_zone = '+13:00'; insert into t (id) values (2); commit", 'time_zone'),
     'versions with a stored day': (VIRTUAL.format('v int as (day(at)) stored') + " with system versioning; set time_zone = '+13:00'; "
                                    'insert into t (id) value (1)', 'global value'),
     'row found by a virtual quotient': (f'{KEYLESS}; alter table t add v double as (n / 7); set div_precision_increment = 0; '
@@ -93,7 +85,6 @@ REFUSALS = {
     'row found by chance': (f'{KEYLESS}; alter table t add v double as (rand()); delete from t', 'Add a primary key'),
     'load without checks for one statement': ('create table t (id int primary key); set statement unique_checks = 0, '
                                               'foreign_key_checks = 0 for insert ignore into t values (1), (1)', 'unique_checks'),
-    'parameter in DDL': ("execute immediate 'create table t (id int default ?)' using 1", 'into its text'),
     'function that writes in a new table': (f'{ROWS}; create procedure p() delete from t; create function f() returns int '
                                             'begin call p();return 1;end; create table u select f()', 'then fill it'),
     'default role with an apostrophe': (f"{APP}; create or replace role `it's`; grant `it's` to app@localhost; "
@@ -104,9 +95,6 @@ REFUSALS = {
     'tablespace under a lock': (f'{ROWS}; lock tables t write; alter table t discard tablespace', 'wsrep_on=OFF'),
     'precision under a lock': (VIRTUAL.format('v double as (n / 7), key (v)') + '; lock tables t write; set div_precision_increment = 0; '
                                'insert into t (id) values (1)', 'div_precision_increment'),
-    'options of a copy under ANSI': ("set sql_mode = 'ANSI'; create table t (id int primary key) charset utf8mb3 select 1 id", 'sql_mode'),
-    'attribute of a copy under ORACLE': ("create table t (id int primary key, at timestamp on update now()); set sql_mode = 'ORACLE'; "
-                                         'create table u as select * from t', 'sql_mode'),
     'emoji in a copy': ("create table t (id int primary key, e enum('👍', 'x') charset utf8mb4); create table u select * from t",
                         'then fill it'),
     'view on a temporary table': ('create temporary table t (id int); create function f() returns int return (select count(*) from t); '
@@ -114,9 +102,9 @@ REFUSALS = {
     'sequence into a table': ('create sequence s increment by 0; alter table s sequence = 0', 'drop the sequence'),
     'checksum': (f'{ROWS}; set binlog_format = STATEMENT; replace into t select 9, sum(n) from t', 'carillon check'),
     'system table by a variable': ("set @user = 'app'; delete from mysql.db where user = @user", 'constants'),
-    'prepared replacement': (f"{ROWS}; create table u like t; execute immediate 'create or replace table u select * from t'", 'DROP TABLE'),
-    'prepared replacement from no table': (f"{ROWS}; execute immediate 'create or replace table t select 1 id'", 'DROP TABLE'),
     'system table in a transaction': (f"{ROWS}; begin; delete from t; delete from mysql.db where user = 'app'", 'autocommit=1'),
+    'system table from another table': (f'{ROWS}; delete from mysql.db where user in (select n from t)', 'all nodes share'),
+    'system table from a node': ('delete from mysql.db where user in (select user from information_schema.processlist)', 'all nodes share'),
     'system table with safe updates': ("set sql_safe_updates = 1; delete from mysql.db where drop_priv = 'Y'", 'sql_safe_updates'),
     'system table by a procedure': ("create procedure p(u text) delete from mysql.db where user = u; call p('app')", 'stored programs'),
 }
@@ -126,8 +114,7 @@ WORKING = {
                                    'drop trigger if exists z; unlock tables; select count(*) from information_schema.triggers '
                                    "where trigger_schema = 'shop'", 0),
     'routine': ("create procedure p() do 1; alter procedure p comment 'new'; select comment from mysql.proc where db = 'shop'", 'new'),
-    'default of an empty table': ('create table t (id int primary key); alter table t add u text default user(); select count(u) from t',
-                                  0),
+    'default of an empty table': ('create table t (id int primary key); alter table t add u int default @@port; select count(u) from t', 0),
     'random default': (f'{ROWS}; alter table t add u char(36) default uuid() unique; select count(distinct u) from t', 2),
     'numbers without a key': (f'{KEYLESS}; insert into t values (0, 0); alter table t add k serial; select k from t where n = 0', 3),
     'numbers that exist': (f'{KEYLESS}; alter table t add primary key (n), modify n int auto_increment; select max(n) from t', 2),
@@ -380,13 +367,13 @@ def test_privilege_on_one_column_of_a_system_table_reaches_no_other_column(nodes
 
 
 @pytest.mark.full
-def test_replacement_is_refused_behind_another_statement_of_the_request(nodes):
+def test_failed_replacement_behind_another_statement_of_the_request_drops_the_table_everywhere(nodes):
     with nodes.connect(1, database='shop', client_flag=CLIENT.MULTI_STATEMENTS) as connection, connection.cursor() as cursor:
         cursor.execute(f'{ROWS} ; create or replace table u select 1 id;create or replace table t (primary key (n)) select null n')
-        with pytest.raises(pymysql.MySQLError, match='DROP TABLE first'):
+        with pytest.raises(pymysql.IntegrityError):
             while cursor.nextset():
                 pass
-    assert answers(nodes, 'select count(*) from t, u') == [((2,),)] * 3
+    assert answers(nodes, 'show tables') == [(('u',),)] * 3
 
 
 @pytest.mark.full

@@ -17,7 +17,7 @@ OBJECTS = (
     'grant all on shop.* to app@localhost with grant option', 'grant select (id) on vault.keys to app@localhost with grant option',
     'grant clerks to leads with admin option', 'grant leads to app@localhost', 'grant boss to other@localhost',
     'grant select on vault.open to readers', 'grant readers to app@localhost', 'grant create, insert on vault.moved to app@localhost',
-    'create table shop.numbered (id int default nextval(vault.s))',
+    'create table shop.numbered (id int default nextval(vault.s))', 'create view shop.roots as select 1',
     'grant create user on *.* to hr@localhost', 'grant select on shop.* to hr@localhost with grant option')
 DENIED = [
     ('app', 'grant boss to app@localhost'),
@@ -42,6 +42,9 @@ DENIED = [
     ('app', 'grant select (id, secret) on table vault.keys to other@localhost'),
     ('app', 'alter event e rename to vault.e'),
     ('app', 'create view v as select secret from vault.keys'),
+    ('app', 'create view v as select k.* from vault.keys k'),
+    ('app', 'create view v as select id from vault.keys where `SECRET` > 0'),
+    ('app', 'alter view roots as select 2'),
     ('app', 'create view v as select vault.f()')]
 ALLOWED = [
     ('app', 'grant clerks to other@localhost'),

@@ -10,13 +10,16 @@
 #include "broken_triggers.h"
 #include "client_statement.h"
 #include "created_table.h"
+#include "dumped_sequences.h"
 #include "global_settings.h"
 #include "mariadb/local_query.h"
+#include "parameter_values.h"
 #include "scheduled_events.h"
 #include "server.h"
 #include "strict.h"
 #include "system_tables.h"
 #include "table_facts.h"
+#include "table_from_query.h"
 #include "write_rules.h"
 
 #include <stdlib.h>
@@ -25,7 +28,7 @@
 // The following constants and structures are those of the server's public interface for plugins.
 enum { CLASS_GENERAL = 0, CLASS_CONNECTION = 1, CLASS_TABLE = 15 };
 enum { GENERAL_LOG = 0, GENERAL_ERROR = 1, GENERAL_STATUS = 3, GENERAL_WARNING = 4, CONNECTION_DISCONNECT = 1 };
-enum { TABLE_LOCK = 0, TABLE_CREATE = 1, TABLE_RENAME = 3, TABLE_ALTER = 4 };
+enum { TABLE_LOCK = 0, TABLE_CREATE = 1, TABLE_DROP = 2, TABLE_RENAME = 3, TABLE_ALTER = 4 };
 enum { PLUGIN_VERSION = 0x0100, AUDIT_PLUGIN = 5, AUDIT_VERSION = 0x0302, LICENSE_GPL = 1, MATURITY_STABLE = 5, UNSIGNED_LONG_LONG = 4 };
 
 struct general_event {
@@ -76,7 +79,7 @@ static const struct table_event_tail *tail_of(void *session, const char *event) 
     for (size_t offset = sizeof(struct table_event_head); !tail_offset && id > 1; offset += sizeof(void *)) {
         if (offset > sizeof(struct table_event_head) + sizeof(void *)) {
             protection_turn_off(PROTECTION_WRITE_GUARD);
-            served = NULL;
+            audit_serve(NULL);
             return NULL;
         }
         if (((const struct table_event_tail *)(event + offset))->query_id == id) {
@@ -108,6 +111,9 @@ static void on_table(const struct guard_host *host, void *session, const struct 
             mariadb_runs(session, "create_table ")) {
             created_table_note(table);
             created_table_log_for_replica(session);
+            table_from_query_note_creation(session, table);
+        } else if (event->kind == TABLE_DROP) {
+            table_from_query_note_drop(session);
         } else if (event->kind == TABLE_RENAME) {
             table_facts_forget((struct object_name){tail->new_database.at, tail->new_name.at});
         }
@@ -151,14 +157,13 @@ static void on_general(const struct guard_host *host, void *session, const struc
         host->has_applied_statement();
     } else if (announces(event, "Execute")) {
         client_statement_check_uniqueness(session);
-        if (mariadb_runs(session, "create_table ") && mariadb.replicates(session)) {
-            client_statement_refuse_replacement(host->provider, session);
-        }
+        client_statement_note_execution(session);
     } else if (event->kind == GENERAL_ERROR) {
         has_engine_rolled_back |= is_engines_commit_error(event);
     } else if (event->kind == GENERAL_WARNING) {
         created_table_note_warning(event->error, (struct bytes){(const uint8_t *)event->command, event->command_length});
     } else if (event->kind == GENERAL_STATUS) {
+        dumped_sequences_end_lock(session);
         if (mariadb.is_local(session) && would_commit_undone_rows(host, session, event->error)) {
             mariadb.abort_transaction(session); // the client's next statement gets error 1213, as after a conflict
         }
@@ -184,6 +189,7 @@ static void on_general(const struct guard_host *host, void *session, const struc
 
 static void notify(void *session, unsigned class, const void *event) {
     const struct guard_host *host = served;
+    parameter_values_restore(session);
     if (!session || !host || local_query_runs_here()) {
         return;
     }
@@ -199,7 +205,8 @@ static void notify(void *session, unsigned class, const void *event) {
 static int begin(void *plugin) {
     (void)plugin;
     is_begun = true;
-    is_working = mariadb_find() && client_statement_prepare() && write_rules_prepare();
+    is_working = mariadb_find() && client_statement_prepare() && write_rules_prepare() && table_from_query_install() &&
+                 parameter_values_install();
     protection_set(PROTECTION_WRITE_GUARD, is_working);
     return !is_working;
 }
@@ -266,6 +273,9 @@ void audit_install(void) {
     pthread_once(&once, install);
 }
 
-void audit_serve(const struct guard_host *host) { served = host; }
+void audit_serve(const struct guard_host *host) {
+    served = host;
+    table_from_query_serve(host ? host->provider : NULL);
+}
 
 bool audit_hears_statements(void) { return is_working && served; }

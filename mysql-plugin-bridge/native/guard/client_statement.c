@@ -5,15 +5,13 @@
 
 #include "created_table.h"
 #include "current_database.h"
-#include "local_tables.h"
+#include "dumped_sequences.h"
 #include "new_engine.h"
 #include "own_statement.h"
 #include "server.h"
 #include "sql/statement.h"
-#include "sql/table_ddl.h"
 #include "strict.h"
 #include "system_tables.h"
-#include "table_facts.h"
 
 #include <string.h>
 #include <strings.h>
@@ -44,6 +42,12 @@ static _Thread_local struct request {
 // The session whose present statement is PREPARE, or NULL. While it prepares, the server shows only the statement that is prepared.
 static _Thread_local const void *preparer;
 
+// The prepared statement that the thread's client executes. The server announces none that a stored program executes.
+static _Thread_local struct execution {
+    unsigned long long query_id;
+    const char *text;
+} execution;
+
 bool client_statement_prepare(void) {
     format_variable = mariadb_variable("binlog_format");
     checks_variable = mariadb_variable("unique_checks");
@@ -61,6 +65,15 @@ bool client_statement_is_in_request(void *session) {
            mariadb.protocol_command(session) == COMMAND_QUERY;
 }
 
+void client_statement_note_execution(void *session) {
+    execution = (struct execution){mariadb.query_id(session), mariadb.text(session)->at};
+}
+
+bool client_statement_is_of_client(void *session) {
+    return client_statement_is_in_request(session) ||
+           (execution.query_id == mariadb.query_id(session) && execution.text == mariadb.text(session)->at);
+}
+
 bool client_statement_only_prepares(const void *session) { return session == preparer; }
 
 static void note_if_preparer(const void *session, const struct statement *statement) {
@@ -68,34 +81,6 @@ static void note_if_preparer(const void *session, const struct statement *statem
 }
 
 static const char *current_database_of(void *session) { return mariadb.database(session)->at ? mariadb.database(session)->at : ""; }
-
-// The server drops the old table at once, and tells the other nodes only if the statement commits.
-static void refuse_replacement(struct provider *p, void *session, const struct statement *statement) {
-    if (!statement_begins_with(statement, "CREATE ") || !statement_is_about(statement, "OR ")) {
-        return;
-    }
-    struct lexer end = lexer_begin(statement);
-    while (lexer_advance(&end) && !token_is(end.token, "; ")) {
-    }
-    struct statement first = *statement; // of those that the client has sent together
-    first.length = (size_t)(end.token.at - first.text);
-    const struct table_ddl ddl = table_ddl_read(&first);
-    struct text names = {0};
-    struct object_name table = {0};
-    statement_add_tables(statement, current_database_of(session), &names);
-    const bool replaces = ddl.replaces && ddl.selects && names_next(&names, &table.database, &table.name);
-    const int engine = replaces ? table_facts_read_engine(table) : ENGINE_NONE;
-    if (engine == ENGINE_INNODB || (engine != ENGINE_NONE && local_tables_locality(p, table) == LOCALITY_FORBIDDEN)) {
-        strict_allows_write(p, session, "if CREATE OR REPLACE TABLE ... SELECT fails, only this node loses the old table. Run "
-                            "DROP TABLE first");
-    }
-    text_free(&names);
-}
-
-void client_statement_refuse_replacement(struct provider *p, void *session) {
-    const struct statement statement = mariadb_statement(session);
-    refuse_replacement(p, session, &statement);
-}
 
 // A write that travels as text can change other rows on other nodes. Tools for checksums count on that with REPLACE ... SELECT: as rows it
 // would make all nodes seem equal, so it is refused later. The server itself sends CREATE TABLE ... SELECT as rows.
@@ -192,7 +177,6 @@ bool client_statement_begin(struct provider *p, void *session) {
     }
     const struct statement statement = mariadb_statement(session);
     note_if_preparer(session, &statement);
-    refuse_replacement(p, session, &statement);
     refuse_unchecked_load(p, session, &statement);
     refuse_write_within_creation(p, session, &statement);
     refuse_drop_of_hidden_trigger(p, session, &statement);
@@ -206,6 +190,9 @@ bool client_statement_begin(struct provider *p, void *session) {
     if (begins && p->options.strictness != STRICTNESS_OFF) {
         system_tables_keep_own_state(p, session, &statement);
         new_engine_drop_options(p, session, statement);
+    }
+    if (begins) {
+        dumped_sequences_allow_lock(session, &statement);
     }
     return !begins || mariadb.options(session, OPTION_TABLE_LOCK);
 }
@@ -222,7 +209,6 @@ bool client_statement_look_ahead(struct provider *p, void *session, bool has_suc
         const struct statement rest = {request.text.at + offset, request.text.length - offset, 0, VERSION_OF_MARIADB};
         *next = statement_without_settings(rest);
         note_if_preparer(session, next);
-        refuse_replacement(p, session, next);
         new_engine_drop_options(p, session, *next);
         return mariadb.options(session, OPTION_TABLE_LOCK);
     }

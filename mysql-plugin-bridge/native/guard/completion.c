@@ -3,7 +3,6 @@
 
 #include "completion.h"
 
-#include "client_statement.h"
 #include "lock_timeouts.h"
 #include "server.h"
 #include "session_variables.h"
@@ -16,7 +15,6 @@
 
 // Fields of a Query event.
 enum { FIELD_INVOKER = 11, FIELD_MICROSECONDS = 128, FIELD_DEFAULT_COLLATIONS = 131 };
-enum { PRIMARY_COLLATION = 32 };
 
 #define PREFIX "SET STATEMENT /* as on the origin */"
 #define NOTES " /* notes:"
@@ -80,32 +78,11 @@ static bool has_setting_from_variable(const struct query_event *event) {
     return statement_has(&settings, "? @ ");
 }
 
-static struct lexer at_name_of_view(const struct statement *statement) {
-    struct lexer lexer = lexer_begin(statement);
-    while (lexer_advance(&lexer) && !token_is(lexer.before, "VIEW ")) {
-    }
-    return lexer;
-}
-
-// The server sends a text of its own for a view, and leaves IF NOT EXISTS out.
-static void add_statement(void *session, const struct statement *sent, struct text *to) {
-    const struct statement typed = mariadb_statement(session);
-    if (client_statement_only_prepares(session)) { // if wsrep_mode replicates its table as text, the server sends a write now, too
-        text_format(to, "DO 0");
-    } else if (mariadb_runs(session, "create_view ") && token_is(at_name_of_view(&typed).token, "IF ")) {
-        const struct lexer lexer = at_name_of_view(sent);
-        text_add(to, sent->text, (size_t)(lexer.token.at - sent->text));
-        text_format(to, "%s", token_is(lexer.token, "IF ") ? "" : "IF NOT EXISTS ");
-        text_add(to, lexer.token.at, (size_t)(lexer.end - lexer.token.at));
-    } else {
-        lock_timeouts_add_without(sent, to);
-    }
-}
-
 // Appliers trust only the first prefix, so one that the client has typed does no harm. Of two SET STATEMENT the server takes only the inner
 // one, so an applier without the guard obeys the client's.
-bool completion_add(void *session, const struct query_event *found, const struct text *notes, struct text *events) {
-    struct query_changes changes = {.text.failed = notes->failed};
+bool completion_add(void *session, const struct query_event *found, const struct text *corrected, const struct text *notes,
+                    struct text *events) {
+    struct query_changes changes = {.text.failed = notes->failed || corrected->failed};
     text_format(&changes.text, PREFIX);
     session_variables_add(session, &changes.text);
     changes.text.length -= !changes.text.failed; // the last comma
@@ -113,7 +90,12 @@ bool completion_add(void *session, const struct query_event *found, const struct
         text_format(&changes.text, NOTES "%s */", notes->at);
     }
     text_format(&changes.text, " FOR ");
-    add_statement(session, has_setting_from_variable(found) ? &found->body : &found->whole, &changes.text);
+    struct statement statement = has_setting_from_variable(found) ? found->body : found->whole;
+    if (corrected->length > 0) {
+        statement.text = corrected->at;
+        statement.length = corrected->length;
+    }
+    lock_timeouts_add_without(&statement, &changes.text);
     if (!*found->query.user && may_mean_own_account(session, &found->body)) {
         add_invoker(session, &changes.first_settings);
     }

@@ -8,9 +8,10 @@
 
 #include "mariadb/query_event.h"
 
-// On the origin. Adds the events to send in place of `found`. `notes` go into a comment for the guards of other nodes; each is a blank
-// and NAME=VALUE. False: memory has run out, or the server does not tell its variables.
-bool completion_add(void *session, const struct query_event *found, const struct text *notes, struct text *events);
+// On the origin. Adds the events to send in place of `found`, with the `corrected` text unless that is empty. `notes` go into a comment for
+// the guards of other nodes; each is a blank and NAME=VALUE. False: memory has run out, or the server does not tell its variables.
+bool completion_add(void *session, const struct query_event *found, const struct text *corrected, const struct text *notes,
+                    struct text *events);
 // The value of that note, which a blank ends, or NULL.
 const char *completion_find_note(const struct query_event *found, const char *name);
 // In an applier. Adds events without the settings that it has already or does not know, so that its binary log mostly has the text that

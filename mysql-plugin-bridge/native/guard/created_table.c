@@ -16,7 +16,6 @@
 #include <string.h>
 
 enum { ER_DUP_ENTRY = 1062, ER_NO_REFERENCED_ROW_2 = 1452, ER_DUP_ENTRY_WITH_KEY_NAME = 1586 };
-enum { LOGGED_AS_TEXT = 1 };
 enum rejection { REJECTED_NONE, REJECTED_BY_UNIQUE_KEY, REJECTED_BEFORE_STORING };
 
 static _Thread_local char database[NAME_BYTES];
@@ -66,6 +65,10 @@ bool created_table_may_lack_rows(void *session, struct bytes events) {
     }
     const bool has_primary_key = statement_has_pair(&definition.body, "PRIMARY ", "KEY ");
     return rejection == REJECTED_BEFORE_STORING || (rejection == REJECTED_BY_UNIQUE_KEY && !has_primary_key) || hides_duplicates(session);
+}
+
+bool created_table_may_lose_characters(struct bytes events) {
+    return *name && printed_table_may_lose_characters(events, (struct object_name){database, name});
 }
 
 bool created_table_is_being_filled(void) { return *name && server_holds_any_table_lock(database, name); }

@@ -19,6 +19,8 @@ void created_table_log_for_replica(void *session);
 void created_table_note_warning(int error, struct bytes message);
 // Whether the thread's new table may lack a row that its `events` have.
 bool created_table_may_lack_rows(void *session, struct bytes events);
+// See printed_table_may_lose_characters.
+bool created_table_may_lose_characters(struct bytes events);
 // The thread has ended a statement, which may be one of a function that the query calls.
 void created_table_complete(const struct guard_host *host);
 bool created_table_is_being_filled(void);

@@ -102,31 +102,25 @@ static bool differs(const char *line, const char *field, struct server_string us
 }
 
 // The session has locked the view, so the catalog does not show it. Its file has a line NAME=VALUE for each attribute.
-bool definers_view_loses_attribute(void *session, struct object_name view) {
+bool definers_is_forbidden_to_keep(void *session, struct object_name view) {
     const struct statement typed = mariadb_statement(session);
+    struct lexer lexer = lexer_begin(&typed);
+    if (find_definer(&lexer) || !mariadb.lacks_privilege(session, PRIVILEGE_SET_USER, true)) {
+        return false;
+    }
     char path[PATH_MAX];
     mariadb.file_of(path, sizeof path - 1, view.database, view.name, ".frm", 0);
-    FILE *file = statement_begins_with(&typed, "ALTER ") ? fopen(path, "re") : NULL;
+    FILE *file = fopen(path, "re");
     if (!file) {
         return false;
     }
-    bool names_definer = false;
-    bool names_security = false;
-    bool names_algorithm = false;
-    for (struct lexer lexer = lexer_begin(&typed); lexer_advance(&lexer) && !token_is(lexer.token, "VIEW ");) {
-        names_definer |= token_is(lexer.token, "DEFINER ") && !token_is(lexer.before, "SECURITY ");
-        names_security |= token_is(lexer.token, "SECURITY ");
-        names_algorithm |= token_is(lexer.token, "ALGORITHM ");
-    }
     const struct account own = account_of(session);
-    bool loses = false;
+    bool is_other = false;
     char *line = NULL;
     for (size_t size = 0; getline(&line, &size, file) > 0;) {
-        loses |= !names_definer && (differs(line, "definer_user=", own.user) || differs(line, "definer_host=", own.host));
-        loses |= !names_security && strcmp(line, "suid=0\n") == 0;
-        loses |= !names_algorithm && differs(line, "algorithm=", (struct server_string){"0", 1});
+        is_other |= differs(line, "definer_user=", own.user) || differs(line, "definer_host=", own.host);
     }
     free(line);
     fclose(file);
-    return loses;
+    return is_other;
 }

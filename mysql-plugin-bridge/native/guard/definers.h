@@ -16,7 +16,7 @@ bool definers_is_forbidden(void *session, const struct statement *sent);
 bool definers_function_needs_trust(const void *session, const struct statement *sent);
 // Whether it creates a function that this server will reject for lack of that trust, but again only after it has sent the statement.
 bool definers_function_lacks_trust(void *session, const struct statement *sent);
-// What ALTER VIEW leaves out stays as it was on the origin, whereas the other nodes get the defaults for a new view.
-bool definers_view_loses_attribute(void *session, struct object_name view);
+// For ALTER VIEW: whether it names no definer, and the view has one that the session may not name.
+bool definers_is_forbidden_to_keep(void *session, struct object_name view);
 
 #endif

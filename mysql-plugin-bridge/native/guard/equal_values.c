@@ -10,6 +10,8 @@
 #include "node_facts.h"
 #include "notes.h"
 #include "seeded_functions.h"
+#include "server.h"
+#include "session_functions.h"
 #include "table_alignment.h"
 
 #include <stdio.h>
@@ -30,7 +32,7 @@ static struct {
     char name[NAME_BYTES];
 } held;
 
-static void install(void) { protection_set(PROTECTION_EQUAL_VALUES, seeded_functions_install()); }
+static void install(void) { protection_set(PROTECTION_EQUAL_VALUES, seeded_functions_install() && session_functions_install()); }
 
 void equal_values_install(void) {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
@@ -81,6 +83,7 @@ bool equal_values_add_notes(struct object_name table, const struct statement *st
     notes_add_name(&own, "aligned_in", table.database, strlen(table.database));
     notes_add_name(&own, "aligned", table.name, strlen(table.name));
     const bool are_complete = !protection_is_off(PROTECTION_EQUAL_VALUES) && !node_facts_lack(FACT, "1") && add_seed(statement, &own) &&
+                              session_functions_add_notes(mariadb.session(), statement, &own) &&
                               (!needs_counter || add_counter(table, &own)) &&
                               (catalog_ask(table, HAS_PRIMARY_KEY) == 1 || add_order(table, &own)) && !own.failed;
     if (are_complete) {
@@ -141,10 +144,12 @@ void equal_values_begin(const struct query_event *found) {
         struct seed seed = {.microseconds = strtoull(time, NULL, 10), .covers_rand = completion_find_note(found, "seed_of_rand") != NULL};
         snprintf(seed.digits, sizeof seed.digits, "%.*s", SEED_DIGITS, digits);
         seeded_functions_begin(&seed);
+        session_functions_begin(found);
     }
 }
 
 void equal_values_end(void) {
     seeded_functions_end();
+    session_functions_end();
     held.is_on = false;
 }

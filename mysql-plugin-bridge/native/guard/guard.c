@@ -26,10 +26,12 @@
 #include "row_time_zone.h"
 #include "rows_elsewhere.h"
 #include "scheduled_events.h"
+#include "sent_text.h"
 #include "server.h"
 #include "statement_rules.h"
 #include "strict.h"
 #include "table_facts.h"
+#include "write_set/mixed.h"
 #include "write_set/write_set.h"
 
 static struct guard_host host;
@@ -74,10 +76,17 @@ bool guard_admits_statement(struct bytes events, const wsrep_key_t *keys, size_t
     global_settings_add_notes(session, definers_function_needs_trust(session, &event.body), &notes);
     applier_settings_add_notes(session, &notes);
     admits = admits && scheduled_events_admit(session, &notes);
-    if (admits && !completion_add(session, &event, &notes, completed)) {
+    struct text corrected = {0};
+    const char *reason = admits ? sent_text_correct(session, &event, &corrected) : NULL;
+    if (reason) {
+        strict_refuse(reason);
+        admits = false;
+    }
+    if (admits && !completion_add(session, &event, &corrected, &notes, completed)) {
         strict_refuse("the server cannot tell the session's variables, or has no memory left for the statement. Retry it");
         admits = false;
     }
+    text_free(&corrected);
     text_free(&notes);
     return admits;
 }
@@ -189,13 +198,18 @@ void guard_note_row(struct row_time_zone *zone) {
 
 void guard_add_first_events(const struct write_set *ws, struct row_time_zone *zone, struct text *events) {
     void *session = guarded_session();
-    if (session) {
+    if (session && !host.provider->mixed->is_on) { // the plugin for MySQL would pass over the zone
         row_time_zone_add_event(session, zone, (struct bytes){ws->names.at, ws->names.length}, events);
     }
 }
 
 bool guard_admits_rows(const struct write_set *ws, const struct row_time_zone *zone, uint32_t flags) {
     return !is_on || commit_rules_admit(host.provider, mariadb.session(), ws, zone, flags);
+}
+
+bool guard_wants_replay(const struct write_set *ws) {
+    void *session = guarded_session();
+    return session && created_table_may_lack_rows(session, (struct bytes){ws->data.at, ws->data.length});
 }
 
 int64_t guard_lacks_gap_locks_since(void) {

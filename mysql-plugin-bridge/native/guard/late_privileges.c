@@ -306,6 +306,24 @@ static bool may_call(struct caller *caller, struct object_name function) {
     return ask(caller, function, &query) == 0;
 }
 
+// Any name in the statement may mean a column of that table, and an asterisk or NATURAL may mean all of them.
+static bool may_read_named_columns(struct caller *caller, const struct statement *statement, struct object_name table) {
+    const bool means_all = statement_has_pair(statement, "SELECT DISTINCT DISTINCTROW ALL STRAIGHT_JOIN , . ", "* ") ||
+                           statement_has_pair(statement, "* ", "FROM , ") || statement_has(statement, "NATURAL ");
+    struct text columns = {0};
+    bool may = catalog_read(table, "SELECT GROUP_CONCAT(column_name SEPARATOR '\n') FROM information_schema.columns "
+                                   "WHERE table_schema = %d AND table_name = %n", &columns) && columns.length > 0;
+    for (char *rest = columns.at, *column; may && (column = strsep(&rest, "\n"));) {
+        bool is_named = means_all || !text_is_ascii(column) || strpbrk(column, "`\"");
+        for (struct lexer lexer = lexer_begin(statement); !is_named && lexer_advance(&lexer);) {
+            is_named = token_spells(lexer.token, column);
+        }
+        may = !is_named || is_granted(caller, "SELECT", table, column);
+    }
+    text_free(&columns);
+    return may;
+}
+
 // The session has a metadata lock on each table of the query, which tells their names from all others.
 static const char *missing_for_view(struct caller *caller, const struct statement *statement, const char *current) {
     struct lexer lexer = lexer_begin(statement);
@@ -321,9 +339,9 @@ static const char *missing_for_view(struct caller *caller, const struct statemen
         while (token_is(lexer_peek(last), ". ") && lexer_advance(&last)) {
             lexer_advance(&last);
         }
-        if (server_holds_any_table_lock(object.database, object.name) && !HAS_ON_TABLE(caller, SELECT, object)) {
-            return DENIED "A view needs the privilege SELECT on its whole tables. Or let an administrator create it, with this account as "
-                          "DEFINER";
+        if (server_holds_any_table_lock(object.database, object.name) && !HAS_ON_TABLE(caller, SELECT, object) &&
+            !may_read_named_columns(caller, statement, object)) {
+            return DENIED "A view needs the privilege SELECT on each column of its tables whose name it has";
         }
         if (*object.database && token_is(lexer_peek(last), "( ") && !may_call(caller, object)) {
             return DENIED "A view needs the privilege EXECUTE on its functions";

@@ -12,9 +12,8 @@
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
 #include "table_facts.h"
-#include "write_set/binlog.h"
+#include "target.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -28,17 +27,7 @@ static struct command_class {
     ptrdiff_t engine_offset; // of the engine's name, which has no text if the statement names none
 } creation, alteration;
 
-static struct {
-    void (*lock)(const void *session);
-    void (*unlock)(const void *session);
-} session_data;
-
 static struct provider *_Atomic served;
-
-struct target {
-    char database[NAME_BYTES];
-    char name[NAME_BYTES];
-};
 
 static struct token word(const char *text) { return (struct token){TOKEN_WORD, text, strlen(text)}; }
 
@@ -54,27 +43,9 @@ static bool keeps_rows_local(int engine) {
     return (engine == ENGINE_MYISAM || engine == ENGINE_ARIA || engine == ENGINE_MEMORY) && !local_tables_mode_replicates(engine);
 }
 
-static void copy_name(char to[NAME_BYTES], const char *name, void *session) {
-    snprintf(to, NAME_BYTES, "%s", name);
-    const bool is_lowered = mariadb_is_on("lower_case_table_names", session);
-    for (char *at = to; is_lowered && *at; at++) {
-        *at = (char)(*at & 0x80 ? *at : tolower(*at));
-    }
-}
-
 // False: the statement names no table, or one of the server's own.
 static bool read_target(void *session, const struct statement *statement, struct target *target) {
-    const char *current = mariadb.database(session)->at;
-    struct text names = {0};
-    struct object_name first = {0};
-    statement_add_tables(statement, current ? current : "", &names);
-    const bool is_named = names_next(&names, &first.database, &first.name);
-    if (is_named) {
-        copy_name(target->database, first.database, session);
-        copy_name(target->name, first.name, session);
-    }
-    text_free(&names);
-    return is_named && !token_is(word(target->database), "mysql sys performance_schema ");
+    return target_read(session, statement, target) && !token_is(word(target->database), "mysql sys performance_schema ");
 }
 
 static bool is_judged(const struct provider *p, const void *session) {
@@ -116,13 +87,6 @@ static const char *choose(struct provider *p, void *session, const struct statem
     return chosen;
 }
 
-// The process list reads the text under this lock.
-static void set_text(void *session, struct server_string text) {
-    session_data.lock(session);
-    *(struct server_string *)mariadb.text(session) = text;
-    session_data.unlock(session);
-}
-
 // The other nodes and the binary log get the session's text. A prepared statement runs again, so all is put back.
 static bool execute_with_engine(const struct command_class *class, void *command, void *session, struct token named, const char *chosen) {
     struct server_string *engine = (struct server_string *)((char *)command + class->engine_offset);
@@ -134,10 +98,10 @@ static bool execute_with_engine(const struct command_class *class, void *command
     text_add(&text, token_end(named), (size_t)(own_text.at + own_text.length - token_end(named)));
     if (!text.failed) {
         *engine = (struct server_string){chosen, strlen(chosen)};
-        set_text(session, (struct server_string){text.at, text.length});
+        mariadb_set_text(session, (struct server_string){text.at, text.length});
     }
     const bool has_failed = class->execute(command, session);
-    set_text(session, own_text);
+    mariadb_set_text(session, own_text);
     *engine = own_engine;
     text_free(&text);
     return has_failed;
@@ -196,9 +160,8 @@ static bool stand_in(struct command_class *class, const char *name, const char *
 
 static void install(void) {
     protection_set(PROTECTION_NEW_ENGINES,
-                   symbol_bind(&session_data.lock, SYMBOL_WSREP_THD_LOCK) && symbol_bind(&session_data.unlock, SYMBOL_WSREP_THD_UNLOCK) &&
-                       stand_in(&creation, "Sql_cmd_create_table", "Sql_cmd_create_table_like", SYMBOL_CREATE_TABLE_EXECUTE,
-                                execute_creation) &&
+                   stand_in(&creation, "Sql_cmd_create_table", "Sql_cmd_create_table_like", SYMBOL_CREATE_TABLE_EXECUTE,
+                            execute_creation) &&
                        stand_in(&alteration, "Sql_cmd_alter_table", "Sql_cmd_alter_table", SYMBOL_ALTER_TABLE_EXECUTE, execute_alteration));
 }
 

@@ -3,37 +3,13 @@
 
 #include "printed_table.h"
 
+#include "mariadb/frm.h"
 #include "mariadb/query_event.h"
-#include "server.h"
 #include "sql/statement.h"
-#include "sql/table_ddl.h"
 
 #include <string.h>
 
-// Events of the binary log have these numbers. ORACLE and the other names of products include the three NO_..._OPTIONS.
-enum { MODE_NO_KEY_OPTIONS = 1 << 13, MODE_NO_TABLE_OPTIONS = 1 << 14, MODE_NO_FIELD_OPTIONS = 1 << 15, MODES_OF_OLD_MYSQL = 3 << 16 };
-enum { MODE_ANSI = 1 << 18 };
 enum { FIELD_CHARACTER_SETS = 4, UTF8MB3_GENERAL_CI = 33, UTF8MB4_GENERAL_CI = 45 };
-
-static uint64_t sql_mode_of(void *session) { return *(const uint64_t *)mariadb.session_value(mariadb_variable("sql_mode"), session, NULL); }
-
-bool printed_table_loses_option(void *session) {
-    const uint64_t mode = sql_mode_of(session);
-    const struct statement statement = mariadb_statement(session);
-    return mode & MODES_OF_OLD_MYSQL || (mode & (MODE_ANSI | MODE_NO_TABLE_OPTIONS) && table_ddl_read(&statement).has_options) ||
-           (mode & (MODE_ANSI | MODE_NO_KEY_OPTIONS | MODE_NO_FIELD_OPTIONS) &&
-            (statement_has_pair(&statement, "USING ", "BTREE HASH ") || statement_has(&statement, "KEY_BLOCK_SIZE "))) ||
-           (mode & MODE_NO_FIELD_OPTIONS &&
-            (statement_has(&statement, "AUTO_INCREMENT SERIAL ") || statement_has_pair(&statement, "ON ", "UPDATE ")));
-}
-
-bool printed_table_loses_attribute_of(void *session, struct object_name source) {
-    const struct statement statement = mariadb_statement(session);
-    const struct table_ddl ddl = table_ddl_read(&statement);
-    return sql_mode_of(session) & MODE_NO_FIELD_OPTIONS && ddl.creates && ddl.selects &&
-           catalog_ask(source, "SELECT COUNT(*) FROM information_schema.columns WHERE table_schema = %d AND table_name = %n "
-                               "AND extra LIKE '%%on update%%'") > 0;
-}
 
 // Among rows, only this statement and SAVEPOINT travel as text.
 bool printed_table_read(struct bytes events, struct query_event *found) {
@@ -52,17 +28,43 @@ bool printed_table_is_in(struct bytes events) {
     return printed_table_read(events, &found);
 }
 
-bool printed_table_may_lose_characters(struct bytes events) {
-    struct query_event found;
-    if (!printed_table_read(events, &found)) {
-        return false;
-    }
-    for (struct lexer lexer = lexer_begin(&found.body); lexer_advance(&lexer);) {
-        if (*lexer.token.at == '\'' && !token_is(lexer.before, "COMMENT = ") && memchr(lexer.token.at, '?', lexer.token.length)) {
+static bool has_character_beyond_utf8mb3(struct bytes bytes) {
+    for (size_t i = 0; i + 3 < bytes.length; i++) {
+        const uint8_t *at = bytes.at + i;
+        if (at[0] >= 0xF0 && at[0] <= 0xF4 && (at[1] & 0xC0) == 0x80 && (at[2] & 0xC0) == 0x80 && (at[3] & 0xC0) == 0x80) {
             return true;
         }
     }
     return false;
+}
+
+// Letters beyond ASCII may be stored in another character set, so only those around each question mark are looked for.
+static bool is_stored(struct token string, const struct frm *frm) {
+    bool is_found = !has_character_beyond_utf8mb3(frm->defaults) && !has_character_beyond_utf8mb3(frm->texts);
+    for (const char *at = string.at, *end; is_found && at < string.at + string.length; at = end + 1) {
+        for (end = at; end < string.at + string.length && !(*end & 0x80) && *end != '\'' && *end != '\\' && end[-1] != '\\'; end++) {
+        }
+        const size_t length = (size_t)(end - at);
+        is_found = !memchr(at, '?', length) || memmem(frm->defaults.at, frm->defaults.length, at, length) ||
+                   memmem(frm->texts.at, frm->texts.length, at, length);
+    }
+    return is_found;
+}
+
+bool printed_table_may_lose_characters(struct bytes events, struct object_name table) {
+    struct query_event found;
+    if (!printed_table_read(events, &found) || !memchr(found.body.text, '?', found.body.length)) {
+        return false;
+    }
+    struct frm frm;
+    const bool is_read = frm_read(table.database, table.name, &frm);
+    bool may_lose = false;
+    for (struct lexer lexer = lexer_begin(&found.body); !may_lose && lexer_advance(&lexer);) {
+        may_lose = *lexer.token.at == '\'' && !token_is(lexer.before, "COMMENT = ") && memchr(lexer.token.at, '?', lexer.token.length) &&
+                   !(is_read && is_stored(lexer.token, &frm));
+    }
+    frm_free(&frm);
+    return may_lose;
 }
 
 static bool is_usual_utf8(uint32_t collation) { return collation == UTF8MB3_GENERAL_CI || collation == UTF8MB4_GENERAL_CI; }

@@ -1,8 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// CREATE TABLE ... SELECT travels as the text that SHOW CREATE TABLE gives for the new table. Modes such as ANSI and ORACLE leave parts
-// of the definition out of that text.
+// CREATE TABLE ... SELECT travels as the text that SHOW CREATE TABLE gives for the new table.
 #ifndef CARILLON_GUARD_PRINTED_TABLE_H
 #define CARILLON_GUARD_PRINTED_TABLE_H
 
@@ -11,12 +10,9 @@
 
 struct query_event;
 
-// Whether the session's statement names such a part.
-bool printed_table_loses_option(void *session);
-// Whether a column that the statement takes from that table may have one.
-bool printed_table_loses_attribute_of(void *session, struct object_name source);
-// The server prints a question mark for a character such as an emoji. Whether the text in these events has one in a member or a default.
-bool printed_table_may_lose_characters(struct bytes events);
+// The server prints a question mark for a character such as an emoji. Whether the text in these events has one in a member or a default,
+// which the file of the new table may not have.
+bool printed_table_may_lose_characters(struct bytes events, struct object_name table);
 // For an applier. The text is in UTF-8, but its event names the character set of the client. Adds the events with the right one. With
 // `replaces` they also replace a table that exists. False: that makes no difference, and it has added nothing.
 bool printed_table_add_adapted(struct bytes events, bool replaces, struct text *adapted);

@@ -7,7 +7,9 @@
 #include "catalog.h"
 #include "definers.h"
 #include "global_settings.h"
+#include "mariadb/charsets.h"
 #include "mariadb/local_query.h"
+#include "node_facts.h"
 #include "notes.h"
 #include "server.h"
 #include "sql/statement.h"
@@ -26,9 +28,9 @@ struct routine {
 static _Thread_local struct routine created;
 static _Thread_local struct text grant; // empty: the statement grants nothing
 
-// The server has written this text itself. It quotes the definer only with sql_quote_show_create. Any other statement gives no name.
-static struct routine routine_of(const struct query_event *found) {
-    struct lexer lexer = lexer_begin(&found->body);
+// The server has written the definer itself, and quotes it only with sql_quote_show_create. Any other statement gives no name.
+static struct routine routine_of(const struct statement *statement, const char *current) {
+    struct lexer lexer = lexer_begin(statement);
     while ((lexer.token.kind != TOKEN_WORD || token_is(lexer.token, "CREATE OR REPLACE DEFINER AGGREGATE ") ||
             token_is(lexer.before, "= @ ")) && lexer_advance(&lexer)) {
     }
@@ -49,7 +51,7 @@ static struct routine routine_of(const struct query_event *found) {
     struct text names = {0};
     const char *database = NULL;
     const char *name = NULL;
-    statement_add_name(lexer, found->query.database, &names);
+    statement_add_name(lexer, current, &names);
     if (names_next(&names, &database, &name)) {
         snprintf(routine.database, NAME_BYTES, "%s", database);
         snprintf(routine.name, NAME_BYTES, "%s", name);
@@ -107,14 +109,14 @@ static bool add_definer(const struct query_event *found, const struct routine *r
 }
 
 const char *routine_grants_add_notes(void *session, const struct query_event *found, struct text *notes) {
-    const struct routine routine = routine_of(found);
+    const struct routine routine = routine_of(&found->body, found->query.database);
     if (!global_settings_own_value("automatic_sp_privileges") ||
         !(mariadb.is_replica(session) ? add_definer(found, &routine, notes) : add_creator(session, &routine, notes))) {
         return NULL;
     }
-    return routine.if_not_exists && exists(&routine) ? "the routine exists, and only this node could give the account privileges on it. "
-                                                       "Leave the statement out"
-                                                     : NULL;
+    return routine.if_not_exists && node_facts_tell_of_first_release() && exists(&routine)
+               ? "the routine exists, and a node of release 1.0.0 would give the account no privileges on it. Leave the statement out"
+               : NULL;
 }
 
 void routine_grants_prepare(const struct query_event *found) {
@@ -123,8 +125,11 @@ void routine_grants_prepare(const struct query_event *found) {
     if (!notes_read_name(found, "grantee", user) || !notes_read_name(found, "grantee_host", host)) {
         return;
     }
-    created = routine_of(found);
-    if (statement_is_about(&found->body, "OR ") || !exists(&created)) { // otherwise the statement will fail
+    struct text converted = {0};
+    const struct statement statement = charsets_to_utf8(found->body, found->query.client_charset, &converted);
+    created = routine_of(&statement, found->query.database);
+    text_free(&converted);
+    if (statement_is_about(&found->body, "OR ") || created.if_not_exists || !exists(&created)) { // otherwise the statement will fail
         text_format(&grant, "GRANT EXECUTE, ALTER ROUTINE ON %s ", created.kind);
         text_quote(&grant, '`', created.database);
         text_format(&grant, ".");

@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { COMMANDS_MAX = 256, VARIABLES_MAX = 64 };
+enum { COMMANDS_MAX = 256, VARIABLES_MAX = 64, OPTION_BINARY_LOG = 1 << 18 };
 
 struct mariadb mariadb;
 static const char *command_names[COMMANDS_MAX];
@@ -45,6 +45,8 @@ static const struct {
     {&mariadb.has_sent_fragments, SYMBOL_WSREP_THD_IS_SR},
     {&mariadb.has_cached_rows, SYMBOL_TRANS_HAS_UPDATED_TRANS_TABLE},
     {&mariadb.abort_transaction, SYMBOL_WSREP_THD_SELF_ABORT},
+    {&mariadb.lock_session, SYMBOL_WSREP_THD_LOCK},
+    {&mariadb.unlock_session, SYMBOL_WSREP_THD_UNLOCK},
     {&mariadb.raise_error, SYMBOL_MY_PRINTF_ERROR},
     {&mariadb.warn, SYMBOL_MARIADB_PUSH_WARNING},
     {&mariadb.kill_error, SYMBOL_THD_KILLED_ERRNO},
@@ -143,6 +145,17 @@ struct statement mariadb_statement(void *session) {
     return statement_without_settings((struct statement){text->at ? text->at : "", text->at ? text->length : 0, 0, VERSION_OF_MARIADB});
 }
 
+// The process list reads the text under this lock.
+void mariadb_set_text(void *session, struct server_string text) {
+    mariadb.lock_session(session);
+    *(struct server_string *)mariadb.text(session) = text;
+    mariadb.unlock_session(session);
+}
+
+unsigned mariadb_client_charset(void *session) {
+    return mariadb.charset_number(mariadb_text_of(mariadb_variable("character_set_client"), session, SCOPE_SESSION), PRIMARY_COLLATION, 0);
+}
+
 // The server's table of variables needs a lock while a plugin is installed, so each name is looked up only once.
 void *mariadb_variable(const char *name) {
     static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
@@ -213,6 +226,13 @@ bool mariadb_has_temporary_table(void *session, const char *database, const char
     const bool has = key.failed || mariadb.temporary_table(session, key.at, (unsigned)key.length);
     text_free(&key);
     return has;
+}
+
+// The server reports a failure of its log itself.
+void mariadb_log_at_once(void *session, struct server_string statement) {
+    if (!*mariadb.has_no_binary_log && mariadb.options(session, OPTION_BINARY_LOG)) {
+        mariadb.log_statement(session, LOGGED_AS_TEXT, statement.at, statement.length, false, true, false, 0);
+    }
 }
 
 void mariadb_run_on_all_nodes(void *session, const char *database, const char *table) {

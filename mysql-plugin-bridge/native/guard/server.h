@@ -19,10 +19,11 @@ enum { OPTION_WITHIN_SOURCES_TRANSACTION = 1 << 25, OPTION_NO_FOREIGN_KEY_CHECKS
 // Bits of an account's privileges. The server stores them by these numbers in mysql.global_priv.
 enum { PRIVILEGE_SELECT = 1, PRIVILEGE_INSERT = 2, PRIVILEGE_UPDATE = 4, PRIVILEGE_DELETE = 8, PRIVILEGE_CREATE = 16 };
 enum { PRIVILEGE_REFERENCES = 1 << 11, PRIVILEGE_SUPER = 1 << 15, PRIVILEGE_EXECUTE = 1 << 18, PRIVILEGE_ALTER_ROUTINE = 1 << 24 };
-enum { PRIVILEGE_CREATE_USER = 1 << 25, PRIVILEGE_EVENT = 1 << 26 };
+enum { PRIVILEGE_CREATE_USER = 1 << 25, PRIVILEGE_EVENT = 1 << 26, PRIVILEGE_SET_USER = 1 << 30 };
 #define PRIVILEGE_READ_ONLY_ADMIN (1ULL << 33)
 enum { ISOLATION_READ_COMMITTED = 1 };
 enum { ER_ERROR_DURING_COMMIT = 1180, LEVEL_WARNING = 1 };
+enum { PRIMARY_COLLATION = 32, LOGGED_AS_TEXT = 1 };
 enum { SCOPE_SESSION = 1, SCOPE_GLOBAL = 2, VALUE_BYTES = 256 };
 
 struct server_string {
@@ -66,6 +67,8 @@ extern struct mariadb {
     bool (*has_sent_fragments)(const void *session);
     bool (*has_cached_rows)(const void *session); // in the binary log's cache, which also keeps those of sent fragments
     void (*abort_transaction)(void *session);
+    void (*lock_session)(const void *session);
+    void (*unlock_session)(const void *session);
     void (*raise_error)(unsigned error, const char *format, unsigned long flags, ...);
     void (*warn)(void *session, int level, unsigned error, const char *message);
     int (*kill_error)(void *session);
@@ -126,6 +129,10 @@ bool mariadb_find(void);
 bool mariadb_runs(const void *session, const char *names);
 // The text of the session's statement, without SET STATEMENT ... FOR.
 struct statement mariadb_statement(void *session);
+// The caller puts the former text back before its own goes.
+void mariadb_set_text(void *session, struct server_string text);
+// The number of a collation of character_set_client.
+unsigned mariadb_client_charset(void *session);
 // NULL if the server has no such variable. For variables that no plugin can take away, once the server has started. `name` is
 // a constant.
 void *mariadb_variable(const char *name);
@@ -142,6 +149,8 @@ void mariadb_unmute(void *session);
 // Empty if the session has none.
 const char *mariadb_active_role(void *session);
 bool mariadb_has_temporary_table(void *session, const char *database, const char *table);
+// Writes a statement that has its place in the order into the binary log, if there is one.
+void mariadb_log_at_once(void *session, struct server_string statement);
 // Sends the session's statement in total order, or stops it. The server ends its place in the order by itself.
 void mariadb_run_on_all_nodes(void *session, const char *database, const char *table);
 

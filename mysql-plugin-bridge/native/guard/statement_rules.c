@@ -3,6 +3,7 @@
 
 #include "statement_rules.h"
 
+#include "base/protections.h"
 #include "base/suspects.h"
 #include "catalog.h"
 #include "client_statement.h"
@@ -15,6 +16,7 @@
 #include "late_privileges.h"
 #include "local_tables.h"
 #include "mariadb/server_locks.h"
+#include "node_facts.h"
 #include "password_hashes.h"
 #include "premises.h"
 #include "routine_grants.h"
@@ -147,7 +149,8 @@ static bool gets_equal_values(struct subject *subject, const struct table_ddl *d
     if (engine != ENGINE_INNODB && ddl->engine.kind == TOKEN_END) {
         return engine != ENGINE_NONE && !local_tables_mode_replicates(engine) && strcmp(table.database, "mysql") != 0;
     }
-    return engine != ENGINE_NONE && !ddl->has_default_of_node &&
+    const bool reserves_values = !protection_is_off(PROTECTION_SEQUENCES) && !node_facts_lack("reserves_values", "1");
+    return engine != ENGINE_NONE && !ddl->has_default_of_node && (!ddl->has_default_of_sequence || reserves_values) &&
            equal_values_add_notes(table, subject->text, numbers_from_counter(subject, ddl), subject->proposal->notes);
 }
 
@@ -313,14 +316,14 @@ static bool has_locked_tables_of_keys(const struct proposal *proposal) {
 static const char *unlocked_table(struct subject *subject) {
     static const char reason[] = "under LOCK TABLES this statement would fail on this node, and succeed on the others. Lock its table for "
                                  "WRITE, or run UNLOCK TABLES first";
-    if (!mariadb.options(subject->proposal->session, OPTION_TABLE_LOCK) || runs(subject, WRITES "load flush ")) {
+    if (!mariadb.options(subject->proposal->session, OPTION_TABLE_LOCK) || runs(subject, WRITES "load flush analyze ")) {
         return NULL;
     }
     if (runs(subject, "drop_trigger ")) {
         return has_locked_tables_of_keys(subject->proposal) ? NULL : reason;
     }
     const bool has_list = runs(subject, "drop_table ");
-    if (!has_list && !runs(subject, "create_table alter_table create_index drop_index truncate optimize analyze repair create_trigger ")) {
+    if (!has_list && !runs(subject, "create_table alter_table create_index drop_index truncate optimize repair create_trigger ")) {
         return reason;
     }
     struct text names = {0};
@@ -345,22 +348,6 @@ static const char *unlocked_table(struct subject *subject) {
     }
     text_free(&names);
     return are_locked ? NULL : reason;
-}
-
-// The server sends RENAME TABLE as it is. That is harmless if it names only temporary tables, and so fails on the other nodes.
-static const char *renamed_temporary_table(const struct subject *subject) {
-    struct text names = {0};
-    statement_add_tables(subject->text, subject->proposal->event->query.database, &names);
-    bool has_temporary = false;
-    bool has_lasting = false;
-    for (const char *database = NULL, *name = NULL; names_next(&names, &database, &name);) {
-        has_temporary |= mariadb_has_temporary_table(subject->proposal->session, database, name);
-        has_lasting |= table_facts_read_engine((struct object_name){database, name}) != ENGINE_NONE;
-    }
-    text_free(&names);
-    return has_temporary && has_lasting
-               ? "the other nodes lack the session's temporary table. Rename that by ALTER TABLE ... RENAME"
-               : NULL;
 }
 
 // An applier keeps a dropped routine in its cache.
@@ -418,26 +405,6 @@ static const char *garbled_default_role(const struct subject *subject) {
     return is_ascii || is_read_as_utf8(subject) ? NULL : "the other nodes would read other names. Run SET NAMES utf8mb4";
 }
 
-// For stored programs and views the server sends a text of its own, in which only the body is as the client has sent it.
-static bool has_converted_letters(const struct subject *subject) {
-    const struct statement sent = mariadb_statement(subject->proposal->session);
-    return statement_has_new_letters(subject->text, &sent) && !is_read_as_utf8(subject);
-}
-
-// In that body the server leaves out the marks of executable comments, and puts no blank in their place.
-static bool has_glued_words(const struct subject *subject) {
-    const struct statement typed = mariadb_statement(subject->proposal->session);
-    for (struct lexer lexer = lexer_begin(&typed); lexer_advance(&lexer);) {
-        const char *gap = lexer.before.at + lexer.before.length;
-        const size_t length = (size_t)(lexer.token.at - gap);
-        if (lexer.before.kind == TOKEN_WORD && lexer.token.kind == TOKEN_WORD && strspn(gap, "/*M!0123456789") >= length &&
-            strncmp(gap, "/**", strlen("/**")) != 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool writes_beyond_system_tables(const struct subject *subject) {
     const struct proposal *proposal = subject->proposal;
     bool is_beyond = false;
@@ -469,7 +436,7 @@ static const char *reason_against(struct subject *subject) {
     if (reason) {
         return reason;
     }
-    // The server puts the values into the text of a prepared statement only if it has a log that needs them.
+    // Without the audit plugin the text may lack the values of a prepared statement. See parameter_values.h.
     if (!runs(subject, WRITES) && statement_has(subject->text, "? ")) {
         return "the other nodes would not get the values of the statement's parameters. Write the values into its text";
     }
@@ -483,18 +450,8 @@ static const char *reason_against(struct subject *subject) {
     if (runs(subject, "drop_trigger ")) {
         premises_add_table(subject->proposal->keys, subject->proposal->key_count, subject->proposal->notes);
     }
-    if (has_converted_letters(subject)) {
-        return "the server would send names and comments in UTF-8, and the other nodes would read them in this client's character set. "
-               "Run SET NAMES utf8mb4";
-    }
-    if (runs(subject, "create_trigger create_procedure create_function ") && has_glued_words(subject)) {
-        return "the server would store two words of the body as one. Put blanks around the executable comment between them";
-    }
     if (runs(subject, "create_table alter_table ")) {
         return table_rules(subject);
-    }
-    if (runs(subject, "rename_table ")) {
-        return renamed_temporary_table(subject);
     }
     if (runs(subject, "grant revoke revoke_all grant_role revoke_role ")) {
         return account_rules(subject);
@@ -505,12 +462,6 @@ static const char *reason_against(struct subject *subject) {
     }
     if (runs(subject, "create_view ") && hidden_calls_use_temporary_table(subject->text, subject->proposal->event->query.database)) {
         return "a function of the view uses a temporary table, so only this node would reject the view. Drop that table first";
-    }
-    if (runs(subject, "create_view ")) {
-        choose_first(subject, statement_add_objects);
-        return definers_view_loses_attribute(subject->proposal->session, (struct object_name){subject->database, subject->name})
-                   ? "only this node would keep the view's ALGORITHM, DEFINER and SQL SECURITY. Name them in the statement"
-                   : NULL;
     }
     return runs(subject, WRITES) ? write_rules(subject) : NULL;
 }
@@ -529,9 +480,17 @@ static const char *read_only_session(const struct subject *subject) {
                : NULL;
 }
 
+static bool keeps_forbidden_definer(struct subject *subject) {
+    if (!runs(subject, "create_view ") || !statement_begins_with(subject->text, "ALTER ")) {
+        return false;
+    }
+    choose_first(subject, statement_add_objects);
+    return definers_is_forbidden_to_keep(subject->proposal->session, (struct object_name){subject->database, subject->name});
+}
+
 bool statement_rules_admit(const struct proposal *proposal) {
     struct subject subject = {.proposal = proposal, .text = &proposal->event->body};
-    if (definers_is_forbidden(proposal->session, subject.text)) {
+    if (definers_is_forbidden(proposal->session, subject.text) || keeps_forbidden_definer(&subject)) {
         strict_refuse("access denied. Another account as DEFINER or ADMIN needs the privilege SET USER");
         return false;
     }

@@ -152,7 +152,7 @@ static bool stand_in(void *const *methods, enum symbol of_aria, void *original, 
 bool stored_times_install(void) {
     void *const *methods = server_class_methods("ha_innobase");
     return methods && symbol_bind(&server.allocate, SYMBOL_THD_CALLOC) &&
-           stand_in(methods, SYMBOL_ARIA_READ_BY_KEY, &server.read_by_key, (void *)read_by_key) &&
+           server_class_replace("ha_innobase", SYMBOL_HANDLER_READ_BY_KEY, &server.read_by_key, (void *)read_by_key) &&
            stand_in(methods, SYMBOL_ARIA_READ_BY_PLACE, &server.read_by_place, (void *)read_by_place) &&
            stand_in(methods, SYMBOL_HANDLER_UPDATE, &server.update, (void *)update) &&
            stand_in(methods, SYMBOL_ARIA_DELETE_ROW, &server.delete, (void *)delete);

@@ -4,11 +4,14 @@
 #include "system_tables.h"
 
 #include "base/provider.h"
+#include "hidden_calls.h"
+#include "mariadb/server_locks.h"
 #include "server.h"
 #include "sql/statement.h"
 #include "strict.h"
 
 #include <string.h>
+#include <strings.h>
 
 // Flags of wsrep_mode. Scripts may set that variable by number, so no release of the server can move them.
 enum { REPLICATE_MYISAM = 1 << 3, REPLICATE_ARIA = 1 << 4 };
@@ -65,13 +68,14 @@ static bool note_lock(const void *session) {
     return place < SESSIONS_MAX;
 }
 
-// Tells a write of a system table from one whose trigger writes such a table.
-static bool writes_to_mysql(void *session, const struct statement *statement) {
-    struct lexer lexer = lexer_begin(statement);
+bool system_tables_are_written_by(void *session) {
+    const struct statement statement = mariadb_statement(session);
+    struct lexer lexer = lexer_begin(&statement);
     while (lexer_advance(&lexer) && token_is(lexer.token, "LOW_PRIORITY HIGH_PRIORITY QUICK IGNORE INTO FROM ")) {
     }
     const char *current = mariadb.database(session)->at;
-    return token_is(lexer_peek(lexer), ". ") ? token_spells(lexer.token, "mysql") : current && strcmp(current, "mysql") == 0;
+    return statement_begins_with(&statement, "INSERT REPLACE UPDATE DELETE ") &&
+           (token_is(lexer_peek(lexer), ". ") ? token_spells(lexer.token, "mysql") : current && strcmp(current, "mysql") == 0);
 }
 
 // The server checks privileges on columns only after the table lock, and appliers check none.
@@ -84,15 +88,38 @@ static bool may_write_every_table(void *session) {
     return true;
 }
 
-// Returns what the other nodes need to run the statement's text as this one does, or NULL if they can.
-static const char *lack_of_write(void *session, bool is_outermost) {
-    const struct statement statement = mariadb_statement(session);
-    if (!mariadb_runs(session, "insert replace update delete ") || !is_outermost || statement_has(&statement, "SELECT ") ||
-        !statement_begins_with(&statement, "INSERT REPLACE UPDATE DELETE ") || !writes_to_mysql(session, &statement)) {
-        return "as a single INSERT, UPDATE or DELETE without SELECT, which is neither prepared nor part of stored programs";
+// The session has a metadata lock on each table and view that it has named, except on temporary ones and those that show a server's state.
+static bool reads_beyond_system_tables(void *session, const struct statement *statement) {
+    const char *current = mariadb.database(session)->at;
+    struct text names = {0};
+    bool reads = false;
+    for (struct lexer lexer = lexer_begin(statement); !reads && lexer_advance(&lexer);) {
+        if (token_is_name(lexer.token) && *lexer.token.at != '\'' && !token_is(lexer.before, ". ")) {
+            struct object_name table = {0};
+            text_clear(&names);
+            statement_add_name(lexer, current ? current : "", &names);
+            reads = !names_next(&names, &table.database, &table.name) || mariadb_has_temporary_table(session, table.database, table.name) ||
+                    strcasecmp(table.database, "information_schema") == 0 ||
+                    (server_holds_any_table_lock(table.database, table.name) &&
+                     (strcmp(table.database, "mysql") != 0 || system_tables_is_of_each_server(table.name)));
+        }
     }
-    if (mariadb.options(session, OPTIONS_OF_TRANSACTION)) { // it would wait for its turn with row locks, and lose the rows written so far
-        return "outside of transactions, with autocommit=1";
+    text_free(&names);
+    return reads;
+}
+
+// Returns what the other nodes need to run the statement's text as this one does, or NULL if they can.
+static const char *lack_of_write(void *session, bool is_of_client) {
+    const struct statement statement = mariadb_statement(session);
+    if (!mariadb_runs(session, WRITES) || !is_of_client || !system_tables_are_written_by(session)) {
+        return "as an INSERT, UPDATE or DELETE that is not part of stored programs";
+    }
+    if ((statement_has(&statement, "SELECT ") || mariadb_runs(session, "update_multi delete_multi ")) &&
+        (reads_beyond_system_tables(session, &statement) || hidden_calls_vary(&statement, "mysql"))) {
+        return "if it reads nothing but the system tables that all nodes share";
+    }
+    if (mariadb.has_cached_rows(session)) { // it would wait for its turn with row locks, and lose the rows written so far
+        return "before the other writes of its transaction, or with autocommit=1";
     }
     if (mariadb.options(session, OPTION_SAFE_UPDATES)) {
         return "with sql_safe_updates=0";
@@ -100,11 +127,17 @@ static const char *lack_of_write(void *session, bool is_outermost) {
     return may_write_every_table(session) ? NULL : "for an account with SELECT, INSERT, UPDATE and DELETE on *.*";
 }
 
-void system_tables_write(const struct provider *p, void *session, struct object_name table, bool is_outermost) {
+bool system_tables_is_of_each_server(const char *name) {
+    return token_is((struct token){TOKEN_WORD, name, strlen(name)},
+                    "general_log slow_log table_stats column_stats index_stats innodb_table_stats innodb_index_stats gtid_slave_pos "
+                    "transaction_registry wsrep_streaming_log wsrep_cluster wsrep_cluster_members wsrep_allowlist ");
+}
+
+void system_tables_write(const struct provider *p, void *session, struct object_name table, bool is_of_client) {
     if (mariadb_runs(session, "lock_tables ") && note_lock(session)) {
         return;
     }
-    const char *lack = lack_of_write(session, is_outermost);
+    const char *lack = lack_of_write(session, is_of_client);
     if (lack) {
         strict_allows_write(p, session, "a write to mysql.%s is replicated only %s. GRANT and the like always are", table.name, lack);
     } else {

@@ -17,11 +17,12 @@
 
 // Places in a .frm file, whose format every release of the server must read. The form's place is stored behind the file's extras.
 enum { FRM_ENGINE = 3, FRM_EXTRAS_LENGTH = 4, FRM_ENGINE_OF_PARTITIONS = 61, FRM_HEADER = 64, FORM_EXPRESSIONS_LENGTH = 286 };
+enum { FRM_CHOICES = 39, CHOICE_OF_SEQUENCE = 3 << 4, CHOICE_IS_SEQUENCE = 2 << 4 };
 enum { ENGINE_PARTITIONS = 20, EXTRA_SYSTEM_TIME = 4 };
 // A remembered table is one word: the high bits of its name's hash, and these.
 enum { ENGINE_BITS = 0xFF, PARTITIONED = 1 << 8, VERSIONED = 1 << 9 };
-enum { DEPENDENCE_SHIFT = 10, DEPENDENCE_BITS = 127 << 10, DEPENDENCE_IS_KNOWN = 1 << 17 };
-enum { FACTS = 0x3FFFF, SLOTS = 1 << 14 };
+enum { DEPENDENCE_SHIFT = 10, DEPENDENCE_BITS = 127 << 10, DEPENDENCE_IS_KNOWN = 1 << 17, SEQUENCE = 1 << 18 };
+enum { FACTS = 0x7FFFF, SLOTS = 1 << 14 };
 
 static struct slot {
     _Atomic uint64_t table;
@@ -61,9 +62,11 @@ static unsigned read_facts(struct object_name table) {
         return ENGINE_NONE | DEPENDENCE_IS_KNOWN;
     }
     const unsigned engine = number_at(file, FRM_ENGINE, 1);
+    const unsigned choices = number_at(file, FRM_CHOICES, 1);
     const off_t behind_extras = FRM_HEADER + (off_t)number_at(file, FRM_EXTRAS_LENGTH, 2);
     const unsigned facts = (engine == ENGINE_PARTITIONS ? number_at(file, FRM_ENGINE_OF_PARTITIONS, 1) | PARTITIONED : engine) |
-                           (engine == ENGINE_INNODB && has_extra(file, behind_extras, EXTRA_SYSTEM_TIME) ? VERSIONED : 0);
+                           (engine == ENGINE_INNODB && has_extra(file, behind_extras, EXTRA_SYSTEM_TIME) ? VERSIONED : 0) |
+                           (engine == ENGINE_INNODB && (choices & CHOICE_OF_SEQUENCE) == CHOICE_IS_SEQUENCE ? SEQUENCE : 0);
     const off_t form = number_at(file, behind_extras, 4);
     const bool has_expressions = number_at(file, form + FORM_EXPRESSIONS_LENGTH, 2) > 0;
     close(file);
@@ -97,10 +100,11 @@ static unsigned facts_of(struct object_name table) {
     return facts;
 }
 
-struct table_facts table_facts_of(struct object_name table) {
-    const unsigned facts = facts_of(table);
-    return (struct table_facts){(int)(facts & ENGINE_BITS), facts & PARTITIONED};
+static struct table_facts unpacked(unsigned facts) {
+    return (struct table_facts){(int)(facts & ENGINE_BITS), facts & PARTITIONED, facts & SEQUENCE};
 }
+
+struct table_facts table_facts_of(struct object_name table) { return unpacked(facts_of(table)); }
 
 // The server lets no other function of the session into an index. A virtual column that another one uses counts as indexed, too.
 // A stored column can differ as well: appliers compute it anew beside a key USING HASH, and those of series 11.8 always.
@@ -141,7 +145,7 @@ int table_facts_dependence(struct object_name table) {
     return (int)dependence;
 }
 
-int table_facts_read_engine(struct object_name table) { return (int)(read_facts(table) & ENGINE_BITS); }
+struct table_facts table_facts_read(struct object_name table) { return unpacked(read_facts(table)); }
 
 bool table_facts_is_versioned(struct object_name table) {
     const unsigned known = recall(hash_of(table));

@@ -12,6 +12,7 @@
 
 // The numbers that a .frm file has for these engines. A table without that file, as in the performance schema, has ENGINE_NONE.
 enum engine { ENGINE_NONE = 0, ENGINE_MEMORY = 6, ENGINE_MYISAM = 9, ENGINE_INNODB = 12, ENGINE_BLACKHOLE = 19, ENGINE_ARIA = 42 };
+enum { ENGINE_OF_VIEW = 'E' }; // its file begins with TYPE=VIEW
 // The settings of a session that can change the value of a generated column in a way that matters.
 enum { DEPENDS_ON_PRECISION = 1, DEPENDS_ON_TIME_ZONE = 2 };
 // The second one is about indexed virtual columns, and this one about stored columns.
@@ -22,13 +23,15 @@ enum { FINDS_ROWS_BY_PRECISION = 16, FINDS_ROWS_BY_TIME_ZONE = 32, FINDS_ROWS_BY
 struct table_facts {
     int engine;
     bool is_partitioned;
+    bool is_sequence;
 };
 
 struct table_facts table_facts_of(struct object_name table);
 // This may ask the catalog, which takes a millisecond.
 int table_facts_dependence(struct object_name table);
-// This one needs no lock, and remembers nothing.
-int table_facts_read_engine(struct object_name table);
+// These need no lock, and remember nothing.
+struct table_facts table_facts_read(struct object_name table);
+static inline int table_facts_read_engine(struct object_name table) { return table_facts_read(table).engine; }
 // Nor does this one.
 bool table_facts_is_versioned(struct object_name table);
 // The table is created, dropped or renamed, under a lock that keeps all other sessions away.

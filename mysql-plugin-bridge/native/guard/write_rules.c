@@ -6,11 +6,11 @@
 #include "base/suspects.h"
 #include "client_statement.h"
 #include "common_globals.h"
+#include "dumped_sequences.h"
 #include "equal_values.h"
 #include "local_tables.h"
 #include "mariadb/server_locks.h"
 #include "own_kill.h"
-#include "printed_table.h"
 #include "server.h"
 #include "sql/statement.h"
 #include "sql/table_ddl.h"
@@ -27,11 +27,7 @@
 enum { IMAGE_FULL = 2 };
 enum { ALWAYS_LOGGED = 16, ER_LOCK_DEADLOCK = 1213 };
 
-#define LOSES_OPTIONS "under this sql_mode the other nodes would not get all of the definition. Create the table first, and then fill it"
 #define MAINTENANCE "check checksum analyze optimize repair flush assign_to_keycache preload_keys "
-#define TABLES_OF_EACH_SERVER                                                                                                              \
-    "general_log slow_log table_stats column_stats index_stats innodb_table_stats innodb_index_stats gtid_slave_pos "                      \
-    "transaction_registry wsrep_streaming_log wsrep_cluster wsrep_cluster_members wsrep_allowlist "
 
 _Atomic uint64_t writes_with_wsrep_off;
 _Atomic uint64_t writes_to_local_tables;
@@ -164,7 +160,7 @@ static void write_other_engine(struct provider *p, void *session, struct object_
     const enum locality locality = local_tables_locality(p, table);
     if (locality != LOCALITY_NAMED && strcmp(table.database, "mysql") == 0 && engine == ENGINE_ARIA && !mariadb.is_replica(session) &&
         p->options.strictness != STRICTNESS_OFF) {
-        system_tables_write(p, session, table, client_statement_is_outermost(session));
+        system_tables_write(p, session, table, client_statement_is_of_client(session));
         return;
     }
     if (locality != LOCALITY_FORBIDDEN || allows_local_write(p, session, table)) {
@@ -172,7 +168,7 @@ static void write_other_engine(struct provider *p, void *session, struct object_
     }
 }
 
-static void write_innodb(struct provider *p, void *session, struct object_name table, bool is_partitioned) {
+static void write_innodb(struct provider *p, void *session, struct object_name table) {
     // An applier keeps the old values of columns that a REPLACE has left out of its row.
     *mariadb_choice_of(variables.row_image, session) = IMAGE_FULL;
     if (!mariadb_runs(session, "create_table ") && table_facts_dependence(table) & STORES_LOCAL_TIME) {
@@ -193,11 +189,6 @@ static void write_innodb(struct provider *p, void *session, struct object_name t
         refuse_differing(p, session, table, differing);
     } else if (is_imprecise) {
         refuse_precision(p, session, table);
-    } else if (is_partitioned && mariadb_runs(session, "create_table ")) {
-        strict_allows_write(p, session, "the server does not replicate CREATE TABLE ... SELECT with partitions. Create the table first, "
-                            "and then fill it");
-    } else if (mariadb_runs(session, "create_table ") && printed_table_loses_option(session)) {
-        strict_allows_write(p, session, LOSES_OPTIONS);
     } else if (creates_unchecked_child(session)) {
         strict_allows_write(p, session, "a write to the parent could miss the new foreign key on one node. Set foreign_key_checks=1, or "
                             "create the table first, and then fill it");
@@ -209,8 +200,7 @@ static void write_innodb(struct provider *p, void *session, struct object_name t
 
 static bool is_servers_own_write(const void *session, struct object_name table) {
     return strcmp(table.database, "mysql") == 0 &&
-           (!mariadb_runs(session, WRITES "load lock_tables ") ||
-            token_is((struct token){TOKEN_WORD, table.name, strlen(table.name)}, TABLES_OF_EACH_SERVER));
+           (!mariadb_runs(session, WRITES "load lock_tables ") || system_tables_is_of_each_server(table.name));
 }
 
 // The server opens mysql.func for every DROP FUNCTION whose name has no database. The name ends the statement.
@@ -248,16 +238,9 @@ void write_rules_lock(struct provider *p, void *session, struct object_name tabl
                          table_facts_dependence(table) & (DEPENDS_ON_PRECISION | FINDS_ROWS_BY_PRECISION);
     has_locked_table = true;
     if (!is_for_writing) {
-        // A prepared statement shows itself only now. The server locks the tables that it reads before it drops the old one.
-        if (mariadb_runs(session, "create_table ") && mariadb.replicates(session) && strcmp(table.database, "mysql") != 0 &&
-            p->options.strictness == STRICTNESS_ENFORCING) {
-            client_statement_refuse_replacement(p, session);
-            if (printed_table_loses_attribute_of(session, table)) {
-                strict_allows_write(p, session, LOSES_OPTIONS);
-            }
-        }
         return;
     }
+    dumped_sequences_end_lock(session);
     if (is_servers_own_write(session, table)) {
         if (mariadb.replicates(session) && is_kept_back(session, table)) {
             mariadb_run_on_all_nodes(session, "mysql", NULL);
@@ -273,8 +256,10 @@ void write_rules_lock(struct provider *p, void *session, struct object_name tabl
     } else if (equal_values_hold_counter_of(table)) { // the DDL would abort this transaction anyway, but only after it has drawn a key
         mariadb.abort_transaction(session);
         own_kill(session, KILL_QUERY, ER_LOCK_DEADLOCK, "DDL is numbering the rows of the table; try restarting transaction");
+    } else if (facts.is_sequence && client_statement_is_of_client(session) && dumped_sequences_get_row(session, table)) {
+        mariadb_run_on_all_nodes(session, table.database, table.name);
     } else if (facts.engine == ENGINE_INNODB) {
-        write_innodb(p, session, table, facts.is_partitioned);
+        write_innodb(p, session, table);
     } else {
         write_other_engine(p, session, table, facts.engine);
     }

@@ -15,7 +15,7 @@
 
 // Places in the file's header, in its form, and in the records of a column, a key, a key's part and an expression.
 enum { HEADER_VERSION = 2, HEADER_EXTRAS_LENGTH = 4, HEADER_KEYS = 6, HEADER_ROW_FORMAT = 40, HEADER_BYTES = 64 };
-enum { HEADER_RECORD_LENGTH = 16, HEADER_OPTIONS = 30, OPTION_PACKS_RECORD = 1 };
+enum { HEADER_KEYS_LENGTH = 14, HEADER_RECORD_LENGTH = 16, HEADER_OPTIONS = 30, HEADER_LONG_KEYS_LENGTH = 47, OPTION_PACKS_RECORD = 1 };
 enum { FORM_COLUMNS = 258, FORM_SCREENS_LENGTH = 260, FORM_NAMES_LENGTH = 268, FORM_MEMBERS_LENGTH = 274, FORM_COMMENTS_LENGTH = 284 };
 enum { FORM_EXPRESSIONS_LENGTH = 286, FORM_BYTES = 288 };
 enum { COLUMN_LENGTH = 3, COLUMN_FLAGS = 8, COLUMN_COLLATION_HIGH = 11, COLUMN_TYPE = 13, COLUMN_COLLATION_LOW = 14, COLUMN_BYTES = 17 };
@@ -47,6 +47,11 @@ static size_t number_at(struct parser *in, size_t place, size_t bytes) {
         memcpy(&number, in->frm->file.at + place, bytes);
     }
     return number;
+}
+
+static struct bytes bytes_at(struct parser *in, size_t place, size_t length) {
+    in->failed |= place + length > in->frm->file.length;
+    return in->failed ? (struct bytes){0} : (struct bytes){(const uint8_t *)in->frm->file.at + place, length};
 }
 
 static size_t column_number(struct parser *in, size_t number) {
@@ -151,6 +156,8 @@ static void read_columns(struct parser *in) {
     const size_t names = first + count * COLUMN_BYTES;
     const size_t expressions = names + number_at(in, form + FORM_NAMES_LENGTH, 2) + number_at(in, form + FORM_MEMBERS_LENGTH, 2) +
                                number_at(in, form + FORM_COMMENTS_LENGTH, 2);
+    const size_t members = names + number_at(in, form + FORM_NAMES_LENGTH, 2);
+    frm->texts = bytes_at(in, members, expressions + number_at(in, form + FORM_EXPRESSIONS_LENGTH, 2) - members);
     read_names(in, names);
     read_expressions(in, (struct span){expressions, expressions + number_at(in, form + FORM_EXPRESSIONS_LENGTH, 2)});
     read_plugin_types(in);
@@ -223,6 +230,9 @@ bool frm_parse(struct frm *frm) {
     }
     frm->is_redundant = number_at(&in, HEADER_ROW_FORMAT, 1) == ROW_FORMAT_REDUNDANT;
     frm->record_bytes = number_at(&in, HEADER_RECORD_LENGTH, 2);
+    const size_t keys_length = number_at(&in, HEADER_KEYS_LENGTH, 2);
+    const size_t keys_bytes = keys_length == UINT16_MAX ? number_at(&in, HEADER_LONG_KEYS_LENGTH, 4) : keys_length;
+    frm->defaults = bytes_at(&in, number_at(&in, HEADER_KEYS, 2) + keys_bytes, frm->record_bytes);
     frm->first_null_bit = !(number_at(&in, HEADER_OPTIONS, 2) & OPTION_PACKS_RECORD);
     read_columns(&in);
     read_keys(&in);

@@ -49,6 +49,8 @@ struct frm {
     size_t period[2];     // columns, or FRM_NO_COLUMN
     size_t version_end;
     size_t record_bytes;
+    struct bytes defaults; // a record
+    struct bytes texts;    // members of ENUM and SET, comments and expressions
     size_t first_null_bit; // in a record of InnoDB, where each column that may be NULL has the next one
 };
 

@@ -37,7 +37,8 @@ static void read_column(struct lexer *lexer, struct token present_name, bool is_
         const bool takes_other_default = token_is(lexer->token, "DEFAULT ") && (depth > 0 || token_is(lexer->before, "DEFAULT "));
         if (is_new && is_in_default && (takes_other_default || varying_is_called(lexer))) {
             ddl->varying_default = lexer->token;
-            ddl->has_default_of_node |= !varying_is_random(lexer);
+            ddl->has_default_of_sequence |= varying_is_next_value(lexer);
+            ddl->has_default_of_node |= !varying_is_made_equal(lexer) && !varying_is_next_value(lexer);
         }
     }
 }

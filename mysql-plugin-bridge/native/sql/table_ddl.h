@@ -26,7 +26,8 @@ struct table_ddl {
     bool moves_files;       // DISCARD or IMPORT TABLESPACE
     bool names_directory;   // DATA DIRECTORY
     bool sets_counter;      // the option AUTO_INCREMENT = n
-    bool has_default_of_node; // see varying_default: one such value is not random, but tells of the server or the session
+    bool has_default_of_node; // see varying_default: one such value tells of the server or the session, and does not travel
+    bool has_default_of_sequence; // one is the next value of a sequence
     struct token engine;
     struct token numbered;          // the column to which ALTER TABLE gives AUTO_INCREMENT, by its present name
     struct token varying_default;   // a function whose value differs by server, in the default of a column that ALTER TABLE adds

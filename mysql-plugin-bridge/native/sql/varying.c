@@ -11,7 +11,15 @@ bool varying_is_called_in_generator(const struct lexer *lexer) {
     return calls(lexer, "PS_CURRENT_THREAD_ID PS_THREAD_ID VALIDATE_PASSWORD_STRENGTH WAIT_FOR_EXECUTED_GTID_SET ");
 }
 
-bool varying_is_random(const struct lexer *lexer) { return calls(lexer, "RAND RANDOM_BYTES SYS_GUID UUID UUID_SHORT UUID_V4 UUID_V7 "); }
+bool varying_is_made_equal(const struct lexer *lexer) {
+    return calls(lexer, "RAND RANDOM_BYTES SYS_GUID UUID UUID_SHORT UUID_V4 UUID_V7 SYSDATE USER ") ||
+           token_is(lexer->token, "CURRENT_USER ");
+}
+
+bool varying_is_next_value(const struct lexer *lexer) {
+    return calls(lexer, "NEXTVAL ") || (token_is(lexer->before, "NEXT ") && token_is(lexer->token, "VALUE ")) ||
+           (token_is(lexer->before, ". ") && token_is(lexer->token, "NEXTVAL "));
+}
 
 // MariaDB also lets variables and sequences into a default. Some of its functions need no parentheses.
 static bool varies_in_mariadb(const struct lexer *lexer) {

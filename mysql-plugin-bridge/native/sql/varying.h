@@ -9,8 +9,10 @@
 
 // Whether the lexer stands at the call of one.
 bool varying_is_called(const struct lexer *lexer);
-// The same for those to which MariaDB's guard gives a seed.
-bool varying_is_random(const struct lexer *lexer);
+// The same for those to which MariaDB's guard gives the origin's values.
+bool varying_is_made_equal(const struct lexer *lexer);
+// The same for the next value of one of MariaDB's sequences.
+bool varying_is_next_value(const struct lexer *lexer);
 // The same for those that the server lets into generated columns.
 bool varying_is_called_in_generator(const struct lexer *lexer);
 // The first such call in a write. Its kind is TOKEN_END if there is none.

@@ -13,6 +13,7 @@
 #include "guard/printed_table.h"
 #include "guard/routine_grants.h"
 #include "guard/server.h"
+#include "mariadb/charsets.h"
 #include "mariadb/kept_session.h"
 #include "mariadb/query_event.h"
 #include "mariadb/recovery.h"
@@ -22,14 +23,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { COLLATION_UTF8MB4 = 45, COLLATION_BINARY = 63, UTF8_BYTES_MAX = 4, ER_UNKNOWN_ERROR = 1105 };
+enum { ER_UNKNOWN_ERROR = 1105 };
 
 _Static_assert((int)LOCAL_FIELDS >= (int)READER_FIELDS, "a digest reads more fields than a query within the server gives");
 
 struct check {
     struct provider *provider; // NULL: nothing is to be compared
     struct query_event event;
-    char *converted; // from malloc
+    struct text converted;
     struct ddl_text ddl;
     struct text before;
     struct ddl_result result;
@@ -45,35 +46,13 @@ static _Thread_local struct check running;
 // Some of MariaDB's own tests make the nodes differ on purpose, and go on.
 static bool is_off(void) { return getenv("CARILLON_TEST_WITHOUT_GUARD") != NULL; }
 
-static void convert_to_utf8(struct check *check) {
-    const void *(*charset)(unsigned number, unsigned long flags);
-    uint32_t (*convert)(char *to, uint32_t room, const void *to_charset, const char *from, uint32_t length, const void *from_charset,
-                        unsigned *errors);
-    struct statement *statement = &check->ddl.statement;
-    const uint32_t number = check->event.query.client_charset;
-    size_t ascii = 0;
-    while (ascii < statement->length && !(statement->text[ascii] & 0x80)) {
-        ascii++;
-    }
-    if (ascii == statement->length || number == COLLATION_BINARY || !symbol_bind(&charset, SYMBOL_CHARSET_NUMBERED) ||
-        !symbol_bind(&convert, SYMBOL_MARIADB_CONVERT) || !charset(number, 0)) {
-        return;
-    }
-    const size_t room = UTF8_BYTES_MAX * statement->length;
-    if (room <= UINT32_MAX && (check->converted = malloc(room))) {
-        statement->length = convert(check->converted, (uint32_t)room, charset(COLLATION_UTF8MB4, 0), statement->text,
-                                    (uint32_t)statement->length, charset(number, 0), &(unsigned){0});
-        statement->text = check->converted;
-    }
-}
-
 // The plugin for MySQL has isolated write sets, too, but they have no statement.
 static void open_check(struct provider *p, struct bytes events) {
     running = (struct check){.provider = has_plugin() ? NULL : p, .ddl = {{"", 0, 0, VERSION_OF_MARIADB}, "", "", ""}};
     if (running.provider && !is_off() && query_event_read(events, &running.event)) {
         const struct query *query = &running.event.query;
-        running.ddl = (struct ddl_text){running.event.body, query->database, query->user, query->host};
-        convert_to_utf8(&running);
+        const struct statement body = charsets_to_utf8(running.event.body, query->client_charset, &running.converted);
+        running.ddl = (struct ddl_text){body, query->database, query->user, query->host};
     }
 }
 
@@ -217,7 +196,7 @@ void ddl_check_add_created_table(struct provider *p, struct bytes events, bool i
 }
 
 void ddl_check_forget(void) {
-    free(running.converted);
+    text_free(&running.converted);
     text_free(&running.before);
     text_free(&running.outcome);
     text_free(&running.of_origin);

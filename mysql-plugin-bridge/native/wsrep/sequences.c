@@ -5,6 +5,7 @@
 
 #include "base/protections.h"
 #include "base/provider.h"
+#include "guard/dumped_sequences.h"
 #include "guard/node_facts.h"
 #include "guard/server.h"
 #include "mariadb/sequence_ddl.h"
@@ -71,6 +72,16 @@ static int catch_write(struct attempt *attempt, const struct sequence *sequence,
     return SEQUENCE_NOT_WRITTEN;
 }
 
+// The binary log gets no row of a statement in total order, and the server logs the text only for DDL.
+static void log_insert(void) {
+    static _Thread_local unsigned long long logged;
+    void *session = mariadb.session();
+    if (mariadb_runs(session, "insert replace ") && logged != mariadb.query_id(session)) {
+        logged = mariadb.query_id(session);
+        mariadb_log_at_once(session, *mariadb.text(session));
+    }
+}
+
 static int write_row(const struct sequence *sequence, const uint8_t *record) {
     const void *session = mariadb.session();
     if (!served || !is_common(sequence)) {
@@ -80,13 +91,14 @@ static int write_row(const struct sequence *sequence, const uint8_t *record) {
         return catch_write(current, sequence, record);
     }
     if (is_replicating_client(session) && !mariadb.is_replica(session) && mariadb_runs(session, WRITES "load ")) {
-        mariadb.raise_error(ER_NOT_SUPPORTED_YET, "Only this node would get the new row of the sequence %s.%s. Use ALTER SEQUENCE or "
-                            "SETVAL", 0, sequence->database, sequence->name);
+        mariadb.raise_error(ER_NOT_SUPPORTED_YET, "Carillon refuses this: only this node would get the new row of the sequence %s.%s. Use "
+                            "ALTER SEQUENCE or SETVAL", 0, sequence->database, sequence->name);
         return SEQUENCE_NOT_WRITTEN;
     }
     const int error = sequence_write(sequence, record);
     if (!error && mariadb.is_isolated(session)) {
         sequence_share_begin_anew(sequence);
+        log_insert();
     } else if (!error && mariadb.is_applier(session)) {
         sequence_share_note_reservation(sequence, reservation_complete(sequence, server.seqno(session)));
     }
@@ -103,6 +115,9 @@ static void lock_table(const struct sequence *sequence) {
 // A replica passes on the rows that it gets from its source. Those of a statement in total order would take that statement's GTID.
 static bool is_unlogged(void) {
     const void *session = mariadb.session();
+    if (dumped_sequences_are_being_locked(session)) {
+        return served;
+    }
     return is_replicating_client(session) ? !mariadb.is_replica(session) : served && session && mariadb.is_isolated(session);
 }
 
