@@ -78,6 +78,8 @@ REFUSALS = {
                        "set time_zone = '+13:00'; insert into t (id) values (2); commit", 'time_zone'),
     'versions with a stored day': (VIRTUAL.format('v int as (day(at)) stored') + " with system versioning; set time_zone = '+13:00'; "
                                    'insert into t (id) value (1)', 'global value'),
+    'row found by a stored day': (f'{KEYLESS}; alter table t add at timestamp null, add v date as (date(at)) stored; '
+                                  "set time_zone = '+13:00'; insert into t (id) values (3)", 'global value'),
     'row found by a virtual quotient': (f'{KEYLESS}; alter table t add v double as (n / 7); set div_precision_increment = 0; '
                                         'update t set id = 2', 'Add a primary key'),
     'row found by a virtual day': (f"{KEYLESS}; alter table t add at timestamp null, add v date as (date(at)); begin; "

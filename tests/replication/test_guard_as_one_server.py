@@ -2,13 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Statements that MariaDB alone would replicate wrongly. The client gets what a plain server answers, and each node has that server's
 dump afterwards."""
-import shutil
 import subprocess
 
 import pymysql
 import pytest
 
-from rig import binlogs, until, versions
+from rig import ROOT, binlogs, until, versions
 
 # n1 has no binary log, so both of the server's ways to collect a write set are tried.
 pytestmark = [pytest.mark.full, pytest.mark.servers(EXTRA='--wsrep-gtid-mode=ON --wsrep-gtid-domain-id=7 --server-id=1',
@@ -28,10 +27,10 @@ PROGRAMS = {
     'indexed day': f"{TIMES.format('v date as (date(at)), key (v)')}; {EAST}; {WRITES}",
     'indexed day in fragments': f"{TIMES.format('v date as (date(at)), key (v)')}; {EAST}; begin; {WRITES}; commit",
     'indexed day under a lock': f"{TIMES.format('v date as (date(at)), key (v)')}; lock tables t write; {EAST}; {WRITES}; unlock tables",
-    'row found by a day': f'create table t (id int, n int, at timestamp null, v date as (date(at))); {EAST}; {WRITES}',
+    'row found by a day': f'create table t (id int, n int, at timestamp null, v date as (date(at))); {EAST}; begin; {WRITES}; commit',
     'zone of one statement': TIMES.format('v date as (date(at)) stored, b text unique') + "; begin; set statement time_zone = '+13:00' for "
                              "insert into t (id, at) values (1, '2024-01-02'); commit; insert into t (id, at) values (2, '2024-01-02')",
-    'copy with a stored day': f'{EAST}; create table t (at timestamp null, v date as (date(at)) stored, b text unique) '
+    'copy with a stored day': f'{EAST}; create table t (at timestamp primary key, v date as (date(at)) stored, b text unique) '
                               "select '2024-01-02 00:30' at",
     'parameters in DDL': "execute immediate 'create table t (id int primary key, c text default ?)' using 'it''s'; "
                          "insert t (id) value (1); prepare s from 'alter table t add n int default ?'; execute s using 7; "
@@ -108,7 +107,7 @@ IN_FRAGMENTS = {'indexed day in fragments'}
 def outcome(connection, statement):
     with connection.cursor() as cursor:
         try:
-            return statement, cursor.execute(statement), cursor.fetchall()
+            return statement, cursor.execute(statement), tuple(cursor.fetchall())
         except pymysql.MySQLError as error:
             return statement, *error.args
 
@@ -169,15 +168,15 @@ def test_program_does_what_it_does_on_one_server(nodes, shared_lone_server, name
     assert states(nodes) == [state(shared_lone_server.socket)] * 3
 
 
-@pytest.mark.parametrize('key', ['primary key (id)', 'unique (id)', 'unique (id) using hash', 'primary key (id), unique (v)'])
+@pytest.mark.parametrize('key', ['primary key (id)', 'primary key (at), unique (id) using hash', 'primary key (id), unique (v)'])
 @pytest.mark.parametrize('kind', ['date', 'text'])
 def test_upsert_in_another_zone_stores_what_an_update_would(nodes, shared_lone_server, key, kind):
     """A plain server's upsert forgets to store a value that only the time zone has changed."""
-    before = (f'create table t (id int, n int, at timestamp null, w int as (n + 1), v {kind} as (nullif(date(at), 20240101)) stored, '
+    before = (f'create table t (id int, n int, at timestamp, w int as (n + 1), v {kind} as (nullif(date(at), 20240101)) stored, '
               f"key (w), {key}); insert into t (id, at) values (1, '2024-01-01 23:00'), (2, '2024-01-05 23:00'); {EAST}; ")
-    outcomes(shared_lone_server.socket, before + 'update t set n = 5')
-    outcomes(nodes.socket(1), before + 'insert into t (id) values (1) on duplicate key update n = 5; '
-                                         "replace into t (id, n, at) values (2, 5, '2024-01-06 12:00')")
+    outcomes(shared_lone_server.socket, before + 'update t set n = 5, at = at')
+    outcomes(nodes.socket(1), before + 'insert into t (id, at) values (1, now()) on duplicate key update n = 5; '
+                                       "replace into t (id, n, at) values (2, 5, '2024-01-06 12:00')")
     assert states(nodes) == [state(shared_lone_server.socket)] * 3
 
 
@@ -212,13 +211,6 @@ def test_values_of_a_new_column_are_not_drawn_again(nodes):
     assert others == [first] * 2 and nodes.sql(1, 'select count(distinct k) from shop.t') == ((5,),)
 
 
-def test_new_column_gets_one_time_from_the_clock(nodes):
-    *_, (_, _, recent) = outcomes(nodes.socket(1), f'{ROWS}; alter table t add at datetime(6) default sysdate(6); '
-                                                   'select count(*) from t where at between now() - interval 9 minute and now(6)')
-    first, *others = states(nodes)
-    assert recent == ((2,),) and others == [first] * 2
-
-
 def run_tool(*command):
     done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=300)
     assert done.returncode == 0 and 'CRITICAL' not in done.stderr, (done.stdout[-999:], done.stderr[-999:])
@@ -230,8 +222,9 @@ SHOP = (f"create sequence s nocache; do setval(s, 70); {TIMES.format('v date as 
         'create trigger z before insert on c for each row set new.id = new.id')
 
 
-@pytest.mark.skipif(not shutil.which('mydumper'), reason='mydumper is not installed')
+@pytest.mark.long
 def test_myloader_restores_what_mydumper_has_read(nodes, shared_lone_server, tmp_path):
+    run_tool(f'{ROOT}/build/install-packages', 'mydumper')
     for number, socket in enumerate((shared_lone_server.socket, nodes.socket(1))):
         outcomes(socket, SHOP)
         login = ('--defaults-file=/dev/null', '-u', 'root', '-S', socket)
@@ -241,8 +234,9 @@ def test_myloader_restores_what_mydumper_has_read(nodes, shared_lone_server, tmp
     assert states(nodes) == [state(shared_lone_server.socket)] * 3
 
 
-@pytest.mark.skipif(not shutil.which('pt-online-schema-change'), reason='percona-toolkit is not installed')
+@pytest.mark.long
 def test_pt_online_schema_change_alters_a_parent(nodes, shared_lone_server):
+    run_tool(f'{ROOT}/build/install-packages', 'percona-toolkit')
     for socket in shared_lone_server.socket, nodes.socket(1):
         outcomes(socket, SHOP)
         run_tool('pt-online-schema-change', '--execute', '--alter', 'add x int default 5', '--alter-foreign-keys-method',

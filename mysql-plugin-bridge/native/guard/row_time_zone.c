@@ -6,6 +6,7 @@
 #include "common_globals.h"
 #include "node_facts.h"
 #include "server.h"
+#include "sql/statement.h"
 #include "table_facts.h"
 #include "write_rules.h"
 #include "write_set/tables.h"
@@ -45,9 +46,18 @@ void row_time_zone_note(void *session, struct row_time_zone *zone) {
     }
 }
 
-// `versioned` gets the same for the system-versioned tables among them.
-static int dependence_of(void *session, struct bytes names, int *versioned) {
-    int dependence = *versioned = 0;
+// Some appliers compute stored columns anew for a former version, and for the row that they look for, so such a table must have all its
+// values from one zone. The catalog does not show a table while CREATE TABLE ... SELECT fills it.
+static bool needs_one_zone(void *session, struct object_name table, int dependence) {
+    if (mariadb_runs(session, "create_table ")) {
+        const struct statement statement = mariadb_statement(session);
+        return !statement_has_pair(&statement, "PRIMARY ", "KEY ");
+    }
+    return dependence & FINDS_ROWS_BY_STORED_TIME || (dependence & STORES_LOCAL_TIME && table_facts_is_versioned(table));
+}
+
+static int dependence_of(void *session, struct bytes names, bool *has_one_zone) {
+    int dependence = 0;
     for (struct table_name table; !write_rules_create_plain_table(session) && names_next_table(&names, &table);) {
         char database[NAME_BYTES];
         char name[NAME_BYTES];
@@ -55,14 +65,13 @@ static int dependence_of(void *session, struct bytes names, int *versioned) {
         snprintf(name, sizeof name, "%.*s", (int)table.table.length, (const char *)table.table.at);
         const int own = *name ? table_facts_dependence((struct object_name){database, name}) : 0;
         dependence |= own;
-        *versioned |= own && table_facts_is_versioned((struct object_name){database, name}) ? own : 0;
+        *has_one_zone |= own && needs_one_zone(session, (struct object_name){database, name}, own);
     }
     return dependence;
 }
 
-// An applier may compute the stored columns of a former version anew, which the origin does not.
-static bool can_travel(const struct row_time_zone *zone, int of_versioned) {
-    return !zone->has_changed && !(of_versioned & STORES_LOCAL_TIME) && !node_facts_tell_of_first_release() &&
+static bool can_travel(const struct row_time_zone *zone) {
+    return !zone->has_changed && !node_facts_tell_of_first_release() &&
            !(strcmp(zone->own_name, "SYSTEM") == 0 && common_globals_differ(GLOBAL_SYSTEM_TIME_ZONE));
 }
 
@@ -70,9 +79,9 @@ void row_time_zone_add_event(void *session, struct row_time_zone *zone, struct b
     if (!zone->zone) { // the rows of CREATE TABLE ... SELECT have no keys
         row_time_zone_note(session, zone);
     }
-    int of_versioned;
-    if (!*zone->own_name || !(dependence_of(session, names, &of_versioned) & (KEEPS_LOCAL_TIME | FINDS_ROWS_BY_TIME_ZONE)) ||
-        !can_travel(zone, of_versioned)) {
+    bool has_one_zone = false;
+    if (!*zone->own_name || !(dependence_of(session, names, &has_one_zone) & (KEEPS_LOCAL_TIME | FINDS_ROWS_BY_TIME_ZONE)) ||
+        has_one_zone || !can_travel(zone)) {
         return;
     }
     const uint8_t length = (uint8_t)strlen(zone->own_name);
@@ -87,7 +96,7 @@ bool row_time_zone_is_lost(const struct row_time_zone *zone, struct bytes events
     return *zone->own_name && events.length > 0 && !row_time_zone_is_in(events);
 }
 
-bool row_time_zone_matters(void *session, struct bytes names) { return dependence_of(session, names, &(int){0}) & KEEPS_LOCAL_TIME; }
+bool row_time_zone_matters(void *session, struct bytes names) { return dependence_of(session, names, &(bool){0}) & KEEPS_LOCAL_TIME; }
 
 bool row_time_zone_is_in(struct bytes events) {
     const size_t length = strlen(STATEMENT);

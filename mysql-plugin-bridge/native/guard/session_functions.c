@@ -16,8 +16,6 @@ typedef bool preparation(void *item, void *session, void *place);
 static struct {
     preparation *prepare_user, *prepare_account;
     bool (*set_name)(void *item, const char *user, const char *host);
-    bool (*read_clock)(void *item, void *session, void *time, unsigned long long mode);
-    void (*read_start)(void *item, void *session, void *time);
     const char *(*user)(void *session);
     const char *(*host)(void *session);
     const char *(*address)(void *session);
@@ -37,21 +35,12 @@ static bool prepare_account(void *item, void *session, void *place) {
     return server.prepare_account(item, session, place) || (client.is_on && server.set_name(item, client.account, client.account_host));
 }
 
-static bool read_clock(void *item, void *session, void *time, unsigned long long mode) {
-    if (!client.is_on) {
-        return server.read_clock(item, session, time, mode);
-    }
-    server.read_start(item, session, time);
-    return false;
-}
-
 bool session_functions_install(void) {
-    return symbol_bind(&server.set_name, SYMBOL_USER_ITEM_INIT) && symbol_bind(&server.read_start, SYMBOL_NOW_VALUE) &&
+    return symbol_bind(&server.set_name, SYMBOL_USER_ITEM_INIT) &&
            symbol_bind(&server.user, SYMBOL_THD_USER_NAME) && symbol_bind(&server.host, SYMBOL_THD_CLIENT_HOST) &&
            symbol_bind(&server.address, SYMBOL_THD_CLIENT_IP) &&
            server_class_replace("Item_func_user", SYMBOL_USER_ITEM_FIX, &server.prepare_user, (void *)prepare_user) &&
-           server_class_replace("Item_func_current_user", SYMBOL_CURRENT_USER_ITEM_FIX, &server.prepare_account, (void *)prepare_account) &&
-           server_class_replace("Item_func_sysdate_local", SYMBOL_SYSDATE_VALUE, &server.read_clock, (void *)read_clock);
+           server_class_replace("Item_func_current_user", SYMBOL_CURRENT_USER_ITEM_FIX, &server.prepare_account, (void *)prepare_account);
 }
 
 static void add_note(struct text *notes, const char *note, const char *name) {

@@ -1,8 +1,8 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// USER(), CURRENT_USER() and SYSDATE() in the default of a new column. While a thread runs DDL with the notes of this file, the first two
-// name the origin's client, and the third gives the statement's time.
+// USER() and CURRENT_USER() in the default of a new column. While a thread runs DDL with the notes of this file, they name the
+// origin's client.
 #ifndef CARILLON_GUARD_SESSION_FUNCTIONS_H
 #define CARILLON_GUARD_SESSION_FUNCTIONS_H
 

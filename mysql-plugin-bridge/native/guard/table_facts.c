@@ -124,7 +124,7 @@ static const char DEPENDENCE[] =
     "found_by AS (SELECT expression AS expression_of_found FROM c WHERE expression IS NOT NULL AND NOT is_stored "
     "AND NOT EXISTS (SELECT 1 FROM c WHERE is_key)) "
     "SELECT EXISTS (SELECT 1 FROM v WHERE INSTR(expression, '/')) + 2 * EXISTS (SELECT 1 FROM zoned WHERE NOT for_stored) "
-    "+ 4 * EXISTS (SELECT 1 FROM zoned WHERE for_stored) "
+    "+ IF(EXISTS (SELECT 1 FROM c WHERE is_key), 4, 4 + 8) * EXISTS (SELECT 1 FROM zoned WHERE for_stored) "
     "+ 16 * EXISTS (SELECT 1 FROM found_by WHERE INSTR(expression_of_found, '/')) "
     "+ 32 * EXISTS (SELECT 1 FROM found_by, c WHERE c.type = 'timestamp' AND INSTR(expression_of_found, c.quoted) "
     "OR expression_of_found RLIKE '(unix_?time(stamp)?|cur(date|time)|current_timestamp)[(]') "

@@ -17,6 +17,8 @@ enum { ENGINE_OF_VIEW = 'E' }; // its file begins with TYPE=VIEW
 enum { DEPENDS_ON_PRECISION = 1, DEPENDS_ON_TIME_ZONE = 2 };
 // The second one is about indexed virtual columns, and this one about stored columns.
 enum { STORES_LOCAL_TIME = 4, KEEPS_LOCAL_TIME = DEPENDS_ON_TIME_ZONE | STORES_LOCAL_TIME };
+// Beside that: the table has no primary key, so an applier finds a row by such a column, too.
+enum { FINDS_ROWS_BY_STORED_TIME = 8 };
 // The table has no primary key, and a virtual column depends on that setting, or on anything else that an applier does not know.
 enum { FINDS_ROWS_BY_PRECISION = 16, FINDS_ROWS_BY_TIME_ZONE = 32, FINDS_ROWS_BY_VARYING = 64 };
 

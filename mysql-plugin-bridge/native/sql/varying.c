@@ -12,8 +12,7 @@ bool varying_is_called_in_generator(const struct lexer *lexer) {
 }
 
 bool varying_is_made_equal(const struct lexer *lexer) {
-    return calls(lexer, "RAND RANDOM_BYTES SYS_GUID UUID UUID_SHORT UUID_V4 UUID_V7 SYSDATE USER ") ||
-           token_is(lexer->token, "CURRENT_USER ");
+    return calls(lexer, "RAND RANDOM_BYTES SYS_GUID UUID UUID_SHORT UUID_V4 UUID_V7 USER ") || token_is(lexer->token, "CURRENT_USER ");
 }
 
 bool varying_is_next_value(const struct lexer *lexer) {
