@@ -146,7 +146,7 @@ def test_client_gets_the_guards_refusal_and_keeps_its_session(endpoint):
         for statement in ('create table stock (id int primary key)', 'insert into stock values (1)', 'create temporary table own (a int)'):
             cursor.execute(statement)
         with pytest.raises(pymysql.MySQLError, match=r'1180, .Carillon refuses this: '):
-            cursor.execute('alter table stock add author char(80) default user()')
+            cursor.execute('alter table stock add author int default connection_id()')
         cursor.execute('select * from stock union all select * from own')
         assert cursor.fetchall() == ((1,),)
 

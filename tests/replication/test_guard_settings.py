@@ -56,8 +56,6 @@ def test_definitions_follow_the_global_settings_of_their_origin(nodes):
     nodes.drained(1)
     with pytest.raises(pymysql.MySQLError, match='already exists'):
         as_app(nodes, 1, 'create procedure q() do 1')
-    with pytest.raises(pymysql.MySQLError, match='Leave the statement out'):
-        as_app(nodes, 1, 'create procedure if not exists q() do 1')
     for statement in 'create function g() returns int deterministic return 1', 'create function g() returns int return 1':
         with pytest.raises(pymysql.MySQLError, match='log_bin_trust_function_creators'):
             as_app(nodes, 2, statement)

@@ -218,7 +218,7 @@ def test_a_row_cannot_be_written_on_one_node(connect):
     client = connect(1)
     assert client.value('create sequence s', NEXT) == 1
     with pytest.raises(pymysql.MySQLError, match='Use ALTER SEQUENCE or SETVAL'):
-        client('insert into s values (1, 1, 100, 1, 1, 0, 0, 0)')
+        client('insert into s select 1, 1, 100, 1, 1, 0, 0, 0')
     assert client.value(NEXT) == 2
 
 

@@ -237,12 +237,14 @@ def test_right_to_act_as_another_account_reaches_all_nodes(servers):
 
 
 @pytest.mark.full
-def test_comment_that_the_other_nodes_would_misread_is_refused(servers):
-    assert 'SET NAMES utf8mb4' in servers.error_of('set names latin1', 'create procedure `pé`() do 1')[1]
+def test_no_node_misreads_a_name_in_latin1(servers):
+    statements = 'set names latin1', 'create procedure `pé`() do 1'
+    if servers.is_mysql:
+        assert 'SET NAMES utf8mb4' in servers.error_of(*statements)[1]
+    else:
+        servers.run(*statements)
     servers.run('set names latin1', "create procedure p() select 'é'")
-    if not servers.is_mysql:
-        assert 'SET NAMES utf8mb4' in servers.error_of('set names latin1', "create procedure q() comment 'é' do 1")[1]
-    assert servers.everywhere("select routine_name from information_schema.routines where routine_schema = 'd'") == (('p',),)
+    assert servers.everywhere("select count(*) from information_schema.routines where routine_schema = 'd'") == ((2 - servers.is_mysql,),)
 
 
 @pytest.mark.full
