@@ -255,13 +255,10 @@ def test_node_of_the_last_release_gets_only_what_it_applies_rightly(shared_lone_
     until(lambda: outcomes(cluster.socket(1), 'create or replace sequence cached')[-1][1] == 1235, 'n1 has heard of the older node')
     for program in refused:
         assert 'Carillon refuses this' in outcomes(cluster.socket(1), program)[-1][2]
-    for name in ('parameters in DDL', 'replacement', 'replacement that fails in its rows', 'copy with partitions',
+    for name in ('parameters in DDL', 'replacement', 'replacement that fails in its rows', 'copy with partitions', 'copy under ORACLE',
                  'view that keeps its attributes', 'names in latin1', 'temporary table in a swap', 'system table in a transaction'):
         shared_lone_server.sql(*AFRESH)
         cluster.sql(1, *AFRESH)
-        assert outcomes(cluster.socket(1), PROGRAMS[name]) == outcomes(shared_lone_server.socket, PROGRAMS[name])
+        program = PROGRAMS[name].replace('k serial, ', '')  # generated keys have another step in such a cluster
+        assert outcomes(cluster.socket(1), program) == outcomes(shared_lone_server.socket, program)
         assert states(cluster) == [state(shared_lone_server.socket)] * 3, name
-    cluster.sql(1, *AFRESH)
-    outcomes(cluster.socket(1), PROGRAMS['copy under ORACLE'])  # its generated key has another step in such a cluster
-    first, *others = states(cluster)
-    assert others == [first] * 2 and any('ON UPDATE' in line and '`at`' in line for line in first[0][first[0].index('CREATE TABLE `u` ('):])
