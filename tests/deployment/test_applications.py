@@ -6,17 +6,15 @@ All settings are the default ones. Debian's packages are only unpacked.
 """
 import gzip
 import os
-import re
-import shutil
 import subprocess
-import tempfile
 from pathlib import Path
 
 import pytest
 
 from rig import ROOT
 from rig.endpoints import HOST
-from rig.host import shared_scratch
+
+from deployment.debian_packages import downloaded
 
 PACKAGES = ('mediawiki', 'mediawiki-classes', 'wordpress', 'zabbix-server-mysql')
 PASSWORD = 'a-long-secret-for-tests'
@@ -30,25 +28,11 @@ def run(*command, text=None, **options):
     return done.stdout
 
 
-def downloaded():
-    """The packages of this release of Debian, with the libraries that Keystone lacks here. They are kept for the next run."""
-    cache = Path(shared_scratch('applications')) / Path('/etc/debian_version').read_text().split('.')[0].strip().replace('/', '-')
-    cache.mkdir(parents=True, exist_ok=True)
-    plan = run('apt-get', '--simulate', '--no-install-recommends', 'install', 'python3-keystone')
-    packages = [*PACKAGES, *re.findall(r'(?m)^Inst ([^ :]+)', plan)]
-    if missing := [package for package in packages if not any(cache.glob(f'{package}_*.deb'))]:
-        with tempfile.TemporaryDirectory(dir=cache) as partial:
-            run('apt-get', 'download', *missing, cwd=partial)
-            for file in Path(partial).glob('*.deb'):
-                shutil.move(file, cache)
-    return [next(cache.glob(f'{package}_*.deb')) for package in packages]
-
-
 @pytest.fixture(scope='module')
 def share(shared_place):
     """What would be /usr/share."""
     run(f'{ROOT}/build/install-packages', 'php-cli', 'php-mysql', 'php-intl', 'php-mbstring', 'php-xml')
-    for package in downloaded():
+    for package in downloaded(PACKAGES, ['python3-keystone']):
         run('dpkg-deb', '-x', package, shared_place)
     for link in [path for path in Path(shared_place).rglob('*') if path.is_symlink() and os.readlink(path).startswith('/')]:
         target = shared_place + os.readlink(link)
