@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The test suites of SQLAlchemy and Django: where each one is from, into which pieces it is cut, and how a piece runs."""
 import os
+import re
 import subprocess
 import sys
 from collections.abc import Callable
@@ -17,6 +18,12 @@ PACKAGES = ('python3-mysqldb', 'python3-asgiref', 'python3-sqlparse', 'python3-t
 ACCOUNT = ("create user suite@'%' identified by 'suite'", "grant all on `test%`.* to suite@'%'")
 # Django makes the tables of all applications of a run at its start, and each test that commits then reads the whole catalog.
 APPLICATIONS_OF_A_PIECE = 15
+# These applications of Django commit most, and send the rarest SQL.
+FIRST_PIECES = (('schema', 'migrations', 'indexes', 'constraints'),
+                ('backends', 'transactions', 'transaction_hooks', 'select_for_update', 'get_or_create', 'bulk_create', 'delete_regress',
+                 'fixtures', 'fixtures_regress', 'introspection', 'inspectdb', 'serializers', 'cache'))
+# The tests of GIS need a backend of their own, and the other two are data of tests.
+NOT_RUN = ('gis_tests', 'import_error_package', 'test_runner_apps')
 PIECE_SECONDS = 3600
 
 # Labels as the suite's own program takes them.
@@ -67,17 +74,17 @@ def sqlalchemy_command(port: int, report: Path, piece: Piece) -> Command:
 
 
 def sqlalchemy_label(test: str) -> str:
-    """The file. Only modules have names that begin with test_, apart from the test itself, which follows its class."""
-    parts = test.split('.')
-    module = next(index for index, part in enumerate(parts) if part.startswith('test_'))
-    return '/'.join(parts[:module + 1]) + '.py'
+    """The class, without the name of the server that the suite has appended to it."""
+    found = re.match(r'(.*?\.test_\w+)\.(\w+?)(_(mariadb|mysql)\+|\.)', test)
+    if not found:
+        raise Failure(f'{test} is no test of a class')
+    return f'{found[1].replace(".", "/")}.py::{found[2]}'
 
 
 def django_pieces(source: Path) -> list[Piece]:
-    """The tests of GIS need a backend of their own."""
-    names = sorted({path.parent.name for path in source.glob('tests/*/__init__.py')} - {'gis_tests', 'import_error_package',
-                                                                                        'test_runner_apps'})
-    return [tuple(names[first:first + APPLICATIONS_OF_A_PIECE]) for first in range(0, len(names), APPLICATIONS_OF_A_PIECE)]
+    names = sorted({path.parent.name for path in source.glob('tests/*/__init__.py')}.difference(NOT_RUN, *FIRST_PIECES))
+    size = APPLICATIONS_OF_A_PIECE
+    return [*FIRST_PIECES, *(tuple(names[first:first + size]) for first in range(0, len(names), size))]
 
 
 def django_command(port: int, report: Path, piece: Piece) -> Command:
