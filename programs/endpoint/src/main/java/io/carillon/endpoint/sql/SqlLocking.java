@@ -30,13 +30,34 @@ public enum SqlLocking {
                 return UNNAMED_TABLES;
             }
             blocks += word == SqlKeyword.SELECT || word == SqlKeyword.VALUES || word == SqlKeyword.TABLE ? 1 : 0;
-            locks |= (word == SqlKeyword.UPDATE || word == SqlKeyword.SHARE) && before == SqlKeyword.FOR
-                || word == SqlKeyword.LOCK && beforeToken != '.';
+            locks |= isLockingClause(word, before, beforeToken);
             locksSome |= word == SqlKeyword.OF && (before == SqlKeyword.UPDATE || before == SqlKeyword.SHARE);
             isOneStatement &= token != ';';
             before = word;
             beforeToken = token;
         }
         return blocks == 1 && locks && !locksSome && isOneStatement && !tokens.hasOptional() ? LOCKS_ITS_TABLES : MAY_READ_WITHOUT_LOCKS;
+    }
+
+    /** Tells whether any query block of the text has one of the clauses of {@link #LOCKS_ITS_TABLES}. */
+    public static boolean asksForLocks(final SqlText text) {
+        final SqlTokens tokens = new SqlTokens();
+        text.giveTo(tokens);
+        SqlKeyword before = SqlKeyword.OTHER;
+        int beforeToken = 0;
+        for (int token = tokens.next(); token != SqlTokens.END; token = tokens.next()) {
+            final SqlKeyword word = token == SqlTokens.WORD ? tokens.keyword() : SqlKeyword.OTHER;
+            if (isLockingClause(word, before, beforeToken)) {
+                return true;
+            }
+            before = word;
+            beforeToken = token;
+        }
+        return false;
+    }
+
+    private static boolean isLockingClause(final SqlKeyword word, final SqlKeyword before, final int beforeToken) {
+        return (word == SqlKeyword.UPDATE || word == SqlKeyword.SHARE) && before == SqlKeyword.FOR
+            || word == SqlKeyword.LOCK && beforeToken != '.';
     }
 }

@@ -130,6 +130,32 @@ final class RepetitionTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT a FROM t FOR UPDATE", "SELECT a FROM t LOCK IN SHARE MODE", "SELECT a FROM t FOR SHARE OF t",
+        "SELECT a FROM t WHERE a IN (SELECT a FROM u) FOR UPDATE SKIP LOCKED"})
+    void aDeadlockAfterALockingReadIsTheClients(final String read) throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.server(1).answers(REFUSED, MockAnswer.error(1213));
+            client.query("BEGIN");
+            client.query(read);
+            assertEquals(SessionClient.CONFLICT, client.query(REFUSED));
+            assertEquals(List.of("BEGIN", read, REFUSED), received(bed));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SELECT a FROM t FOR UPDATE, 1213, COMMIT", "SELECT a FROM t FOR UPDATE, 1020, " + REFUSED,
+        "SELECT a FROM t WHERE a = 'FOR UPDATE', 1213, " + REFUSED})
+    void repeatsOtherConflictsAfterARead(final String read, final int error, final String refused) throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.server(1).answers(refused, MockAnswer.error(error));
+            client.query("BEGIN");
+            client.query(read);
+            assertEquals("ok", client.query(refused));
+            assertEquals(List.of("BEGIN", read, refused, "ROLLBACK", "BEGIN", read, refused), received(bed));
+        }
+    }
+
     @Test
     void doesNotKeepMoreThanAMebibyte() throws Exception {
         final String large = "SELECT '" + "x".repeat(600_000) + "'";
