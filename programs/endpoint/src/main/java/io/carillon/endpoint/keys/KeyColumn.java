@@ -6,6 +6,7 @@ package io.carillon.endpoint.keys;
 import io.carillon.endpoint.sql.SqlName;
 import io.carillon.wsrep.TableChanges;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -32,11 +33,11 @@ public final class KeyColumn {
     }
 
     /**
-     * The key that a server reports for an insert of the one row in {@code rows}: 0 if the table has no such column. Nothing where the
-     * rows do not fit the {@code columns}, or show no single positive key.
+     * The key that a server reports for an insert of one row, which is write set {@code seqno}: 0 if the table has no such column. Nothing
+     * where the {@code rows} do not fit the {@code columns}, or show no single positive key. They may have those of other write sets, too.
      */
-    public static OptionalLong keyOf(final TableChanges.Table rows, final List<List<@Nullable String>> columns) {
-        if (!rows.unlisted.equals(TableChanges.Seqnos.NONE) || rows.columns.size() != columns.size()) {
+    public static OptionalLong keyOf(final TableChanges.Table rows, final long seqno, final List<List<@Nullable String>> columns) {
+        if (rows.unlisted.overlaps(seqno - 1, seqno) || rows.columns.size() != columns.size()) {
             return OptionalLong.empty();
         }
         final int place = IntStream.range(0, columns.size()).filter(at -> "1".equals(columns.get(at).getFirst())).findFirst().orElse(-1);
@@ -44,10 +45,13 @@ public final class KeyColumn {
             return OptionalLong.of(0);
         }
         final TableChanges.Column column = rows.columns.get(place);
-        if (!column.unlisted.equals(TableChanges.Seqnos.NONE) || column.values.size() != 1) {
+        // A value between whose first and last write set this one lies need not be in it.
+        final List<Long> own = column.values.entrySet().stream()
+            .filter(value -> value.getValue().first() == seqno || value.getValue().last() == seqno).map(Map.Entry::getKey).toList();
+        if (column.unlisted.overlaps(seqno - 1, seqno) || own.size() != 1) {
             return OptionalLong.empty();
         }
-        final long bits = column.values.keySet().iterator().next();
+        final long bits = own.getFirst();
         final boolean isNegative = !"1".equals(columns.get(place).get(1)) && bits >>> (Byte.SIZE * column.width - 1) != 0;
         return isNegative ? OptionalLong.empty() : OptionalLong.of(bits);
     }

@@ -66,7 +66,8 @@ final class LostInsert {
             changes(seqno - 1, seqno).thenAcceptBothAsync(changes(seqno, Math.max(seqno, certified)), (own, later) -> {
                 final TableChanges.Table rows = own == null ? null : own.tables().get(key());
                 final boolean hasSameColumns = later != null && certified >= seqno && !mayHaveDdl(later);
-                told.accept(columns == null || rows == null || !hasSameColumns ? OptionalLong.empty() : KeyColumn.keyOf(rows, columns));
+                told.accept(columns == null || rows == null || !hasSameColumns ? OptionalLong.empty()
+                    : KeyColumn.keyOf(rows, seqno, columns));
             }, session.loop()));
     }
 
@@ -76,7 +77,7 @@ final class LostInsert {
 
     private boolean mayHaveDdl(final TableChanges changes) {
         final TableChanges.Table its = changes.tables().get(key());
-        return its != null && !its.unlisted.equals(TableChanges.Seqnos.NONE);
+        return its != null && its.unlisted.overlaps(seqno, Long.MAX_VALUE);
     }
 
     /** The result is null where no sidecar can tell. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A server dies between its commit and its answer. */
 @Timeout(60)
 final class LostInsertTest {
-    private static final long SEQNO = 5;
+    private static final long SEQNO = 500;
     private static final String INSERT = "INSERT INTO shop.t VALUES (NULL)";
     private static final String COLUMNS = KeyColumn.query(new SqlName("shop", "t", SqlName.Access.WRITTEN));
 
@@ -43,11 +43,10 @@ final class LostInsertTest {
 
     private static String commitAndDie(final SessionBed bed, final SessionClient client, final String statement,
         final TableChanges.Table rows, final MockAnswer columns) throws Exception {
-        final long seqno = bed.cluster.certified() + 1;
-        bed.cluster.tells(1, new WriteSetFate(client.id, seqno, true, true));
+        bed.cluster.tells(1, new WriteSetFate(client.id, SEQNO, true, true));
         bed.cluster.changes = CompletableFuture.completedFuture(new TableChanges(0, Long.MAX_VALUE, Map.of("shop.t", rows)));
         bed.server(1).answers(statement, to -> {
-            bed.cluster.certified.set(seqno);
+            bed.cluster.certified.set(SEQNO);
             bed.death(1).give(to);
         });
         bed.server(2).answers(COLUMNS, columns);
@@ -73,6 +72,18 @@ final class LostInsertTest {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             assertEquals(SessionClient.IN_DOUBT, commitAndDie(bed, client, statement, rows(41), MockAnswer.row("1", "0")));
             assertTrue(client.message.contains("was committed as write set"), client.message);
+        }
+    }
+
+    /** One answer of the sidecar serves all sessions that have asked meanwhile. */
+    @Test
+    void changesOfOtherWriteSetsDoNotHideTheKey() throws Exception {
+        final TableChanges.Table rows = rows(41);
+        rows.unlisted = new TableChanges.Seqnos(SEQNO - 2, SEQNO - 2);
+        rows.columns.getFirst().values.putAll(Map.of(7L, new TableChanges.Seqnos(SEQNO - 1, SEQNO + 2),
+            42L, new TableChanges.Seqnos(SEQNO + 1, SEQNO + 1)));
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            assertEquals("ok rows 1 id 41", commitAndDie(bed, client, INSERT, rows, MockAnswer.row("1", "0")));
         }
     }
 
