@@ -13,6 +13,7 @@ public final class Conflicts {
     private static final int NORMAL_SHUTDOWN = 1077;
     private static final int LOCK_WAIT_TIMEOUT = 1205;
     private static final int ERROR_DURING_COMMIT = 1180; // the group's verdict did not arrive, or the guard refuses
+    private static final int FAILED_OBSERVER = 3100; // MySQL, to a session that its shutdown has killed just before the commit
     private static final String REFUSED_BY_GUARD = "Carillon refuses this:";
 
     private Conflicts() {
@@ -26,7 +27,7 @@ public final class Conflicts {
     /** The server does not take the statement, or has ended the session. */
     public static boolean isUnavailable(final int code) {
         return code == UNKNOWN_COMMAND || code == SHUTDOWN || code == NORMAL_SHUTDOWN || code == ERROR_DURING_COMMIT
-            || code == ErrorPacket.CONNECTION_KILLED || code == ErrorPacket.SESSION_KILLED;
+            || code == ErrorPacket.CONNECTION_KILLED || code == ErrorPacket.SESSION_KILLED || code == FAILED_OBSERVER;
     }
 
     /** No node has run the statement, and no other server would: the number of this error is no sign of an unknown outcome. */

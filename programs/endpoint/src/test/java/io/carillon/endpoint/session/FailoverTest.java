@@ -214,7 +214,7 @@ final class FailoverTest {
 
     /** A server that ends says so even of what it has just committed; one that the cluster has left behind does nothing. */
     @ParameterizedTest
-    @CsvSource({"1053, false", "1077, false", "1047, true", "1180, true", "1180, false"})
+    @CsvSource({"1053, false", "1077, false", "1047, true", "1180, true", "1180, false", "3100, true"})
     void aServerThatEndsMayHaveCommitted(final int error, final boolean isRepeated) throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             tells(bed, client, isRepeated ? Fate.NONE : Fate.COMMITTED);
@@ -391,7 +391,7 @@ final class FailoverTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1047, 1180, 1927})
+    @ValueSource(ints = {1047, 1180, 1927, 3100})
     void anErrorOfAServerThatWorksIsTheClients(final int error) throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             bed.server(1).answers(WRITE, MockAnswer.error(error));
