@@ -12,7 +12,7 @@ from consistency import judge, passes
 from consistency.judge import Finding
 from consistency.nodes import Nodes
 from consistency.player import OK, Player
-from consistency.program import ENCODING, Program
+from consistency.program import ENCODING, SERIAL, Program
 
 
 class Verdict(NamedTuple):
@@ -30,7 +30,7 @@ class Verdict(NamedTuple):
 
     def write(self, directory: Path, suffix: str = '') -> Path:
         """The file can be replayed. Its comments have the finding, and the errors that the steps got."""
-        lines = [f'# {line}' for line in str(self).split('\n')]
+        lines = [f'# {line}' for line in str(self).split('\n')] + [SERIAL] * self.program.is_serial
         for index, step in enumerate(self.program.steps):
             lines.append(str(step))
             number, message = self.answers.get(index, (OK, ''))

@@ -33,7 +33,7 @@ def statements(nodes: Nodes, node: int) -> list[str]:
     # An open table computes virtual columns with the precision of the session that has opened it.
     nodes.admins[node].execute('FLUSH LOCAL TABLES')
     program = [mysql.home(nodes.cluster.series[node]) / 'bin/mysqldump'] if nodes.kind == 'mysql' else ['mariadb-dump']
-    done = subprocess.run([*program, *OPTIONS, *(MYSQL_OPTIONS if nodes.kind == 'mysql' else ()), f'--socket={nodes.cluster.socket(node)}',
+    done = subprocess.run([*program, *OPTIONS, *(MYSQL_OPTIONS if nodes.kind == 'mysql' else ()), f'--socket={nodes.socket(node)}',
                            '--databases', '--', *sorted(schema for schema, in schemas)], capture_output=True, check=False, timeout=300)
     dump, errors = done.stdout.decode(**ENCODING), done.stderr.decode(**ENCODING)
     require('CREATE DATABASE' in dump, f'n{node} gives no dump: {errors}')

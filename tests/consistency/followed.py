@@ -35,8 +35,8 @@ class SourceAsNodes(Nodes):
         self.first_variables = {node: dict(admin.rows('SHOW GLOBAL VARIABLES')) for node in self.numbers}
         self.is_started = True
 
-    def connect(self, node: int, user: str, seconds: float | None = ANSWER_SECONDS) -> Connection:
-        return Connection(self.cluster.socket(1), user, seconds)
+    def socket(self, node: int) -> str:
+        return self.cluster.socket(1)
 
     def settle(self) -> None:
         """A lone server has all that it has committed."""

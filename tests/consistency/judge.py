@@ -14,7 +14,7 @@ from rig import Failure, binlogs, check, until
 
 from consistency import dumps
 from consistency.ledger import Ledger
-from consistency.nodes import SYSTEM_SCHEMAS, Connection, Nodes, quoted
+from consistency.nodes import LOCAL_TABLE, SYSTEM_SCHEMAS, Connection, Nodes, quoted
 from consistency.program import ENCODING, Program
 
 DROP = re.compile(r'drop\s+(table|view|procedure|function|trigger|user|database|schema)s?\s+(?:if\s+exists\s+)?(.+)',
@@ -168,9 +168,15 @@ def require_same_gtids(nodes: Nodes) -> None:
         raise Finding('GTIDs differ', f'{failure}: {sorted(executed())}') from failure
 
 
+def without_local_rows(transactions: list[binlogs.Transaction]) -> list[binlogs.Transaction]:
+    local = f'test.{LOCAL_TABLE}'.encode()
+    return [each._replace(rows=rows) for each in transactions if (rows := [row for row in each.rows if row[0] != local])]
+
+
 def require_same_binary_logs(nodes: Nodes, program: Program) -> None:
     has_virtual_columns = any(' VIRTUAL' in step.sql for step in program.steps)
-    logs = {node: binlogs.transactions(nodes.cluster, node, first_file=name) for node, name in nodes.first_binlogs.items()}
+    logs = {node: without_local_rows(binlogs.transactions(nodes.cluster, node, first_file=name))
+            for node, name in nodes.first_binlogs.items()}
     for node, other in itertools.pairwise(logs):
         for one, another in itertools.zip_longest(logs[node], logs[other]):
             if not (one and another and binlogs.have_same_rows(one, another, has_virtual_columns)):
@@ -190,16 +196,22 @@ def require_clean_check(nodes: Nodes) -> None:
     raise Finding('not judged', f'carillon check has exited with {done.returncode}: {report.get("unchecked") or done.stderr}')
 
 
+def first_difference(dump: list[str], other: list[str]) -> tuple[str, str] | None:
+    for one, another in itertools.zip_longest(dump, other, fillvalue='nothing'):
+        if one != another:
+            start = max(len(os.path.commonprefix([one, another])) - 200, 0)
+            return one[start:start + 400], another[start:start + 400]
+    return None
+
+
 def require_same_dumps(nodes: Nodes) -> None:
     if nodes.are_empty():
         return
     first, *others = ([*dumps.statements(nodes, node), *dumps.accounts(nodes, node)] for node in nodes.numbers)
     for node, other in enumerate(others, 2):
-        for one, another in itertools.zip_longest(first, other, fillvalue='nothing'):
-            if one != another:
-                require_members(nodes)
-                start = max(len(os.path.commonprefix([one, another])) - 200, 0)
-                raise Finding('dumps differ', f'n1 has {one[start:start + 400]!r}, and n{node} has {another[start:start + 400]!r}')
+        if difference := first_difference(first, other):
+            require_members(nodes)
+            raise Finding('dumps differ', f'n1 has {difference[0]!r}, and n{node} has {difference[1]!r}')
 
 
 def require_same_across_series(nodes: Nodes) -> None:

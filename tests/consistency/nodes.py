@@ -40,6 +40,9 @@ UNEVEN: Settings = {
     'collation_server': 'utf8mb4_bin', 'sql_mode': 'PIPES_AS_CONCAT', 'group_concat_max_len': 4, 'max_sort_length': 64}
 UNEVEN_MARIADB: Settings = {**UNEVEN, 'lock_wait_timeout': 0, 'innodb_lock_wait_timeout': 0,
                             'old_passwords': 'ON', 'sql_mode': 'NO_UNSIGNED_SUBTRACTION', 'system_versioning_alter_history': 'KEEP'}
+# This table keeps an engine other than InnoDB, and each node has its own rows.
+LOCAL_TABLE = 'local_rows'
+LOCAL_OPTION = f'carillon.local_tables=test.{LOCAL_TABLE}'
 ANSWER_SECONDS = 60
 # The tables of programs are small. With this threshold their DDL opens nevertheless, often just as it ends.
 PASS_AFTER_MS = 2
@@ -141,10 +144,10 @@ class Nodes:
             self.disk = self.running.enter_context(closing(MemoryDisk(PLACE)))
         if self.kind == 'mysql':
             servers = running_group(PLACE / 'mysql', BASE, len(self.numbers), self.series, {self.numbers[-1]: self.of_last_node},
-                                    **self.settings)
+                                    wsrep_provider_options=LOCAL_OPTION, **self.settings)
         elif self.kind == 'mariadb':
             servers = mariadb_nodes('carillon', len(self.numbers),
-                                    f'carillon.local_tables=none;carillon.ddl.pass_after=PT{self.pass_after_ms / 1000:.3f}S',
+                                    f'{LOCAL_OPTION};carillon.ddl.pass_after=PT{self.pass_after_ms / 1000:.3f}S',
                                     self.of_last_node)
         else:
             servers = mariadb_nodes('galera', len(self.numbers), '', self.of_last_node)
@@ -154,8 +157,11 @@ class Nodes:
         return free_space.varying(self.disk, self.cluster, seed) if self.varies_space else nullcontext()
 
     def attach(self, cluster: Cluster) -> None:
-        """Opens the sessions, and creates the account of programs. `discard` closes the sessions."""
         self.cluster = cluster
+        self.open_sessions()
+
+    def open_sessions(self) -> None:
+        """Also creates the account of programs. `discard` closes the sessions."""
         for node in self.numbers:
             self.admins[node] = self.connect(node, 'root')
             self.running.callback(self.admins[node].close)
@@ -166,8 +172,11 @@ class Nodes:
         self.first_variables = {node: dict(admin.rows('SHOW GLOBAL VARIABLES')) for node, admin in self.admins.items()}
         self.is_started = True
 
+    def socket(self, node: int) -> str:
+        return self.cluster.socket(node)
+
     def connect(self, node: int, user: str, seconds: float | None = ANSWER_SECONDS) -> Connection:
-        return Connection(self.cluster.socket(node), user, seconds)
+        return Connection(self.socket(node), user, seconds)
 
     def create_player(self) -> None:
         grant = 'GRANT ALL ON *.* TO player@localhost WITH GRANT OPTION'
@@ -209,13 +218,16 @@ class Nodes:
             self.discard()
         if not self.is_started:
             self.start()
-        self.logs = {node: LogTail(self.cluster, node) for node in self.numbers}
         self.admins[1].execute('CREATE DATABASE test')
         self.settle()
+        self.begin_logs()
+        self.empty_contents = self.contents()
+
+    def begin_logs(self) -> None:
+        self.logs = {node: LogTail(self.cluster, node) for node in self.numbers}
         for node in self.logging_nodes():
             self.admins[node].execute('FLUSH LOCAL BINARY LOGS')
             self.first_binlogs[node] = self.admins[node].rows('SHOW MASTER STATUS')[0][0]
-        self.empty_contents = self.contents()
 
     def clean(self) -> bool:
         """Tells whether the nodes are as good as new."""
@@ -247,8 +259,11 @@ class Nodes:
             for name, value in admin.rows('SHOW GLOBAL VARIABLES'):
                 first = self.first_variables[node].get(name, value)
                 if value != first and not re.match('gtid_|wsrep_', name):
-                    literal = first if re.fullmatch(r'[\d.]+', first) else f"'{first}'"
-                    admin.execute(f'SET GLOBAL {name} = {literal}')
+                    self.set_global(node, name, first)
+
+    def set_global(self, node: int, name: str, value: str) -> None:
+        literal = value if re.fullmatch(r'[\d.]+', value) else f"'{value}'" if value or name != 'default_tmp_storage_engine' else 'NULL'
+        self.admins[node].execute(f'SET GLOBAL {name} = {literal}')
 
     def busy_threads(self) -> list[str]:
         """Shows who waits for what after a hang."""

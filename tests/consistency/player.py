@@ -15,7 +15,7 @@ from consistency import judge
 from consistency.judge import Finding
 from consistency.ledger import Ledger
 from consistency.nodes import ANSWER_SECONDS, Connection, Nodes
-from consistency.program import SETTLE, Program, Step
+from consistency.program import SETTLE, Program, Step, account_of
 
 # A step without an answer after this time is taken to wait for a lock, and the next step is sent.
 PATIENCE_SECONDS = 0.25
@@ -33,7 +33,7 @@ class Session:
     """Connects at its first step, and again after the server has ended its connection."""
 
     def __init__(self, player: 'Player', client: str, node: int) -> None:
-        self.player, self.node, self.user = player, node, 'app' if client == 'app' else 'player'
+        self.player, self.node, self.user = player, node, account_of(client)
         self.thread = ThreadPoolExecutor(1)
         self.connection: Connection | None = None
         self.database, self.locks_tables = 'test', False

@@ -28,7 +28,7 @@ class Shrinker:
         candidate = self.smallest.program._replace(steps=steps)
         if not 0 < len(steps) < len(self.steps):
             return False
-        for _ in range(TRIES_OF_RACES if len(candidate.sessions) > 1 else 1):
+        for _ in range(TRIES_OF_RACES if len(candidate.sessions) > 1 and not candidate.is_serial else 1):
             if time.monotonic() > self.end:
                 return False
             verdict = self.run(candidate)

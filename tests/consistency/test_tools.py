@@ -14,6 +14,7 @@ from consistency.ledger import TRIGGER, Ledger
 from consistency.mysqltest import Reader
 from consistency.names import OddNames
 from consistency.program import Program, Step, parse, read
+from consistency.serial import serial
 from consistency.shrinker import shrink
 
 
@@ -23,6 +24,31 @@ def test_seed_gives_one_program_that_is_read_as_it_is_written(server):
         program = generate(seed, server)
         assert program == generate(seed, server) == parse(program.name, str(program))
         assert not set('<|>{') & set(''.join(step.sql for step in program.steps).replace('{"', ''))
+
+
+def test_serial_program_has_whole_transactions_single_statements_and_even_settings():
+    racing = parse('racing', """operator@1: SET GLOBAL sql_mode = ''
+operator@2: SET GLOBAL sql_mode = 'ANSI'
+backup@3: LOCK INSTANCE FOR BACKUP
+a@1: BEGIN
+a@2: BEGIN
+a@2: DO UUID(), 'UUID(); '; DO `; `
+a@1: COMMIT
+& a@2: ROLLBACK
+settle
+app@3: CREATE PROCEDURE p() BEGIN DO 1; END""")
+    expected = parse('racing-serial', """serial
+operator@1: SET GLOBAL sql_mode = ''
+operator@2: SET GLOBAL sql_mode = ''
+operator@3: SET GLOBAL sql_mode = ''
+a1@1: BEGIN
+a1@1: COMMIT
+a2@1: BEGIN
+a2@1: DO (MD5(RAND())), 'UUID(); '
+a2@1: DO `; `
+a2@1: ROLLBACK
+app3@1: CREATE PROCEDURE p() BEGIN DO 1; END""")
+    assert serial(racing, 1, 'mysql') == expected == parse(expected.name, str(expected))
 
 
 def test_odd_names_replace_names_and_leave_strings_alone():

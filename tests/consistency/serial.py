@@ -1,0 +1,69 @@
+# Copyright 2026 The Carillon authors
+# SPDX-License-Identifier: Apache-2.0
+"""Makes a serial program of a generated one: it has no race and no chance, so one plain server determines all its answers."""
+import re
+from collections.abc import Iterable, Iterator, Sequence
+
+from consistency.program import SETTLE, Program, Step
+
+QUOTED = r"""'[^']*'|"[^"]*"|`[^`]*`"""
+# What tells of the server, the connection or the machine's speed, and the promise that no duplicate comes, which programs do not keep.
+# The clock and RAND() stay, since the player pins them.
+DETERMINED = {
+    r'UUID\(\)': '(MD5(RAND()))', r'SYSDATE\(': 'NOW(', r'CONNECTION_ID\(\)|@@server_id|@@port': '77',
+    'BY RANDOM PASSWORD': "BY 'five'", 'TO RANDOM': "= 'five'", 'unique_checks = 0': 'unique_checks = 1',
+    r'max_statement_time = [\d.]+': 'max_statement_time = 50', r'MAX_EXECUTION_TIME\(1\)': 'MAX_EXECUTION_TIME(50000)'}
+# DDL draws with seeds of the cluster's own, so that all nodes get the same values.
+DETERMINED_IN_DDL = {r'RAND\(\)': '0.5'}
+# With several writers, generated keys have other gaps than on one server.
+WITHOUT_GENERATED_KEYS = {' AUTO_INCREMENT(?! ?=)': '', 'sql_generate_invisible_primary_key = 1': 'sql_generate_invisible_primary_key = 0'}
+# The nodes that take the place of the nodes 1, 2 and 3. Node 1 of MariaDB has no binary log, so it shares no plain server with the others.
+WRITERS = {'mysql': ((1, 2, 3), (1, 1, 1), (1, 2, 3), (3, 3, 3)), 'mariadb': ((2, 3, 2), (1, 1, 1), (3, 2, 3), (2, 2, 2))}
+
+
+def rewritten(sql: str, replacements: dict[str, str]) -> str:
+    """Leaves strings and quoted names alone."""
+    for pattern, replacement in replacements.items():
+        sql = re.sub(f'({QUOTED})|{pattern}', lambda found, new=replacement: found[1] or new, sql)
+    return sql
+
+
+def single_statements(sql: str) -> list[str]:
+    """The plain server must get exactly those statements of a step that the cluster has not refused."""
+    if sql.startswith('CREATE') and sql.endswith(' END'):
+        return [sql]
+    return re.findall(f'((?:{QUOTED}|[^;])+)(?:; |$)', sql)
+
+
+def with_whole_transactions(steps: Sequence[Step]) -> Iterator[Step]:
+    """A session that has said BEGIN goes on until its transaction ends."""
+    rest = list(steps)
+    while rest:
+        first = rest.pop(0)
+        yield first
+        if first.sql == 'BEGIN':
+            for step in [step for step in rest if step[:2] == first[:2]]:
+                rest.remove(step)
+                yield step
+                if step.sql in ('COMMIT', 'ROLLBACK'):
+                    break
+
+
+def with_even_settings(steps: Iterable[Step]) -> Iterator[Step]:
+    """All nodes get the global settings of the first. The plain server has no setting of replication, and no node to hold back."""
+    for step in steps:
+        if step.client == 'operator':
+            yield from (step._replace(node=node) for node in (1, 2, 3) if step.node == 1)
+        elif step != SETTLE and step.client != 'backup' and not step.sql.startswith('SET wsrep_'):
+            yield step
+
+
+def serial(program: Program, seed: int, server: str) -> Program:
+    writers = WRITERS[server][seed % len(WRITERS[server])]
+    replacements = DETERMINED | (WITHOUT_GENERATED_KEYS if len(set(writers)) > 1 else {})
+    steps = []
+    for client, node, text, _ in with_whole_transactions(list(with_even_settings(program.steps))):
+        session = (client, node) if client == 'operator' else (f'{client}{node}', writers[node - 1])
+        steps += [Step(*session, rewritten(sql, DETERMINED_IN_DDL if 'ALTER TABLE' in sql else {}))
+                  for sql in single_statements(rewritten(text, replacements))]
+    return Program(f'{program.name}-serial', tuple(steps), is_serial=True)
