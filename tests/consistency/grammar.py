@@ -6,6 +6,7 @@ from consistency.choices import Choices
 from consistency.key_scenes import chain, unique_key
 from consistency.kin import Kin
 from consistency.names import OddNames
+from consistency.nodes import LOCAL_TABLE
 from consistency.program import SETTLE, Program, Step
 from consistency.tables import NAMES, Tables
 
@@ -15,6 +16,7 @@ SCENES = 14
 FAMILY_SCENES = 8
 # So often all nodes commit at once to tables with unusual unique keys and cascades.
 KEY_RACES = 5
+SHARE_WITH_LOCAL_TABLE = 0.3
 OPENING = ('CREATE DATABASE other', 'CREATE TABLE ledger (id INT PRIMARY KEY)', 'CREATE TABLE ledger_copy (id INT PRIMARY KEY)',
            'CREATE USER app@localhost', 'GRANT ALL ON test.* TO app@localhost WITH GRANT OPTION',
            'GRANT CREATE ROUTINE ON other.* TO app@localhost')
@@ -138,6 +140,20 @@ class Author:
             for position, node in enumerate(self.shuffled_nodes()):
                 self.add(node, 'COMMIT', client='keys', is_concurrent=position > 0)
 
+    def local_table(self) -> None:
+        """One client mixes a table of another engine into its transactions. The table ends empty, so that the nodes are equal again."""
+        def local(templates: tuple[str, ...]) -> str:
+            return self.filled(templates).replace('{l}', LOCAL_TABLE)
+        node, engine = self.choices.choice(NODES), self.choices.one(*statements.OTHER_ENGINES)
+        self.steps.append(SETTLE)
+        self.add(node, f'CREATE TABLE {LOCAL_TABLE} (id INT PRIMARY KEY, n INT) ENGINE = {engine}', client='local')
+        for _ in range(2):
+            body = [local(statements.LOCAL_WRITES), local(statements.LOCAL_WRITES), self.write()]
+            self.add(node, 'BEGIN', *self.choices.sample(body, len(body)), self.choices.one('<COMMIT|COMMIT|ROLLBACK>'), client='local')
+            self.add(self.choices.choice(NODES), local(statements.LOCAL_DEFINITIONS), client='migration')
+            self.steps.append(SETTLE)
+        self.add(node, f'TRUNCATE TABLE {LOCAL_TABLE}', client='local')
+
     def lagging_node(self) -> None:
         """A node takes writes before it has applied DDL that another node has acknowledged."""
         origin, lagging, _ = self.shuffled_nodes()
@@ -189,4 +205,6 @@ def generate(seed: int, server: str) -> Program:
         for _ in range(FAMILY_SCENES):
             author.writers_beside_ddl()
     author.races_for_keys()
+    if author.choices.chance(SHARE_WITH_LOCAL_TABLE):
+        author.local_table()
     return Program(f'{server}-seed-{seed}', tuple(author.steps))

@@ -162,6 +162,19 @@ ACCOUNTS = (
     f'mariadb: SET DEFAULT ROLE <readers|NONE> FOR {USER}',
 )
 
+OTHER_ENGINES = ('<MyISAM|MEMORY>', 'mariadb: Aria')
+# `{l}` is the table whose rows stay on their node. No DDL here depends on its rows, so it has one outcome on all nodes.
+LOCAL_DEFINITIONS = (
+    'ALTER TABLE {l} <ADD extra INT<| FIRST>|DROP extra|ADD INDEX (n)|MODIFY n BIGINT|FORCE|ENGINE = <MyISAM|MEMORY>>',
+    '<TRUNCATE|ANALYZE|OPTIMIZE|REPAIR|CHECK> TABLE {l}',
+)
+LOCAL_WRITES = (
+    *[f'REPLACE INTO {{l}} (id, n) VALUES ({ID}, {ID}), ({ID}, {ID})'] * 2,
+    f'<UPDATE {{l}} SET n = {ID}|DELETE FROM {{l}}> WHERE id BETWEEN {ID} AND 9',
+    '<REPLACE INTO {l} (id, n) SELECT id, n FROM {t}|REPLACE INTO {t} (id, n) SELECT id, n FROM {l}> ORDER BY id',
+    'UPDATE {t} x JOIN {l} y ON x.id = y.id SET <x.n = y.n|y.n = x.id|x.n = 1, y.n = 2>',
+)
+
 # DDL that keeps the rows of the ledger.
 LEDGER_DEFINITIONS = (
     'ALTER TABLE ledger <ADD note INT DEFAULT 1<| FIRST>|DROP note|FORCE|MODIFY id BIGINT|ADD INDEX (id)><|, ALGORITHM = COPY>',
