@@ -28,7 +28,7 @@ INTERMEDIATE_TABLE = re.compile(r'#sql[-\w]*')
 # The warnings themselves are compared.
 WARNING_COUNT = re.compile(rb' +Warn\w+: \d+')
 SALTED_HASH = re.compile(r"(?<=_password' AS )'\$[A5]\$.+'(?= REQUIRE )", re.DOTALL)
-NAMES_IN_REFUSAL = re.compile(r"`(?:[^`]|``)*`|\b(?:test|other|third)\.\S+")
+NAMES_IN_REFUSAL = re.compile(r"`(?:[^`]|``)*`|\S+\.[^\s.]\S*")
 
 
 class Answer(NamedTuple):
