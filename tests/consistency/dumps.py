@@ -17,15 +17,16 @@ from consistency.program import ENCODING
 OPTIONS = ('--no-defaults', '--user=root', '--force', '--skip-opt', '--create-options', '--skip-comments', '--hex-blob', '--routines',
            '--events', '--default-character-set=utf8mb4')
 MYSQL_OPTIONS = ('--set-gtid-purged=OFF', '--no-tablespaces')
-# Each node has its own next value, and only one node runs an event.
-OF_EACH_NODE = re.compile(r' AUTO_INCREMENT=\d+| (ENABLE|DISABLE( ON (SLAVE|REPLICA))?)(?= (DO|COMMENT) )')
+# Each node has its own next value. With Galera, only the node that runs an event shows it as enabled.
+NEXT_KEY = re.compile(r' AUTO_INCREMENT=\d+')
+OF_EACH_NODE = re.compile(NEXT_KEY.pattern + r'| (ENABLE|DISABLE( ON (SLAVE|REPLICA))?)(?= (DO|COMMENT) )')
 # A RENAME that fails on its origin spells the table's name anew in that node's triggers. A dump has each trigger behind its table.
 TABLE_OF_TRIGGER = re.compile(r' ON (?:`[^`]*`|[^ `])+(?= FOR EACH ROW )')
 # After CREATE TABLE ... SELECT one node of MySQL may spell out a column's character set or collation that another node only implies.
 CHARACTER_SET = re.compile(r' CHARACTER SET (\w+)(?: COLLATE (\w+))?')
 
 
-def statements(nodes: Nodes, node: int) -> list[str]:
+def statements(nodes: Nodes, node: int, ignored: re.Pattern[str] = OF_EACH_NODE) -> list[str]:
     """The rows of each table are sorted, since one without a key has them in any order."""
     schemas = nodes.admins[node].rows(f'SELECT schema_name FROM information_schema.schemata WHERE schema_name NOT IN {SYSTEM_SCHEMAS}')
     if not schemas:
@@ -44,7 +45,7 @@ def statements(nodes: Nodes, node: int) -> list[str]:
         return f' COLLATE {named[2] or usual.get(named[1], named[1])}'
     found = []
     for are_rows, group in itertools.groupby((each.strip() for each in dump.split(';\n')), lambda each: each.startswith('INSERT INTO')):
-        found += sorted(group) if are_rows else [CHARACTER_SET.sub(by_collation, OF_EACH_NODE.sub('', each)) for each in group]
+        found += sorted(group) if are_rows else [CHARACTER_SET.sub(by_collation, ignored.sub('', each)) for each in group]
     return [*found, errors]
 
 

@@ -107,7 +107,8 @@ def difference_of(step: Step, ours: Answer, plain: Answer) -> Finding | None:
 
 
 def dump(servers: Nodes, node: int) -> list[str]:
-    return [*dumps.statements(servers, node), *(SALTED_HASH.sub('a hash', line) for line in dumps.accounts(servers, node))]
+    accounts = [SALTED_HASH.sub('a hash', line) for line in dumps.accounts(servers, node)]
+    return dumps.statements(servers, node, dumps.NEXT_KEY) + accounts
 
 
 class Comparison:

@@ -54,6 +54,12 @@ def test_judge_pins_the_clock_and_random_numbers(lockstep):
     assert not run(lockstep, 'CREATE TABLE t (id DOUBLE PRIMARY KEY, at DATETIME(6))', 'INSERT INTO t VALUES (RAND(), NOW(6))').finding
 
 
+@pytest.mark.parametrize('change', ['COMMENT "x"', 'DISABLE', 'RENAME TO f'])
+def test_event_has_the_status_that_it_has_on_one_server(lockstep, change):
+    verdict = run(lockstep, "CREATE EVENT e ON SCHEDULE AT '2037-01-01 00:00:00' DO DO 1", f'ALTER EVENT e {change}')
+    assert not verdict.finding, str(verdict)
+
+
 def test_refused_statement_is_counted_and_kept_from_the_plain_server(lockstep):
     before = lockstep.refusals.total()
     verdict = run(lockstep, TABLE, 'ALTER TABLE t DISCARD TABLESPACE', 'INSERT INTO t VALUES (1)')
