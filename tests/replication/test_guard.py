@@ -70,6 +70,13 @@ REFUSALS = {
                         'insert into t values (3, 3)', 'Run ALTER TABLE `shop`.`t` ENGINE=InnoDB'),
     'conversion of local rows': (f'{ENGINES}; set wsrep_on = off; insert into i values (1); set wsrep_on = on; '
                                  "alter table i engine = 'InnoDB'", 'its own rows'),
+    'ignored primary key in a new table': ('create table t (id int primary key) ignore select 1 id union all select 2 union all select 1',
+                                           'INSERT IGNORE'),
+    'many ignored keys in a new table': ('create table t (primary key (n)) ignore select seq id, seq % 3 n from seq_1_to_12',
+                                         'INSERT IGNORE'),
+    'ignored unique key in a new table': ('create table t (id int not null unique) ignore select 1 id union all select 1', 'INSERT IGNORE'),
+    'ignored in silence': ("set old_mode = 'NO_DUP_KEY_WARNINGS_WITH_IGNORE'; create table t (id int primary key) ignore select 1 id",
+                           'INSERT IGNORE'),
     'precision': (VIRTUAL.format('v decimal(20, 9) as (n / 3), key (v)') + '; set div_precision_increment = 0; '
                   'insert into t (id) values (1)', 'div_precision_increment'),
     'stored quotient': (VIRTUAL.format('v text as (n / 7) stored') + '; set div_precision_increment = 0; replace into t (id) values (1)',

@@ -180,27 +180,6 @@ def test_upsert_in_another_zone_stores_what_an_update_would(nodes, shared_lone_s
     assert states(nodes) == [state(shared_lone_server.socket)] * 3
 
 
-@pytest.mark.parametrize('node', [1, 2])
-@pytest.mark.parametrize('key', ['primary key', 'not null unique', 'primary key references p (id)'])
-def test_copy_that_ignores_rows_keeps_all_others(nodes, node, key):
-    """A plain server of some versions loses a row here."""
-    parent = 'create table p (id int primary key); insert into p values (1), (2), (3)'
-    query = ' union all '.join(f'select {number} id' for number in (1, 2, 1, 3))
-    *_, (_, _, rows) = outcomes(nodes.socket(node), f'{parent}; create table t (id int {key}) ignore {query}')
-    assert rows == ()
-    states(nodes)
-    assert [nodes.sql(each, 'select id from shop.t order by id') for each in nodes.nodes] == [((1,), (2,), (3,))] * 3
-
-
-def test_node_that_replays_a_transaction_keeps_its_zone(nodes, shared_lone_server):
-    """The server applies its own write set here, in a new session."""
-    program = (f'{EAST}; create table t (id int primary key, at timestamp null, v date as (date(at)) stored, b text unique) ignore '
-               "select 1 id, '2024-01-02 00:30' at union all select 1, null")
-    outcomes(nodes.socket(1), program)
-    outcomes(shared_lone_server.socket, program.replace(' union all select 1, null', ''))
-    assert states(nodes) == [state(shared_lone_server.socket)] * 3
-
-
 def test_values_of_a_new_column_are_not_drawn_again(nodes):
     outcomes(nodes.socket(1), f'{ROWS}; create sequence s; select nextval(s)')
     nodes.drained(2)

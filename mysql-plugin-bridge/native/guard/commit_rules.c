@@ -130,6 +130,10 @@ bool commit_rules_admit(const struct provider *p, void *session, const struct wr
         return refuse_rows(p, "as text a write of this transaction could change other rows on other nodes. Set binlog_format=ROW, and "
                               "version tables by time, not by transaction", flags);
     }
+    if (session && created_table_may_lack_rows(session, events)) {
+        return refuse_rows(p, "IGNORE has left out a row, and this node's new table may have lost another one with it. Create the table "
+                              "first, and then fill it by INSERT IGNORE", flags);
+    }
     if (created_table_may_lose_characters(events)) {
         return refuse_rows(p, "a default or a member of the new table has a character, such as an emoji, that the other nodes would get "
                               "as a question mark. Create the table first, and then fill it", flags);

@@ -207,11 +207,6 @@ bool guard_admits_rows(const struct write_set *ws, const struct row_time_zone *z
     return !is_on || commit_rules_admit(host.provider, mariadb.session(), ws, zone, flags);
 }
 
-bool guard_wants_replay(const struct write_set *ws) {
-    void *session = guarded_session();
-    return session && created_table_may_lack_rows(session, (struct bytes){ws->data.at, ws->data.length});
-}
-
 int64_t guard_lacks_gap_locks_since(void) {
     const void *session = guarded_session();
     return session && mariadb.isolation(session) <= ISOLATION_READ_COMMITTED ? (int64_t)mariadb.query_id(session) : INT64_MAX;

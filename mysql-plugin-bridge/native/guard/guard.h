@@ -59,8 +59,6 @@ void guard_note_row(struct row_time_zone *zone);
 void guard_add_first_events(const struct write_set *ws, struct row_time_zone *zone, struct text *events);
 // A transaction or a fragment is about to be sent. False: other nodes could not apply it, or would get other rows.
 bool guard_admits_rows(const struct write_set *ws, const struct row_time_zone *zone, uint32_t flags);
-// Whether this node's own result may differ from what those events make, so that it must apply them as the other nodes do.
-bool guard_wants_replay(const struct write_set *ws);
 // Whether the calling thread runs a statement for which InnoDB may fill an empty table in bulk.
 bool guard_inserts_in_bulk(void);
 // The id of the calling thread's statement if its transaction locks no gaps where it looks for children, and else INT64_MAX.

@@ -48,9 +48,9 @@ static bool is_to_commit(struct trx *trx) {
 
 // Another client's unchecked rows may have overtaken it on the way to the sidecar. A replay finds them, as the other nodes do.
 // LOCK TABLES has locked the children, too, and a replay would give those locks up.
-static void replay_if_unlike_others(struct trx *trx) {
-    const bool is_overtaken = !trx->is_unshielded && unchecked_rows_may_be_missed(&trx->ws, trx->lacks_gap_locks_since);
-    if (!(trx->flags & WSREP_FLAG_ROLLBACK) && (is_overtaken || guard_wants_replay(&trx->ws)) && !guard_has_locked_tables()) {
+static void replay_if_overtaken(struct trx *trx) {
+    if (!(trx->flags & WSREP_FLAG_ROLLBACK) && !trx->is_unshielded && unchecked_rows_may_be_missed(&trx->ws, trx->lacks_gap_locks_since) &&
+        !guard_has_locked_tables()) {
         pthread_mutex_lock(&trx->lock);
         trx->must_abort = true;
         pthread_mutex_unlock(&trx->lock);
@@ -58,7 +58,7 @@ static void replay_if_unlike_others(struct trx *trx) {
 }
 
 static wsrep_status_t ordered_result(struct provider *p, struct trx *trx, const wsrep_seq_cb_t *sequence) {
-    replay_if_unlike_others(trx);
+    replay_if_overtaken(trx);
     if (sequence) {
         pass_ticket(p, trx, sequence, is_to_commit(trx));
     }
