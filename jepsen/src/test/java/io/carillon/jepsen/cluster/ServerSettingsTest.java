@@ -27,7 +27,7 @@ class ServerSettingsTest {
         final Map<String, String> advised = new TreeMap<>(serverDefaults);
         advised.putAll(new Recipe(Product.MARIADB).replication(Recipe.PACKAGED_PROVIDER, "mysql").settings());
         advised.keySet().removeAll(List.of("wsrep_provider", "wsrep_sst_method", "wsrep_sst_auth", "proxy_protocol_networks",
-            "wsrep_gtid_mode", "wsrep_gtid_domain_id"));
+            "wsrep_gtid_mode", "wsrep_gtid_domain_id", "log_slave_updates"));
         final Map<String, String> tested = new TreeMap<>(ServerSettings.DEFAULTS);
         tested.keySet().removeAll(List.of("wsrep_sst_method", "skip_name_resolve"));
         assertEquals(advised, tested);

@@ -48,8 +48,8 @@ public final class Recipe {
         }
         // Without snapshot isolation, a transaction could overwrite what another node has committed after its snapshot.
         set("binlog_format", "ROW").set("innodb_snapshot_isolation", "ON");
-        // These two matter once somebody adds log_bin: all nodes then have the same GTIDs, apart from what a node logs by itself.
-        return set("wsrep_gtid_mode", "ON").set("wsrep_gtid_domain_id", GTID_DOMAIN)
+        // These three matter once somebody adds log_bin: all nodes then have the same GTIDs, apart from what a node logs by itself.
+        return set("wsrep_gtid_mode", "ON").set("wsrep_gtid_domain_id", GTID_DOMAIN).set("log_slave_updates", "ON")
             .set("proxy_protocol_networks", "localhost").set("wsrep_on", "ON").set("wsrep_provider", provider)
             .set("wsrep_slave_threads", 4).snapshotMethod(user);
     }
