@@ -517,16 +517,17 @@ def break_trigger(nodes, node):
 
 @pytest.mark.full
 def test_session_that_is_stopped_while_it_opens_a_table_leaves_no_broken_trigger(nodes):
+    size = answers(nodes, 'select @@table_open_cache')
     with session(nodes) as run:
         run(f'{ROWS}; create trigger z before insert on t for each row set new.n = 7 in ({"1, " * 1_000_000} 7)')
         break_trigger(nodes, 1)
-        assert 'has an error in its body' in error_of(run, 'insert into t values (3, 3)')[1]
         run('insert into t values (3, 3)')
         for node in nodes.nodes:
             break_trigger(nodes, node)
         run('create trigger y before insert on t for each row set new.n = new.n + 1; insert into t values (4, 4)')
     assert answers(nodes, 'select n from t where id > 2') == [((1,), (2,))] * 3
     assert answers(nodes, 'select count(*) from information_schema.triggers where trigger_schema = database()') == [((2,),)] * 3
+    assert answers(nodes, 'select @@table_open_cache') == size
 
 
 @pytest.mark.full

@@ -97,7 +97,6 @@ static void on_table(const struct guard_host *host, void *session, const struct 
     }
     const struct object_name table = {tail->database.at, tail->name.at};
     if (event->kind == TABLE_LOCK) {
-        broken_triggers_note_lock();
         if (mariadb.is_local(session)) {
             write_rules_lock(host->provider, session, table, !tail->is_only_read);
         } else if (mariadb.is_applier(session)) { // also one that the server makes for a streaming transaction or a replay
@@ -173,7 +172,6 @@ static void on_general(const struct guard_host *host, void *session, const struc
             global_settings_follow_set(session);
             scheduler_role_follow_set();
         }
-        broken_triggers_end_statement(event->error);
         table_facts_end_change();
         system_tables_look_for_unlock(session, false);
         if (client_statement_end(session)) {
@@ -190,6 +188,9 @@ static void on_general(const struct guard_host *host, void *session, const struc
 static void notify(void *session, unsigned class, const void *event) {
     const struct guard_host *host = served;
     parameter_values_restore(session);
+    if (class == CLASS_GENERAL && *(const unsigned *)event == GENERAL_STATUS) {
+        broken_triggers_end_statement();
+    }
     if (!session || !host || local_query_runs_here()) {
         return;
     }
@@ -206,7 +207,7 @@ static int begin(void *plugin) {
     (void)plugin;
     is_begun = true;
     is_working = mariadb_find() && client_statement_prepare() && write_rules_prepare() && table_from_query_install() &&
-                 parameter_values_install();
+                 parameter_values_install() && broken_triggers_install();
     protection_set(PROTECTION_WRITE_GUARD, is_working);
     return !is_working;
 }

@@ -3,24 +3,65 @@
 
 #include "broken_triggers.h"
 
+#include "mariadb/server_classes.h"
+#include "mariadb/vtable.h"
 #include "server.h"
 
-enum { ER_PARSE_ERROR = 1064, ER_TRG_CORRUPTED_FILE = 1602 };
+#include <pthread.h>
+#include <string.h>
 
-static _Thread_local bool has_lock;
+static struct {
+    void (*switch_context)(const void *context, void *session);
+    _Atomic unsigned long *cache_size;
+} server;
 
-void broken_triggers_note_lock(void) { has_lock = true; }
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+static int suspects;
+static unsigned long own_cache_size;
+// Has a value in the thread of a suspect. A killed event or replica may end its thread before the guard hears of its statement's end.
+static pthread_key_t suspicion;
 
-// A mistake in the statement's own text shows before any lock.
-void broken_triggers_end_statement(int error) {
-    if ((error == ER_PARSE_ERROR && has_lock) || error == ER_TRG_CORRUPTED_FILE) {
-        mariadb.close_unused_tables();
+static void suspect(void *session) {
+    pthread_mutex_lock(&mutex);
+    if (pthread_setspecific(suspicion, session) == 0 && suspects++ == 0) {
+        own_cache_size = *server.cache_size;
+        *server.cache_size = 0;
     }
-    has_lock = false;
+    pthread_mutex_unlock(&mutex);
 }
 
-void broken_triggers_begin_ddl(const struct statement *statement) {
-    if (statement_has(statement, "TRIGGER ")) {
-        mariadb.close_unused_tables();
+static void acquit(void *session) {
+    (void)session;
+    pthread_mutex_lock(&mutex);
+    if (--suspects == 0 && *server.cache_size == 0) { // else SET GLOBAL has come in between
+        *server.cache_size = own_cache_size;
+    }
+    pthread_mutex_unlock(&mutex);
+}
+
+// The server calls this before and after it parses or runs a trigger.
+static void switch_context(const void *context, void *session) {
+    server.switch_context(context, session);
+    if (mariadb.kill_error(session) && !pthread_getspecific(suspicion)) {
+        suspect(session);
+    }
+}
+
+bool broken_triggers_install(void) {
+    void *const *methods = server_class_methods("Trigger_creation_ctx");
+    const int index = server_class_index("View_creation_ctx", SYMBOL_CREATION_CONTEXT_SWITCH); // the method of triggers is inline
+    server.cache_size = symbol_address(SYMBOL_TC_SIZE);
+    if (!methods || index < 0 || !server.cache_size || pthread_key_create(&suspicion, acquit) != 0) {
+        return false;
+    }
+    memcpy(&server.switch_context, methods + index, sizeof *methods);
+    return vtable_put(methods + index, (void *)switch_context);
+}
+
+void broken_triggers_end_statement(void) {
+    void *session = pthread_getspecific(suspicion);
+    if (session) {
+        pthread_setspecific(suspicion, NULL);
+        acquit(session);
     }
 }

@@ -6,7 +6,6 @@
 #include "applier_settings.h"
 #include "audit.h"
 #include "base/protections.h"
-#include "broken_triggers.h"
 #include "client_statement.h"
 #include "commit_rules.h"
 #include "common_globals.h"
@@ -142,7 +141,6 @@ static bool begin_applied_statement(void *session, struct bytes events, struct t
     if (!query_event_read(events, &event)) {
         return false;
     }
-    broken_triggers_begin_ddl(&event.body);
     completion_remove_filter(&event);
     global_settings_adopt(&event);
     applier_settings_take_notes(session, &event);

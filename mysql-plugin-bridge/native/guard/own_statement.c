@@ -4,7 +4,6 @@
 #include "own_statement.h"
 
 #include "absent_client.h"
-#include "broken_triggers.h"
 #include "deadlock_weight.h"
 #include "lock_timeouts.h"
 #include "own_kill.h"
@@ -37,8 +36,6 @@ void own_statement_begin(void *session) {
     own = (struct own){.has_begun = true, .may_lack_client = absent_client_allow(session), .is_killed = is_killed,
                        .row_lock_seconds = *seconds};
     *seconds = *seconds < ROW_LOCK_SECONDS ? ROW_LOCK_SECONDS : *seconds;
-    const struct statement statement = mariadb_statement(session);
-    broken_triggers_begin_ddl(&statement);
 }
 
 void own_statement_end(void *session) {
