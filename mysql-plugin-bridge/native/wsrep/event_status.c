@@ -106,7 +106,8 @@ static void repeat(const struct server_reader *client, void *context) {
     text_free(&rows);
 }
 
-// A group with both kinds of server takes no DDL, and its kinds share no events.
+// A group with both kinds of server takes no DDL, and its kinds share no events. The lock is held while the statements are sent, since
+// another thread may be sending the one that this thread's run must wait for.
 static bool repeat_alone(struct repetition it) {
     static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
     pthread_mutex_lock(&lock);

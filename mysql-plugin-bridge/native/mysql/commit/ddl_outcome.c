@@ -47,16 +47,11 @@ static _Thread_local struct reading running;
 static _Atomic int64_t latest_seqno;
 static _Atomic uint32_t unread_statements;
 
-static unsigned select_rows(void *session, const char *query, reader_row *row, void *context) {
-    struct sql *sql = session;
-    return sql_select(sql, row, context, "%s", query) ? 0 : sql->error;
-}
-
 // The server has no shorter wait for a lock. Only the verbose text has the row format of a table that has got the default one.
 static struct server_reader reader_of(struct sql *sql) {
     const bool is_set = sql && sql_run(sql, "SET sql_quote_show_create = 1, time_zone = '+00:00', lock_wait_timeout = 1, "
                                             "show_create_table_verbosity = 1");
-    return (struct server_reader){.select = select_rows, .session = is_set ? sql : NULL, .version = (uint32_t)server.version};
+    return (struct server_reader){.select = sql_read, .session = is_set ? sql : NULL, .version = (uint32_t)server.version};
 }
 
 static void read_before(struct sql *sql, void *context) {

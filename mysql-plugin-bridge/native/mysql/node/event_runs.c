@@ -16,14 +16,10 @@ struct job {
 
 static _Thread_local bool has_looked;
 
-static unsigned select_rows(void *sql, const char *query, reader_row *row, void *context) {
-    return sql_select(sql, row, context, "%s", query) ? 0 : ((struct sql *)sql)->error;
-}
-
 static void run(struct sql *sql, void *context) {
     const struct job *job = context;
     if (sql_become_client(sql)) {
-        job->work(&(struct server_reader){.select = select_rows, .session = sql}, job->context);
+        job->work(&(struct server_reader){.select = sql_read, .session = sql}, job->context);
     }
 }
 

@@ -265,6 +265,10 @@ bool sql_select(struct sql *sql, sql_row *row, void *context, const char *format
     return ok;
 }
 
+unsigned sql_read(void *sql, const char *query, sql_row *row, void *context) {
+    return sql_select(sql, row, context, "%s", query) ? 0 : ((struct sql *)sql)->error;
+}
+
 static void keep_first(void *context, const char *const *fields) {
     text_clear(context);
     text_format(context, "%s", fields[0]);

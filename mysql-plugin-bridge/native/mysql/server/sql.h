@@ -49,6 +49,8 @@ bool sql_run_text(struct sql *sql, const char *text, size_t length);
 bool sql_run_built(struct sql *sql, struct text *statement);
 bool sql_run(struct sql *sql, const char *format, ...) __attribute__((format(printf, 2, 3)));
 bool sql_select(struct sql *sql, sql_row *row, void *context, const char *format, ...) __attribute__((format(printf, 4, 5)));
+// The same in the form of a server_reader's method: it returns the number of the error, or 0.
+unsigned sql_read(void *sql, const char *query, sql_row *row, void *context);
 // The first field of the last row, to be freed; empty without a row, NULL after an error.
 char *sql_value(struct sql *sql, const char *format, ...) __attribute__((format(printf, 2, 3)));
 // Has CURRENT_USER() be that account; the rights stay. NULL: the plugin's own name.
