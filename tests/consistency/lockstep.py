@@ -20,9 +20,16 @@ from consistency.player import OK
 from consistency.program import SETTLE, Program, Step, account_of
 
 FIRST_SECOND = 1_750_000_000
+UNSAFE_STATEMENT = 1592
 OTHER_WORDS = ('other message', 'other info', 'other warnings')
 # The servers' own error 1235 begins with these words.
 NOT_IN_THIS_VERSION = re.compile('This version of|Diese ')
+# MariaDB refuses these in any cluster, and guard.md lists them.
+REFUSED_BY_SERVER = re.compile("Transactional commit not supported|Variable 'binlog_format' ")
+# DDL meets the rows in the order of its node, so it may name any of several duplicates.
+DUPLICATE_IN_DDL = re.compile(r"'.*'(?= (for key|für Schlüssel) )", re.DOTALL)
+# A definition cannot say that a column which may be NULL has no default, so dumps with and without these words restore alike.
+IMPLIED_DEFAULT = re.compile(r' DEFAULT NULL\b')
 # The names of intermediate tables have the ids of a process and a session.
 INTERMEDIATE_TABLE = re.compile(r'#sql[-\w]*')
 # The warnings themselves are compared.
@@ -47,12 +54,14 @@ class Answer(NamedTuple):
 
     @property
     def is_refusal(self) -> bool:
-        return 'Carillon' in self.message or (self.error == ER.NOT_SUPPORTED_YET and not NOT_IN_THIS_VERSION.match(self.message))
+        return bool('Carillon' in self.message or REFUSED_BY_SERVER.match(self.message) or
+                    (self.error == ER.NOT_SUPPORTED_YET and not NOT_IN_THIS_VERSION.match(self.message)))
 
 
 def is_announced(warning: tuple[str, ...]) -> bool:
-    """The manual promises a warning for a table that gets InnoDB, and for what strict mode lets pass."""
-    return int(warning[1]) in (ER.WARN_USING_OTHER_HANDLER, ER.NOT_SUPPORTED_YET)
+    """The manual promises a warning for a table that gets InnoDB, and for what strict mode lets pass. It also says that a node
+    logs rows in any binlog_format, which MariaDB warns of, and which leaves no statement unsafe."""
+    return int(warning[1]) in (ER.WARN_USING_OTHER_HANDLER, ER.NOT_SUPPORTED_YET, UNSAFE_STATEMENT) or 'binlog format' in warning[2]
 
 
 def is_in_transaction(connection: Connection) -> bool:
@@ -90,8 +99,9 @@ class Sessions:
                 raise
             if connection:
                 connection.link.ping(reconnect=False)  # an error has no flags
+            message = INTERMEDIATE_TABLE.sub('#sql', error.args[1])
             return Answer(error.args[0], is_in_transaction=bool(connection and is_in_transaction(connection)),
-                          message=INTERMEDIATE_TABLE.sub('#sql', error.args[1]))
+                          message=DUPLICATE_IN_DDL.sub('a value', message) if 'UNIQUE' in step.sql else message)
 
     def close(self) -> None:
         for connection in self.connections.values():
@@ -108,7 +118,8 @@ def difference_of(step: Step, ours: Answer, plain: Answer) -> Finding | None:
 
 def dump(servers: Nodes, node: int) -> list[str]:
     accounts = [SALTED_HASH.sub('a hash', line) for line in dumps.accounts(servers, node)]
-    return dumps.statements(servers, node, dumps.NEXT_KEY) + accounts
+    statements = dumps.statements(servers, node, dumps.NEXT_KEY)
+    return ([IMPLIED_DEFAULT.sub('', each) for each in statements] if servers.kind == 'mariadb' else statements) + accounts
 
 
 class Comparison:
@@ -139,6 +150,7 @@ class Comparison:
         if ours.is_refusal or ours.error == ER.LOCK_DEADLOCK:
             self.leave_out(step, ours)
             return
+        self.server.refresh(self.plain.connection(step))
         plain = self.plain.ask(step._replace(sql=self.server.with_innodb(step.sql)), self.steps_begun)
         if not (finding := difference_of(step, ours, plain)):
             self.counts['errors' if ours.error else 'results'] += 1
@@ -184,31 +196,31 @@ class Comparison:
 
 
 class Lockstep:
-    """Starts a plain server when a program needs it. That server has a binary log if the program's nodes have one."""
+    """Starts a plain server when a program needs it."""
 
     def __init__(self, nodes: Nodes) -> None:
         self.nodes = nodes
-        self.servers = {has_binary_log: Plain(nodes, has_binary_log) for has_binary_log in (False, True)}
+        self.server = Plain(nodes)
         self.counts: Counter[str] = Counter()
         self.refusals: Counter[str] = Counter()
 
     def close(self) -> None:
-        for server in self.servers.values():
-            server.discard()
+        self.server.discard()
 
-    def prepare(self, program: Program) -> Plain:
+    def prepare(self, program: Program) -> None:
         self.nodes.prepare()
         usual = self.nodes.first_variables[1]
         for option in self.nodes.of_last_node:  # its appliers keep their own
             name = option if option in usual else option.replace('transaction_', 'tx_')
             self.nodes.set_global(self.nodes.numbers[-1], name, usual[name])
         writer = next((step.node for step in program.steps if step.client != 'operator'), 1)
-        server = self.servers[self.nodes.first_variables[writer]['log_bin'] == 'ON']
-        server.prepare()
-        return server
+        self.server.prepare()
+        if self.nodes.first_variables[writer]['log_bin'] == 'OFF':
+            self.server.set_global(1, 'log_bin_trust_function_creators', '1')
 
     def run(self, program: Program) -> Verdict:
-        comparison, began = Comparison(self.nodes, self.prepare(program), self.counts, self.refusals), time.monotonic()
+        self.prepare(program)
+        comparison, began = Comparison(self.nodes, self.server, self.counts, self.refusals), time.monotonic()
         try:
             comparison.play_and_judge(program)
         except Finding as finding:
@@ -217,7 +229,7 @@ class Lockstep:
                               self.nodes.logged_errors() if is_broken else [], comparison.answers, time.monotonic() - began)
             if is_broken:
                 self.nodes.discard()
-                comparison.server.discard()
+                self.server.discard()
             return verdict
         return Verdict(program, None, [], comparison.answers, time.monotonic() - began)
 

@@ -9,7 +9,7 @@ from rig.binlogs import LOGGING
 from rig.plain_server import PlainServer
 from rig.recipe import recipe
 
-from consistency.nodes import BASE, LOCAL_TABLE, MARIADB_OPTIONS, PLACE, Nodes
+from consistency.nodes import BASE, LOCAL_TABLE, MARIADB_OPTIONS, PLACE, Connection, Nodes
 from consistency.serial import rewritten
 
 # The nodes give InnoDB to a new table of these engines, unless it is temporary or named as local.
@@ -17,11 +17,12 @@ OTHER_ENGINES = '(?:MyISAM|MEMORY|Aria)'
 
 
 class Plain(Nodes):
-    def __init__(self, nodes: Nodes, has_binary_log: bool) -> None:
+    """It has a binary log, since the server computes all columns of a row only for that, as it does for a node."""
+
+    def __init__(self, nodes: Nodes) -> None:
         super().__init__(nodes.kind, 1, series=nodes.series[:1])
-        self.has_binary_log = has_binary_log
-        self.place = PLACE / f'plain{int(has_binary_log)}'
-        self.port = BASE + 70 + 5 * has_binary_log
+        self.place = PLACE / 'plain'
+        self.port = BASE + 70
 
     def server(self) -> AbstractContextManager[object]:
         if self.kind == 'mysql':
@@ -30,7 +31,7 @@ class Plain(Nodes):
             return self.cluster.running()
         settings = [f'--{name}={value}' for name, value in recipe('mariadb').items() if not name.startswith('wsrep_')]
         return PlainServer(str(self.place), *settings, *MARIADB_OPTIONS.split(), f'--secure-file-priv={self.place}',
-                           *(LOGGING.split() if self.has_binary_log else ()), port=self.port)
+                           *LOGGING.split(), port=self.port)
 
     def start(self) -> None:
         shutil.rmtree(self.place, ignore_errors=True)
@@ -45,6 +46,11 @@ class Plain(Nodes):
 
     def begin_logs(self) -> None:
         """Nobody reads them."""
+
+    def refresh(self, session: Connection) -> None:
+        """A session of MariaDB overlooks another's ALTER DATABASE until it enters the database anew. The guard does that before DDL."""
+        if self.kind == 'mariadb':
+            session.execute('USE information_schema; USE test')
 
     def with_innodb(self, sql: str) -> str:
         """The statement for a server that has only InnoDB. On MariaDB the default engine is also that of temporary tables."""

@@ -4,6 +4,7 @@
 import re
 from collections.abc import Iterable, Iterator, Sequence
 
+from consistency.nodes import LOCAL_TABLE
 from consistency.program import SETTLE, Program, Step
 
 QUOTED = r"""'[^']*'|"[^"]*"|`[^`]*`"""
@@ -15,9 +16,11 @@ DETERMINED = {
     r'max_statement_time = [\d.]+': 'max_statement_time = 50', r'MAX_EXECUTION_TIME\(1\)': 'MAX_EXECUTION_TIME(50000)'}
 # DDL draws with seeds of the cluster's own, so that all nodes get the same values.
 DETERMINED_IN_DDL = {r'RAND\(\)': '0.5'}
+# MariaDB computes generated columns with the precision of whichever session has opened the table, so all sessions keep the global one.
+WITH_GLOBAL_PRECISION = {r'SET div_precision_increment = \d': 'SET div_precision_increment = DEFAULT'}
 # With several writers, generated keys have other gaps than on one server.
 WITHOUT_GENERATED_KEYS = {' AUTO_INCREMENT(?! ?=)': '', 'sql_generate_invisible_primary_key = 1': 'sql_generate_invisible_primary_key = 0'}
-# The nodes that take the place of the nodes 1, 2 and 3. Node 1 of MariaDB has no binary log, so it shares no plain server with the others.
+# The nodes that take the place of the nodes 1, 2 and 3. Node 1 of MariaDB has no binary log, so it has other rules for functions than the others.
 WRITERS = {'mysql': ((1, 2, 3), (1, 1, 1), (1, 2, 3), (3, 3, 3)), 'mariadb': ((2, 3, 2), (1, 1, 1), (3, 2, 3), (2, 2, 2))}
 
 
@@ -58,11 +61,18 @@ def with_even_settings(steps: Iterable[Step]) -> Iterator[Step]:
             yield step
 
 
+def with_one_local_table(steps: Sequence[Step]) -> list[Step]:
+    """Each node has its own rows in that table, so all its statements go to the node that has created it."""
+    home = next((step.node for step in steps if LOCAL_TABLE in step.sql), 0)
+    return [step._replace(node=home) if LOCAL_TABLE in step.sql else step for step in steps]
+
+
 def serial(program: Program, seed: int, server: str) -> Program:
     writers = WRITERS[server][seed % len(WRITERS[server])]
     replacements = DETERMINED | (WITHOUT_GENERATED_KEYS if len(set(writers)) > 1 else {})
+    replacements |= WITH_GLOBAL_PRECISION if server == 'mariadb' else {}
     steps = []
-    for client, node, text, _ in with_whole_transactions(list(with_even_settings(program.steps))):
+    for client, node, text, _ in with_whole_transactions(with_one_local_table(list(with_even_settings(program.steps)))):
         session = (client, node) if client == 'operator' else (f'{client}{node}', writers[node - 1])
         steps += [Step(*session, rewritten(sql, DETERMINED_IN_DDL if 'ALTER TABLE' in sql else {}))
                   for sql in single_statements(rewritten(text, replacements))]
