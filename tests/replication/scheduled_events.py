@@ -94,6 +94,59 @@ def test_event_follows_the_writer_and_no_completed_one_runs_again(servers):
 
 
 @pytest.mark.full
+def test_event_that_has_ended_is_disabled_on_all_nodes(servers):
+    begin(servers, f'create event brief {EVERY_SECOND} starts now() + interval 1 second ends now() + interval 5 second '
+                   f'on completion preserve do {tick("brief")}')
+    until(lambda: [ask(servers, node, EVENTS)[0][1] for node in servers.nodes] == ['DISABLED'] * 3, 'all nodes have disabled the event')
+
+
+@pytest.mark.full
+def test_events_whose_last_run_nobody_has_made_keep_no_other_from_running(servers):
+    begin(servers, 'create event daily on schedule every 1 day do do 0', f'create event clock {EVERY_SECOND} do {tick("clock")}')
+    first = writer(servers, 1)
+    ask(servers, first, 'set global event_scheduler = off')
+    until(lambda: ask(servers, first, SCHEDULERS) == ((0,),), 'the scheduler has stopped')
+    begun = 'starts now() + interval 2 second ends now() + interval'
+    schedules = {'hour_1': f"every '1:30' hour_minute {begun} 89 minute", 'hour_2': f"every '1:30' hour_minute {begun} 91 minute",
+                 'month_1': f'every 1 quarter {begun} 80 day', 'month_2': f'every 1 quarter {begun} 100 day',
+                 'second_1': f'every 1 second {begun} 3 second'}
+    ask(servers, first, "set time_zone = '+13:00'",
+        *(f'create event {name}{end} on schedule {schedule} on completion {completion} do {tick(name)}'
+          for name, schedule in schedules.items() for end, completion in (('_kept', 'preserve'), ('', 'not preserve'))))
+    (created,), = ask(servers, first, 'select unix_timestamp()')
+    until(lambda: ask(servers, first, 'select unix_timestamp()')[0][0] > created + 3, 'the first runs were due')
+    ask(servers, first, 'set global event_scheduler = on')
+    assert runners(servers, first) == [first]
+    enabled = ['clock', 'daily', 'hour_2', 'hour_2_kept', 'month_2', 'month_2_kept']
+    expected = dict.fromkeys(enabled, 'ENABLED') | dict.fromkeys(['hour_1_kept', 'month_1_kept', 'second_1_kept'], 'DISABLED')
+    assert [dict(row[:2] for row in ask(servers, node, EVENTS)) for node in servers.nodes] == [expected] * 3
+    assert ask(servers, first, 'select distinct event from ticks') == (('clock',),)
+
+
+@pytest.mark.full
+def test_return_of_a_killed_writer_repeats_no_run(servers):
+    begin(servers, f'create event clock {EVERY_SECOND} do {tick("clock")}')
+    first = writer(servers, 1)
+    other = another(servers, first)
+    ask(servers, first, f'create event daily on schedule every 1 day do {tick("daily")}')
+    until(lambda: ask(servers, other, "select 1 from ticks where event = 'daily'"), 'the event has run')
+    assert runners(servers, other) == [first]
+    servers.kill(first)
+    until(lambda: servers.status(other, 'wsrep_cluster_size') == '2', 'the others have noticed the death')
+    second = writer(servers, other, first)
+    servers.start(first)
+    assert runners(servers, first) == [second]
+    assert servers.status(first, 'wsrep_replicated') == '0'
+
+    servers.stop(first)
+    (servers.directory(first) / 'data.carillon/shared-events').unlink()
+    servers.start(first)
+    until(lambda: int(servers.status(first, 'wsrep_replicated')) >= 2, 'the node has told the others of its events')
+    assert runners(servers, first) == [second]
+    assert ask(servers, first, "select count(*) from ticks where event = 'daily'") == ((1,),)
+
+
+@pytest.mark.full
 def test_server_that_stood_still_makes_up_for_no_run(servers):
     begin(servers, f'create event clock {EVERY_SECOND} do {tick("clock")}')
     first = writer(servers, 1)

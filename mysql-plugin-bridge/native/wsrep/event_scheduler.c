@@ -10,19 +10,14 @@
 #include "base/restore_marker.h"
 #include "base/scheduler_role.h"
 #include "base/symbols.h"
-#include "base/uuid.h"
-#include "base/whole_file.h"
+#include "event_mark.h"
 #include "event_status.h"
 #include "guard/node_facts.h"
 #include "key_step.h"
 #include "pause.h"
 #include "session/health.h"
-#include "session/session.h"
 
 #include <errno.h>
-#include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 enum { PROTOCOL_WITH_SHARED_EVENTS = PROTOCOL_WITH_KEY_RULES + 1 };
@@ -31,7 +26,6 @@ enum { PROTOCOL_WITH_SHARED_EVENTS = PROTOCOL_WITH_KEY_RULES + 1 };
 #define TAKEOVER_DELAY SECOND
 #define LOOK_PERIOD (250 * MS)
 #define PAUSE_AFTER_FAILURE (10 * SECOND)
-#define MARK "shared-events"
 
 static struct {
     _Atomic unsigned long *in_force; // what the server obeys in place of event_scheduler
@@ -45,7 +39,7 @@ static struct {
     pthread_mutex_t lock; // for starting and joining
     struct provider *_Atomic provider;
     pthread_t thread;
-    _Atomic bool has_shared; // the other nodes have this node's enabled events as enabled
+    _Atomic time_t shared_until; // the other nodes have this node's enabled events as enabled, unless these were altered later
 } keeper = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
 bool event_scheduler_take_switch(void) {
@@ -71,7 +65,7 @@ bool event_scheduler_take_switch(void) {
     return true;
 }
 
-static bool only_writer_runs(void) { return scheduler_role.is_shared || keeper.has_shared; }
+static bool only_writer_runs(void) { return scheduler_role.is_shared || keeper.shared_until != EVENT_MARK_NONE; }
 
 static bool may_run(const struct provider *p) {
     const int64_t named_at = scheduler_role.named_at;
@@ -109,6 +103,9 @@ static bool switch_scheduler(struct provider *p) {
     if (shall_run == (*scheduler.in_force == SCHEDULER_ON) || (shall_run && !pause_has_caught_up(p))) {
         return true;
     }
+    if (shall_run && scheduler_role.is_shared) {
+        event_status_complete_ended(p);
+    }
     *scheduler.in_force = shall_run ? SCHEDULER_ON : SCHEDULER_OFF;
     int error = 0;
     if (event_status_in_session(set_scheduler, &error) && !error) {
@@ -123,13 +120,17 @@ static bool switch_scheduler(struct provider *p) {
 // The same statement serves both ways, since the group's version decides what the other nodes make of it.
 static bool tell_own_events(struct provider *p) {
     const bool is_shared = scheduler_role.is_shared;
-    if (is_shared == keeper.has_shared || !p->primary || !pause_has_caught_up(p)) {
-        return true;
+    const time_t aim = is_shared ? EVENT_MARK_ALL : EVENT_MARK_NONE;
+    if (keeper.shared_until != aim) {
+        if (!p->primary || !pause_has_caught_up(p)) {
+            return true;
+        }
+        if (!event_status_repeat_enabled(p, is_shared ? keeper.shared_until : EVENT_MARK_NONE)) {
+            return false;
+        }
+        keeper.shared_until = aim;
     }
-    if (!event_status_repeat_enabled(p)) {
-        return false;
-    }
-    keeper.has_shared = is_shared;
+    event_mark_renew(p, is_shared);
     return true;
 }
 
@@ -183,29 +184,16 @@ void event_scheduler_follow(const wsrep_view_info_t *view) {
     scheduler_role_changed();
 }
 
-// The mark counts only for the data with which it was left. A server that has applied more since may have had release 1.0.0.
 void event_scheduler_begin_at(const struct provider *p, const wsrep_gtid_t *position) {
-    char path[PATH_MAX];
-    char history[UUID_TEXT_BYTES];
-    snprintf(path, sizeof path, "%s/" MARK, p->session->state_dir);
-    uuid_to_text(&position->uuid, history);
-    struct text mark = {0};
-    if (keeper.provider == p && whole_file_read(path, &mark) && mark.length > sizeof history &&
-        memcmp(mark.at, history, strlen(history)) == 0 && position->seqno <= strtoll(mark.at + sizeof history, NULL, 10)) {
-        keeper.has_shared = true;
+    const time_t marked = keeper.provider == p ? event_mark_read(p, position) : EVENT_MARK_NONE;
+    if (marked > keeper.shared_until) {
+        keeper.shared_until = marked;
     }
-    text_free(&mark);
 }
 
 void event_scheduler_leave_mark(struct provider *p) {
-    wsrep_uuid_t group;
-    char history[UUID_TEXT_BYTES];
-    char mark[2 * UUID_TEXT_BYTES];
-    provider_group(p, &group);
-    uuid_to_text(&group, history);
-    snprintf(mark, sizeof mark, "%s:%lld\n", history, (long long)monitor_reached(&p->apply));
-    if (keeper.has_shared && !whole_file_replace(p->session->state_dir, MARK, mark)) {
-        provider_log(p, WSREP_LOG_INFO, "Cannot write " MARK ", so the next start enables its events once more: %s", strerror(errno));
+    if (keeper.shared_until == EVENT_MARK_ALL) {
+        event_mark_close(p);
     }
 }
 
