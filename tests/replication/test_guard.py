@@ -647,7 +647,7 @@ def test_new_table_of_another_engine_becomes_innodb_with_a_warning(nodes):
         for engine in 'MyISAM', 'Aria', 'MEMORY':
             (_, code, text), = run(f'create or replace table t (id int) engine = {engine}; show warnings')
             assert code == 1266 and 'carillon.local_tables' in text
-            run('insert into t values (1)')
+            run('insert delayed into t values (1)')
             assert answers(nodes, f'select count(*), ({ENGINE_OF_T}) from t') == [((1, 'InnoDB'),)] * 3
         assert 'MEMORY' in run('create temporary table x (id int) engine MEMORY; show create table x')[0][1]
 

@@ -165,9 +165,20 @@ static void install(void) {
                        stand_in(&alteration, "Sql_cmd_alter_table", "Sql_cmd_alter_table", SYMBOL_ALTER_TABLE_EXECUTE, execute_alteration));
 }
 
+// InnoDB rejects INSERT DELAYED. Without threads for it, the server runs a plain INSERT in its place.
+static void stop_delaying_inserts(void) {
+    void *variable = mariadb_variable("max_delayed_threads");
+    if (variable) {
+        *(unsigned long *)mariadb.global_value(variable, NULL, NULL) = 0;
+    }
+}
+
 void new_engine_serve(struct provider *p) {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, install);
+    if (p && local_tables_locality(p, (struct object_name){"", ""}) != LOCALITY_BY_ENGINE) {
+        stop_delaying_inserts();
+    }
     served = p;
 }
 
