@@ -204,7 +204,8 @@ def test_other_engine_is_replaced_however_the_statement_arrives(shared_mysql_gro
     fresh(group, 'd', 'create procedure p() begin do 1; create table called (id int) engine = MEMORY; end', 'call p()',
           "prepare s from 'create table prepared (id int) engine = MyISAM'", 'execute s')
     script = ("delimiter //\ncreate table one (id int) comment '表' engine = MyISAM; create table two (id int) engine = HEAP; "
-              'create temporary table own (id int) engine = MEMORY; show create table own; set default_storage_engine = MEMORY; '
+              'create temporary table own (id int) engine = MyISAM; alter table own engine = MEMORY; show create table own; '
+              'set default_storage_engine = MEMORY; '
               'create table usual (id int); select @@default_storage_engine//')
     done = group.client('mysql', 1, '--default-character-set=sjis', 'd', given=script.encode('sjis'))
     assert b'ENGINE=MEMORY' in done.stdout and done.stdout.endswith(b'\nMEMORY\n'), done.stderr

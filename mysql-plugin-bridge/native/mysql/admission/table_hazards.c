@@ -377,12 +377,20 @@ bool table_hazards_allow_defaults(const struct statement *statement) {
                          "its rows, and then run ALTER COLUMN ... SET DEFAULT", (int)function.length, function.at);
 }
 
+static bool alters_temporary_table(THD *thread, const struct statement *statement, const struct text *tables) {
+    const char *database = NULL;
+    const char *table = NULL;
+    return statement_begins_with(statement, "ALTER ") && names_next(tables, &database, &table) &&
+           server.find_temporary(thread, database, table);
+}
+
 bool table_hazards_allow(THD *thread, const struct statement *statement, const char *database) {
     const struct table_ddl ddl = table_ddl_read(statement);
     struct text tables = {0};
     names_of_ddl(STATEMENT_TABLE, statement, database, &tables);
-    bool ok = allows_engine(thread, &ddl, &tables) && allows_text(thread, &ddl) &&
-              (ddl.creates || statement_is_maintenance(statement) || allows_other_engines(thread, &tables)) &&
+    const bool is_own = alters_temporary_table(thread, statement, &tables);
+    bool ok = (is_own || allows_engine(thread, &ddl, &tables)) && allows_text(thread, &ddl) &&
+              (is_own || ddl.creates || statement_is_maintenance(statement) || allows_other_engines(thread, &tables)) &&
               (!ddl.copies || allows_model(thread, statement, database, &tables)) &&
               (!statement_begins_with(statement, "RENAME ") || allows_renaming(&tables)) &&
               (ddl.numbered.kind == TOKEN_END || (allows_insert_id(thread) && allows_numbering(thread, statement, &ddl, &tables))) &&
