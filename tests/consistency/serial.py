@@ -9,9 +9,10 @@ from consistency.program import SETTLE, Program, Step
 
 QUOTED = r"""'[^']*'|"[^"]*"|`[^`]*`"""
 # What tells of the server, the connection or the machine's speed, and the promise that no duplicate comes, which programs do not keep.
-# The clock and RAND() stay, since the player pins them.
+# The clock and RAND() stay, since the player pins them. A virtual column that divides by 0 fails the statements that read its row, and
+# statistics decide which rows a plan reads.
 DETERMINED = {
-    r'UUID\(\)': '(MD5(RAND()))', r'SYSDATE\(': 'NOW(', r'CONNECTION_ID\(\)|@@server_id|@@port': '77',
+    '10 DIV ': '10 - ', r'UUID\(\)': '(MD5(RAND()))', r'SYSDATE\(': 'NOW(', r'CONNECTION_ID\(\)|@@server_id|@@port': '77',
     'BY RANDOM PASSWORD': "BY 'five'", 'TO RANDOM': "= 'five'", 'unique_checks = 0': 'unique_checks = 1',
     r'max_statement_time = [\d.]+': 'max_statement_time = 50', r'MAX_EXECUTION_TIME\(1\)': 'MAX_EXECUTION_TIME(50000)'}
 # DDL draws with seeds of the cluster's own, so that all nodes get the same values.
