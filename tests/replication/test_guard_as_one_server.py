@@ -180,6 +180,22 @@ def test_upsert_in_another_zone_stores_what_an_update_would(nodes, shared_lone_s
     assert states(nodes) == [state(shared_lone_server.socket)] * 3
 
 
+@pytest.mark.parametrize('node', [1, 2])
+@pytest.mark.parametrize('engine', ['MyISAM', 'MEMORY'])
+def test_rows_of_a_local_table_stay_on_their_node_beside_those_of_innodb(nodes, engine, node):
+    nodes.option(node, 'carillon.local_tables', 'shop.own')
+    answers = outcomes(nodes.socket(node), f'{ROWS}; create sequence s nocache; create table own (id int primary key) engine {engine}; '
+                       'insert into own values (7), (8); begin; delete from own where id = 7; insert into t values (3, 3); savepoint p; '
+                       'insert into own values (nextval(s)); update t join own on t.id = own.id set t.n = 9, own.id = 5; commit; '
+                       'create trigger z after delete on t for each row delete from own where id = 8; delete from t where id = 2; '
+                       'begin; update t set n = n; insert into own values (6); commit')
+    nodes.option(node, 'carillon.local_tables', 'none')
+    for each in nodes.nodes:
+        nodes.drained(each)
+        assert nodes.sql(each, 'select * from shop.t') == ((1, 9), (3, 3)), answers
+        assert nodes.sql(each, 'select id from shop.own order by id') == (((5,), (6,)) if each == node else ()), answers
+
+
 def test_values_of_a_new_column_are_not_drawn_again(nodes):
     outcomes(nodes.socket(1), f'{ROWS}; create sequence s; select nextval(s)')
     nodes.drained(2)

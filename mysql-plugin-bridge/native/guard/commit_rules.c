@@ -18,8 +18,6 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { TABLE_ID_BYTES = 6 };
-
 // An applier closes its tables for a statement, such as SAVEPOINT, and opens them again only for a new table map.
 static bool has_rows_without_table(struct bytes events) {
     bool has_table = false;

@@ -15,6 +15,7 @@
 #include "empty_table.h"
 #include "equal_values.h"
 #include "global_settings.h"
+#include "local_rows.h"
 #include "new_engine.h"
 #include "node_facts.h"
 #include "own_statement.h"
@@ -30,6 +31,7 @@
 #include "statement_rules.h"
 #include "strict.h"
 #include "table_facts.h"
+#include "write_rules.h"
 #include "write_set/mixed.h"
 #include "write_set/write_set.h"
 
@@ -198,6 +200,12 @@ void guard_add_first_events(const struct write_set *ws, struct row_time_zone *zo
     void *session = guarded_session();
     if (session && !host.provider->mixed->is_on) { // the plugin for MySQL would pass over the zone
         row_time_zone_add_event(session, zone, (struct bytes){ws->names.at, ws->names.length}, events);
+    }
+}
+
+void guard_cut_local_rows(struct write_set *ws) {
+    if (is_on && writes_to_local_tables > 0 && ws->data.length > 0) {
+        spill_shorten(&ws->data, local_rows_cut(ws->data.at, ws->data.length));
     }
 }
 

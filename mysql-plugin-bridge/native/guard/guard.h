@@ -57,6 +57,8 @@ bool guard_runs_statement(void);
 void guard_note_row(struct row_time_zone *zone);
 // Its write set has all keys, and no event yet. Adds those that must come before the server's.
 void guard_add_first_events(const struct write_set *ws, struct row_time_zone *zone, struct text *events);
+// Takes the rows of local tables out of a transaction whose events are in memory.
+void guard_cut_local_rows(struct write_set *ws);
 // A transaction or a fragment is about to be sent. False: other nodes could not apply it, or would get other rows.
 bool guard_admits_rows(const struct write_set *ws, const struct row_time_zone *zone, uint32_t flags);
 // Whether the calling thread runs a statement for which InnoDB may fill an empty table in bulk.

@@ -16,7 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { LANES = 8, TABLE_ID_BYTES = 6 };
+enum { LANES = 8 };
 
 static const struct bytes ALL_ROWS = {(const uint8_t[]){KEY_OF_ALL_ROWS}, 1};
 

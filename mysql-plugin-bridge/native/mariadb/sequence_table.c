@@ -14,7 +14,7 @@
 #include <time.h>
 
 enum { METHODS_MAX = 512 }; // of a handler
-enum { STAND_IN_BYTES = 8192, CALL_WORDS = 64, TABLE_ID_BYTES = 6, ER_CANT_OPEN_FILE = 1016 };
+enum { STAND_IN_BYTES = 8192, CALL_WORDS = 64, ER_CANT_OPEN_FILE = 1016 };
 enum { TYPE_TINYINT = 1, TYPE_SMALLINT = 2, TYPE_INT = 3, TYPE_MEDIUMINT = 9 };
 
 struct counted_name {

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-enum { TIMESTAMP_BYTES = 4, TABLE_ID_BYTES = 6, AFTER_TABLE_ID = EVENT_HEADER + TABLE_ID_BYTES, AFTER_FLAGS = ROWS_FLAGS_OFFSET + 2 };
+enum { TIMESTAMP_BYTES = 4, AFTER_TABLE_ID = EVENT_HEADER + TABLE_ID_BYTES, AFTER_FLAGS = ROWS_FLAGS_OFFSET + 2 };
 enum { MAP_HAS_TRIGGERS = 0x40 }; // in the second byte of the flags
 
 static bool ends_statement(struct bytes event) { return binlog_is_rows_v1(event) && event.at[ROWS_FLAGS_OFFSET] & ROWS_END_STATEMENT; }

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-enum { TABLE_ID_BYTES = 6, EVENT_MAY_BE_IGNORED = 0x80, DATABASES_NOT_LISTED = 254 };
+enum { EVENT_MAY_BE_IGNORED = 0x80, DATABASES_NOT_LISTED = 254 };
 
 enum column_type {
     TYPE_TINY = 1,

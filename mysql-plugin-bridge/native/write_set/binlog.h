@@ -17,7 +17,7 @@ enum { GTID_NUMBER_OFFSET = 19, GTID_DOMAIN_OFFSET = 27, GTID_FLAGS_OFFSET = 31 
 enum { GTID_HAS_COMMIT_ID = 2, GTID_IS_TRANSACTIONAL = 4, GTID_ALLOWS_PARALLEL = 8, GTID_HAS_WAITED = 16 };
 // Further flags of rows. With the last one the server itself has seen to the foreign keys, and has logged the rows of their cascades.
 enum { ROWS_NO_FOREIGN_KEY_CHECKS = 2, ROWS_NO_UNIQUE_CHECKS = 4, ROWS_CASCADES_ARE_LOGGED = 16 };
-enum { NAME_BYTES = 256, COLUMNS_MAX = 4096 };
+enum { NAME_BYTES = 256, COLUMNS_MAX = 4096, TABLE_ID_BYTES = 6 };
 
 enum binlog_type {
     BINLOG_QUERY = 2,

@@ -8,7 +8,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-enum { TABLE_ID_BYTES = 6, COLUMN_COUNT_OFFSET = ROWS_FLAGS_OFFSET + 2, COUNT_HAS_TWO_BYTES = 252, MAPS_MAX = 64, PROBES = 8 };
+enum { COLUMN_COUNT_OFFSET = ROWS_FLAGS_OFFSET + 2, COUNT_HAS_TWO_BYTES = 252, MAPS_MAX = 64, PROBES = 8 };
 
 struct statement {
     bool is_annotated;

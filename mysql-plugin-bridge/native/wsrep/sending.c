@@ -348,7 +348,11 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
     }
     const uint32_t servers_flags = flags;
     const bool lacks_keys = has_servers_keys(flags);
-    if (!spill_map(p->spills, &trx->ws.data) || (lacks_keys && !add_lacking_keys(p, trx, &flags))) {
+    const bool is_mapped = spill_map(p->spills, &trx->ws.data);
+    if (is_mapped && !(flags & WSREP_FLAG_ISOLATION)) {
+        guard_cut_local_rows(&trx->ws);
+    }
+    if (!is_mapped || (lacks_keys && !add_lacking_keys(p, trx, &flags))) {
         provider_log(p, WSREP_LOG_ERROR, "No memory for a write set of %zu bytes", trx->ws.data.length);
         return WSREP_NODE_FAIL;
     }
