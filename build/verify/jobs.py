@@ -42,17 +42,20 @@ class Job:
 class Stage:
     workers: int
     jobs: list[Job]
+    # The names of the jobs that run beside the workers, on processors that these leave idle.
+    fillers: tuple[str, ...] = ()
 
 
 def stages_of(tier: str, names: list[str]) -> list[Stage]:
     """Several workers take the longest jobs first, so that they finish together."""
     stages = []
     for entries in [*TABLE[tier].values(), *([TABLE['soak']['searches']] if tier == 'long' else [])]:
-        jobs = [Job(name, *entry) for name, entry in entries.items() if name != 'workers']
+        jobs = [Job(name, *entry) for name, entry in entries.items() if name not in ('workers', 'fillers')]
         jobs = [job.with_seed(LONG_SEED) if job.is_search and tier == 'long' else job for job in jobs]
         jobs = [job for job in jobs if not names or any(map(job.is_named_by, names))]
         workers = entries.get('workers', 1)
-        stages.append(Stage(workers, jobs if workers == 1 else sorted(jobs, key=lambda job: -job.seconds)))
+        jobs = jobs if workers == 1 else sorted(jobs, key=lambda job: -job.seconds)
+        stages.append(Stage(workers, jobs, tuple(entries.get('fillers', ()))))
     return stages
 
 

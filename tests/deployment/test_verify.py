@@ -24,10 +24,11 @@ def start(tmp_path):
     """Starts the runner with a tier that has these jobs."""
     shutil.copytree(f'{ROOT}/build/verify', tmp_path / 'build/verify')
 
-    def runner(jobs, *arguments, tier='default', workers=1):
+    def runner(jobs, *arguments, tier='default', workers=1, fillers=()):
         stage, rest = ('searches', '') if tier == 'soak' else ('all', '[soak.searches]')
         lines = (f'"{name}" = [1, {json.dumps(command)}]\n' for name, command in jobs.items())
-        (tmp_path / 'build/verify/jobs.toml').write_text(f'[{tier}.{stage}]\nworkers = {workers}\n{"".join(lines)}{rest}')
+        (tmp_path / 'build/verify/jobs.toml').write_text(f'[{tier}.{stage}]\nworkers = {workers}\nfillers = {list(fillers)}\n'
+                                                         f'{"".join(lines)}{rest}')
         return subprocess.Popen(['build/verify/run', tier, *arguments], cwd=tmp_path, env={**os.environ, 'VERIFY_LOGS': str(tmp_path)},
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     return runner
@@ -57,6 +58,12 @@ def test_failure_stays_on_record_after_a_run_that_passes(start, tmp_path):
 def test_two_workers_run_at_once(start):
     job = f'touch worker$RIG_WORKER; until [ -e worker0 -a -e worker1 ]; do sleep 0.01; done; {PASS}'
     assert verdicts(start({'a': job, 'b': job}, workers=2)) == (['ok', 'ok'], 0)
+
+
+def test_filler_runs_beside_the_workers_with_the_lowest_priority(start, tmp_path):
+    jobs = {'a': f'until [ -e priority ]; do sleep 0.01; done; {PASS}', 'filler': f'nice >new; mv new priority; {PASS}'}
+    assert verdicts(start(jobs, fillers=['filler'])) == (['ok', 'ok'], 0)
+    assert (tmp_path / 'priority').read_text() == '19\n'
 
 
 @pytest.mark.parametrize('is_interrupted', [False, True])
@@ -100,7 +107,8 @@ def test_released_name_of_a_part_works(name):
 
 
 def commands_of(tier, part=''):
-    return ' '.join(job[1] for stage in TABLE[tier].values() for name, job in stage.items() if name != 'workers' and name.startswith(part))
+    return ' '.join(job[1] for stage in TABLE[tier].values() for name, job in stage.items()
+                    if name not in ('workers', 'fillers') and name.startswith(part))
 
 
 def files_in(commands):
