@@ -21,7 +21,7 @@ DETERMINED_IN_DDL = {r'RAND\(\)': '0.5'}
 WITH_GLOBAL_PRECISION = {r'SET div_precision_increment = \d': 'SET div_precision_increment = DEFAULT'}
 # With several writers, generated keys have other gaps than on one server.
 WITHOUT_GENERATED_KEYS = {' AUTO_INCREMENT(?! ?=)': '', 'sql_generate_invisible_primary_key = 1': 'sql_generate_invisible_primary_key = 0'}
-# The nodes that take the place of the nodes 1, 2 and 3. Node 1 of MariaDB has no binary log, so it has other rules for functions than the others.
+# The nodes that take the place of the nodes 1, 2 and 3. Node 1 of MariaDB has no binary log, so it has its own rules for functions.
 WRITERS = {'mysql': ((1, 2, 3), (1, 1, 1), (1, 2, 3), (3, 3, 3)), 'mariadb': ((2, 3, 2), (1, 1, 1), (3, 2, 3), (2, 2, 2))}
 
 
