@@ -10,6 +10,7 @@ from replication.scheduled_events import (  # noqa: F401
     require_one_runner_beside,
     test_event_follows_the_writer_and_no_completed_one_runs_again,
     test_event_has_its_status_on_all_nodes_and_runs_on_one,
+    test_event_runs_where_it_was_enabled_while_a_member_has_no_scheduler,
     test_event_that_has_ended_is_disabled_on_all_nodes,
     test_events_whose_last_run_nobody_has_made_keep_no_other_from_running,
     test_node_with_a_snapshot_can_run_the_events,

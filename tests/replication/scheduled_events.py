@@ -209,6 +209,22 @@ def test_writer_runs_the_events_if_only_another_node_has_the_scheduler_on(server
 
 
 @pytest.mark.full
+def test_event_runs_where_it_was_enabled_while_a_member_has_no_scheduler(servers):
+    begin(servers, f'create event clock {EVERY_SECOND} do {tick("clock")}')
+    servers.stop(2)
+    servers.start(2, '--event-scheduler=DISABLED')
+    enabled = "select count(*) from information_schema.events where event_schema = 'ev' and status = 'ENABLED'"
+    until(lambda: sum(ask(servers, node, enabled)[0][0] for node in (1, 3)) == 1, 'the event is enabled on one node')
+    writer(servers, 1)
+    for node in 1, 3:
+        ask(servers, node, f'create event of_{node} {EVERY_SECOND} do {tick(f"of_{node}")}')
+        assert runners(servers, 1, event=f'of_{node}') == [node]
+    servers.stop(2)
+    servers.start(2)
+    until(lambda: all(ask(servers, node, enabled) == ((3,),) for node in servers.nodes), 'the events are enabled on all nodes')
+
+
+@pytest.mark.full
 def test_restart_in_order_sends_no_statement(servers):
     begin(servers, 'create event rare on schedule every 1 day starts now() + interval 1 day do do 0')
     servers.stop(2)

@@ -543,6 +543,21 @@ def test_row_that_is_ordered_just_before_a_default_of_a_node_withdraws_the_state
 
 
 @pytest.mark.full
+def test_replay_computes_in_the_time_zone_of_its_session(nodes):
+    replays = int(nodes.status(1, 'wsrep_local_replays'))
+    with session(nodes) as run, ThreadPoolExecutor(1) as thread:
+        run(f'{ROWS}; create table d (id int primary key, at timestamp, day date as (date(at)) stored, note text unique)')
+        run("set time_zone = '+13:00'; begin; select * from t for update; insert into d (id, at) values (1, '2024-01-02 00:30')")
+        with behind_a_write_of_n2(nodes, 'update shop.t set n = 7') as await_statement:
+            commit = thread.submit(run, 'commit')
+            await_statement()
+        commit.result()
+        assert run('select @@time_zone') == (('+13:00',),)
+    assert int(nodes.status(1, 'wsrep_local_replays')) == replays + 1
+    assert answers(nodes, 'select cast(day as char) from d') == [(('2024-01-02',),)] * 3
+
+
+@pytest.mark.full
 def test_only_an_error_that_undoes_earlier_rows_aborts_the_transaction(nodes):
     """Both statements get error 1180: the first from a rule of the server, the second after InnoDB has rolled back."""
     with session(nodes) as run, session(nodes) as other:

@@ -58,7 +58,8 @@ bool event_scheduler_take_switch(void) {
     scheduler_role.shown = scheduler.at_start = *in_force == SCHEDULER_ORIGINAL ? SCHEDULER_OFF : *in_force;
     led_variable_lead(variable, &scheduler_role.shown);
     // A MariaDB that loads the provider late has started its scheduler already, and the keeper must know that to stop it.
-    if (*in_force == SCHEDULER_ON && !*scheduler.object) {
+    // With DISABLED a MariaDB would fail at all DDL on events, also at that of other nodes, and leave.
+    if ((*in_force == SCHEDULER_ON && !*scheduler.object) || (*in_force == SCHEDULER_DISABLED && server_is_mariadb())) {
         *in_force = SCHEDULER_OFF;
     }
     scheduler.in_force = in_force;
