@@ -236,6 +236,11 @@ public final class Command {
         return has(SqlTraits.IMPLICIT_COMMIT) && traits != (SqlTraits.IMPLICIT_COMMIT | SqlTraits.SETS_SESSION);
     }
 
+    /** Tells whether it can make several write sets, as a procedure and {@code CREATE OR REPLACE TABLE ... SELECT} do. */
+    public boolean mayCommitInParts() {
+        return isDefinition() || has(SqlTraits.CALLS | SqlTraits.MULTIPLE);
+    }
+
     /** Tells whether its text may have {@code word}, which is in lower case. */
     public boolean mentions(final String word) {
         return packet == null || type != CommandType.QUERY

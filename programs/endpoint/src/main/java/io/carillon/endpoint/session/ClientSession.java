@@ -306,7 +306,9 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
             // Frameworks repeat a statement after words such as "reset by peer", so the reason, which may quote them, is only logged.
             final String told = inDoubt.committedAs < 0
                 ? "whether the last statement was committed cannot be told. Check before you repeat it"
-                : "the last statement was committed as write set " + inDoubt.committedAs + ", but its answer is lost. Do not repeat it";
+                : "the last statement was committed as write set " + inDoubt.committedAs + (inDoubt.mayCommitInParts()
+                    ? ", though perhaps only in part, and its answer is lost. Check before you repeat it"
+                    : ", but its answer is lost. Do not repeat it");
             end(why, closing(ErrorPacket.RESOLUTION_UNKNOWN, told + ". The endpoint's log has the reason"));
         }
     }

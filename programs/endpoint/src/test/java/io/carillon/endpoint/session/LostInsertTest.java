@@ -75,6 +75,16 @@ final class LostInsertTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"DELETE FROM shop.t, Do not repeat it", "CALL shop.p(), only in part",
+        "CREATE OR REPLACE TABLE shop.t SELECT 41, only in part"})
+    void oneWriteSetDoesNotProveThatAllOfAStatementIsCommitted(final String statement, final String words) throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            assertEquals(SessionClient.IN_DOUBT, commitAndDie(bed, client, statement, rows(41), MockAnswer.row("1", "0")));
+            assertTrue(client.message.contains(words), client.message);
+        }
+    }
+
     /** One answer of the sidecar serves all sessions that have asked meanwhile. */
     @Test
     void changesOfOtherWriteSetsDoNotHideTheKey() throws Exception {
