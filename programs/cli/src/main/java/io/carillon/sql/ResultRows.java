@@ -72,12 +72,18 @@ final class ResultRows {
                 final String value = result.getString(i);
                 if (value != null) {
                     values.put(columns.getColumnLabel(i).toLowerCase(Locale.ROOT),
-                        value.indexOf(REPLACEMENT) < 0 ? value : decode(result.getBytes(i)));
+                        value.indexOf(REPLACEMENT) < 0 ? value : decode(bytesOf(result, i, value)));
                 }
             }
             rows.add(new ResultRow(values));
         }
         return rows;
+    }
+
+    /** The driver gives MySQL's JSON only as text. */
+    private static byte[] bytesOf(final ResultSet result, final int column, final String text) throws SQLException {
+        return result.getMetaData().getColumnTypeName(column).equals("JSON")
+            ? text.getBytes(StandardCharsets.UTF_8) : result.getBytes(column);
     }
 
     /** A byte that is no UTF-8 becomes U+FFFD and two hexadecimal digits. So do the three bytes of U+FFFD itself. */
