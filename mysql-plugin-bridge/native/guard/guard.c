@@ -204,7 +204,7 @@ void guard_add_first_events(const struct write_set *ws, struct row_time_zone *zo
 }
 
 void guard_cut_local_rows(struct write_set *ws) {
-    if (is_on && writes_to_local_tables > 0 && ws->data.length > 0) {
+    if (is_on && writes_to_local_tables > 0) {
         spill_shorten(&ws->data, local_rows_cut(ws->data.at, ws->data.length));
     }
 }

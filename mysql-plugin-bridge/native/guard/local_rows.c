@@ -45,6 +45,9 @@ static void keep(struct kept_statement *statement, struct bytes event) {
 }
 
 size_t local_rows_cut(uint8_t *events, size_t length) {
+    if (!events) {
+        return 0;
+    }
     struct bytes rest = {events, length};
     struct kept_statement statement = {events, events, NULL};
     bool has_local_table = false;
