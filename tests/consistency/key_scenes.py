@@ -121,6 +121,8 @@ def chain(choices: Choices, name: str, kinds: Callable[[Choices], Kind] = any_ki
         columns: dict[str, Sequence[str]] = {'a': kind.values}
         if parent:
             up_type = parent[1].type.replace('varchar(20)', choices.one('<varchar(20)|char(6)>'))
+            if choices.server != 'mariadb' and 'utf16' in up_type:  # after a cascade MySQL reads such a CHAR with bytes of its memory
+                up_type = parent[1].type
             parts += [f'up {up_type}', f'foreign key (up) references {parent[0]} (a) on delete {ACTION} on update {ACTION}']
             columns['up'] = parent[1].values
             if parent[1].is_text and 'char(6)' not in up_type and shape != 'keyless' and choices.chance(0.15):

@@ -14,7 +14,7 @@ from pymysql.constants import ER, SERVER_STATUS
 from consistency import dumps, judge
 from consistency.campaign import Verdict
 from consistency.judge import CLIENT_ERRORS, Finding
-from consistency.nodes import Connection, Nodes
+from consistency.nodes import SYSTEM_SCHEMAS, Connection, Nodes
 from consistency.plain import Plain
 from consistency.player import OK
 from consistency.program import SETTLE, Program, Step, account_of
@@ -25,11 +25,12 @@ OTHER_WORDS = ('other message', 'other info', 'other warnings')
 # The servers' own error 1235 begins with these words.
 NOT_IN_THIS_VERSION = re.compile('This version of|Diese ')
 # MariaDB refuses these in any cluster, and guard.md lists them.
-REFUSED_BY_SERVER = re.compile("Transactional commit not supported|Variable 'binlog_format' ")
+REFUSED_BY_SERVER = re.compile("Transactional commit not supported|Variable 'binlog_format' |.*'non-InnoDB sequences in Galera")
 # DDL meets the rows in the order of its node, so it may name any of several duplicates.
 DUPLICATE_IN_DDL = re.compile(r"'.*'(?= (for key|für Schlüssel) )", re.DOTALL)
 # A definition cannot say that a column which may be NULL has no default, so dumps with and without these words restore alike.
 IMPLIED_DEFAULT = re.compile(r' DEFAULT NULL\b')
+NEXT_KEYS = f'SELECT SUM(auto_increment) FROM information_schema.tables WHERE table_schema NOT IN {SYSTEM_SCHEMAS}'
 # The names of intermediate tables have the ids of a process and a session.
 INTERMEDIATE_TABLE = re.compile(r'#sql[-\w]*')
 # The warnings themselves are compared.
@@ -103,6 +104,11 @@ class Sessions:
             return Answer(error.args[0], is_in_transaction=bool(connection and is_in_transaction(connection)),
                           message=DUPLICATE_IN_DDL.sub('a value', message) if 'UNIQUE' in step.sql else message)
 
+    def next_keys(self, step: Step) -> object:
+        if self.servers.kind == 'mysql':
+            self.connection(step).execute('SET information_schema_stats_expiry = 0')
+        return self.connection(step).rows(NEXT_KEYS)
+
     def close(self) -> None:
         for connection in self.connections.values():
             connection.close()
@@ -130,6 +136,7 @@ class Comparison:
         self.cluster, self.plain = Sessions(nodes), Sessions(server)
         self.answers: dict[int, tuple[int, str]] = {}
         self.steps_begun = 0
+        self.has_other_keys = False
         # After other words both sides still have the same data. So the program goes on, and fails with them if nothing graver follows.
         self.other_words: tuple[int, Finding] | None = None
 
@@ -143,12 +150,15 @@ class Comparison:
             self.plain.connection(step).execute('COMMIT' if has_committed else 'ROLLBACK')
         elif not is_in_transaction(self.plain.connection(step)):
             self.plain.connection(step).execute('BEGIN')
+        self.has_other_keys = self.cluster.next_keys(step) != self.plain.next_keys(step)
 
     def compare(self, step: Step) -> None:
         ours = self.cluster.ask(step, self.steps_begun)
         self.answers.setdefault(self.steps_begun - 1, (ours.error, ours.message))
         if ours.is_refusal or ours.error == ER.LOCK_DEADLOCK:
             self.leave_out(step, ours)
+            return
+        if step.client == 'operator' and step.node > 1:  # the plain server has got that setting with the first node
             return
         self.server.refresh(self.plain.connection(step))
         plain = self.plain.ask(step._replace(sql=self.server.with_innodb(step.sql)), self.steps_begun)
@@ -160,15 +170,19 @@ class Comparison:
             raise finding
 
     def play(self, program: Program) -> None:
-        """A session commits before another one goes on, so nobody waits for a lock."""
+        """A session commits before another one goes on, so nobody waits for a lock. The program ends early if a statement has used up
+        keys and was then refused at its commit."""
         with closing(self.cluster), closing(self.plain):
             for step, following in itertools.zip_longest(program.steps, program.steps[1:], fillvalue=SETTLE):
                 self.steps_begun += 1
                 self.compare(step)
-                if (step.client, step.node) != (following.client, following.node):
+                if self.has_other_keys or (step.client, step.node) != (following.client, following.node):
                     if is_in_transaction(self.cluster.connection(step)):
                         self.compare(step._replace(sql='COMMIT'))
                     judge.require_settled(self.nodes)
+                if self.has_other_keys:
+                    self.counts['shortened'] += 1
+                    break
 
     def require_same_dumps(self) -> None:
         expected = dump(self.server, 1)
@@ -237,5 +251,6 @@ class Lockstep:
         counts = self.counts
         return '\n'.join((f'equal to one plain server: {counts["results"]} results, {counts["errors"]} errors, and {counts["dumps"]} dumps '
                           f'with {counts["rows"]} rows',
-                          f'not compared: {counts["conflicts"]} statements with error 1213, and {counts["refusals"]} refusals',
+                          f'not compared: {counts["conflicts"]} statements with error 1213, {counts["refusals"]} refusals, '
+                          f'and the ends of {counts["shortened"]} programs',
                           *(f'{count:8} times {text}' for text, count in self.refusals.most_common())))
