@@ -3,6 +3,7 @@
 """The guard for MariaDB where the nodes have different global settings. Only n2 has a binary log."""
 import itertools
 import os
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
 import pymysql
@@ -89,9 +90,14 @@ def test_statement_timeout_stops_neither_ddl_nor_appliers(nodes):
         cursor.execute('set global max_statement_time = 0.001, global wsrep_slave_threads = 16')  # only new appliers get the timeout
         until(lambda: cursor.execute("show status where variable_name = 'wsrep_applier_thread_count' and value = 16"), 'they have begun')
         cursor.execute('set global max_statement_time = 0')
+    is_overdue = "select 1 from information_schema.processlist where info like 'alter table%' and time_ms > 1200"
     for first in range(2, 20000, 5000):
-        nodes.sql(1, f'insert into t (id) select seq from seq_{first}_to_{first + 4999}', 'set max_statement_time = 0.001',
-                  f'alter table t add c{first} int, algorithm = copy', database='shop')
+        nodes.sql(1, f'insert into t (id) select seq from seq_{first}_to_{first + 4999}', database='shop')
+        with ThreadPoolExecutor(1) as thread, nodes.connect(1) as locker:
+            locker.query('lock tables shop.t read')
+            ddl = thread.submit(nodes.sql, 1, 'set max_statement_time = 1', f'alter table shop.t add c{first} int, algorithm = copy')
+            until(lambda: nodes.sql(1, 'set wsrep_sync_wait = 0', is_overdue), 'the statement has outlasted its limit')
+        ddl.result()
 
 
 @contextmanager
