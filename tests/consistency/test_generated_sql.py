@@ -37,13 +37,13 @@ def run_seeds(nodes, seeds):
     return tally
 
 
+@pytest.mark.full
 class TestMysql:
     @pytest.fixture(scope='class')
     def nodes(self):
         with Nodes('mysql', is_uneven=True) as nodes:
             yield nodes
 
-    @pytest.mark.full
     def test_seeded_programs_leave_the_nodes_equal(self, nodes):
         run_seeds(nodes, range(1, 21))
 
@@ -56,13 +56,11 @@ class TestMysql:
         assert campaign.run(nodes, program).finding.kind == 'row lost'
 
     @pytest.mark.parametrize('ending', ['COMMIT', 'DROP TABLE t'])
-    @pytest.mark.full
     def test_judge_notices_a_change_on_one_node(self, nodes, ending):
         program = one_session('CREATE TABLE t (id INT PRIMARY KEY, n INT)', 'INSERT INTO t VALUES (1, 1)', 'SET wsrep_on = OFF',
                               'UPDATE t SET n = 2', 'SET wsrep_on = ON', ending)
         assert campaign.run(nodes, program).finding.kind == 'nodes differ'
 
-    @pytest.mark.full
     def test_judge_notices_in_the_dumps_what_the_check_has_missed(self, nodes, monkeypatch):
         monkeypatch.setattr(judge, 'require_clean_check', lambda _: None)
         program = one_session('CREATE TABLE t (id INT PRIMARY KEY)', 'SET wsrep_on = OFF', 'INSERT INTO t VALUES (1)')

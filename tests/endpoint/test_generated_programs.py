@@ -19,23 +19,18 @@ KEPT = [program for file in sorted(Path(__file__).with_name('programs').glob('*.
 SEEDED = [generate(seed) for seed in range(1, 451)]
 # Consecutive slots differ in their highest key, and six values of it cover all ways in which two servers' keys can meet.
 COPIES = 6
-# The default tier runs as many programs as fit into one round of these.
-SLOTS = 60
 # So many programs may see an error. Many use what no other server can take over, so these bounds only notice an endpoint that gives up.
 REFUSED_SHARES_MAX = {'kill': 0.65, 'drain': 0.35, 'conflict': 0.3}
 
 
 @pytest.fixture(scope='module')
-def verdicts(request):
-    """All programs of the chosen tests run together, so that they share their faults."""
-    has_seeds = any(item.module is request.module and item.get_closest_marker('full') for item in request.session.items)
-
+def verdicts():
+    """All programs run together, so that they share their faults."""
     async def run(campaign):
         await campaign.create_schema()
-        kept = KEPT if has_seeds else KEPT[:SLOTS // COPIES]
-        return await campaign.run((SEEDED if has_seeds else []) + [program for program in kept for _ in range(COPIES)])
+        return await campaign.run(SEEDED + [program for program in KEPT for _ in range(COPIES)])
     with servers(f'{ROOT}/target/endpoint-programs/logs') as (faults, lone_server):
-        return asyncio.run(run(Campaign(faults, lone_server, slots=200 if has_seeds else SLOTS)))
+        return asyncio.run(run(Campaign(faults, lone_server, slots=200)))
 
 
 def findings(verdicts):
@@ -49,8 +44,8 @@ def test_seeded_programs_fit_a_lone_server(verdicts):
     assert not (found := findings(seeded)), found
 
 
-@pytest.mark.parametrize('program', [*KEPT[:SLOTS // COPIES], *(pytest.param(program, marks=pytest.mark.full)
-                                                                for program in KEPT[SLOTS // COPIES:])], ids=lambda program: program.name)
+@pytest.mark.full
+@pytest.mark.parametrize('program', KEPT, ids=lambda program: program.name)
 def test_kept_program_fits_a_lone_server(verdicts, program):
     copies = [each for each in verdicts if each.history.program is program]
     assert len(copies) == COPIES

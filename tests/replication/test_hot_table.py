@@ -7,7 +7,7 @@ import pytest
 
 from rig import require
 
-pytestmark = pytest.mark.default_timeouts
+pytestmark = [pytest.mark.full, pytest.mark.default_timeouts]
 ROWS, THREADS = 100, 32
 SECONDS = 2 if os.environ.get('VERIFY_TIER') == 'default' else 10
 
