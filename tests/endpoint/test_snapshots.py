@@ -22,6 +22,7 @@ REFUSED = 1213
 LOST_VALUE = 1644
 FIX = 'select v from common.a'
 BEGIN = ('begin', FIX)
+HAS_LOCKED = ('begin', f'{FIX} lock in share mode')
 CHANGE = ('update b set v = 11 where id = 1',)
 ALL, FIRST, SECOND = 'select v from b order by id', 'select v from b where id = 1', 'select v from b where id = 2'
 OLD, NEW = [10, 20], [11, 20]
@@ -56,8 +57,11 @@ EVERY_FAULT = {
     'read committed': Story(NEW, before=(f'set session {COMMITTED}', *BEGIN)),
     'a consistent snapshot': Story(REFUSED, before=('start transaction /*!40100 with consistent snapshot */',)),
     'autocommit off': Story(REFUSED, before=('set autocommit = 0', FIX)),
-    'no snapshot yet': Story(NEW, before=('begin', 'select 1', 'select v from common.a lock in share mode')),
+    'no snapshot yet': Story(NEW, before=('begin', 'select 1')),
+    'only a locking read': Story(NEW, before=HAS_LOCKED),
 }
+# A client that has lost the locks of a read to another transaction is told so.
+CONFLICT = {**EVERY_FAULT, 'only a locking read': Story(REFUSED, before=HAS_LOCKED)}
 KILL = {
     **EVERY_FAULT,
     'nothing has changed': Story(OLD, others=()),
@@ -241,7 +245,7 @@ def conflict(running):
 
 
 def test_snapshot_holds_after_a_conflict(running):
-    assert outcomes(EVERY_FAULT, running, lambda: conflict(running), writes=True) == expected(EVERY_FAULT)
+    assert outcomes(CONFLICT, running, lambda: conflict(running), writes=True) == expected(CONFLICT)
     assert running[0].cluster.sql(present_writer(running), 'select count(*) from common.own where v >= 100') == ((0,),)
 
 
