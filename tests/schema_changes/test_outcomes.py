@@ -10,7 +10,8 @@ from pathlib import Path
 import pymysql
 import pytest
 
-from rig import LogTail, until
+from consistency import without_rules
+from rig import LogTail, mysql, mysql_groups, until
 from rig.mysql_clients import error_of
 from schema_changes import shop
 
@@ -211,16 +212,27 @@ def test_what_fails_on_its_origin_has_no_effect(cluster):
     assert servers.everywhere('show tables') == (('t',),)
 
 
+@pytest.fixture(name='build_without_rules')
+def stage_build_without_rules():
+    """The plugin's rules refuse all DDL of which it is known that it cannot be sent."""
+    mysql_groups.saved_data()
+    with without_rules.distribution() as dist, pytest.MonkeyPatch.context() as patch:
+        patch.setenv('CARILLON_DIST', str(dist))
+        mysql.stage()
+    yield
+    mysql.stage()
+
+
 @pytest.mark.full
+@pytest.mark.usefixtures('build_without_rules')
 def test_origin_leaves_if_ddl_that_cannot_be_sent_has_changed_a_table(mysql_group):
     servers = Servers(mysql_group, True)
     servers.alone(1, 'create table own (n int) engine = MyISAM')
     servers.run(*TABLE, 'drop table if exists missing', 'create table if not exists t (n int)', 'alter table own add m int',
                 'rename table own to renamed', 'truncate renamed', 'drop table renamed')
     assert servers.everywhere('show tables') == (('t',),)
-    assert 'has changed only this node' in servers.error_of(
-        "set global wsrep_strict_mode = 'PERMISSIVE'", 'create temporary table model (n int) engine = MyISAM',
-        'create table made like model')[1]
+    assert 'has changed only this node' in servers.error_of('create temporary table model (n int) engine = MyISAM',
+                                                            'create table made like model')[1]
     assert "'create table made like model' has changed table d.made" in servers.logs[1].lines(REPORT)[0]
     until(lambda: mysql_group.status(2, 'wsrep_cluster_size') == '2', 'n2 goes on without n1')
     assert servers.run('show tables', node=2) == (('t',),)
@@ -238,13 +250,10 @@ def test_right_to_act_as_another_account_reaches_all_nodes(servers):
 
 @pytest.mark.full
 def test_no_node_misreads_a_name_in_latin1(servers):
-    statements = 'set names latin1', 'create procedure `pé`() do 1'
-    if servers.is_mysql:
-        assert 'SET NAMES utf8mb4' in servers.error_of(*statements)[1]
-    else:
-        servers.run(*statements)
-    servers.run('set names latin1', "create procedure p() select 'é'")
-    assert servers.everywhere("select count(*) from information_schema.routines where routine_schema = 'd'") == ((2 - servers.is_mysql,),)
+    """The client sends UTF-8, so the server reads two letters for each of its own."""
+    servers.run('set names latin1', 'create procedure `pé`() do 1', "create procedure p() select 'é'")
+    assert servers.everywhere("select routine_name from information_schema.routines where routine_schema = 'd' order by 1") == (
+        ('p',), ('pé'.encode().decode('latin1'),))
 
 
 @pytest.mark.full
