@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pymysql
-from pymysql.constants import CLIENT
+from pymysql.constants import CLIENT, ER
 
 from rig import Cluster, LogTail
 from rig.binlogs import LOGGING
@@ -207,6 +207,15 @@ class Nodes:
         for admin in self.admins.values():
             admin.execute('SET wsrep_sync_wait = 1; SELECT COUNT(*) FROM mysql.plugin; SET wsrep_sync_wait = 0')
 
+    def await_row_formats(self) -> None:
+        """The guard holds CREATE TABLE ... SELECT until the other nodes have heard of this node's default row format."""
+        for admin in self.admins.values() if self.kind == 'mariadb' else ():
+            try:
+                admin.execute('CREATE TABLE test.never (n INT CHECK (n = 0)) ENGINE=InnoDB SELECT 1 n')
+            except pymysql.MySQLError as error:
+                if error.args[0] not in (ER.NOT_SUPPORTED_YET, ER.CONSTRAINT_FAILED):
+                    raise
+
     def logging_nodes(self) -> list[int]:
         """The nodes of MariaDB whose binary logs get all write sets."""
         return [node for node, admin in self.admins.items()
@@ -220,6 +229,7 @@ class Nodes:
             self.start()
         self.admins[1].execute('CREATE DATABASE test')
         self.settle()
+        self.await_row_formats()
         self.begin_logs()
         self.empty_contents = self.contents()
 

@@ -117,6 +117,8 @@ class Player:
                 if step == SETTLE:
                     self.await_answers()
                     judge.require_settled(self.nodes)
+                    if index and self.program.steps[index - 1].client == 'operator':
+                        self.nodes.await_row_formats()
                 elif len(self.sessions) == 1:
                     self.send_alone(index, step)
                 else:
