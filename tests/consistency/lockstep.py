@@ -25,7 +25,8 @@ OTHER_WORDS = ('other message', 'other info', 'other warnings')
 # The servers' own error 1235 begins with these words.
 NOT_IN_THIS_VERSION = re.compile('This version of|Diese ')
 # MariaDB refuses these in any cluster, and guard.md lists them.
-REFUSED_BY_SERVER = re.compile("Transactional commit not supported|Variable 'binlog_format' |.*'non-InnoDB sequences in Galera")
+REFUSED_COMMIT = 'Transactional commit not supported'
+REFUSED_BY_SERVER = re.compile(f"{REFUSED_COMMIT}|Variable 'binlog_format' |.*'non-InnoDB sequences in Galera")
 # DDL meets the rows in the order of its node, so it may name any of several duplicates.
 DUPLICATE_IN_DDL = re.compile(r"'.*'(?= (for key|für Schlüssel) )", re.DOTALL)
 # A definition cannot say that a column which may be NULL has no default, so dumps with and without these words restore alike.
@@ -146,7 +147,8 @@ class Comparison:
             self.refusals[NAMES_IN_REFUSAL.sub('...', ours.message).split('\n')[0][:130]] += 1
         self.counts['refusals' if ours.is_refusal else 'conflicts'] += 1
         if not ours.is_in_transaction:
-            has_committed = ours.is_refusal and step.sql != 'COMMIT'  # as DDL does before it runs
+            # DDL commits before it runs, unless that commit is what has been refused.
+            has_committed = ours.is_refusal and step.sql != 'COMMIT' and not ours.message.startswith(REFUSED_COMMIT)
             self.plain.connection(step).execute('COMMIT' if has_committed else 'ROLLBACK')
         elif not is_in_transaction(self.plain.connection(step)):
             self.plain.connection(step).execute('BEGIN')
