@@ -19,6 +19,8 @@ DETERMINED = {
 DETERMINED_IN_DDL = {r'RAND\(\)': '0.5'}
 # MariaDB computes generated columns with the precision of whichever session has opened the table, so all sessions keep the global one.
 WITH_GLOBAL_PRECISION = {r'SET div_precision_increment = \d': 'SET div_precision_increment = DEFAULT'}
+# MariaDB's UPDATE of several tables computes stored columns before its trigger. An upsert mends such a value only in a cluster.
+BESIDE_STORED_COLUMNS = {r'(?<=TRIGGER sets BEFORE )UPDATE|(?<=TRIGGER keeps BEFORE )UPDATE': 'INSERT'}
 # With several writers, generated keys have other gaps than on one server.
 WITHOUT_GENERATED_KEYS = {' AUTO_INCREMENT(?! ?=)': '', 'sql_generate_invisible_primary_key = 1': 'sql_generate_invisible_primary_key = 0'}
 # The nodes that take the place of the nodes 1, 2 and 3. Node 1 of MariaDB has no binary log, so it has its own rules for functions.
@@ -72,6 +74,7 @@ def serial(program: Program, seed: int, server: str) -> Program:
     writers = WRITERS[server][seed % len(WRITERS[server])]
     replacements = DETERMINED | (WITHOUT_GENERATED_KEYS if len(set(writers)) > 1 else {})
     replacements |= WITH_GLOBAL_PRECISION if server == 'mariadb' else {}
+    replacements |= BESIDE_STORED_COLUMNS if server == 'mariadb' and any(' STORED' in step.sql for step in program.steps) else {}
     steps = []
     for client, node, text, _ in with_whole_transactions(with_one_local_table(list(with_even_settings(program.steps)))):
         session = (client, node) if client == 'operator' else (f'{client}{node}', writers[node - 1])

@@ -180,6 +180,18 @@ def test_upsert_in_another_zone_stores_what_an_update_would(nodes, shared_lone_s
     assert states(nodes) == [state(shared_lone_server.socket)] * 3
 
 
+@pytest.mark.parametrize('write', ["replace into t values (1, 7, default, 'b')",
+                                   "insert into t (id) values (1) on duplicate key update c = 'b'"])
+def test_upsert_mends_an_outdated_stored_value_on_all_nodes(nodes, write):
+    """The server's UPDATE of several tables computes stored columns before the trigger runs."""
+    outcomes(nodes.socket(1), 'create table t (id int primary key, n int, twice int as (2 * n) stored, c char); '
+                              'insert into t (id, n) values (1, 0); create trigger z before update on t for each row set new.n = 7; '
+                              f'update t x join t y on x.id = y.id set x.n = 1, y.n = 1; {write}')
+    for node in nodes.nodes:
+        nodes.drained(node)
+    assert [nodes.sql(node, 'select * from shop.t') for node in nodes.nodes] == [((1, 7, 14, 'b'),)] * 3
+
+
 @pytest.mark.parametrize('node', [1, 2])
 @pytest.mark.parametrize('engine', ['MyISAM', 'MEMORY'])
 def test_rows_of_a_local_table_stay_on_their_node_beside_those_of_innodb(nodes, engine, node):

@@ -21,8 +21,8 @@ enum { FRM_CHOICES = 39, CHOICE_OF_SEQUENCE = 3 << 4, CHOICE_IS_SEQUENCE = 2 << 
 enum { ENGINE_PARTITIONS = 20, EXTRA_SYSTEM_TIME = 4 };
 // A remembered table is one word: the high bits of its name's hash, and these.
 enum { ENGINE_BITS = 0xFF, PARTITIONED = 1 << 8, VERSIONED = 1 << 9 };
-enum { DEPENDENCE_SHIFT = 10, DEPENDENCE_BITS = 127 << 10, DEPENDENCE_IS_KNOWN = 1 << 17, SEQUENCE = 1 << 18 };
-enum { FACTS = 0x7FFFF, SLOTS = 1 << 14 };
+enum { DEPENDENCE_SHIFT = 10, DEPENDENCE_BITS = 255 << 10, DEPENDENCE_IS_KNOWN = 1 << 18, SEQUENCE = 1 << 19 };
+enum { FACTS = 0xFFFFF, SLOTS = 1 << 14 };
 
 static struct slot {
     _Atomic uint64_t table;
@@ -130,7 +130,7 @@ static const char DEPENDENCE[] =
     "OR expression_of_found RLIKE '(unix_?time(stamp)?|cur(date|time)|current_timestamp)[(]') "
     "+ 64 * EXISTS (SELECT 1 FROM found_by WHERE expression_of_found RLIKE '(^|[( ,])(@[`@]|(rand|uuid|uuid_short|sys_guid|sysdate|"
     "connection_id|user|current_user|current_role|database|dayname|monthname)[(]|week[(](?![^()]*,[0-9][)])|"
-    "date_format[(].*(?-i)%%[WMab])') FROM c LIMIT 1";
+    "date_format[(].*(?-i)%%[WMab])') + 128 * EXISTS (SELECT 1 FROM c WHERE is_stored) FROM c LIMIT 1";
 
 int table_facts_dependence(struct object_name table) {
     const unsigned facts = facts_of(table);
@@ -139,7 +139,7 @@ int table_facts_dependence(struct object_name table) {
     }
     const long dependence = catalog_ask(table, DEPENDENCE);
     if (dependence == CATALOG_UNKNOWN) {
-        return DEPENDS_ON_PRECISION | DEPENDS_ON_TIME_ZONE;
+        return DEPENDS_ON_PRECISION | DEPENDS_ON_TIME_ZONE | STORES_VALUES;
     }
     remember(hash_of(table), facts | DEPENDENCE_IS_KNOWN | (unsigned)dependence << DEPENDENCE_SHIFT);
     return (int)dependence;

@@ -21,6 +21,8 @@ enum { STORES_LOCAL_TIME = 4, KEEPS_LOCAL_TIME = DEPENDS_ON_TIME_ZONE | STORES_L
 enum { FINDS_ROWS_BY_STORED_TIME = 8 };
 // The table has no primary key, and a virtual column depends on that setting, or on anything else that an applier does not know.
 enum { FINDS_ROWS_BY_PRECISION = 16, FINDS_ROWS_BY_TIME_ZONE = 32, FINDS_ROWS_BY_VARYING = 64 };
+// It has a stored generated column, whatever that depends on.
+enum { STORES_VALUES = 128 };
 
 struct table_facts {
     int engine;

@@ -16,7 +16,7 @@
 #include "sql/table_ddl.h"
 #include "sql/template.h"
 #include "sql/written_tables.h"
-#include "stored_times.h"
+#include "stored_values.h"
 #include "strict.h"
 #include "system_tables.h"
 #include "table_facts.h"
@@ -42,7 +42,7 @@ static _Thread_local bool has_locked_table;
 bool write_rules_prepare(void) {
     variables.row_image = mariadb_variable("binlog_row_image");
     variables.precision = mariadb_variable("div_precision_increment");
-    return variables.row_image && variables.precision && stored_times_install();
+    return variables.row_image && variables.precision && stored_values_install();
 }
 
 // The low half tells, and some series have only that half.
@@ -171,8 +171,8 @@ static void write_other_engine(struct provider *p, void *session, struct object_
 static void write_innodb(struct provider *p, void *session, struct object_name table) {
     // An applier keeps the old values of columns that a REPLACE has left out of its row.
     *mariadb_choice_of(variables.row_image, session) = IMAGE_FULL;
-    if (!mariadb_runs(session, "create_table ") && table_facts_dependence(table) & STORES_LOCAL_TIME) {
-        stored_times_watch();
+    if (!mariadb_runs(session, "create_table ") && table_facts_dependence(table) & STORES_VALUES) {
+        stored_values_watch();
     }
     const bool is_imprecise = depends_on_own_precision(session, table) && !write_rules_create_plain_table(session);
     const bool is_filtered = !mariadb.passes(*mariadb.binlog_filter, table.database) && local_tables_locality(p, table) != LOCALITY_NAMED;

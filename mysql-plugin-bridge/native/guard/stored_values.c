@@ -1,7 +1,7 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-#include "stored_times.h"
+#include "stored_values.h"
 
 #include "mariadb/frm.h"
 #include "mariadb/server_classes.h"
@@ -95,7 +95,7 @@ static void keep(const struct handler *handler, const uint8_t *record) {
     struct object_name table;
     if (!session || !mariadb.is_local(session) || !mariadb.replicates(session) ||
         !mariadb_runs(session, "insert insert_select replace replace_select load ") ||
-        !table_share_read_names(handler->share, &table.database, &table.name) || !(table_facts_dependence(table) & STORES_LOCAL_TIME)) {
+        !table_share_read_names(handler->share, &table.database, &table.name) || !(table_facts_dependence(table) & STORES_VALUES)) {
         return;
     }
     struct old_row *row = prepare(session, handler, table);
@@ -149,7 +149,7 @@ static bool stand_in(void *const *methods, enum symbol of_aria, void *original, 
     return index >= 0 && vtable_put(methods + index, instead);
 }
 
-bool stored_times_install(void) {
+bool stored_values_install(void) {
     void *const *methods = server_class_methods("ha_innobase");
     return methods && symbol_bind(&server.allocate, SYMBOL_THD_CALLOC) &&
            server_class_replace("ha_innobase", SYMBOL_HANDLER_READ_BY_KEY, &server.read_by_key, (void *)read_by_key) &&
@@ -158,4 +158,4 @@ bool stored_times_install(void) {
            stand_in(methods, SYMBOL_ARIA_DELETE_ROW, &server.delete, (void *)delete);
 }
 
-void stored_times_watch(void) { is_watching = true; }
+void stored_values_watch(void) { is_watching = true; }
