@@ -24,6 +24,7 @@ OF_EACH_NODE = re.compile(NEXT_KEY.pattern + r'| (ENABLE|DISABLE( ON (SLAVE|REPL
 TABLE_OF_TRIGGER = re.compile(r' ON (?:`[^`]*`|[^ `])+(?= FOR EACH ROW )')
 # After CREATE TABLE ... SELECT one node of MySQL may spell out a column's character set or collation that another node only implies.
 CHARACTER_SET = re.compile(r' CHARACTER SET (\w+)(?: COLLATE (\w+))?')
+COLLATION_OF_TABLE = re.compile(r'\n\) ENGINE=.* COLLATE=(\w+)')
 # The same holds for the tablespace that a table has got from innodb_file_per_table = 0.
 SYSTEM_TABLESPACE = ' /*!50100 TABLESPACE `innodb_system` */'
 
@@ -45,9 +46,14 @@ def statements(nodes: Nodes, node: int, ignored: re.Pattern[str] = OF_EACH_NODE)
 
     def by_collation(named: re.Match[str]) -> str:
         return f' COLLATE {named[2] or usual.get(named[1], named[1])}'
+
+    def plain(statement: str) -> str:
+        statement = CHARACTER_SET.sub(by_collation, ignored.sub('', statement))
+        table = COLLATION_OF_TABLE.search(statement)
+        return re.sub(rf' COLLATE {table[1]}\b', '', statement) if table else statement
     found = []
     for are_rows, group in itertools.groupby((each.strip() for each in dump.split(';\n')), lambda each: each.startswith('INSERT INTO')):
-        found += sorted(group) if are_rows else [CHARACTER_SET.sub(by_collation, ignored.sub('', each)) for each in group]
+        found += sorted(group) if are_rows else map(plain, group)
     return [*found, errors]
 
 
