@@ -55,7 +55,7 @@ def of_kind(kind, records):
 def test_a_node_that_was_killed_has_the_records_of_the_others(site):
     site.sql(1, 'create database shop')
     site.sql(1, 'create table shop.t (id int primary key, v longblob)')
-    before = site.seqno()
+    before = site.seqno(3)  # an insert that has not seen the DDL would lose a conflict, and leave a further record
     site.sql(3, "insert into shop.t values (1, 'small')")
     site.kill(3)
     site.sql(2, "insert into shop.t values (2, repeat('large', 200000))")
