@@ -10,11 +10,12 @@
 #include "guard/server.h"
 #include "key_column.h"
 #include "keys/generated_keys.h"
+#include "mariadb/rollback_request.h"
 #include "mariadb/vtable.h"
 
 #include <string.h>
 
-enum { HA_ERR_FOUND_DUPP_KEY = 121, HA_ERR_RECORD_CHANGED = 123, HA_ERR_LOCK_DEADLOCK = 149 };
+enum { HA_ERR_FOUND_DUPP_KEY = 121, HA_ERR_RECORD_CHANGED = 123, HA_ERR_LOCK_DEADLOCK = 149, HA_ERR_AUTOINC_READ_FAILED = 166 };
 enum { ENGINE_INNODB = 12, COM_STMT_BULK_EXECUTE = 250, MEM_ROOT_WORDS = 64, MEM_ROOT_BLOCK_BYTES = 8 << 10 };
 // A statement and its triggers draw keys for so many tables at most.
 enum { DRAWS_KEPT = 64 };
@@ -155,6 +156,10 @@ static int insert(struct handler *handler, void *row) {
     const void *column = key_column_of(handler);
     const bool is_generated = column && !thread.applies && key_column_value(column) == 0;
     const int error = class_of(handler)->insert(handler, row);
+    // MariaDB gives error 1467 to the victim of a deadlock that waits for the table's counter. Beside appliers that is a conflict.
+    if (error == HA_ERR_AUTOINC_READ_FAILED && !has_plugin() && rollback_is_requested(current_session())) {
+        return HA_ERR_LOCK_DEADLOCK;
+    }
     if (column && thread.applies) {
         generated_keys_note_applied(handler->share, key_column_value(column), true, thread.applies, now_ns());
     }
