@@ -37,6 +37,7 @@ def lose(cluster, victim, other):
     cluster.require_equal('two')
 
 
+@pytest.mark.full
 @pytest.mark.servers(NODES='2')
 def test_either_server_may_die_and_the_arbitrator_asks_for_a_backup(cluster):
     cluster.sql(1, 'create database two', 'create table two.t (id int primary key auto_increment, n int)')

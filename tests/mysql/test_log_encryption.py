@@ -67,6 +67,7 @@ def restart(group, node, options):
     group.start(node)
 
 
+@pytest.mark.full
 @pytest.mark.mysql_settings(nodes=1)
 def test_log_is_encrypted_with_a_key_of_the_keyring(group):
     group.up()

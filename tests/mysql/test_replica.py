@@ -16,6 +16,7 @@ from rig.mysql_clients import REFUSED, error_of, run
 from rig.mysql_source import PASSWORD, Load, change_source, contents, gtids, replica_errors, replica_status, running_move
 from rig.observers import await_problem, overview
 
+pytestmark = pytest.mark.full
 ROUTINES = ('select routine_name, definer, routine_definition from information_schema.routines where routine_schema = "objects"',
             'select trigger_name, definer, action_statement from information_schema.triggers where trigger_schema = "objects"',
             'select table_name, definer, view_definition from information_schema.views where table_schema = "objects"',
@@ -113,7 +114,6 @@ def test_refused_transaction_stops_the_channel_until_it_is_skipped(move, stateme
     assert move.replicating() == node
 
 
-@pytest.mark.full
 def test_node_survives_the_failed_commit_of_a_copied_table(move):
     """Such a commit also fails in a conflict, and on a node that has lost its role."""
     node = move.replicating()
@@ -134,7 +134,6 @@ def test_client_cannot_write_under_a_gtid(move):
         assert not move.group.value(1, f"select gtid_subset('{gtid}', @@gtid_executed)")
 
 
-@pytest.mark.full
 def test_stop_and_start_move_the_role(move):
     first = move.replicating()
     second = first % 3 + 1
@@ -152,7 +151,6 @@ def test_stop_and_start_move_the_role(move):
     assert roles(move) == ['Active', 'Standby', 'Standby']
 
 
-@pytest.mark.full
 def test_doctor_and_status_name_a_channel_that_is_stopped_or_cannot_connect(move):
     node = move.replicating()
 
@@ -218,7 +216,6 @@ def test_channel_goes_on_after_a_waiting_worker_has_blocked_an_applier(move):
     assert move.replicating() == node
 
 
-@pytest.mark.full
 def test_another_node_takes_over_from_a_killed_one(move):
     with Load(move.source, 'killed') as load:
         load.await_commits()
@@ -285,7 +282,6 @@ def test_node_that_has_replicated_outside_of_the_cluster_takes_a_snapshot(move):
     move.require_equal('outside')
 
 
-@pytest.mark.full
 def test_old_server_follows_any_node_without_its_own_transactions(move):
     with Load(move.source, 'back') as load:
         load.await_commits()

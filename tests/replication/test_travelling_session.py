@@ -43,6 +43,7 @@ def other_values(nodes):
     return values
 
 
+@pytest.mark.full
 def test_ddl_computes_with_every_variable_of_its_session(nodes):
     values = other_values(nodes)
     assert len(values) > 60

@@ -155,6 +155,7 @@ class BackPressureTest {
 
     /** Not a false "not primary": the disk is full, or gone. */
     @Test
+    @Tag("full")
     void whatCannotBeKeptIsRefusedForThatReason(@TempDir final Path directory) throws IOException {
         final ToyServer a = cluster.seed();
         final Path missing = directory.resolve("is not there yet");

@@ -124,6 +124,7 @@ class SimulatorSeedsTest {
     }
 
     @Test
+    @Tag("full")
     void seedsThatOnceFailedHold() {
         for (final KeptSeeds.Kept kept : KeptSeeds.of(SimulatorSeedsTest.class, "regression-seeds.txt")) {
             final long seed = kept.seed();

@@ -67,6 +67,7 @@ class NodeSeedsTest {
     }
 
     @TestFactory
+    @Tag("full")
     List<DynamicTest> whatOnceBrokeAnInvariant() {
         return forKeptSeeds(seed -> holds(seed, Set.of()));
     }

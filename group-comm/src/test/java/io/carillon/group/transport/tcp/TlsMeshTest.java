@@ -48,6 +48,7 @@ class TlsMeshTest {
     }
 
     @Test
+    @Tag("full")
     void bothEnginesTalkToEachOtherWithKeysOfBothKinds() throws Exception {
         final TlsSettings curve = authority.node("a");
         final TlsSettings rsa = authority.write("b", authority.issue(TestAuthority.certificate("b").rsa2048()), authority.pem());

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -134,6 +135,7 @@ final class EnrolmentTest {
     }
 
     @Test
+    @Tag("full")
     void noMangledRequestOfAStrangerFailsOrChangesTheRoster() throws IOException {
         final JoinToken token = n1.token(Role.NODE, 1);
         final Computer other = new RosterWorld(2).found();

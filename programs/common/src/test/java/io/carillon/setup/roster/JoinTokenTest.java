@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tokens as people paste them. */
@@ -54,6 +55,7 @@ final class JoinTokenTest {
     }
 
     @Test
+    @Tag("full")
     void mangledTextIsRefusedWithoutBeingRepeated() {
         final Random random = new Random(2);
         for (int nth = 0; nth < TEXTS; nth++) {
@@ -66,6 +68,7 @@ final class JoinTokenTest {
     }
 
     @Test
+    @Tag("full")
     void mangledFieldsWithARightChecksumGiveAUsableTokenOrARefusal() {
         final Random random = new Random(3);
         final byte[] fields = Base64.getUrlDecoder().decode(TEXT.substring(13, TEXT.length() - 8).replace('.', '-'));

@@ -37,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -330,6 +331,7 @@ class MemberLinksTest {
     /** And a peer that reads nothing for long is not taken for a dead one. */
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void aServerThatReadsNothingStopsTheWriter(final Way way) throws Exception {
         final Opened opened = bed.open(way, IMPATIENT);
         final EventLoop loop = opened.loop();
@@ -366,6 +368,7 @@ class MemberLinksTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void aClientThatReadsNothingStopsTheServer(final Way way) throws Exception {
         final Opened opened = bed.open(way, IMPATIENT);
         opened.loop().submit(() -> opened.link().autoRead(false)).get();

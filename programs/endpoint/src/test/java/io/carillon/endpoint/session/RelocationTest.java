@@ -15,6 +15,7 @@ import io.netty.channel.Channel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +106,7 @@ final class RelocationTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"CREATE TEMPORARY TABLE t (a INT) |", "SELECT GET_LOCK('a', 1) | SELECT RELEASE_LOCK('a')",
         "LOCK TABLES t WRITE | UNLOCK TABLES", "HANDLER t OPEN |", "PREPARE s FROM 'SELECT 1' |", "BEGIN | COMMIT"})
+    @Tag("full")
     void staysWhileSomethingKeepsIt(final String statement, final String end) throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             client.query(statement);

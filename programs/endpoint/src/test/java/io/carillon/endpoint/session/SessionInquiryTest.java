@@ -16,6 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ final class SessionInquiryTest {
         VARCHAR      | a    | latin1_bin | _latin1 X'61' COLLATE `latin1_bin`
         VARCHAR      |      | binary     | CONVERT(NULL USING binary) COLLATE `binary`
         """)
+    @Tag("full")
     void aUserVariableKeepsItsType(final String type, final String value, final String collation, final String literal) throws Exception {
         final String digits = value == null ? null : HexFormat.of().formatHex(value.getBytes(StandardCharsets.US_ASCII));
         assertEquals(List.of("SET @`a``b` = " + literal, "SELECT 1"), moved("DELETE FROM with_trigger", Map.of(

@@ -12,6 +12,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +73,7 @@ final class SessionMemoryTest {
     }
 
     @Test
+    @Tag("full")
     void preparedStatementsThatNobodyClosesHarmOnlyTheirSession() throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient other = bed.client(); SessionClient leaks = bed.client()) {
             final int kept = leaks.prepare("SELECT 1");
