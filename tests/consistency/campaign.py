@@ -60,7 +60,7 @@ def run(nodes: Nodes, program: Program) -> Verdict:
     try:
         play_and_judge(nodes, player)
     except Finding as finding:
-        evidence = nodes.logged_errors() + (nodes.logged_warnings() + nodes.busy_threads() if finding.kind == 'hang' else [])
+        evidence = nodes.logged_errors() + nodes.logged_warnings() + (nodes.busy_threads() if finding.kind == 'hang' else [])
         verdict = Verdict(program._replace(steps=program.steps[:player.steps_begun]), finding, evidence, dict(player.answers),
                           time.monotonic() - began)
         # Wrong rows vanish with their databases. An object that only one node has would stay, and fail every later program.

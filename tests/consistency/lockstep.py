@@ -242,7 +242,7 @@ class Lockstep:
         except Finding as finding:
             is_broken = finding.kind in ('node lost', 'hang', 'not judged')
             verdict = Verdict(program._replace(steps=program.steps[:comparison.steps_begun]), finding,
-                              self.nodes.logged_errors() if is_broken else [], comparison.answers, time.monotonic() - began)
+                              self.nodes.logged_errors() + self.nodes.logged_warnings(), comparison.answers, time.monotonic() - began)
             if is_broken:
                 self.nodes.discard()
                 self.server.discard()

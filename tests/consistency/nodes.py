@@ -15,6 +15,7 @@ from pymysql.constants import CLIENT, ER
 
 from rig import Cluster, LogTail
 from rig.binlogs import LOGGING
+from rig.clusters import PATIENT_RING
 from rig.disk import MemoryDisk
 from rig.host import scratch, worker_port
 from rig.mysql import SERIES, Settings
@@ -42,7 +43,7 @@ UNEVEN_MARIADB: Settings = {**UNEVEN, 'lock_wait_timeout': 0, 'innodb_lock_wait_
                             'old_passwords': 'ON', 'sql_mode': 'NO_UNSIGNED_SUBTRACTION', 'system_versioning_alter_history': 'KEEP'}
 # This table keeps an engine other than InnoDB, and each node has its own rows.
 LOCAL_TABLE = 'local_rows'
-LOCAL_OPTION = f'carillon.local_tables=test.{LOCAL_TABLE}'
+OPTIONS = f'carillon.local_tables=test.{LOCAL_TABLE};{PATIENT_RING}'
 ANSWER_SECONDS = 60
 # The tables of programs are small. With this threshold their DDL opens nevertheless, often just as it ends.
 PASS_AFTER_MS = 2
@@ -144,10 +145,10 @@ class Nodes:
             self.disk = self.running.enter_context(closing(MemoryDisk(PLACE)))
         if self.kind == 'mysql':
             servers = running_group(PLACE / 'mysql', BASE, len(self.numbers), self.series, {self.numbers[-1]: self.of_last_node},
-                                    wsrep_provider_options=LOCAL_OPTION, **self.settings)
+                                    wsrep_provider_options=OPTIONS, **self.settings)
         elif self.kind == 'mariadb':
             servers = mariadb_nodes('carillon', len(self.numbers),
-                                    f'{LOCAL_OPTION};carillon.ddl.pass_after=PT{self.pass_after_ms / 1000:.3f}S',
+                                    f'{OPTIONS};carillon.ddl.pass_after=PT{self.pass_after_ms / 1000:.3f}S',
                                     self.of_last_node)
         else:
             servers = mariadb_nodes('galera', len(self.numbers), '', self.of_last_node)
