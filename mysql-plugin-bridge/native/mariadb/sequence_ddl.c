@@ -8,24 +8,35 @@
 #include "local_query.h"
 #include "server_classes.h"
 
+#include <pthread.h>
 #include <stdint.h>
 
-#define SAMPLE_CACHE 7310868740285591
-#define TEXT_OF(number) #number
-#define SAMPLE_WITH(cache) "ALTER SEQUENCE mysql.carillon_sample CACHE " TEXT_OF(cache)
+#define FIRST_SAMPLE_CACHE INT64_C(7310868740285591)
 
+enum { SAMPLES_MAX = 8, PADDING_BYTES = 256 };
 enum { SESSION_WORDS = 256, PARSED_WORDS = 2048, DEFINITION_WORDS = 20, ER_NOT_SUPPORTED_YET = 1235 };
 
 typedef bool execution(void *command, void *session);
+
+struct cache_place {
+    size_t definition_word; // where the parsed statement points to the sequence's definition; 0: not known
+    size_t cache_word;      // in the definition
+};
 
 static struct {
     execution *create, *alter;
     int (*kind_of_statement)(const void *session);
     void (*raise_error)(unsigned error, const char *format, unsigned long flags, ...);
-    size_t parsed_word;             // where a session points to what the parser has made of its statement
-    _Atomic size_t definition_word; // where that points to the sequence's definition; 0: not known yet
-    _Atomic size_t cache_word;      // in the definition
+    size_t parsed_word; // where a session points to what the parser has made of its statement
+    struct cache_place place;
 } server;
+
+// Whoever holds this has one sample statement under way.
+static pthread_mutex_t sampling = PTHREAD_MUTEX_INITIALIZER;
+static struct {
+    int64_t cache;
+    struct cache_place found;
+} sample;
 
 static bool (*may_have_cache)(void *session);
 
@@ -62,25 +73,44 @@ static void find_sample(void *session) {
         const bool is_read = hidden_member_peek(parsed_by(session) + word, &address, sizeof address) && address &&
                              hidden_member_peek(address, definition, sizeof definition);
         for (size_t i = 0; is_read && i < cache_word; i++) {
-            if (definition[i] == SAMPLE_CACHE) {
+            if (definition[i] == sample.cache) {
                 definition_word = word;
                 cache_word = i;
             }
         }
     }
-    if (definition_word) {
-        server.cache_word = cache_word;
-        server.definition_word = definition_word;
-    }
+    sample.found = (struct cache_place){definition_word, cache_word};
 }
 
-static bool knows_place_of_cache(void) {
-    if (!server.definition_word) {
-        struct text error = {0};
-        local_query(SAMPLE_WITH(SAMPLE_CACHE), &error);
-        text_free(&error);
+// The blanks move the definition to another address in each sample.
+static struct cache_place take_sample(int number) {
+    struct text statement = {0};
+    struct text error = {0};
+    sample.cache = FIRST_SAMPLE_CACHE + number;
+    sample.found = (struct cache_place){0};
+    text_format(&statement, "ALTER SEQUENCE mysql.carillon_sample CACHE %*lld", number * PADDING_BYTES, (long long)sample.cache);
+    if (!statement.failed) {
+        local_query(statement.at, &error);
     }
-    return server.definition_word != 0;
+    text_free(&statement);
+    text_free(&error);
+    return sample.found;
+}
+
+// A word that the parser has not set can point to the definition by chance. So two samples in a row must agree.
+static bool knows_place_of_cache(void) {
+    pthread_mutex_lock(&sampling);
+    struct cache_place former = {0};
+    for (int number = 0; !server.place.definition_word && number < SAMPLES_MAX; number++) {
+        const struct cache_place found = take_sample(number);
+        if (found.definition_word == former.definition_word && found.cache_word == former.cache_word) {
+            server.place = found;
+        }
+        former = found;
+    }
+    const bool knows = server.place.definition_word != 0;
+    pthread_mutex_unlock(&sampling);
+    return knows;
 }
 
 void sequence_ddl_restore_cache(void) {
@@ -92,7 +122,7 @@ void sequence_ddl_restore_cache(void) {
 
 static bool execute(execution *original, void *command, void *session) {
     if (may_have_cache(session) && knows_place_of_cache()) {
-        hidden_cache.place = (int64_t *)parsed_by(session)[server.definition_word] + server.cache_word;
+        hidden_cache.place = (int64_t *)parsed_by(session)[server.place.definition_word] + server.place.cache_word;
         hidden_cache.size = *hidden_cache.place;
         *hidden_cache.place = 0;
     }
