@@ -16,6 +16,7 @@ from jobs import Job
 COUNT = re.compile(r'(\d+) passed, (\d+) failed(?:, (\d+) skipped)?')
 FAILURE = re.compile(r'^FAILED|^ERROR |^\[ERROR\]|\[ fail \]')
 SECONDS_TO_CLEAN_UP = 30
+SECONDS_TO_START = 2
 
 
 @dataclass(frozen=True)
@@ -26,6 +27,17 @@ class Result:
     skipped: int
     failures: list[str]
     skips: list[str]
+
+
+def environment_of(process: Path) -> bytes:
+    """A process that is starting another program shows no environment for a moment. Zombies and the kernel's threads have no memory."""
+    deadline = time.monotonic() + SECONDS_TO_START
+    while not (environment := (process / 'environ').read_bytes()) and time.monotonic() < deadline:
+        fields = (process / 'stat').read_bytes().rpartition(b')')[2].split()
+        size, start, end = int(fields[20]), int(fields[47]), int(fields[48])
+        if not size or start == end != 0:
+            break
+    return environment
 
 
 class RunningJob:
@@ -53,7 +65,7 @@ class RunningJob:
         # Servers have sessions of their own, so only their environment tells which job has started them.
         for process in Path('/proc').glob('[0-9]*'):
             with suppress(FileNotFoundError, ProcessLookupError, PermissionError):  # it has exited, or is another user's
-                if f'VERIFY_JOB={self.mark}'.encode() in (process / 'environ').read_bytes():
+                if f'VERIFY_JOB={self.mark}'.encode() in environment_of(process):
                     os.kill(int(process.name), signal.SIGKILL)
         self.process.kill()
         self.process.wait()
