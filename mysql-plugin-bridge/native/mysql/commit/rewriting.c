@@ -183,6 +183,20 @@ static bool add_with_collation(const struct statement *logged, const struct stat
     return ok;
 }
 
+// The server names the tablespace that the table has got from innodb_file_per_table = 0. Read again, the table would be tied to that.
+static void add_without_tablespace(const struct statement *logged, const struct statement *sent, struct text *to) {
+    static const char clause[] = " /*!50100 TABLESPACE `innodb_system` */";
+    struct lexer lexer = at_first_parenthesis(logged);
+    lexer_pass_parentheses(&lexer);
+    const char *begin = token_end(lexer.token);
+    if ((size_t)(logged->text + logged->length - begin) >= strlen(clause) && memcmp(begin, clause, strlen(clause)) == 0 &&
+        !statement_has(sent, "TABLESPACE ")) {
+        struct edit edit = {logged, to, 0};
+        edit_replace(&edit, begin, begin + strlen(clause));
+        edit_finish(&edit);
+    }
+}
+
 // The server writes the definition as SHOW CREATE TABLE does: see logged_definitions.h.
 static bool correct_table(THD *thread, const struct texts *texts, const char *database, struct text *fields, struct text *corrected) {
     if (add_with_generated_key(texts, corrected)) {
@@ -190,17 +204,21 @@ static bool correct_table(THD *thread, const struct texts *texts, const char *da
     }
     annotation_add(fields, "rewritten", "ON");
     struct text unescaped = {0};
+    struct text untied = {0};
     struct text collated = {0};
     bool ok = !(texts->logged.sql_mode & MODE_NO_BACKSLASH_ESCAPES) || add_without_escapes(&texts->logged, &unescaped);
     struct statement logged = with_text(texts->logged, &unescaped);
+    add_without_tablespace(&logged, &texts->readable, &untied);
+    logged = with_text(logged, &untied);
     ok = ok && (!table_ddl_read(&texts->readable).copies || add_with_collation(&logged, &texts->readable, database, &collated));
     logged = with_text(logged, &collated);
     ok = ok && copied_columns_add_exact(thread, &logged, &texts->readable, database, corrected);
     if (corrected->length == 0 && logged.text != texts->logged.text) {
         text_add(corrected, logged.text, logged.length);
     }
-    corrected->failed |= unescaped.failed || collated.failed;
+    corrected->failed |= unescaped.failed || untied.failed || collated.failed;
     text_free(&collated);
+    text_free(&untied);
     text_free(&unescaped);
     return ok;
 }
