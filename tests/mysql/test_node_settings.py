@@ -103,6 +103,15 @@ def test_applier_does_what_its_origin_did(group, name):
     assert_alike(group, query)
 
 
+@pytest.mark.parametrize('options', ['', 'tablespace innodb_system'])
+def test_copied_table_is_tied_to_the_system_tablespace_only_if_its_client_says_so(group, options):
+    with settings_of_node(group, 1, {'innodb_file_per_table': 0}):
+        group.sql(1, f"create table t comment ')' {options} select 1 as id", database='n')
+    assert_alike(group, 'show create table t')
+    assert_alike(group, "select space_type from information_schema.innodb_tables where name = 'n/t'")
+    assert ('TABLESPACE' in group.sql(2, 'show create table n.t')[0][1]) == bool(options)
+
+
 def extreme_settings(connection, kind):
     """The other value of each switch, or the least value of each number, as far as SET GLOBAL takes them."""
     values = {}
@@ -143,6 +152,21 @@ def test_long_statement_travels_with_the_row_format_of_its_start(group):
             run(reader, 'rollback')
             altered.result(60)
     assert_alike(group, "select row_format from information_schema.innodb_tables where name = 'n/t'")
+
+
+def test_optimize_keeps_its_nodes_row_format_beside_an_applier_that_has_another(group):
+    """A reader keeps the applier of node 2 waiting, with the origin's row format, until it is disconnected."""
+    group.sql(1, TABLE, 'create table u (id int primary key)', database='n')
+    group.drained(2)
+    with settings_of_node(group, 1, {'innodb_default_row_format': 'redundant'}), group.connect(2, database='n') as client, \
+            group.connect(2, database='n') as reader:
+        run(reader, 'begin', 'select * from t')
+        group.sql(1, 'optimize table t', database='n')
+        until(lambda: run(client, 'select @@innodb_default_row_format') == (('redundant',),), 'the applier has begun')
+        run(client, 'optimize table u')
+        group.drained(1)
+    assert_alike(group, "select row_format from information_schema.innodb_tables where name = 'n/u'")
+    assert group.sql(2, "select row_format from information_schema.innodb_tables where name = 'n/u'") == (('Dynamic',),)
 
 
 def test_account_statements_pass_appliers_that_reopen_a_table(group):

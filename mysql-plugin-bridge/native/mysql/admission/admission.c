@@ -354,6 +354,7 @@ int admission_audit(THD *thread, int event_class, const void *event) {
     }
     if (event_class != AUDIT_QUERY) {
         forget_table_ddl(thread);
+        ddl_session_forget_table_globals(thread);
         opening_command_ends(thread);
         ddl_outcome_forget();
         turn_end(thread, ANY_COMMAND);
@@ -411,6 +412,7 @@ int admission_audit(THD *thread, int event_class, const void *event) {
 }
 
 void admission_release(THD *thread) {
+    ddl_session_forget_table_globals(thread);
     numbered_rows_forget(thread);
     preparers_leave();
     turn_end(thread, ANY_COMMAND);

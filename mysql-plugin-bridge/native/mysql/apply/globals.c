@@ -4,6 +4,7 @@
 #include "globals.h"
 
 #include "annotation.h"
+#include "mysql/server/table_globals.h"
 #include "sql/statement.h"
 
 #include <stdio.h>
@@ -11,8 +12,10 @@
 #include <string.h>
 
 static const char STOPWORD_TABLE[] = "innodb_ft_server_stopword_table";
-static const char *const IMITATED[] = {"innodb_default_row_format", "innodb_file_per_table",   STOPWORD_TABLE,
-                                       "password_history",          "password_reuse_interval", "automatic_sp_privileges"};
+static const char ROW_FORMAT[] = "innodb_default_row_format";
+static const char FILE_PER_TABLE[] = "innodb_file_per_table";
+static const char *const IMITATED[] = {ROW_FORMAT,         FILE_PER_TABLE,            STOPWORD_TABLE,
+                                       "password_history", "password_reuse_interval", "automatic_sp_privileges"};
 
 static const struct limit {
     enum server_error error;
@@ -38,14 +41,27 @@ static bool assign(struct sql *sql, const char *name, const char *value) {
     return ok;
 }
 
+static bool builds_tables(const char *name) { return name == ROW_FORMAT || name == FILE_PER_TABLE; }
+
+static bool has_changed_tables(const struct text *changed) {
+    return annotation_value(changed, ROW_FORMAT) || annotation_value(changed, FILE_PER_TABLE);
+}
+
 // `changed` gets two pairs: the name with its former value, and the name with its new value.
 static bool change(struct sql *sql, const char *name, const char *value, struct text *changed) {
     char *own = read_global(sql, name);
     const bool differs = own && strcmp(own, value) != 0;
+    const bool enters = differs && builds_tables(name) && !has_changed_tables(changed);
+    if (enters) {
+        table_globals_enter(GLOBALS_APPLIER);
+    }
     const bool ok = own && (!differs || assign(sql, name, value));
     if (ok && differs) {
         names_add(changed, name, own);
         names_add(changed, name, value);
+    }
+    if (enters && !has_changed_tables(changed)) {
+        table_globals_leave(GLOBALS_APPLIER);
     }
     free(own);
     return ok;
@@ -105,6 +121,9 @@ void globals_restore(struct sql *sql, struct text *changed) {
                        sql->message);
         }
         free(now);
+    }
+    if (has_changed_tables(changed)) {
+        table_globals_leave(GLOBALS_APPLIER);
     }
     sql->error = error;
     memcpy(sql->message, message, sizeof message);

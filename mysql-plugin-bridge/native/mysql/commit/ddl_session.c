@@ -10,6 +10,7 @@
 #include "mysql/server/errand.h"
 #include "mysql/server/own_variables.h"
 #include "mysql/server/settings.h"
+#include "mysql/server/table_globals.h"
 #include "mysql/statements/names.h"
 #include "sql/table_ddl.h"
 
@@ -55,8 +56,23 @@ static void on_table_globals(void *globals, const char *const *row) {
 }
 
 bool ddl_session_note_table_globals(THD *thread) {
-    return errand_select(on_table_globals, session_value(thread, SESSION_TABLE_GLOBALS),
-                         "SELECT FIELD(@@innodb_default_row_format, 'redundant', 'compact', 'dynamic'), @@innodb_file_per_table", NULL);
+    uint64_t *noted = session_value(thread, SESSION_TABLE_GLOBALS);
+    ddl_session_forget_table_globals(thread);
+    table_globals_enter(GLOBALS_CLIENT);
+    const bool ok = errand_select(on_table_globals, noted, "SELECT FIELD(@@innodb_default_row_format, 'redundant', 'compact', 'dynamic'), "
+                                  "@@innodb_file_per_table", NULL);
+    if (!*noted) {
+        table_globals_leave(GLOBALS_CLIENT);
+    }
+    return ok;
+}
+
+void ddl_session_forget_table_globals(THD *thread) {
+    uint64_t *noted = session_value(thread, SESSION_TABLE_GLOBALS);
+    if (*noted) {
+        *noted = 0;
+        table_globals_leave(GLOBALS_CLIENT);
+    }
 }
 
 static void on_stopword_table(void *fields, const char *const *row) {
@@ -73,7 +89,7 @@ bool ddl_session_add_table_globals(THD *thread, struct text *fields) {
         annotation_add(fields, GLOBALS_PREFIX "innodb_default_row_format", row_formats[*noted & ROW_FORMAT_BITS]);
         annotation_add_number(fields, GLOBALS_PREFIX "innodb_file_per_table", !!(*noted & HAS_FILE_PER_TABLE));
     }
-    *noted = 0;
+    ddl_session_forget_table_globals(thread);
     return errand_select(on_stopword_table, fields, "SELECT @@innodb_ft_server_stopword_table", NULL);
 }
 

@@ -19,5 +19,7 @@ bool ddl_session_add_variables(uint32_t thread_id, struct text *fields);
 // them before a long statement commits. So the first function notes them at its start. False: the server shuts down.
 bool ddl_session_note_table_globals(THD *thread);
 bool ddl_session_add_table_globals(THD *thread, struct text *fields);
+// The command has ended without a commit, so appliers may change those variables again (table_globals.h).
+void ddl_session_forget_table_globals(THD *thread);
 
 #endif
