@@ -21,8 +21,13 @@ DETERMINED_IN_DDL = {r'RAND\(\)': '0.5'}
 WITH_GLOBAL_PRECISION = {r'SET div_precision_increment = \d': 'SET div_precision_increment = DEFAULT'}
 # MariaDB's UPDATE of several tables computes stored columns before its trigger. An upsert mends such a value only in a cluster.
 BESIDE_STORED_COLUMNS = {r'(?<=TRIGGER sets BEFORE )UPDATE|(?<=TRIGGER keeps BEFORE )UPDATE': 'INSERT'}
+# With a minimal row image one MySQL leaves an outdated stored column alone. A node logs whole rows, as that server does by default.
+WITH_WHOLE_ROWS = {r"binlog_row_image = '\w+'": "binlog_row_image = 'FULL'"}
 # With several writers, generated keys have other gaps than on one server.
 WITHOUT_GENERATED_KEYS = {' AUTO_INCREMENT(?! ?=)': '', 'sql_generate_invisible_primary_key = 1': 'sql_generate_invisible_primary_key = 0'}
+# Of equal rows without a primary key an applier may change another one than the origin, so each node has its own order of rows.
+KEYLESS_TABLE = re.compile(rf'CREATE TABLE (?:IF NOT EXISTS )?((?:{QUOTED}|[^ ])+) \((?!.*PRIMARY KEY)', re.DOTALL)
+WITHOUT_LIMITS = {r'(?: ORDER BY RAND\(\))? LIMIT \d+': ''}
 # The nodes that take the place of the nodes 1, 2 and 3. Node 1 of MariaDB has no binary log, so it has its own rules for functions.
 WRITERS = {'mysql': ((1, 2, 3), (1, 1, 1), (1, 2, 3), (3, 3, 3)), 'mariadb': ((2, 3, 2), (1, 1, 1), (3, 2, 3), (2, 2, 2))}
 
@@ -74,10 +79,13 @@ def serial(program: Program, seed: int, server: str) -> Program:
     writers = WRITERS[server][seed % len(WRITERS[server])]
     replacements = DETERMINED | (WITHOUT_GENERATED_KEYS if len(set(writers)) > 1 else {})
     replacements |= WITH_GLOBAL_PRECISION if server == 'mariadb' else {}
-    replacements |= BESIDE_STORED_COLUMNS if server == 'mariadb' and any(' STORED' in step.sql for step in program.steps) else {}
+    if any(' STORED' in step.sql for step in program.steps):
+        replacements |= BESIDE_STORED_COLUMNS if server == 'mariadb' else WITH_WHOLE_ROWS
+    keyless = [found[1] for step in program.steps if (found := KEYLESS_TABLE.match(step.sql))]
     steps = []
     for client, node, text, _ in with_whole_transactions(with_one_local_table(list(with_even_settings(program.steps)))):
         session = (client, node) if client == 'operator' else (f'{client}{node}', writers[node - 1])
+        own = replacements | (WITHOUT_LIMITS if any(name in text for name in keyless) else {})
         steps += [Step(*session, rewritten(sql, DETERMINED_IN_DDL if 'ALTER TABLE' in sql else {}))
-                  for sql in single_statements(rewritten(text, replacements))]
+                  for sql in single_statements(rewritten(text, own))]
     return Program(f'{program.name}-serial', tuple(steps), is_serial=True)
