@@ -26,6 +26,8 @@ OTHER_WORDS = ('other message', 'other info', 'other warnings')
 NOT_IN_THIS_VERSION = re.compile('This version of|Diese ')
 # MariaDB refuses these in any cluster, and guard.md lists them.
 REFUSED_COMMIT = 'Transactional commit not supported'
+# MySQL refuses both the rows of a table and its definition with these words.
+REFUSED_ROWS = 'The nodes differ in their global'
 REFUSED_BY_SERVER = re.compile(f"{REFUSED_COMMIT}|Variable 'binlog_format' |.*'non-InnoDB sequences in Galera")
 # DDL meets the rows in the order of its node, so it may name any of several duplicates.
 DUPLICATE_IN_DDL = re.compile(r"'.*'(?= (for key|für Schlüssel) )", re.DOTALL)
@@ -148,7 +150,8 @@ class Comparison:
         self.counts['refusals' if ours.is_refusal else 'conflicts'] += 1
         if not ours.is_in_transaction:
             # DDL commits before it runs, unless that commit is what has been refused.
-            has_committed = ours.is_refusal and step.sql != 'COMMIT' and not ours.message.startswith(REFUSED_COMMIT)
+            is_of_rows = ours.message.startswith(REFUSED_ROWS) and not step.sql.startswith(('CREATE', 'ALTER'))
+            has_committed = ours.is_refusal and step.sql != 'COMMIT' and not ours.message.startswith(REFUSED_COMMIT) and not is_of_rows
             self.plain.connection(step).execute('COMMIT' if has_committed else 'ROLLBACK')
         elif not is_in_transaction(self.plain.connection(step)):
             self.plain.connection(step).execute('BEGIN')
