@@ -254,3 +254,14 @@ def test_node_says_that_its_encrypted_log_may_have_transactions_twice(cluster):
     cluster.sql(1, 'update shop.item set n = 0')
     restart_killed(cluster, 2)
     assert log.lines("ERROR.*Replicas must not follow this node's binary log")
+
+
+def test_fragments_after_statements_without_effect_leave_the_log_readable(shared_cluster):
+    shared_cluster.sql(1, 'create database unlogged', 'create table unlogged.t (id int primary key)')
+    first = last_seqno(shared_cluster)
+    for row in range(0, 40, 2):
+        shared_cluster.sql(1, 'alter sequence if exists unlogged.missing cache 9',
+                           "set wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = 1",
+                           f'insert into unlogged.t values ({row}), ({row + 1})')
+    shared_cluster.require_equal('unlogged')
+    assert binlogs.transactions(shared_cluster, 2, first) == binlogs.transactions(shared_cluster, 3, first)

@@ -221,9 +221,7 @@ static bool apply(struct provider *p, struct event *event, void *recv_ctx) {
     if (event->certified && event->flags & WSREP_FLAG_IMPLICIT_DEPS) {
         note_unchecked_write(event);
     }
-    if (event->was_logged) {
-        log_once_end(p);
-    }
+    log_once_end(p, event);
     if (began) {
         say_how_long(p, event, now_ns() - began);
     }

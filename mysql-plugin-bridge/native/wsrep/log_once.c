@@ -101,12 +101,13 @@ void log_once_omit(struct provider *p) {
     }
 }
 
-// The server clears this variable only when it writes the GTID, and would use it for the next fragment of a streaming transaction.
-void log_once_end(struct provider *p) {
-    uint64_t *number = server_session_setting("gtid_seq_no");
+// The server clears this variable only when it writes the GTID. With it set, the next fragment of a streaming transaction would put an
+// event without a checksum into the binary log, at which replicas stop.
+void log_once_end(struct provider *p, const struct event *event) {
+    uint64_t *number = server_has_binlog() ? server_session_setting("gtid_seq_no") : NULL;
     if (number) {
         *number = 0;
-    } else {
+    } else if (event->was_logged) {
         warn(p, "the server does not show the GTID of an applier");
     }
 }

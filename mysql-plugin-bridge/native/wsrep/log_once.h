@@ -28,7 +28,7 @@ int64_t log_once_last_known(struct provider *p, int64_t seqno);
 bool log_once_begin(struct provider *p, const struct event *event);
 // The applier has the turn with that write set.
 void log_once_omit(struct provider *p);
-// The server has returned from it.
-void log_once_end(struct provider *p);
+// The server has returned from a write set, whether or not that was logged before.
+void log_once_end(struct provider *p, const struct event *event);
 
 #endif
