@@ -25,6 +25,8 @@ TABLE_OF_TRIGGER = re.compile(r' ON (?:`[^`]*`|[^ `])+(?= FOR EACH ROW )')
 # After CREATE TABLE ... SELECT one node of MySQL may spell out a column's character set or collation that another node only implies.
 CHARACTER_SET = re.compile(r' CHARACTER SET (\w+)(?: COLLATE (\w+))?')
 COLLATION_OF_TABLE = re.compile(r'\n\) ENGINE=.* COLLATE=(\w+)')
+# The same holds for the tablespace that a table has got from innodb_file_per_table = 0.
+SYSTEM_TABLESPACE = ' /*!50100 TABLESPACE `innodb_system` */'
 
 
 def statements(nodes: Nodes, node: int, ignored: re.Pattern[str] = OF_EACH_NODE) -> list[str]:
@@ -39,7 +41,7 @@ def statements(nodes: Nodes, node: int, ignored: re.Pattern[str] = OF_EACH_NODE)
                            '--databases', '--', *sorted(schema for schema, in schemas)], capture_output=True, check=False, timeout=300)
     dump, errors = done.stdout.decode(**ENCODING), done.stderr.decode(**ENCODING)
     require('CREATE DATABASE' in dump, f'n{node} gives no dump: {errors}')
-    dump = TABLE_OF_TRIGGER.sub('', dump)
+    dump = TABLE_OF_TRIGGER.sub('', dump).replace(SYSTEM_TABLESPACE, '')
     usual = dict(nodes.admins[node].rows('SELECT character_set_name, default_collate_name FROM information_schema.character_sets'))
 
     def by_collation(named: re.Match[str]) -> str:

@@ -30,6 +30,8 @@ public record TableDefinition(String text, String engine) {
     /** The line of the table's options. A line break in a comment or a default is printed as an escape, so none can imitate it. */
     private static final Pattern OPTIONS = Pattern.compile("(?md)^(\\) (?:/\\*!.*?\\*/ )*?ENGINE=(\\w+))(?: AUTO_INCREMENT=\\d+)?(.*)");
     private static final Pattern COLUMN = Pattern.compile("\n  ((?:`[^`]*+`)++) [a-z]");
+    /** MySQL adds this clause at any ALTER TABLE of a table that lies there, also at one by which a single node completes a copy. */
+    private static final String SYSTEM_TABLESPACE = "\n) /*!50100 TABLESPACE `innodb_system` */";
 
     /** Empty if the node has no such table. */
     public static Optional<TableDefinition> read(final Server node, final TableName table) throws StepFailure {
@@ -57,7 +59,8 @@ public record TableDefinition(String text, String engine) {
         }
         final TableDefinition printed = read(node, table).orElse(null);
         return printed == null ? Optional.empty()
-            : Optional.of(new TableDefinition(printed.text + StoredConstants.read(node, table, printed.text)
+            : Optional.of(new TableDefinition(printed.text.replace(SYSTEM_TABLESPACE, "\n)")
+                + StoredConstants.read(node, table, printed.text)
                 + (printed.engine.equals(INNODB) ? rowFormat(node, table) : ""), printed.engine));
     }
 
