@@ -27,6 +27,10 @@ public interface GroupListener {
     /** Answer to {@link Group#barrier}: an index, or a negative result. */
     void onBarrier(long barrier, long index);
 
+    /** See {@link io.carillon.group.ring.RingEffects#lease}. Comes from within the ring, so it may call nothing of the group. */
+    default void onLease(final long seqno, final long until) {
+    }
+
     /**
      * The log was reset: the next stable entry does not follow the last one. See {@link
      * io.carillon.group.ring.RingEffects#historyDiffers}.

@@ -15,6 +15,8 @@ public record ProtocolRange(int oldest, int newest) {
     public static final ProtocolRange FIRST = new ProtocolRange(1, 1);
     /** What this program speaks. */
     public static final ProtocolRange OWN = new ProtocolRange(6, 7);
+    /** From this version on the members give leases for reads, and locks hold between them. */
+    public static final int ONE_SERVER = 7;
     /** The newest version of release 1.0.0, which also speaks all before it. */
     private static final int FIRST_RELEASE = 6;
 

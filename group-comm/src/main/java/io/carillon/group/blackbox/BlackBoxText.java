@@ -185,6 +185,8 @@ public final class BlackBoxText {
             case PacketType.ENTRIES -> "ENTRIES";
             case PacketType.BARRIER_REQUEST -> "BARRIER_REQUEST";
             case PacketType.BARRIER_REPLY -> "BARRIER_REPLY";
+            case PacketType.LEASE_REQUEST -> "LEASE_REQUEST";
+            case PacketType.LEASE_GRANT -> "LEASE_GRANT";
             case PacketType.REQUEST -> "REQUEST";
             case PacketType.WAKE -> "WAKE";
             case PacketType.JOIN -> "JOIN";

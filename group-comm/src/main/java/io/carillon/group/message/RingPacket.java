@@ -101,6 +101,11 @@ public final class RingPacket {
     public static final int BARRIER_REQUEST_LENGTH = BODY_OFFSET + 8;
     public static final int BARRIER_REPLY_LENGTH = BODY_OFFSET + 16;
 
+    /** LEASE_REQUEST and LEASE_GRANT: the time of the request by the reader's clock; the lease's length in nanoseconds. */
+    public static final int LEASE_ASKED_OFFSET = BODY_OFFSET;
+    public static final int LEASE_LENGTH_OFFSET = BODY_OFFSET + 8;
+    public static final int LEASE_PACKET_LENGTH = BODY_OFFSET + 16;
+
     /** REQUEST: weight wanted, or 0xFFFF to leave. */
     public static final int REQUEST_WEIGHT_OFFSET = BODY_OFFSET;
     public static final int REQUEST_LENGTH = BODY_OFFSET + 2;
@@ -132,6 +137,7 @@ public final class RingPacket {
             case PacketType.ENTRIES -> ENTRIES_FIRST_OFFSET;
             case PacketType.BARRIER_REQUEST -> BARRIER_REQUEST_LENGTH;
             case PacketType.BARRIER_REPLY -> BARRIER_REPLY_LENGTH;
+            case PacketType.LEASE_REQUEST, PacketType.LEASE_GRANT -> LEASE_PACKET_LENGTH;
             case PacketType.REQUEST -> REQUEST_LENGTH;
             default -> -1;
         };

@@ -5,6 +5,7 @@ package io.carillon.group.node;
 
 import io.carillon.group.DataGuard;
 import io.carillon.group.MemberId;
+import io.carillon.group.ProtocolRange;
 import io.carillon.group.Stranger;
 import io.carillon.group.message.Configuration;
 import io.carillon.group.transport.GroupClaim;
@@ -128,6 +129,14 @@ public final class GroupGate implements LinkGate {
     @Override
     public boolean isPrimary() {
         return situation.get().isPrimary();
+    }
+
+    /** Release 1.0.0 does not know probes. It would commit write sets that have failed by one, also those that it has missed. */
+    @Override
+    public ProtocolRange speaks(final ProtocolRange known) {
+        final Configuration latest = situation.get().latest();
+        return latest != null && latest.protocol() >= ProtocolRange.ONE_SERVER && known.includes(ProtocolRange.ONE_SERVER)
+            ? new ProtocolRange(ProtocolRange.ONE_SERVER, known.newest()) : known;
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.carillon.group.GroupListener;
 import io.carillon.group.LogEntry;
 import io.carillon.group.LossListener;
 import io.carillon.group.MemberId;
+import io.carillon.group.ProtocolRange;
 import io.carillon.group.RingLog;
 import io.carillon.group.RingReport;
 import io.carillon.group.RingView;
@@ -279,6 +280,11 @@ public final class GroupNode implements Group {
         meshes.segment(number);
     }
 
+    /** For the next {@link #join}: links speak these versions, although the member may announce fewer in its views. */
+    public void linksSpeak(final ProtocolRange versions) {
+        meshes.known(versions);
+    }
+
     /** Sets what protects connections, for the next {@link #join}. */
     public void security(final ChannelSecurity channelSecurity) {
         meshes.security(channelSecurity);
@@ -428,6 +434,13 @@ public final class GroupNode implements Group {
     @Override
     public long barrier() {
         return membership == null ? RingResult.CLOSED : membership.barrier();
+    }
+
+    @Override
+    public void lease(final long askedAt) {
+        if (membership != null) {
+            membership.call(ring -> ring.lease(loop.nowNs(), askedAt));
+        }
     }
 
     @Override

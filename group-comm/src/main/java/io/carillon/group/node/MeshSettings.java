@@ -4,6 +4,7 @@
 package io.carillon.group.node;
 
 import io.carillon.group.MemberId;
+import io.carillon.group.ProtocolRange;
 import io.carillon.group.ring.RingConfig;
 import io.carillon.group.transport.Admission;
 import io.carillon.group.transport.ChannelSecurity;
@@ -21,6 +22,7 @@ import io.carillon.group.transport.tcp.TcpMesh;
 import io.carillon.group.transport.udp.UdpMesh;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a node's links are made by, and the mesh of each stay in a group made of that.
@@ -34,6 +36,7 @@ final class MeshSettings {
     private Admission admission = Admission.ALL;
     private int segment;
     private long life;
+    private @Nullable ProtocolRange known;
 
     MeshSettings(final TransportConfig transport) {
         this.transport = transport;
@@ -49,6 +52,11 @@ final class MeshSettings {
 
     void segment(final int number) {
         segment = number;
+    }
+
+    /** The links speak these versions, although the member announces only some of them in its views. */
+    void known(final ProtocolRange versions) {
+        known = versions;
     }
 
     /** In force at once, for the mesh there is, too. */
@@ -79,7 +87,8 @@ final class MeshSettings {
         life = newLife;
         final RedundantMesh.Opener opener = (network, heard) -> {
             final TransportConfig config = transport.onNetwork(network);
-            final MeshIdentity identity = new MeshIdentity(clusterName, ring.name(), self, newLife, network, ring.speaks(), evicted, gate);
+            final MeshIdentity identity = new MeshIdentity(clusterName, ring.name(), self, newLife, network,
+                known == null ? ring.speaks() : known, evicted, gate);
             if (config.udp() != null) {
                 final UdpMesh mesh = new UdpMesh(loop, config, identity, heard);
                 mesh.admission((ip, answer) -> admission.ask(ip, answer));

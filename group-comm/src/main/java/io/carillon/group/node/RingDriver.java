@@ -9,6 +9,7 @@ import io.carillon.group.EntryKind;
 import io.carillon.group.GroupListener;
 import io.carillon.group.LossListener;
 import io.carillon.group.MemberId;
+import io.carillon.group.ProtocolRange;
 import io.carillon.group.RingView;
 import io.carillon.group.blackbox.BlackBox;
 import io.carillon.group.message.Configuration;
@@ -33,6 +34,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.LongArrayList;
@@ -66,6 +68,8 @@ final class RingDriver implements RingEffects, MeshListener {
     private final LinkedPeers linked = new LinkedPeers();
     private final OtherGroups otherGroups = new OtherGroups();
     private RingCore ring;
+    /** The stable configuration for which the links were last looked at. */
+    private @Nullable Configuration judged;
     private Mesh mesh;
     private GroupGate gate;
     private DataGuard guard;
@@ -103,6 +107,9 @@ final class RingDriver implements RingEffects, MeshListener {
         mesh = carrier;
         gate = itsGate;
         ring = new RingCore(config, restored, log, this);
+        if (restored.promisedEpoch() > 0) {
+            ring.followsFormerProcess(loop.nowNs());
+        }
         box.started(loop.nowNs(), restored.self(), config.name(), restored.promisedEpoch(), log.endIndex(), restored.stableIndex());
     }
 
@@ -271,6 +278,7 @@ final class RingDriver implements RingEffects, MeshListener {
             throw broken;
         }
         closeOutdatedLinks();
+        closeLinksOfOlderVersions();
         if (!touched && !appended && !logged && persisted.isEmpty()) {
             mesh.flush();
             return;
@@ -291,6 +299,25 @@ final class RingDriver implements RingEffects, MeshListener {
         final List<MemberId> outdated = gate.outdatedLinks();
         for (int nth = 0; nth < outdated.size(); nth++) {
             mesh.drop(linked.handleOf(outdated.get(nth)), "this node has chosen the group that it joins");
+        }
+    }
+
+    /** The gate judges only new links. A member that has left in order closes its own, once it has heard of that. */
+    private void closeLinksOfOlderVersions() {
+        final Configuration now = ring.stableConfiguration();
+        if (now == null || judged != null && now.index() == judged.index()) {
+            return;
+        }
+        final Configuration before = judged;
+        judged = now;
+        if (now.protocol() < ProtocolRange.ONE_SERVER || before == null || before.protocol() >= ProtocolRange.ONE_SERVER) {
+            return;
+        }
+        final Configuration spared = before.epoch() == now.epoch() ? before : now;
+        for (final int handle : IntStream.range(0, linked.count()).map(linked::handle).toArray()) {
+            if (spared.member(linked.idOf(handle)) == null) {
+                mesh.drop(handle, "the group speaks a newer version of the protocol");
+            }
         }
     }
 
@@ -459,6 +486,11 @@ final class RingDriver implements RingEffects, MeshListener {
     @Override
     public void barrier(final long barrier, final long index) {
         events.barrier(barrier, index);
+    }
+
+    @Override
+    public void lease(final long seqno, final long until) {
+        listener.onLease(seqno, until);
     }
 
     @Override

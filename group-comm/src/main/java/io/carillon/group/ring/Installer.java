@@ -95,6 +95,7 @@ final class Installer {
         link();
         progressNs = machine.nowNs;
         repeatAtNs = machine.nowNs + 2 * machine.config.joinNs();
+        machine.leases.onInstalled();
         machine.token.onInstalled();
         machine.catchUp.onInstalled();
         machine.wishes.onInstalled();

@@ -184,6 +184,10 @@ final class LogTail {
             machine.diskBacklog.add(machine.nowNs, length);
         }
         lengthSinceConfiguration = configuration != null ? 0 : lengthSinceConfiguration + length;
+        final boolean isOwn = originLsb == machine.self.lsb() && originMsb == machine.self.msb();
+        if (kind.counts()) {
+            machine.leases.onAppended(seqno, isOwn && configuration == null);
+        }
         if (configuration != null) {
             configurations.add(configuration);
             marks.restore(configuration.marks());
@@ -191,7 +195,7 @@ final class LogTail {
             machine.barrier.onConfiguration(configuration);
         } else {
             marks.raise(originMsb, originLsb, originSeq);
-            if (originLsb == machine.self.lsb() && originMsb == machine.self.msb()) {
+            if (isOwn) {
                 machine.own.removeThrough(originSeq);
             }
         }

@@ -85,6 +85,8 @@ final class PacketDispatcher {
             case PacketType.ENTRIES -> machine.catchUp.onEntries(from.slot, buffer, offset, length);
             case PacketType.BARRIER_REQUEST -> machine.barrier.onRequest(from, buffer, offset);
             case PacketType.BARRIER_REPLY -> machine.barrier.onReply(from, buffer, offset);
+            case PacketType.LEASE_REQUEST -> machine.leases.onRequest(from, buffer, offset);
+            case PacketType.LEASE_GRANT -> machine.leases.onGrant(from.slot, buffer, offset);
             case PacketType.REQUEST ->
                 machine.wishes.onRequest(from.slot, RingPacket.u16(buffer, offset + RingPacket.REQUEST_WEIGHT_OFFSET));
             default -> {

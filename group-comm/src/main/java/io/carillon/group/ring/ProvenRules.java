@@ -148,6 +148,18 @@ class ProvenRules {
         return some;
     }
 
+    // ---- Leases for reads
+
+    /** Whether an entry is stable only when the holders of leases have logged it. */
+    boolean awaitsLeaseHolders() {
+        return true;
+    }
+
+    /** Whether a new ring waits until the leases of those that it lacks have ended. */
+    boolean awaitsFormerLeases() {
+        return true;
+    }
+
     // ---- Offers (rule 8) and packets
 
     /** Whether an own offer whose entry was cut is offered again. */

@@ -84,7 +84,8 @@ final class ReadBarrier {
      * configurations are asked.
      */
     private boolean isAnswered() {
-        if (machine.tail.end() < largestEnd) {
+        // A holder of a lease must have heard of this member's reads before they can show its commits.
+        if (machine.tail.end() < largestEnd || !machine.leases.areAllAmong(answered)) {
             return false;
         }
         for (final Configuration configuration : asked) {

@@ -198,6 +198,7 @@ public final class RingCore {
         deadline = Math.min(deadline, machine.offers.deadlineNs());
         deadline = Math.min(deadline, machine.catchUp.deadlineNs());
         deadline = Math.min(deadline, machine.barrier.deadlineNs());
+        deadline = Math.min(deadline, machine.leases.deadlineNs());
         deadline = Math.min(deadline, machine.wishes.deadlineNs());
         expectedNs = Math.max(deadline, machine.nowNs);
         return deadline;
@@ -253,6 +254,22 @@ public final class RingCore {
     public long barrier(final long nowNs) {
         enter(nowNs);
         return machine.barrier.request();
+    }
+
+    /**
+     * Asks for a lease for reads, which {@link RingEffects#lease} may bring. It counts from {@code askedAt}, in nanoseconds of any steady
+     * clock, which the reader has looked at before this call.
+     */
+    public void lease(final long nowNs, final long askedAt) {
+        enter(nowNs);
+        machine.leases.ask(askedAt);
+        exit();
+    }
+
+    /** Before {@link #start}: an earlier process of this member may have been in a ring a moment ago. */
+    public void followsFormerProcess(final long nowNs) {
+        machine.nowNs = nowNs;
+        machine.leases.onRestart();
     }
 
     /** Names of those who vote by the newest configuration in the log and are not linked: who is not primary may wait for them. */
@@ -459,6 +476,7 @@ public final class RingCore {
 
     /** What follows from a call, once. */
     private void exit() {
+        machine.leases.update();
         machine.horizons.update();
         machine.wishes.leaveWhenDone();
         if (machine.orders()) {

@@ -16,6 +16,9 @@ import org.agrona.MutableDirectBuffer;
  * What the ring asks of its owner. Called synchronously on the owner's thread; must not call back into the ring.
  */
 public interface RingEffects {
+    /** The end of a lease that is over by every clock. */
+    long NO_LEASE = Long.MIN_VALUE;
+
     /**
      * Sends a packet to a linked peer. It may be lost; packets of one class to one peer that arrive are in order only
      * if the transport says so. The buffer is reused after return.
@@ -60,6 +63,13 @@ public interface RingEffects {
      * a negative {@link RingResult} when the group cannot say.
      */
     void barrier(long barrier, long index);
+
+    /**
+     * Until the time {@code until}, by the clock of {@link RingCore#lease}, a read is fresh if the server has committed {@code seqno}.
+     * Readers must be able to see this before the call returns.
+     */
+    default void lease(final long seqno, final long until) {
+    }
 
     /** This member has left in order. */
     void left();

@@ -35,6 +35,7 @@ final class RingMachine {
     final CatchUp catchUp;
     final PullServer pullServer;
     final ReadBarrier barrier;
+    final ReadLeases leases;
     final ConfigurationRequests wishes;
     final Liveness liveness;
     final AdmissionPolicy welcome;
@@ -99,6 +100,7 @@ final class RingMachine {
         this.catchUp = new CatchUp(this);
         this.pullServer = new PullServer(this);
         this.barrier = new ReadBarrier(this);
+        this.leases = new ReadLeases(this);
         this.wishes = new ConfigurationRequests(this);
         this.liveness = new Liveness(this);
         this.welcome = new AdmissionPolicy(this);
@@ -201,6 +203,7 @@ final class RingMachine {
     void close(final boolean inOrder) {
         enter(Phase.CLOSED);
         barrier.fail(RingResult.CLOSED);
+        leases.update();
         if (inOrder) {
             ordering.rejectOpen(RingResult.CLOSED);
         }

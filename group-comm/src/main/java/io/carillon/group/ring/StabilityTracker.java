@@ -33,11 +33,12 @@ final class StabilityTracker {
         }
         final Ring ring = machine.ring;
         final LogTail tail = machine.tail;
-        if (tail.logged() >= ring.viewIndex) {
+        if (tail.logged() >= ring.viewIndex && !machine.leases.isQuiet()) {
             ring.horizon.acknowledge(ring.self, tail.logged());
         }
-        final long proven = machine.rules.callsStable(Math.min(Math.max(ring.horizon.stable(), ring.reportedHorizon), tail.end()),
-            tail.end(), ring.operational);
+        // Whoever reports a horizon has waited for the holders of leases.
+        final long known = Math.max(machine.leases.limit(ring.horizon.stable()), ring.reportedHorizon);
+        final long proven = machine.rules.callsStable(Math.min(known, tail.end()), tail.end(), ring.operational);
         // After a start over the base may be above what is known to be stable: nothing of that is held here.
         if (proven <= Math.max(tail.stable(), tail.log().baseIndex())) {
             return;
@@ -110,7 +111,7 @@ final class StabilityTracker {
     private boolean isUnaware(final Peer peer, final int slot) {
         return peer.sentHorizon < machine.tail.stable()
             && (peer.sentHorizon < machine.tail.configurations().latest().index()
-            || !machine.ring.horizon.derivable(machine.ring.self, slot));
+            || !machine.ring.horizon.derivable(machine.ring.self, slot) || machine.leases.isHeldByThird(slot));
     }
 
     /** Who left hears of it from the holder, then it is a stranger. */

@@ -39,7 +39,7 @@ final class Transmitter {
     /** Rule: what is acknowledged is logged, of this epoch's log, and its VIEW entry is part of it. */
     long acknowledgement() {
         final long logged = machine.rules.acknowledges(machine.tail.logged(), machine.tail.end());
-        return machine.follows() && logged >= machine.ring.viewIndex ? logged : 0;
+        return machine.follows() && logged >= machine.ring.viewIndex && !machine.leases.isQuiet() ? logged : 0;
     }
 
     /** What is stable in the group's history; what was so in a log that is not of it is nothing to the others. */

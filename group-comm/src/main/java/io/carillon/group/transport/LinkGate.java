@@ -4,6 +4,7 @@
 package io.carillon.group.transport;
 
 import io.carillon.group.MemberId;
+import io.carillon.group.ProtocolRange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,11 @@ public interface LinkGate {
     /** {@code peer} refuses this node, since a running process with the node name {@code twin} has the same member id. */
     default void onRefusedAsClone(final long nowNs, final Caller peer, final String twin) {
         // only a member of a group has an id to give up
+    }
+
+    /** Which of the versions of the protocol that this node knows it speaks with a new peer. */
+    default ProtocolRange speaks(final ProtocolRange known) {
+        return known;
     }
 
     /** Tells whether this node is in a primary view. */

@@ -25,9 +25,14 @@ public record MeshIdentity(String cluster, String node, MemberId self, long life
         this(cluster, node, self, life, network, ProtocolRange.OWN, new EvictedLives(), LinkGate.OPEN);
     }
 
+    @Override
+    public ProtocolRange speaks() {
+        return gate.speaks(speaks);
+    }
+
     /** What speaks against a link with whoever says this of itself; null if nothing does. */
     public LinkRefusal objection(final LinkHello hello) {
-        if (!hello.speaks().overlaps(speaks)) {
+        if (!hello.speaks().overlaps(speaks())) {
             return LinkRefusal.VERSION;
         }
         if (!hello.cluster().equals(cluster)) {
