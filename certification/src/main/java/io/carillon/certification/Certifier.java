@@ -120,6 +120,7 @@ public final class Certifier implements AutoCloseable {
         final boolean isKnownToCommit, final Verdict verdict) {
         begin(seqno, verdict);
         steps.begin(keys, writeSet.keyCount());
+        verdict.notes = steps.probes().notes();
         work.stage = Stage.ADMISSION;
         work.writeSet = writeSet;
         work.verdict = verdict;
@@ -242,6 +243,7 @@ public final class Certifier implements AutoCloseable {
         verdict.seqno = seqno;
         verdict.dependsOn = seqno - 1;
         verdict.conflictSeqno = Seqno.UNDEFINED;
+        verdict.notes = 0;
     }
 
     /** Begins the test of the keys, unless the write set fails whatever they are. */
@@ -267,9 +269,12 @@ public final class Certifier implements AutoCloseable {
 
     private boolean conflicts() {
         schemes.test(work.writeSet.flags(), index.floor(), probe);
+        work.verdict.reason = Verdict.Reason.KEY_CONFLICT;
+        if (probe.conflictSeqno < 0 && !work.isKnown) {
+            work.verdict.reason = steps.probes().test(index, schemes, position, Reference.origin(work.reference), probe);
+        }
         if (probe.conflictSeqno >= 0) {
             describeConflict(work.verdict);
-            work.verdict.reason = Verdict.Reason.KEY_CONFLICT;
         }
         return probe.conflictSeqno >= 0;
     }
@@ -288,8 +293,8 @@ public final class Certifier implements AutoCloseable {
 
     private void conclude() {
         verdicts.add(position, work.verdict.commits());
-        if (work.isKnown || work.verdict.reason == Verdict.Reason.MALFORMED) {
-            return; // the latter is a sidecar's padding, and no client's conflict
+        if (work.isKnown || work.verdict.reason == Verdict.Reason.MALFORMED || work.verdict.reason == Verdict.Reason.OUTDATED) {
+            return; // the latter two are a sidecar's padding and an attempt that is repeated, so no client has a conflict
         }
         statistics.certified++;
         if (work.verdict.commits()) {

@@ -159,6 +159,11 @@ final class KeyIndex {
         ages.set(number, hash);
     }
 
+    /** Notes a key that takes room, and is never found. */
+    void age(final long hash) {
+        ages.add(hash);
+    }
+
     /** {@code count} keys were noted. */
     void aged(final int count) {
         ages.addSet(count);

@@ -13,10 +13,9 @@ import java.util.Arrays;
  * One part of the key index: an open-addressing table from key hash to the references that can still matter.
  *
  * <p>An entry is two longs: hash, and the key's only reference with its type. A key that several references of
- * different type or origin matter for has a record of eight longs instead: for each type but SHARED the latest
+ * different type or origin matter for has a record of eight longs instead: for each type the latest
  * reference, and the latest of another origin than that. This is all that "the latest reference of another origin than
- * X" can ask for, so that answers are exact whatever was overwritten. SHARED references never conflict, so that the
- * latest is enough.
+ * X" can ask for, so that answers are exact whatever was overwritten.
  *
  * <p>References at or below the index's floor never change an answer; {@link #expire} only gives their memory back.
  */
@@ -78,6 +77,21 @@ final class KeyPartition {
                 }
             }
         }
+    }
+
+    /** The seqno of the latest reference to {@code hash} of type {@code weakest} or stronger that is not of {@code origin}; or 0. */
+    long latestOfOthers(final long hash, final int weakest, final int origin) {
+        final long value = find(hash);
+        if (value >= 0) {
+            final long reference = value & REFERENCE_MASK;
+            return value >>> TYPE_SHIFT >= weakest && Reference.origin(reference) != origin ? Reference.seqno(reference) : 0;
+        }
+        long latest = 0;
+        for (int type = weakest; type <= EXCLUSIVE; type++) {
+            final int at = (int) value * RECORD_LENGTH + type;
+            latest = Math.max(latest, Reference.seqno(records[Reference.origin(records[at]) != origin ? at : at + SECOND]));
+        }
+        return latest;
     }
 
     /** Adds a reference later than all before it. What lies at or below {@code floor} may be forgotten. */
@@ -188,20 +202,18 @@ final class KeyPartition {
     }
 
     /**
-     * Tells whether a new reference makes the only old one meaningless: it is below the floor, or SHARED as the new
-     * one, or the new one is of the same origin and no weaker. (A stronger type conflicts and depends wherever a weaker
-     * one does.)
+     * Tells whether a new reference makes the only old one meaningless: it is below the floor, or the new one is of the same origin
+     * and no weaker. (A stronger type conflicts and depends wherever a weaker one does.)
      */
     private static boolean replaces(final long value, final int type, final long reference, final long floor) {
         final int oldType = (int) (value >>> TYPE_SHIFT);
         final long old = value & REFERENCE_MASK;
-        return Reference.seqno(old) <= floor
-            || type >= oldType && (Reference.origin(old) == Reference.origin(reference) || oldType == SHARED);
+        return Reference.seqno(old) <= floor || type >= oldType && Reference.origin(old) == Reference.origin(reference);
     }
 
     private void putRecord(final int at, final int type, final long reference) {
         final long latest = records[at + type];
-        if (type != SHARED && latest != 0 && Reference.origin(latest) != Reference.origin(reference)) {
+        if (latest != 0 && Reference.origin(latest) != Reference.origin(reference)) {
             records[at + SECOND + type] = latest;
         }
         records[at + type] = reference;

@@ -32,6 +32,15 @@ final class KeySchemes {
         }
     }
 
+    /** The seqno of the latest write set that is not of {@code origin}, or 0. */
+    long latestOfOthers(final int origin) {
+        long found = 0;
+        for (int scheme = 0; scheme < COUNT; scheme++) {
+            found = Math.max(found, Reference.seqno(Reference.origin(latest[scheme]) != origin ? latest[scheme] : latestOfAnother[scheme]));
+        }
+        return found;
+    }
+
     void put(final int flags, final long reference) {
         final int scheme = of(flags);
         if (Reference.origin(latest[scheme]) != Reference.origin(reference)) {

@@ -12,6 +12,7 @@ final class KeySteps implements AutoCloseable {
     private final KeyIndex index;
     private final LargeKeySet large;
 
+    private final Probes probes = new Probes();
     private KeySource keys = KeySource.EMPTY;
     private int keyCount;
     private int tableCount;
@@ -25,12 +26,16 @@ final class KeySteps implements AutoCloseable {
     }
 
     void begin(final KeySource newKeys, final int count) {
-        keys = newKeys;
-        keyCount = count;
+        keys = probes.split(newKeys);
+        keyCount = count - probes.count();
         tableCount = 0;
         hasRoom = false;
         unexpired = count;
         keys.rewind();
+    }
+
+    Probes probes() {
+        return probes;
     }
 
     /** Whether the rows would take more memory than a member is sure to have, so that the index gets their tables instead. */
@@ -81,7 +86,10 @@ final class KeySteps implements AutoCloseable {
     }
 
     private boolean makeRoom() {
-        hasRoom = index.makeRoom(isHuge() ? tableCount : keyCount);
+        hasRoom = index.makeRoom(isHuge() ? tableCount : keyCount + agedProbes());
+        for (int number = 0; hasRoom && !isHuge() && number < agedProbes(); number++) {
+            index.age(probes.hash(number));
+        }
         if (hasRoom && isHuge()) {
             large.forget();
             keys.rewind();
@@ -89,6 +97,11 @@ final class KeySteps implements AutoCloseable {
             large.beginPut(keys);
         }
         return hasRoom;
+    }
+
+    /** Release 1.0.0 takes probes for keys. They count as many here, so that its index reaches as far back after a downgrade. */
+    private int agedProbes() {
+        return Math.min(probes.count(), config.keysMax() - keyCount);
     }
 
     /** Gives back the memory of this write set, and that of keys below the floor. */

@@ -14,6 +14,8 @@ public final class Verdict {
         PASSED,
         /** A concurrent write set of another session, ordered before it, changed what it changed. */
         KEY_CONFLICT,
+        /** A write set that its origin had yet to apply may need one of its locks. The origin may send it again after that one. */
+        OUTDATED,
         /** Its origin had seen less than the certification index reaches back to. */
         BEHIND_INDEX,
         /** The bytes are no valid write set. */
@@ -50,6 +52,9 @@ public final class Verdict {
 
     /** Type under which {@link #conflictSeqno} does. */
     public KeyType conflictFoundType = KeyType.SHARED;
+
+    /** What it tells the other servers: {@link io.carillon.wsrep.WriteSetFlags#NOTES}. */
+    public int notes;
 
     /** Tells whether it commits. */
     public boolean commits() {

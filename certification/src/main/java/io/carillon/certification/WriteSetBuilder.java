@@ -109,7 +109,7 @@ public final class WriteSetBuilder {
         for (final Map.Entry<Long, Integer> key : keys.entrySet()) {
             buffer.putLong(at + KEY_HASH_OFFSET, key.getKey(), LITTLE_ENDIAN);
             buffer.putInt(at + KEY_META_OFFSET, key.getValue(), LITTLE_ENDIAN);
-            buffer.putInt(at + KEY_RESERVED_OFFSET, 0, LITTLE_ENDIAN);
+            buffer.putInt(at + KEY_QUESTION_OFFSET, 0, LITTLE_ENDIAN);
             at += KEY_LENGTH;
         }
         buffer.putBytes(at, names, 0, namesLength);

@@ -99,6 +99,7 @@ final class Fences {
     void enforce(final Control.Fence fence) {
         if (isOwn(fence.session())) {
             keep(fence);
+            node.syncPoints.includeOwnWriteSets();
             rejectWaiting.run();
         }
     }

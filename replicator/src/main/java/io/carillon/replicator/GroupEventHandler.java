@@ -61,6 +61,7 @@ final class GroupEventHandler implements GroupListener {
 
     @Override
     public void onNotPrimary(final RingView view) {
+        node.locks.interrupted();
         membership.notPrimary(view);
     }
 
@@ -107,12 +108,19 @@ final class GroupEventHandler implements GroupListener {
     }
 
     @Override
+    public void onLease(final long seqno, final long until) {
+        node.syncPoints.onLease(seqno, until);
+    }
+
+    @Override
     public void onHistoryDiffers(final String what) {
+        node.locks.interrupted();
         membership.historyDiffers(what);
     }
 
     @Override
     public void onLeft() {
+        node.locks.interrupted();
         departure.left();
     }
 

@@ -129,6 +129,7 @@ public final class Replicator implements ReplicationEngine {
     public void share(final SharedPositions shared) {
         positions = shared;
         feed.delivery().share(shared);
+        node.syncPoints.share(shared);
     }
 
     /** Lets this node's server be the writer of endpoints, whose connections {@code gate} admits; before anything else. */
@@ -213,6 +214,7 @@ public final class Replicator implements ReplicationEngine {
         node.progress.released = session.released();
         node.progress.queueLength = 0;
         node.ddl.attached(sameSession);
+        node.locks.attached();
         membership.attach(session, sameSession);
     }
 
@@ -240,6 +242,7 @@ public final class Replicator implements ReplicationEngine {
         node.application = null;
         node.openCalls.clear();
         node.syncPoints.clear();
+        node.locks.detached();
         membership.detach();
         if (!node.lifecycle.is(NodePhase.CLOSED)) {
             ownState.detach();
@@ -476,6 +479,21 @@ public final class Replicator implements ReplicationEngine {
     @Override
     public void syncPoint(final long call) {
         node.syncPoints.add(call);
+    }
+
+    @Override
+    public void lease(final long reader, final long askedAt) {
+        node.syncPoints.askForLease(reader, askedAt);
+    }
+
+    @Override
+    public void lock(final long call, final long name, final long holder, final boolean waits) {
+        node.locks.lock(call, name, holder, waits);
+    }
+
+    @Override
+    public void unlock(final long name, final long holder) {
+        node.locks.unlock(name, holder);
     }
 
     @Override

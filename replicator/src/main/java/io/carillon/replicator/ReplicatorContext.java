@@ -54,6 +54,7 @@ public final class ReplicatorContext {
     final CommitLatency commitLatency = new CommitLatency();
     final RepeatableCalls repeatable = new RepeatableCalls();
     final SyncPoints syncPoints = new SyncPoints(this);
+    final LockSide locks = new LockSide(this);
     final SidecarTakeover takeover = new SidecarTakeover(this);
     final Eviction eviction = new Eviction(this);
     final Drains drains = new Drains(this);

@@ -105,6 +105,7 @@ final class StableCursor {
         node.failures.sayAgain();
         node.archive.view();
         node.room.view();
+        node.locks.view(view);
         ownState.view();
         if (node.handover != null) {
             node.handover.view();
@@ -204,6 +205,7 @@ final class StableCursor {
             }
             case Control.ArchiveBid c -> node.archive.ordered(from, c);
             case Control.Archived c -> node.archive.ordered(index, c);
+            case Control.Lock c -> node.locks.ordered(index, from, c);
             case Control.Disks c -> node.room.ordered(from, c.room());
             case Control.Flow c -> flow.flow(from, c, node.now());
         }

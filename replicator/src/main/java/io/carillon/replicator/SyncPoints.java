@@ -4,12 +4,17 @@
 package io.carillon.replicator;
 
 import io.carillon.group.LogEntry;
+import io.carillon.group.ring.RingEffects;
+import io.carillon.wsrep.SharedPositions;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongArrayList;
 
-/** Causal reads: one barrier of the group for all calls of a batch, answered once the prefix that it names is stable here. */
+/**
+ * Fresh reads: one barrier of the group for all calls of a batch, answered once the prefix that it names is stable here; and the lease that
+ * spares the application these calls.
+ */
 final class SyncPoints {
     private record Known(long index, LongArrayList calls) {
     }
@@ -20,9 +25,37 @@ final class SyncPoints {
     private final List<Known> known = new ArrayList<>();
     private LongArrayList collecting = new LongArrayList();
     private long causalReads;
+    private SharedPositions shared = SharedPositions.unshared();
+    private long leaseSeqno;
+    private long leaseEnd = RingEffects.NO_LEASE;
 
     SyncPoints(final ReplicatorContext node) {
         this.node = node;
+    }
+
+    /** A lease that an earlier process has left there is not this one's. */
+    void share(final SharedPositions positions) {
+        shared = positions;
+        onLease(leaseSeqno, RingEffects.NO_LEASE);
+    }
+
+    /** See {@link io.carillon.wsrep.ReplicationEngine#lease}. */
+    void askForLease(final long reader, final long askedAt) {
+        if (!node.local.isSlow && node.isActive()) {
+            shared.reader(reader);
+            node.group.lease(askedAt);
+        }
+    }
+
+    void onLease(final long seqno, final long end) {
+        leaseSeqno = leaseEnd == RingEffects.NO_LEASE ? seqno : Math.max(leaseSeqno, seqno);
+        leaseEnd = end;
+        shared.lease(leaseSeqno, leaseEnd);
+    }
+
+    /** A client may hear from somebody else than this node's server that a write set of that server has committed. */
+    void includeOwnWriteSets() {
+        onLease(node.log().endSeqno(), leaseEnd);
     }
 
     /** A call, to be answered. */

@@ -27,6 +27,21 @@ public interface ReplicatedApplication {
      */
     void onVerdict(long call, long seqno, long dependsOn, boolean commit, long conflict);
 
+    /** As {@link #onVerdict}, for a write set that has failed only by a probe, and may be sent again (docs/internals/locks.md). */
+    default void onOutdated(final long call, final long seqno, final long dependsOn, final long conflict) {
+        onVerdict(call, seqno, dependsOn, false, conflict);
+    }
+
+    /** Whether all members know probes and named locks. Only then may a write set have probes. */
+    default void onLocksKnown(final boolean areKnown) {
+        // Only an application that takes locks needs it.
+    }
+
+    /** The named locks that the application has got are no longer its own. */
+    default void onLocksLost() {
+        // Only an application that takes locks needs it.
+    }
+
     /**
      * A write set of another member, or of an earlier session of this one. The data of a large one follows in {@link #onWriteSetPart}.
      *
@@ -41,7 +56,7 @@ public interface ReplicatedApplication {
 
     /**
      * The databases and tables that the keys of the next write set name, as in its section of names. It is not called for a write set that
-     * does not commit, or whose names are longer than {@link WriteSetLayout#NAMES_DELIVERED_MAX}.
+     * neither commits nor has notes, or whose names are longer than {@link WriteSetLayout#NAMES_DELIVERED_MAX}.
      */
     default void onNames(final DirectBuffer names, final int offset, final int length) {
         // Only an application that lets write sets pass DDL needs them.

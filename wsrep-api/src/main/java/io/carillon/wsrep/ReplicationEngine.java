@@ -15,6 +15,8 @@ import org.agrona.DirectBuffer;
 public interface ReplicationEngine {
     /** For {@link #vote}: the application's data is past the seqno, and is not the group's. */
     long RESULT_DIFFERS = 2;
+    /** No connection has this number. */
+    long NO_HOLDER = 0;
 
     /** From the next {@link #connect} on the application is {@code member} in views; without, what it began its session with. */
     void identify(UUID member);
@@ -97,6 +99,28 @@ public interface ReplicationEngine {
 
     /** Asks for the seqno that a causal read must wait for. Answered by {@code onSyncPoint}. */
     void syncPoint(long call);
+
+    /**
+     * Asks for a lease for reads, which appears in the {@link SharedPositions} under the name {@code reader}. It counts from
+     * {@code askedAt}, in nanoseconds of the reader's steady clock.
+     */
+    default void lease(final long reader, final long askedAt) {
+        // An engine without a group gives no lease.
+    }
+
+    /**
+     * Takes a named lock for the connection {@code holder}, or with {@link #NO_HOLDER} only asks whether it is free. The result is OK with
+     * the seqno that the holder must see, or with -1 if the lock holds on this node alone. It is TRX_FAIL if another node's client has the
+     * lock and {@code waits} is false. The holder then keeps its place in the queue until {@link #unlock}.
+     */
+    default void lock(final long call, final long name, final long holder, final boolean waits) {
+        // No application asks before it has heard that the members know locks.
+    }
+
+    /** Gives up a named lock, or the place in its queue. */
+    default void unlock(final long name, final long holder) {
+        // As above.
+    }
 
     /** Answers {@code onStateRequestNeeded}: the server's position, and what a donor needs to know. A negative {@code code} gives up. */
     void stateRequest(int code, byte[] request, Gtid position);

@@ -23,6 +23,10 @@ public final class SharedPositions {
     /** The two numbers are apart, so that who reads one is not disturbed by the other. */
     private static final long CERTIFIED_OFFSET = 64;
     private static final long RELEASED_OFFSET = 128;
+    /** A lease for reads: whose it is, the seqno that a fresh read must see, and when it ends by its reader's clock. */
+    private static final long READER_OFFSET = 8;
+    private static final long NEEDED_OFFSET = 16;
+    private static final long LEASE_END_OFFSET = 24;
     private static final VarHandle SEQNO = ValueLayout.JAVA_LONG.withOrder(LITTLE_ENDIAN).varHandle();
 
     private final MemorySegment memory;
@@ -73,6 +77,17 @@ public final class SharedPositions {
 
     public void released(final long seqno) {
         SEQNO.setRelease(memory, RELEASED_OFFSET, seqno);
+    }
+
+    /** The leases that follow are those of {@code reader}. */
+    public void reader(final long reader) {
+        SEQNO.setRelease(memory, READER_OFFSET, reader);
+    }
+
+    /** Readers load the end first, and can see both numbers when this returns. */
+    public void lease(final long neededSeqno, final long end) {
+        SEQNO.setRelease(memory, NEEDED_OFFSET, neededSeqno);
+        SEQNO.setVolatile(memory, LEASE_END_OFFSET, end);
     }
 
     /** Nothing is known. */

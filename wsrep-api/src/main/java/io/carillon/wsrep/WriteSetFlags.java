@@ -24,6 +24,11 @@ public final class WriteSetFlags {
     public static final int PLUGIN_KEYS = 1 << 17;
     /** Not of the API: the keys are those on which MySQL and MariaDB agree. */
     public static final int MIXED_KEYS = 1 << 18;
+    /**
+     * What the origin tells the other servers of its locks (docs/internals/locks.md). These bits travel in a probe, since release 1.0.0
+     * takes a header that has them for malformed.
+     */
+    public static final int NOTES = 0x1F << 20;
 
     private WriteSetFlags() {
     }

@@ -22,7 +22,8 @@ public final class WriteSetLayout {
 
     public static final int KEY_HASH_OFFSET = 0;
     public static final int KEY_META_OFFSET = 8;
-    public static final int KEY_RESERVED_OFFSET = 12;
+    /** Zero in a key that is no probe. Probes come before all other keys. */
+    public static final int KEY_QUESTION_OFFSET = 12;
     public static final int KEY_LENGTH = 16;
 
     public static final int KEY_TYPE_MASK = 0x3;
@@ -31,6 +32,19 @@ public final class WriteSetLayout {
     public static final int KEY_TABLE_SHIFT = 4;
     /** Table number of a key whose table has no name in the write set. */
     public static final int NO_TABLE = 0xFFFFFFF;
+
+    /** A probe's question has the low bits of the last seqno that does not count, and the weakest type of key that does. */
+    public static final int PROBE_SEQNO_MASK = (1 << 26) - 1;
+    public static final int PROBE_TYPE_SHIFT = 26;
+    /** The origin's own write sets count, too. */
+    public static final int PROBE_COUNTS_OWN = 1 << 28;
+    /** It would not help to send the write set again. */
+    public static final int PROBE_IS_FINAL = 1 << 29;
+    /** It asks nothing. Its low bits are {@link WriteSetFlags#NOTES}. */
+    public static final int PROBE_IS_NOTE = 1 << 30;
+    public static final int PROBE = 1 << 31;
+    /** A probe with this hash finds every write set. */
+    public static final long ANY_KEY = 0;
 
     /** Every defined bit of the flags. */
     public static final int FLAGS_MASK = 0x3FF | WriteSetFlags.UNSHIELDED | WriteSetFlags.PLUGIN_KEYS | WriteSetFlags.MIXED_KEYS;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ProviderLayersTest {
     private static final String NATIVE = "mysql-plugin-bridge/native/";
     private static final List<String> FOLDERS =
-        List.of("base", "sql", "write_set", "keys", "digest", "mariadb", "guard", "session", "order", "reader", "wsrep", "mysql",
+        List.of("base", "sql", "write_set", "keys", "digest", "mariadb", "guard", "session", "order", "client", "reader", "wsrep", "mysql",
             "test");
     private static final Pattern INCLUDED_FOLDER = Pattern.compile("(?m)^#include \"([\\w.]+)/");
 

@@ -90,6 +90,11 @@ public final class Frames {
     public static final int RETRY = 91;
     public static final int TAKEOVER = 92;
     public static final int RUNS_EVENTS = 93;
+    public static final int LEASE = 94;
+    public static final int LOCK = 95;
+    public static final int UNLOCK = 96;
+    public static final int LOCKS_KNOWN = 97;
+    public static final int LOCKS_LOST = 98;
 
     /** HELLO flag: the server was asked for its request, and waits for a snapshot. */
     public static final int HELLO_AWAITS_SNAPSHOT = 1;
@@ -105,6 +110,8 @@ public final class Frames {
     public static final int WELCOME_TAKES_OUTCOMES = 8192;
     /** WELCOME flag: the sidecar takes a stall at the end of NOTICES. */
     public static final int WELCOME_TAKES_STALLS = 16384;
+    /** WELCOME flag: the sidecar knows LEASE, LOCK and UNLOCK. */
+    public static final int WELCOME_TAKES_LOCKS = 32768;
     /** SERVER flags that every provider since 1.0.0 has: it knows RELEASED_WANTED and OPTIONS_CHANGED. */
     public static final int SERVER_REQUIRED = 3;
     /** SERVER flag: the provider knows DDL_IN_GROUP, and names in WRITE_SET. */
@@ -117,6 +124,10 @@ public final class Frames {
     public static final int SERVER_TAKES_ROOM = 128;
     /** SERVER flag: the provider knows TAKEOVER and RUNS_EVENTS. */
     public static final int SERVER_TAKES_TAKEOVER = 256;
+    /** SERVER flag: the provider knows LOCKS_KNOWN and LOCKS_LOST, and wants the names of write sets. */
+    public static final int SERVER_TAKES_LOCKS = 512;
+    /** VERDICT flag: the write set has failed only by a probe, and may be sent again. */
+    public static final int VERDICT_OUTDATED = 1;
     /** CONNECT flag: the connection broke, and the server takes itself for a member still. */
     public static final int CONNECT_AGAIN = 1;
     /** Of a DISCONNECT: the server cannot go on, and has dropped what it was given and had not committed. */

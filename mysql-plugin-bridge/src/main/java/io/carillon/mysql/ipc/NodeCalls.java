@@ -64,7 +64,28 @@ final class NodeCalls {
             case Frames.SUSPECTS -> attachment.suspects(ServerSuspects.read(frame));
             case Frames.RETRY -> onRetry(frame);
             case Frames.FACTS -> onFacts(frame);
+            case Frames.LEASE -> onLease(frame);
+            case Frames.LOCK, Frames.UNLOCK -> onLock(frame, type);
             default -> throw new FrameFormatException("a provider sends no frame of type " + type);
+        }
+    }
+
+    private void onLease(final FrameReader frame) throws FrameFormatException {
+        final long reader = frame.i64();
+        final long askedAt = frame.i64();
+        frame.end();
+        engine.lease(reader, askedAt);
+    }
+
+    private void onLock(final FrameReader frame, final int type) throws FrameFormatException {
+        final long name = frame.i64();
+        final long holder = frame.i64();
+        final boolean waits = type == Frames.LOCK && frame.u8() != 0;
+        frame.end();
+        if (type == Frames.LOCK) {
+            engine.lock(frame.id(), name, holder, waits);
+        } else {
+            engine.unlock(name, holder);
         }
     }
 

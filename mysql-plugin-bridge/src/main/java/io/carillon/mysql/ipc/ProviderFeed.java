@@ -18,6 +18,7 @@ import java.util.UUID;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server behind its provider, as the engine sees it: every event becomes a frame.
@@ -36,6 +37,8 @@ final class ProviderFeed implements ReplicatedApplication {
     private boolean takesVersions;
     private boolean takesRoom;
     private boolean takesTakeover;
+    private boolean takesLocks;
+    private @Nullable Boolean areLocksKnown;
     private boolean runsEvents;
     private DdlInGroup ddl = DdlInGroup.NONE;
     /** Of the next write set; a length of -1: it has none. */
@@ -95,6 +98,34 @@ final class ProviderFeed implements ReplicatedApplication {
     }
 
     @Override
+    public void onOutdated(final long call, final long seqno, final long dependsOn, final long conflict) {
+        fragmentsForgotten(call);
+        fed += out.begin(Frames.VERDICT, Frames.VERDICT_OUTDATED, call).i64(seqno).i64(dependsOn).i32(1).i64(conflict).end();
+    }
+
+    void takeLocks() {
+        takesLocks = true;
+        if (areLocksKnown != null) {
+            onLocksKnown(areLocksKnown);
+        }
+    }
+
+    @Override
+    public void onLocksKnown(final boolean areKnown) {
+        areLocksKnown = areKnown;
+        if (takesLocks) {
+            out.begin(Frames.LOCKS_KNOWN, 0, 0).u8(areKnown ? 1 : 0).end();
+        }
+    }
+
+    @Override
+    public void onLocksLost() {
+        if (takesLocks) {
+            out.begin(Frames.LOCKS_LOST, 0, 0).end();
+        }
+    }
+
+    @Override
     public void onWriteSet(final long seqno, final long dependsOn, final int flags, final boolean certified, final UUID origin,
         final long trxId, final long connectionId, final long dataLength, final DirectBuffer data, final int offset, final int length) {
         final int first = Math.min(length, Frames.PART_LENGTH_MAX);
@@ -107,7 +138,7 @@ final class ProviderFeed implements ReplicatedApplication {
 
     @Override
     public void onNames(final DirectBuffer section, final int offset, final int length) {
-        if (takesDdl) {
+        if (takesDdl || takesLocks) {
             names.putBytes(0, section, offset, length);
             namesLength = length;
         }

@@ -174,7 +174,7 @@ public final class ProviderSession {
         final FrameWriter first = new FrameWriter(channel, flush -> () -> { });
         final int encrypts = status == WsrepStatus.OK && attachment.encryptsLog() ? Frames.WELCOME_ENCRYPTS_LOG : 0;
         final int compares = status == WsrepStatus.OK && engine.takesOutcomes() ? Frames.WELCOME_TAKES_OUTCOMES : 0;
-        final int takes = Frames.WELCOME_REQUIRED | Frames.WELCOME_TAKES_STALLS;
+        final int takes = Frames.WELCOME_REQUIRED | Frames.WELCOME_TAKES_STALLS | Frames.WELCOME_TAKES_LOCKS;
         first.begin(Frames.WELCOME, takes | encrypts | compares, 0).i32(status.code()).str(message).str(options).str(version).end();
         first.flush();
     }
@@ -259,6 +259,9 @@ public final class ProviderSession {
         }
         if ((frame.flags() & Frames.SERVER_TAKES_TAKEOVER) != 0) {
             feed.takeTakeover();
+        }
+        if ((frame.flags() & Frames.SERVER_TAKES_LOCKS) != 0) {
+            feed.takeLocks();
         }
         engine.describeProduct(product);
         engine.describe(protocol, gtidDomain, isSure);

@@ -277,32 +277,37 @@ public final class Delivery implements CertifiedOrder {
         final WriteSetFlyweight writeSet = certified.writeSet;
         final boolean wellFormed = verdict.reason != Verdict.Reason.MALFORMED;
         if (listener.takeCall(origin.sessionMsb, origin.sessionLsb, origin.call)) {
-            application.onVerdict(origin.call, at, verdict.dependsOn, verdict.commits(), verdict.conflictSeqno);
+            if (verdict.reason == Verdict.Reason.OUTDATED) {
+                application.onOutdated(origin.call, at, verdict.dependsOn, verdict.conflictSeqno);
+            } else {
+                application.onVerdict(origin.call, at, verdict.dependsOn, verdict.commits(), verdict.conflictSeqno);
+            }
             return;
         }
         final UUID session = new UUID(origin.sessionMsb, origin.sessionLsb);
-        if (verdict.commits() && writeSet.namesLength() <= WriteSetLayout.NAMES_DELIVERED_MAX) {
+        final int notes = verdict.commits() || verdict.reason == Verdict.Reason.OUTDATED ? verdict.notes : 0;
+        final int flags = wellFormed ? writeSet.flags() | notes : WriteSetFlags.TRX_START | WriteSetFlags.TRX_END;
+        if ((verdict.commits() || notes != 0) && writeSet.namesLength() <= WriteSetLayout.NAMES_DELIVERED_MAX) {
             handNames(certified, application);
         }
         if (!wellFormed) {
-            application.onWriteSet(at, verdict.dependsOn, WriteSetFlags.TRX_START | WriteSetFlags.TRX_END, false, session,
-                -1, -1, 0, EMPTY, 0, 0);
+            application.onWriteSet(at, verdict.dependsOn, flags, false, session, -1, -1, 0, EMPTY, 0, 0);
         } else if (!verdict.commits()) {
-            application.onWriteSet(at, verdict.dependsOn, writeSet.flags(), false, session, writeSet.trxId(),
+            application.onWriteSet(at, verdict.dependsOn, flags, false, session, writeSet.trxId(),
                 writeSet.connectionId(), 0, EMPTY, 0, 0);
         } else if (writeSet.fragmentCount() == 0) {
             final int length = (int) writeSet.dataLength();
-            application.onWriteSet(at, verdict.dependsOn, writeSet.flags(), true, session, writeSet.trxId(),
+            application.onWriteSet(at, verdict.dependsOn, flags, true, session, writeSet.trxId(),
                 writeSet.connectionId(), length,
                 writeSet.buffer(), writeSet.dataOffset(), length);
         } else if (ahead.isGiven(certified.closed)) {
-            application.onWriteSetAhead(at, verdict.dependsOn, writeSet.flags(), session, writeSet.trxId(), writeSet.connectionId(),
+            application.onWriteSetAhead(at, verdict.dependsOn, flags, session, writeSet.trxId(), writeSet.connectionId(),
                 writeSet.dataLength(), ahead.take(certified.closed), writeSet.dataPosition());
         } else {
             sections = certified.sections;
             streamFrom = writeSet.dataPosition();
             streamTo = streamFrom + writeSet.dataLength();
-            application.onWriteSet(at, verdict.dependsOn, writeSet.flags(), true, session, writeSet.trxId(), writeSet.connectionId(),
+            application.onWriteSet(at, verdict.dependsOn, flags, true, session, writeSet.trxId(), writeSet.connectionId(),
                 writeSet.dataLength(), EMPTY, 0, 0);
         }
     }

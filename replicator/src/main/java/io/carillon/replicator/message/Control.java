@@ -265,6 +265,30 @@ public sealed interface Control {
         }
     }
 
+    /** A step in the queue of the named lock with the hash {@code name} ({@link io.carillon.replicator.locks.NamedLocks}). */
+    record Lock(Step step, long name, long number) implements Control {
+        public static final int SINCE = 7;
+
+        /** A message has the ordinal. */
+        public enum Step {
+            /** The sender takes the last place. The number tells its requests apart. */
+            WANT,
+            /** The sender gives up its place. */
+            LEAVE,
+            /** A client of the sender has the lock. */
+            BUSY,
+            /** The sender still has the place that it took at the index {@code number}. */
+            PLACE,
+            /** The sender has named all places that it took before the view at the index {@code number}. */
+            RESTATED
+        }
+
+        @Override
+        public int since() {
+            return SINCE;
+        }
+    }
+
     /** The sender has caught up. */
     record Synced() implements Control {
     }

@@ -61,6 +61,7 @@ public final class ControlCodec {
     private static final int OUTCOME = 33;
     private static final int FAILED = 34;
     private static final int DISKS = 45;
+    private static final int LOCK = 46;
     /** The same of a member of version 1, which does not say which life. */
     private static final int EVICT_ANY = 17;
 
@@ -94,6 +95,7 @@ public final class ControlCodec {
             case Control.Outcome(DdlOutcome c) -> out.u8(OUTCOME).i64(c.seqno()).u8(c.hasFailed() ? 1 : 0).bytes(c.bytes());
             case Control.Failed c -> out.u8(FAILED).i64(c.seqno()).str(c.reason());
             case Control.Disks c -> out.u8(DISKS).i64(c.room().forWrites()).i64(c.room().forDeletes());
+            case Control.Lock c -> out.u8(LOCK).u8(c.step().ordinal()).i64(c.name()).i64(c.number());
             case Control.Desync c -> out.u8(DESYNC).u8(c.on() ? 1 : 0);
             case Control.Position c -> out.u8(POSITION).i64(c.released());
             case Control.StateIs c -> out.u8(STATE_IS).u8(c.state().code()).i32(c.desyncCount());
@@ -152,6 +154,7 @@ public final class ControlCodec {
             case OUTCOME -> new Control.Outcome(new DdlOutcome(in.i64(), in.u8() != 0, in.bytes(DdlOutcome.LENGTH_MAX)));
             case FAILED -> new Control.Failed(in.i64(), in.str(Control.Failed.REASON_MAX));
             case DISKS -> new Control.Disks(new Room(in.i64(), in.i64()));
+            case LOCK -> new Control.Lock(oneOf(Control.Lock.Step.values()), in.i64(), in.i64());
             case DESYNC -> new Control.Desync(in.u8() != 0);
             case POSITION -> new Control.Position(in.i64());
             case STATE_IS -> new Control.StateIs(state(), in.i32());

@@ -7,6 +7,7 @@ import io.carillon.certification.log.LogKeys;
 import io.carillon.certification.log.NodeDirectory;
 import io.carillon.certification.log.NodeStateFile;
 import io.carillon.certification.log.WriteSetLog;
+import io.carillon.group.ProtocolRange;
 import io.carillon.group.RingView;
 import io.carillon.group.message.Configuration;
 import io.carillon.group.node.GroupNode;
@@ -74,6 +75,7 @@ public final class GroupMember implements LogRetention, AutoCloseable {
         stateFile = openBesideLog(() -> NodeStateFile.open(directory, settings.durability(), log, loop::execute));
         LOG.info("Log: {}; this node {}", log.recovery(), stateFile.description());
         group = new GroupNode(loop, settings.ring(), settings.transport(), log, stateFile, failed);
+        group.linksSpeak(ProtocolRange.OWN);
         group.stateDirectory(directory.path());
         group.losses(losses);
         following = loop.timer(this::follow);

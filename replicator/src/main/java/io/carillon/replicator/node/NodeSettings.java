@@ -7,6 +7,7 @@ import io.carillon.certification.log.Durability;
 import io.carillon.certification.log.LogConfig;
 import io.carillon.certification.log.LogKey;
 import io.carillon.certification.log.LogKeys;
+import io.carillon.group.ProtocolRange;
 import io.carillon.group.ring.OutagePolicy;
 import io.carillon.group.ring.RingConfig;
 import io.carillon.group.ring.TokenRotation;
@@ -160,7 +161,12 @@ public final class NodeSettings {
         return new RingConfig(name, weight(), keepaliveNs(suspectNs), defaults.memberKeepaliveNs(), suspectNs,
             holderNs, defaults.joinNs(), defaults.installNs(), defaults.pauseNs(), defaults.entryLengthMax(),
             defaults.offeredBytesMax(), defaults.heldBytesMax(), defaults.pullBytes(), defaults.tokenPassAfter(), replicator().logReach(),
-            "all".equals(options.text("carillon.ring.stability")), rotation());
+            "all".equals(options.text("carillon.ring.stability")), rotation()).speaking(announced());
+    }
+
+    private ProtocolRange announced() {
+        final ProtocolRange own = ProtocolRange.OWN;
+        return new ProtocolRange(own.oldest(), Math.clamp(options.integer("carillon.protocol"), own.oldest(), own.newest()));
     }
 
     /** Galera's users shorten the one timeout alone, down to the other: nobody is to be suspected between two signs of life. */

@@ -220,6 +220,7 @@ final class ProviderOptionTable {
         add(dynamic("carillon.mixed_writer", BOOL, null));
         add(dynamic("carillon.outage_wait", DURATION, null));
         add(dynamic("carillon.outage_wait_for_all", BOOL, null));
+        add(fixed("carillon.protocol", INTEGER, null).within(6, 255));
         add(fixed("carillon.ring.accelerated_window", INTEGER, null).within(0, 4096));
         add(dynamic("carillon.ring.holder_timeout", DURATION, null));
         add(fixed("carillon.ring.key", TEXT, null));

@@ -57,6 +57,7 @@ public final class ProviderOptions {
         Map.entry("carillon.min_voters", "1"),
         Map.entry("carillon.outage_wait", "PT40S"),
         Map.entry("carillon.outage_wait_for_all", "no"),
+        Map.entry("carillon.protocol", "255"),
         Map.entry("carillon.ring.accelerated_window", "15"),
         Map.entry("carillon.ring.holder_timeout", "PT0.45S"),
         Map.entry("carillon.ring.link_mode", "passive"),
